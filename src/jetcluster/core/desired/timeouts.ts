@@ -26,8 +26,8 @@ export const memberTimeouts = {
   startup: 900,
   /**
    * `terminationGracePeriodSeconds` of the probes that kill a member. The cluster has already removed a member that was
-   * unresponsive for that long, so it has no partitions to migrate. Without this setting, it would get the pod's grace
-   * period of eleven minutes.
+   * unresponsive for long enough to fail the probes, so it has no partitions to migrate. Without this setting, the
+   * member would get the pod's grace period of eleven minutes.
    */
   killGrace: 60,
 } as const;

@@ -55,7 +55,7 @@ export function at(tree: unknown, path: Path): unknown {
   return path.reduce<unknown>((node, key) => (isPlainObject(node) ? node[key] : undefined), tree);
 }
 
-/** Ignores dashes and case, because the engine also does in some of the places where it reads keys. */
+/** Ignores dashes and case, because the engine ignores them too in some of the places where it reads keys. */
 function sameKey(a: string, b: string): boolean {
   return normalizeKey(a) === normalizeKey(b);
 }

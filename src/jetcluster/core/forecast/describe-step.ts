@@ -1,3 +1,5 @@
+/** Describes a simulated step for the user: which members, jobs and clients it affects. */
+
 import { unfinishedJobs } from "../model/jobs/jobs.ts";
 import { clientAccess } from "../model/membership/client-access.ts";
 import type { JobFacts, Observation, PodFacts } from "../model/observation.ts";

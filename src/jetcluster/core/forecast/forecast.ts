@@ -25,7 +25,10 @@ export interface Forecast {
   readonly obstacles: readonly BlockedBy[];
   /** Whether clients are blocked at the end, as they are when the cluster is stopped. */
   readonly clientsOut: boolean;
-  /** What cannot be predicted without applying the change. Each entry is a clause. */
+  /**
+   * What cannot be predicted without applying the change. Each entry is a sentence fragment, such as "whether new pods
+   * start".
+   */
   readonly notKnown: readonly string[];
 }
 
@@ -82,7 +85,7 @@ interface SimulationState {
   /** The maintenance window that has opened since the last step. */
   window: OpenWindow | undefined;
   before: Step | undefined;
-  /** Whether the same wait has lasted long enough for a retry. */
+  /** Whether the planner has repeated the same wait, so that the simulated time has advanced by `retryMillis`. */
   hasWaited: boolean;
 }
 

@@ -33,8 +33,8 @@ export interface ClusterObjects {
 
 /**
  * Builds the observation that a forecast starts from: the current state of the cluster with the desired spec. Members
- * and jobs are taken from the status. The PodDisruptionBudget is assumed to block evictions already, because closing it
- * takes only a moment.
+ * and jobs are taken from the status. The PodDisruptionBudget is assumed to block evictions already, because the
+ * operator needs only a moment to make it do so.
  * @param cluster the edited JetCluster, with its current status
  */
 export function buildInitialObservation(

@@ -148,7 +148,10 @@ function resized(observation: Observation, to: number): Observation {
   return from === 0 && observation.pods.length === 0 ? startFromZero(grown) : grown;
 }
 
-/** Members that restart with their volumes are PASSIVE until all of them are back. All other members start empty. */
+/**
+ * Members that restart with their volumes are PASSIVE until all of them are back. Members without such volumes start
+ * empty.
+ */
 function startFromZero(observation: Observation): Observation {
   const ledger = observedLedger(observation);
   const isBack = keepsStateOnMemberVolumes(observation) && ledger?.operation?.lossless === true;

@@ -4,7 +4,10 @@ import { nameAndId, unfinishedJobs } from "../model/jobs/jobs.ts";
 import type { Observation } from "../model/observation.ts";
 import type { ForecastStep } from "./describe-step.ts";
 
-/** Lists, as clauses, what cannot be predicted about these steps without running them. */
+/**
+ * Lists what cannot be predicted about these steps without running them. Each entry is a sentence fragment, such as
+ * "whether new pods start".
+ */
 export function listUncertainties(present: Observation, steps: readonly ForecastStep[]): string[] {
   const members = new Set(steps.flatMap((step) => step.members));
   if (members.size === 0) return [];

@@ -16,7 +16,7 @@ export const archiveSchema = z.object({
     .object({
       jobs: z.int().min(0),
       quorum: z.int().min(0),
-      /** The names of the first jobs. */
+      /** The names of as many jobs as fit into the termination message of the backup Job. */
       names: z.array(z.string()).optional(),
       /** The jobs that were known to be suspended without their users' request when the backup was recorded. */
       waiting: z.array(waitingJobSchema).optional(),
@@ -44,9 +44,9 @@ export const archiveSchema = z.object({
   jobs: z.array(archivedJobSchema),
   /** The jobs for which the archive has only state, because of an earlier upgrade. See the ledger's `toSubmit`. */
   toSubmit: z.array(z.string()).optional(),
-  /** The number of objects in its SQL catalog. */
+  /** The number of objects in the archive's SQL catalog. */
   sqlObjects: z.int().min(0).optional(),
-  /** What the stop that wrote it did not save, as `kind/name`. */
+  /** The items that were not saved by the stop that wrote this archive, as `kind/name`. */
   dropped: z.array(z.string()).optional(),
 });
 

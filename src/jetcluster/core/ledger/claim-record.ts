@@ -18,7 +18,7 @@ const claimRecordSchema = z.object({
   archive: archiveSchema.optional(),
   /**
    * The ID of the engine cluster that holds the changes since the archive. A cluster with another ID has lost them.
-   * Absent if they are already lost.
+   * Absent if those changes are already lost.
    */
   clusterId: z.string().optional(),
   /** Set if the JetCluster was deleted without saving its state. */

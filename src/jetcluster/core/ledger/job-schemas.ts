@@ -2,7 +2,9 @@
 
 import * as z from "zod";
 
-/** A job that the operator suspends and later resumes. Jobs that others suspended are not recorded here. */
+/**
+ * A job that the operator suspends and later resumes. Jobs that a user or the engine suspended are not recorded here.
+ */
 export const suspendedJobSchema = z.object({
   id: z.string(),
   /**
@@ -19,16 +21,16 @@ export const waitingJobSchema = z.object({
   /**
    * The cause of the suspension.
    * - MemberLoss: the engine suspended a job without auto-scaling after a member was lost.
-   * - Stop: the engine did the same when the whole cluster restarted.
+   * - Stop: the engine suspended a job without auto-scaling when the whole cluster restarted.
    * - Minority: the operator suspended the job on the minority side of a split.
    */
   by: z.enum(["MemberLoss", "Stop", "Minority"]),
   /** The number of members when the job was suspended. */
   size: z.int().min(1),
   /**
-   * The snapshots on which the job was suspended, one for each side of a split. If the job has another snapshot, it has
-   * run since and was suspended by someone else. An empty list means that the cause is unknown, so the job resumes only
-   * on the user's decision.
+   * The snapshots on which the job was suspended, one for each side of a split. If the job's last snapshot is not in
+   * this list, it has run since and was suspended by someone else. An empty list means that the cause is unknown, so
+   * the job resumes only on the user's decision.
    */
   snapshots: z.array(z.string()),
   /** The masters of the sides on which the operator saw the job running and requests its suspension. */
@@ -93,8 +95,8 @@ export const jobRecordsSchema = z.object({
    */
   stopped: z.array(z.object({ id: z.string(), name: z.string().optional() })).optional(),
   /**
-   * The complete view, with its members in join order, and since when it has been unchanged. It is kept only while jobs
-   * are waiting.
+   * The complete view, with its members in join order, and the time since which it has been unchanged. This record is
+   * kept only while jobs are waiting.
    */
   settled: z.object({ since: z.string(), members: z.array(z.string()) }).optional(),
 });

@@ -10,7 +10,10 @@ import { finishedOperationSchema, type LedgerOperation, operationSchema } from "
  */
 export const ledgerVersion = 1;
 
-/** A version number for the same format that prevents earlier operator versions from acting. See `usesFieldsAfterFirstReleases`. */
+/**
+ * A higher version number for the same ledger format. Earlier operator versions treat it as too new and therefore do
+ * not act on the cluster. See `usesFieldsAfterFirstReleases`.
+ */
 export const rollbackGuardVersion = 2;
 
 /**
@@ -77,7 +80,7 @@ export const ledgerSchema = z.object({
    * state is kept. A job stays listed until it is resubmitted or the user confirms that it is not needed.
    */
   toSubmit: z.array(z.string()).optional(),
-  /** The jobs in `toSubmit` that have no state, according to the last such restore. */
+  /** The jobs in `toSubmit` that have no state, according to the last restore into another minor version. */
   withoutState: z.array(z.string()).optional(),
   /** The statements of the SQL jobs in `toSubmit`, by job name. */
   statements: z.record(z.string(), z.string()).optional(),
@@ -104,32 +107,35 @@ export const ledgerSchema = z.object({
       deletedAt: z.string().optional(),
       /**
        * The engine's ID of the lost cluster, because the operator may learn of one of its backups only after the loss.
-       * Absent if no such backup would be complete.
+       * Absent if a backup that is reported so late would be incomplete.
        */
       clusterId: z.string().optional(),
       /**
-       * The lost cluster's jobs that were suspended without their users' request. In such a backup they look like any
-       * other suspended job.
+       * The lost cluster's jobs that were suspended without their users' request. In a backup of the lost cluster they
+       * look like any other suspended job.
        */
       waiting: z.array(waitingJobSchema).optional(),
-      /** The lost cluster's jobs that awaited resubmission, so that such a backup has only their state. */
+      /** The lost cluster's jobs that awaited resubmission, so that a backup of that cluster has only their state. */
       toSubmit: z.array(z.string()).optional(),
     })
     .optional(),
   /**
    * Set if this JetCluster is being deleted, or an earlier one was, without saving its state. It is kept until all
-   * members have been seen, because they may still be the same ones.
+   * members have been seen, because they may be the same members, which still hold that state.
    */
   unsaved: unsavedSchema.optional(),
   /**
    * Evidence, apart from the jobs themselves, that part of the state was lost since the newest archive was saved.
-   * `certain` means that something was found missing. Otherwise, more members were lost at once than there are
-   * partition backups.
+   * `says` describes the evidence. `certain` means that something was found missing. Otherwise, more members were lost
+   * at once than there are partition backups.
    */
   partLost: z.object({ at: z.string(), says: z.string(), certain: z.boolean() }).optional(),
   /** A possible loss from before the last stop that the user has not acknowledged. It is only reported. */
   earlierLoss: z.object({ says: z.string(), certain: z.boolean() }).optional(),
-  /** The most recently used acceptance. Each acceptance is valid only once. */
+  /**
+   * The most recently used acceptance, which is the annotation value with which the user approves a risky action. Each
+   * acceptance is valid only once.
+   */
   accepted: z.string().optional(),
   jobs: jobRecordsSchema.optional(),
   changing: membershipChangeSchema.optional(),
@@ -165,7 +171,9 @@ export function remainingMemberCount(ledger: Ledger): number | undefined {
   return formedSize === undefined ? undefined : Math.min(formedSize, (running ?? members)?.replicas ?? formedSize);
 }
 
-/** Returns whether the ledger records a complete view of this size, with no other member counting toward the quorum. */
+/**
+ * Returns whether the ledger records a complete view of this size, and `quorumBase` counts no members beyond that view.
+ */
 export function isSizeRecorded({ formedSize, quorumBase }: Ledger, size: number): boolean {
   return formedSize === size && quorumBase === size;
 }

@@ -5,7 +5,7 @@ import { isLegacyKind, isOperation, type OperationRecord } from "./operation.ts"
  * Returns the running operation, or the equivalent record of a membership change. The first release (f63df2d) treats a
  * scale-up, a scale-down and a rolling update as operations with steps, and continues from that record after a
  * rollback. The ledger therefore stores such a record, derived from `changing`. In this version, only the status and
- * events read it, for its kind.
+ * events read that record, and only to learn its kind. The legacy kinds have these steps:
  * - Grow: Joining, Withdrawing.
  * - Shrink and Roll: SuspendingJobs, then Leaving or Replacing, then RefreshingQuorum and ResumingJobs.
  */

@@ -25,7 +25,9 @@ const stepsByKind = {
   Start: ["Joining", "Activating", "Loading", "Loaded", "Releasing"],
 } as const;
 
-/** The steps that only Grow, Shrink and Roll have. They are described in src/jetcluster/core/ledger/legacy-operation.ts. */
+/**
+ * The steps that only Grow, Shrink and Roll have. They are described in src/jetcluster/core/ledger/legacy-operation.ts.
+ */
 const legacySteps = ["Withdrawing", "Leaving", "Replacing", "RefreshingQuorum"] as const;
 
 const operationStepSchema = z.enum([...Object.values(stepsByKind).flat(), ...legacySteps]);
@@ -53,8 +55,8 @@ const operationRecordSchema = z.object({
   /** The nonce of the archive that a Stop is saving or a Start is restoring. */
   archive: z.string().optional(),
   /**
-   * Stop with an archive: the jobs that it does not wait for. The cluster becomes PASSIVE if there never were any, and
-   * NO_MIGRATION otherwise.
+   * Stop with an archive: the stuck jobs, whose suspension the stop does not wait for. The cluster becomes PASSIVE if
+   * there never were any stuck jobs, and NO_MIGRATION otherwise.
    */
   busy: z.array(busyJobSchema).optional(),
   /**
@@ -67,7 +69,8 @@ const operationRecordSchema = z.object({
    */
   clientsIn: z.literal(true).optional(),
   /**
-   * In Saving: the jobs that the archive will contain. By the time it is verified, no member may be left to list them.
+   * In Saving: the jobs that the archive will contain. They are recorded in advance, because all members could be gone
+   * by the time the archive is verified.
    */
   archived: z.array(archivedJobSchema).optional(),
   /** Start from an archive: the upper limit for job quorums that the user has accepted. */
@@ -83,11 +86,14 @@ const operationRecordSchema = z.object({
   skipsUnrestorable: z.literal(true).optional(),
   /** What this stop did not save, or what this start did not restore, as `kind/name`. */
   dropped: z.array(z.string()).optional(),
-  /** Grow and Shrink: the StatefulSet's template must also be rolled out to the other members. */
+  /**
+   * Grow and Shrink: the StatefulSet's template must also be rolled out to the members that are neither added nor
+   * removed.
+   */
   retemplated: z.literal(true).optional(),
   /** Why the operation was aborted, if it was. */
   failure: z.string().optional(),
-  /** The reason code, if the operation was aborted because the save Job refused. */
+  /** The reason code, if the operation was aborted because the save Job refused to save. */
   refusal: z.string().optional(),
   /** The Jet job that caused the refusal. */
   refusedJob: z.string().optional(),
@@ -132,7 +138,10 @@ export type OperationKind = z.output<typeof operationKindSchema>;
 
 type CommonField = "from" | "to" | "replicas" | "startedAt" | "begunAt" | "jobs" | "lossAccepted";
 
-/** The fields of other kinds cannot be set. They read as undefined, so a field can be tested before the kind is known. */
+/**
+ * An operation of one kind. The fields that belong to other kinds cannot be set. They read as undefined, so a field can
+ * be tested before the kind is known.
+ */
 type OperationOfKind<Kind extends keyof typeof stepsByKind, Field extends keyof OperationRecord> = {
   readonly kind: Kind;
   readonly step: (typeof stepsByKind)[Kind][number];

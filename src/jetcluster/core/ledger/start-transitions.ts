@@ -82,7 +82,7 @@ export function skipUnrestorable(ledger: Ledger, accepted: string): Ledger {
   };
 }
 
-/** Records what the restore skipped, in the same write as its end. */
+/** Records what the restore skipped, in the same write that finishes the Loading step. */
 export function withSkipped(ledger: Ledger, dropped: readonly string[] | undefined): Ledger {
   const { dropped: _, ...operation } = requireOperation(ledger, "Start");
   return { ...ledger, operation: { ...operation, ...(dropped && { dropped: [...dropped] }) } };
@@ -94,8 +94,8 @@ export const unnamedJobsSuffix = " more, see list-snapshots";
 function jobNamesToResubmit({ archive: { jobs, live, toSubmit = [] }, asSnapshots }: RestoreSettings): string[] {
   if (!asSnapshots) return toSubmit;
   const names = jobs.length > 0 ? jobs.map(({ id, name = id }) => name) : (live?.names ?? []);
-  // A backup names only the jobs that fit into its termination message. The others are reported as a count until the
-  // user acknowledges them.
+  // A backup names only the jobs that fit into its termination message. The remaining jobs are reported as a count
+  // until the user acknowledges them.
   const unnamed = jobs.length > 0 ? 0 : (live?.jobs ?? 0) - names.length;
   const others = unnamed > 0 ? [`and ${unnamed}${unnamedJobsSuffix}`] : [];
   return [...new Set([...toSubmit, ...names, ...others])];
@@ -114,8 +114,8 @@ export function finishLoading(ledger: Ledger, archive: Archive, at: string): Led
 
 /**
  * Like `finishLoading`, for an archive from another minor version of the engine.
- * @param named The archive's jobs that have no state. For jobs that were already waiting for resubmission in the
- * archive, the ledger has this from before.
+ * @param named The archive's jobs that have no state. For jobs that already awaited resubmission when the archive was
+ * saved, the ledger's earlier `withoutState` entries are kept.
  */
 export function finishLoadingSnapshots(ledger: Ledger, named: readonly string[], at: string): Ledger {
   const { withoutState: before = [], ...next } = enterStep(ledger, "Loaded", at);
@@ -124,7 +124,7 @@ export function finishLoadingSnapshots(ledger: Ledger, named: readonly string[],
 }
 
 /**
- * Enters the step in which jobs resume. The same write records the cluster's identity, because from now on another
+ * Enters the step in which jobs resume. The same write records the cluster's identity, because from now on a different
  * identity means that the jobs' progress was lost.
  */
 export function beginReleasing(ledger: Ledger, identity: ClusterIdentity, at: string): Ledger {
@@ -162,8 +162,8 @@ function archivedJobsToResume(jobs: Archive["jobs"]): SuspendedJob[] {
 }
 
 /**
- * Records which members the archive is loaded into, before the first entry is written. No other members hold any of its
- * data.
+ * Records which members the archive is loaded into, before the first entry is written. Only these members hold the
+ * restored data.
  */
 export function enterLoading(ledger: Ledger, identity: ClusterIdentity, at: string): Ledger {
   const { partLost: _, ...next } = enterStep(ledger, "Loading", at);

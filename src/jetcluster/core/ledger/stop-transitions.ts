@@ -118,8 +118,8 @@ export function beginArchiveStop(
 }
 
 /**
- * Sets the jobs that the stop does not wait for. The save Job must know them from its start, so a new Job is needed,
- * and clients may connect until it is ready.
+ * Sets the jobs that the stop does not wait for. The save Job receives this list when it is created, so a new save Job
+ * is needed. Clients may connect until that Job is ready.
  */
 export function recordBusyJobs(
   ledger: Ledger,
@@ -196,7 +196,8 @@ export function enterHalting(
   const { changing: _, toSubmit, ...rest } = withNextEpoch(ledger);
   return {
     ...rest,
-    // Otherwise the archive records these jobs, or their state is given up.
+    // Keep the jobs that await resubmission only if the state stays on the members' volumes. In the other cases, the
+    // archive records these jobs or their state is given up.
     ...(toSubmit && stop.lossless && !stop.archive && { toSubmit }),
     ...(stop.accepted !== undefined && { accepted: stop.accepted }),
     ...(stop.lossless && { formedSize: stop.size }),
@@ -219,8 +220,9 @@ export function enterHalting(
 }
 
 /**
- * Discards the members' remaining state and the job records in favor of the archive, as the user has accepted. It goes
- * into the same write that sets the replicas to 0. Afterwards the cluster counts as stopped with that archive.
+ * Discards the members' remaining state and the job records in favor of the archive, as the user has accepted. This
+ * change goes into the same write that sets the replicas to 0. Afterwards the cluster counts as stopped with that
+ * archive.
  */
 export function returnToArchive(
   ledger: Ledger,

@@ -76,7 +76,7 @@ export function reopenLedger(recovered: RecoveredFields, start: ReopenOptions): 
     // cluster.
     ...(recovered.clusterId !== undefined && { clusterId: recovered.clusterId }),
     ...(recovered.unsaved && { unsaved: recovered.unsaved }),
-    // If it is not the same cluster, the user can restore this archive.
+    // If the members turn out to be a new cluster, the user can restore this archive.
     ...(recovered.archive && { archive: recovered.archive }),
     ...(recovered.waiting?.length && { jobs: { waiting: [...recovered.waiting], vanished: [] } }),
     operation: joiningOperation("Form", recovered.size, start.at),
@@ -178,8 +178,9 @@ export function enterStep(ledger: Ledger, step: LedgerOperation["step"], at: str
 
 /**
  * Finishes the operation after a single view of exactly the ordinals 0…size−1 was seen, with all members safe. Only
- * here may `quorumBase` fall, because no other member is left that could count. The exact set of members matters for
- * that, not just their number. After an aborted stop, members may be missing, so it does not fall then.
+ * here may `quorumBase` fall, because no member outside that view is left that could count toward a majority. The exact
+ * set of members matters for that, not just their number. After an aborted stop, members may be missing, so
+ * `quorumBase` does not fall then.
  */
 export function finishOperation(ledger: Ledger, size: number, at: string, message?: string): Ledger {
   const { operation, changing: _, submitAgain, ...rest } = withNextEpoch(ledger);
@@ -200,8 +201,8 @@ export function finishOperation(ledger: Ledger, size: number, at: string, messag
         ...(abandoned && ended.refusal !== undefined && { refusal: ended.refusal }),
         ...(abandoned && ended.refusedJob !== undefined && { refusedJob: ended.refusedJob }),
         ...(ended.askedPassive && { askedPassive: true }),
-        // Keep the flag, because another failed attempt, for example for lack of free space, does not bring the lost
-        // entries back.
+        // Keep `lacking`, which records that a job lost snapshot entries, because another failed attempt, for example
+        // for lack of free space, does not bring the lost entries back.
         ...(ended.kind === "Stop" && (ended.lacking || ledger.lastOperation?.lacking) && { lacking: true }),
       },
     }),
@@ -265,8 +266,8 @@ export function recordTotalLoss(
 
 /**
  * Returns the ID of the cluster whose backups the user would want to restore. After an earlier total loss, this is
- * still the original cluster, because its replacement had no state. After a partial loss there is none if an archive
- * exists, because newer backups would be worse.
+ * still the original cluster, because its replacement had no state. After a partial loss, the result is undefined if an
+ * archive exists, because newer backups may lack data that the archive still has.
  */
 function lostClusterId({ stateLost, archive, partLost, jobs, clusterId }: Ledger): string | undefined {
   if (stateLost) return stateLost.clusterId;

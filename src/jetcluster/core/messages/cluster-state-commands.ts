@@ -1,3 +1,5 @@
+/** Builds the commands that status messages suggest for changing the Hazelcast cluster state by hand. */
+
 import type { Observation } from "../model/observation.ts";
 import { runningEngine } from "../model/observed-ledger.ts";
 import { runningClusterName } from "../model/spec/spec-diff.ts";

@@ -47,7 +47,7 @@ export function describeClaimCommand({ namespace, name, claim }: PodRef): string
 
 /**
  * The grace period lets the member migrate its data, but is shorter than the eleven minutes that a hung member would
- * otherwise take.
+ * take with the pod's default grace period.
  */
 export function deletePodCommand({ namespace, name }: Ref): string {
   return `kubectl delete pod -n ${namespace} ${name} --grace-period=120`;

@@ -1,3 +1,5 @@
+/** Maps Kubernetes error messages to advice for the user and to a command that helps. */
+
 import {
   createCommand,
   describeClaimCommand,

@@ -1,2 +1,2 @@
-/** Milliseconds since the epoch. */
+/** A duration in milliseconds, or a point in time in milliseconds since the Unix epoch. */
 export type Millis = number;

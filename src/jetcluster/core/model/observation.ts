@@ -294,7 +294,7 @@ export type SnapshotCompleteness =
   | { readonly kind: "Small"; readonly chunks: number }
   | { readonly kind: "Complete"; readonly chunks: number; readonly emitted: number; readonly stored: number }
   | { readonly kind: "Incomplete"; readonly chunks: number; readonly emitted: number; readonly stored: number }
-  /** The snapshot is large, and has not been compared yet or cannot be compared. */
+  /** The snapshot is large, and its emitted and stored entries have not been compared yet or cannot be compared. */
   | { readonly kind: "Unchecked"; readonly chunks: number; readonly why: string; readonly since: Millis };
 
 export interface JobFacts {
@@ -335,8 +335,8 @@ export interface JobFacts {
   readonly submittedAt: Millis;
   /**
    * When the job's execution record last changed, by the master's clock. For a suspended job this is the time of the
-   * suspension, and for a starting job the time when the start began. Undefined also for a job that never got that far
-   * (`JobRepository.writeJobExecutionRecord`).
+   * suspension, and for a starting job the time when the start began. It is undefined for a job whose execution record
+   * was never written (`JobRepository.writeJobExecutionRecord`).
    */
   readonly recordedAt: Millis | undefined;
   /**
@@ -346,7 +346,7 @@ export interface JobFacts {
   readonly transition?: { readonly forMillis: Millis; readonly idleMillis: Millis } | undefined;
   /**
    * The job's snapshot when it was last seen neither suspended nor being suspended. Undefined if this operator process
-   * has never seen it so.
+   * has never seen the job in such a state.
    */
   readonly lastActive: { readonly snapshot: SnapshotFacts | undefined } | undefined;
   /** Whether the job's snapshots contain all its state. */
@@ -368,7 +368,8 @@ export interface SplitSideFacts {
 }
 
 /**
- * The unfinished jobs from a single job list. One list can contradict earlier knowledge, but cannot establish anything.
+ * The unfinished jobs from a single job list. A single list can show that earlier knowledge about the jobs is outdated,
+ * but the jobs count as known only after a second list confirms it.
  */
 export interface UnconfirmedJobs {
   readonly clusterId: string | undefined;

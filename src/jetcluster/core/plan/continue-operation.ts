@@ -59,8 +59,8 @@ function stopsImmediately(context: LedgerContext): boolean {
 }
 
 /**
- * The current operation may wait forever for lost members. A user who gives up the remaining state for the archive need
- * not wait for it.
+ * The current operation may wait forever for lost members. A user who chooses to discard the remaining state and
+ * restore the archive need not wait for that operation.
  */
 function mayRestoreDuringOperation(context: LedgerContext): boolean {
   const { operation } = context.ledger;

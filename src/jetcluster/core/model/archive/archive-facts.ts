@@ -3,8 +3,8 @@ import type { Millis } from "../millis.ts";
 import type { ArchiveResult } from "./archive-result.ts";
 
 /**
- * The cluster's archive PVC and the Job that currently uses it. The observation omits this in other `losslessRestart`
- * modes.
+ * The cluster's archive PVC and the Job that currently uses it. The observation omits this if the `losslessRestart`
+ * mode uses no archive.
  */
 export interface ArchiveFacts {
   /** True if the operator does not know which image to use for saving and restoring. */
@@ -39,7 +39,10 @@ export interface ArchiveFacts {
   readonly backups?: readonly ArchiveJobFacts[];
 }
 
-/** `check` reads a whole archive and writes nothing. `fetch` downloads the archive from which a new cluster starts. */
+/**
+ * `check` reads a whole archive and writes nothing. `fetch` downloads the archive from which a new cluster starts.
+ * `select` verifies or downloads the backup that the user has chosen for a stopped cluster.
+ */
 export type ArchiveJobKind = "save" | "restore" | "check" | "fetch" | "select";
 
 /** The Kubernetes Job that saves, restores or checks an archive. */

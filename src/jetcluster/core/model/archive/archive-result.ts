@@ -27,8 +27,8 @@ const archiveResultSchema = z.object({
   /** The location of the copy in object storage: `s3://bucket/prefix/generation-…`. */
   location: z.string().optional(),
   /**
-   * After a restore: the IDs of the jobs that were running (`ran`) or of the other jobs (`rested`). Both are absent if
-   * there are too many.
+   * After a restore: the IDs of the jobs that were running (`ran`) or of the jobs that were not running (`rested`).
+   * Both are absent if there are too many.
    */
   ran: z.array(z.string()).optional(),
   rested: z.array(z.string()).optional(),

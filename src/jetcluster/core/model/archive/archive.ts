@@ -1,3 +1,5 @@
+/** Reads the reports of the archive Job, and builds the ledger's record of an archive and of its Jet jobs. */
+
 import * as z from "zod";
 import type { Archive } from "../../ledger/archive-schema.ts";
 import type { BusyJob, WaitingJob } from "../../ledger/job-schemas.ts";
@@ -21,8 +23,8 @@ export function reportsNoBackup(text: string | undefined): boolean {
 }
 
 /**
- * Parses the reason code and job at the start of a refusing Job's termination message. See
- * src/archive/job/termination-message.ts.
+ * Parses the reason code and job at the start of the termination message of an archive Job that refused to continue.
+ * See src/archive/job/termination-message.ts.
  */
 export function readRefusal(text: string | undefined): Pick<ArchiveJobFacts, "refusal" | "refusedJob"> {
   const [, refusal, refusedJob] = /^([A-Z][A-Za-z]+)(?: \(job ([\w-]+)\))?: /.exec(text ?? "") ?? [];

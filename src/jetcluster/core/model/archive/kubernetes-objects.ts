@@ -15,8 +15,8 @@ export function archiveClaimFacts(claim: V1PersistentVolumeClaim, clusterUid: st
     name: claim.metadata?.name ?? "",
     uid: claim.metadata?.uid ?? "",
     bound: claim.status?.phase === "Bound",
-    // The API server writes the default StorageClass into the PVC, even if the default is defined later.
     createdAt: toMillis(claim.metadata?.creationTimestamp),
+    // The API server writes the default StorageClass into the PVC, even if the default is defined later.
     withoutClass: !claim.spec?.storageClassName && !claim.spec?.volumeName,
     deleting: claim.metadata?.deletionTimestamp !== undefined,
     capacity: claim.status?.capacity?.["storage"],

@@ -1,3 +1,5 @@
+/** Estimates how many bytes a stop would save, and how large the archive volume must be. */
+
 import { requiredFreeBytes } from "../../../../api/jetcluster/archive-free-space.ts";
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import { matchesAnyPattern } from "../../../../api/jetcluster/maps/name-patterns.ts";
@@ -50,7 +52,10 @@ export function hasStateSizeChanged(before: StateSize, now: StateSize): boolean 
   return difference > negligibleBytes && difference > before.bytes / 4;
 }
 
-/** A factor for file system overhead. With ext4 it is a twentieth of a 1 GiB volume, and less for larger ones. */
+/**
+ * A factor for file system overhead. With ext4, the overhead is 5% of a 1 GiB volume, and a smaller share of larger
+ * volumes.
+ */
 const fileSystemOverhead = 1.1;
 
 /**

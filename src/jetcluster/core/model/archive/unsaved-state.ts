@@ -93,7 +93,9 @@ function structuresNeedingClasses(held: ClusterContents, { losslessRestart }: Je
     .map(({ kind, name }) => ({ kind: "uploaded classes", name: kind === "map" ? name : `${kind}/${name}` }));
 }
 
-/** Jet 4.5 reports how many indexes a map has, but not their definitions, so those added at run time cannot be saved. */
+/**
+ * Jet 4.5 reports how many indexes a map has, but not their definitions, so those added at run time cannot be saved.
+ */
 function addedIndexes({ maps, configs }: ClusterContents): UnsavedItem[] {
   const configOf = createConfigLookup(configs);
   return maps.flatMap(({ name, indexes = 0 }) => {
@@ -148,13 +150,14 @@ export function unsavedJournals(spec: JetClusterSpec): UnsavedItem[] {
   );
 }
 
-/** A stop does not lose these kinds, but they can make a later restore incomplete. */
+/** A stop does not lose items of these kinds, but they can make a later restore incomplete. */
 const risksOfRestore = ["uploaded classes", "SQL catalog"];
 const maxDroppedItems = 50;
 
 /**
- * Lists what a stop loses and the spec does not accept, as `kind/name`. It combines the status, which has what only
- * metrics show, with the archive Job's list, which includes objects created in the last minutes.
+ * Lists what a stop loses and the spec does not accept, as `kind/name`. It combines the status, which lists the items
+ * that only the members' metrics reveal, with the archive Job's list, which includes objects created in the last
+ * minutes.
  */
 export function droppedByStop({ cluster: { spec, status } }: Observation, leftOut: readonly string[] = []): string[] {
   const known = (status?.notKept ?? []).filter(({ kind }) => !risksOfRestore.includes(kind));

@@ -1,3 +1,5 @@
+/** Selects and classifies the observed Jet jobs by their status, snapshots and quorum. */
+
 import type { ClusterContext } from "../cluster-context.ts";
 import { majorityOf } from "../membership/quorum.ts";
 import type { Millis } from "../millis.ts";
@@ -21,8 +23,8 @@ export function isRunningOrStarting({ status }: JobFacts): boolean {
 }
 
 /**
- * How long a job may take to start. A member can take eleven minutes to leave. A job that has not started a few minutes
- * after that, or after it was resumed, may never start.
+ * How long a job may take to start. A member can take eleven minutes to leave. This timeout adds a few minutes to that.
+ * A job that has not started this long after a membership change, or after it was resumed, may never start.
  */
 const jobStartTimeoutMillis: Millis = 15 * 60_000;
 

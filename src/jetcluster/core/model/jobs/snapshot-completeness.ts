@@ -31,8 +31,8 @@ const growthFactor = 1.25;
 const comparisonValidMillis: Millis = 3_600_000;
 
 /**
- * A job that has not been compared for this long may never be, because its metrics are disabled or its snapshots are
- * too far apart.
+ * If a job's emitted and stored entries have not been compared for this long, a comparison may never be possible,
+ * because its metrics are disabled or its snapshots are too far apart.
  */
 const comparisonTimeoutMillis: Millis = 600_000;
 

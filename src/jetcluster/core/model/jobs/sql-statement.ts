@@ -1,3 +1,5 @@
+/** Prepares the CREATE JOB statements of SQL jobs for storage in the ledger and for resubmission. */
+
 import { withoutSecrets } from "../../../../lib/secrets.ts";
 
 const blanks = String.raw`(?:\s|--[^\n]*\n|/\*(?:[^*]|\*(?!/))*\*/)`;
@@ -32,7 +34,10 @@ export function withInitialSnapshot(statement: string, snapshot: string | undefi
 /** The ledger is an annotation, so it keeps statements only up to these sizes in bytes. */
 const statementLimit = { each: 3_000, all: 20_000 } as const;
 
-/** Returns the statements to record in the ledger, by job ID. A statement that does not fit is recorded as an empty text. */
+/**
+ * Returns the statements to record in the ledger, by job ID. A statement that does not fit is recorded as an empty
+ * text.
+ */
 export function recordedStatements(
   jobs: readonly { readonly id: string; readonly statement?: string | undefined }[],
 ): Map<string, string> {

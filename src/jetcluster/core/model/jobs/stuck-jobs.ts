@@ -1,4 +1,7 @@
-/** Decides which jobs a stop does not wait for. src/jetcluster/core/plan/archive/stuck-jobs.ts explains why. */
+/**
+ * Decides which jobs a stop does not wait for. These are the stuck jobs, which stay neither running nor suspended
+ * beyond a timeout. src/jetcluster/core/plan/archive/stuck-jobs.ts explains why a stop skips them.
+ */
 
 import type { StopOperation } from "../../ledger/operation.ts";
 import type { ClusterContext } from "../cluster-context.ts";

@@ -1,3 +1,5 @@
+/** Infers from a job's snapshots whether a member loss, a stop or a user suspended it. */
+
 import type { WaitingJob } from "../../ledger/job-schemas.ts";
 import type { Millis } from "../millis.ts";
 import type { JobFacts } from "../observation.ts";
@@ -6,8 +8,9 @@ import type { JobFacts } from "../observation.ts";
  * The engine suspends a job without auto-scaling when a member or the master is lost. It reports the same cause as for
  * a user's suspension: nothing, or "Requested by user" (observed on 5.7.0 and 4.5.4). Only the last snapshot differs.
  * For a user, the engine takes one more snapshot and suspends the job about 0.1 seconds later (more than two seconds
- * were observed on starved members). After a loss, it takes no snapshot. A gap of this length, or one of the other
- * signs below, therefore indicates a loss. Otherwise the cause is unknown.
+ * were observed on starved members). After a loss, it takes no snapshot. A gap of this length between the last snapshot
+ * and the suspension, or one of the other signs that `wasSuspendedByMemberLoss` checks, therefore indicates a loss.
+ * Otherwise the cause is unknown.
  */
 const lossSnapshotGapMillis: Millis = 8_000;
 

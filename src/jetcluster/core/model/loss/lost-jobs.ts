@@ -42,8 +42,8 @@ export function missingJobs(context: ClusterContext): MissingJob[] {
   const { ledger, jobs } = context;
   const isOtherCluster = jobs?.known && ledger.clusterId !== undefined && jobs.clusterId !== ledger.clusterId;
   if (!jobs?.known || isOtherCluster || !retainsJobResults(context)) return [];
-  // The record of a total loss names its own jobs. It does not include a job that was submitted later and is also
-  // missing.
+  // The record of a total loss names its own jobs. That record does not include a job that was submitted later and is
+  // also missing.
   const lost = findLoss(context, "Total")?.jobs ?? [];
   return expectedJobs(context)
     .filter(({ id, name }) => !lost.includes(nameAndId({ id, name })) && isGone(context, id))
@@ -92,8 +92,8 @@ export function currentVanishedJobs(
 }
 
 /**
- * Whether the job list comes from the recorded cluster. Another cluster ID means that a loss, or the ID itself, is
- * about to be recorded.
+ * Whether the job list comes from the recorded cluster. If the cluster IDs differ, the operator is about to record
+ * either a total loss or the new ID.
  */
 export function isJobListFromRecordedCluster({ jobs, ledger }: LedgerContext): boolean {
   return jobs?.known === true && ledger.clusterId !== undefined && jobs.clusterId === ledger.clusterId;

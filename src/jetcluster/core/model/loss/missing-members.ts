@@ -28,8 +28,9 @@ function lowestBackupCount({ cluster: { spec }, stateSize, ledger: { groups } }:
 
 /**
  * Returns how many copies of an entry may have been lost with these members of the last complete view. A partition
- * group that is lost entirely takes one copy. It is not known which member the operator removed, and other members of
- * its group may have been lost.
+ * group that is lost entirely takes one copy. A member that the operator removes loses nothing. Its group is still
+ * counted, because it is not known which of the missing members the operator removed, and other members of that group
+ * may have been lost.
  */
 export function copiesLostWith(gone: readonly string[], { members = [], groups, ...ledger }: Ledger): number {
   const lost = gone.length - gracefulLeaveCount(ledger);
@@ -75,8 +76,9 @@ function gracefulLeaveCount({ changing, formedSize = 0 }: Pick<Ledger, "changing
  * Detects a member that restarted while the cluster was PASSIVE or FROZEN. A restarted container keeps its address, so
  * the engine admits it as the owner of its predecessor's partitions, and their data is lost. With three members that is
  * a third of all entries, whatever the backup count (observed on 5.7.0, test/integration/engine/passive-crash.test.ts).
- * The pods wait before they start to prevent this (src/jetcluster/core/desired/pod/start-command.ts). This check reports the case in
- * which they got no response.
+ * To prevent this, a starting pod waits for the cluster to be ACTIVE
+ * (src/jetcluster/core/desired/pod/start-command.ts). This check reports the case in which the starting pod got no
+ * response from the members.
  */
 export function restartedWhilePassive({ members, ledger: { members: before } }: LedgerContext): string | undefined {
   const fresh = members.flatMap((member) => {

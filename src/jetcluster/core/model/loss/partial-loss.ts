@@ -10,8 +10,8 @@ import { findLoss, hasLoss } from "./losses.ts";
  */
 export interface PartialLoss {
   /**
-   * True if the engine itself is missing something. False if only members were missing, which loses nothing if they
-   * shut down gracefully.
+   * True if jobs or data were found to be missing or damaged. False if only members were missing, which loses nothing
+   * if they shut down gracefully.
    */
   readonly certain: boolean;
   readonly message: string;
@@ -19,7 +19,7 @@ export interface PartialLoss {
 
 /**
  * Returns the partial loss that blocks a save. If there is no archive that a worse one could replace, only a certain
- * loss counts: data that a copy lacked twice, or a member that restarted while the cluster was PASSIVE.
+ * loss counts: data that two attempts to save found missing, or a member that restarted while the cluster was PASSIVE.
  */
 export function partialLossSinceArchive(context: ClusterContext): PartialLoss | undefined {
   if (!context.ledger) return undefined;

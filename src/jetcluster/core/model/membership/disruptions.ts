@@ -17,8 +17,8 @@ export function allowedDisruptions(context: ClusterContext, quiet: boolean, quor
 }
 
 /**
- * An eviction restarts jobs from their snapshots, as a rolling update does. The budget stays closed until the snapshots
- * have been checked, because the drain may have just restarted this operator.
+ * An eviction restarts jobs from their snapshots, as a rolling update does. A PodDisruptionBudget that blocks evictions
+ * keeps blocking them until the snapshots have been checked, because the drain may have just restarted this operator.
  */
 function jobsKeepTheirState(context: ClusterContext): boolean {
   if (userAccepted(context, "lose-data")) return true;

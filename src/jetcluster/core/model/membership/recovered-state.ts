@@ -1,3 +1,8 @@
+/**
+ * Reconstructs the contents of a lost ledger from the StatefulSet, the pods, the status and the stamps. A stamp is an
+ * annotation on a PVC that copies part of the ledger.
+ */
+
 import { keepsStateOnMemberVolumes, usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import type { Archive } from "../../ledger/archive-schema.ts";
 import type { ClaimRecord } from "../../ledger/claim-record.ts";
@@ -80,8 +85,8 @@ interface StampedPvc {
 
 /**
  * Returns whether the PVC was stamped by this JetCluster, or by an earlier one with the same name, cluster name and
- * mode. The latter counts as a stopped cluster that is to be started again. The operator never mounts another cluster's
- * data on a guess.
+ * mode. A PVC of such an earlier JetCluster counts as a stopped cluster that is to be started again. The operator never
+ * mounts another cluster's data on a guess.
  */
 export function isStampedByThisCluster({ stamp, ordinal }: StampedPvc, observation: Observation): boolean {
   const { metadata, spec } = observation.cluster;

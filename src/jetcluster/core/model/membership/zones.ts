@@ -3,7 +3,7 @@ import type { Observation, PodFacts } from "../observation.ts";
 import { placementInUse } from "../pods/placement.ts";
 
 /**
- * Returns the zone index of the member at each address, in the same form as `groupsOf`.
+ * Returns the zone index of the member at each address, in the same form as `partitionGroupIndexes`.
  * @returns Undefined unless all members were started with a zone.
  */
 export function zoneGroupIndexes({ pods }: Observation, hosts: readonly string[]): number[] | undefined {

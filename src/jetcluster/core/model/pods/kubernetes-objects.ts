@@ -122,8 +122,9 @@ function engineContainerStatus(pod: Raw<V1Pod>) {
 }
 
 /**
- * A container takes seconds to become ready. An earlier change of the Ready condition does not indicate recovery,
- * because the kubelet may record that the previous container was unready only after the new one runs.
+ * A container takes seconds to become ready. A change of the Ready condition within this time after the container's
+ * start does not indicate recovery, because the kubelet may record that the previous container was unready only after
+ * the new one runs.
  */
 const readyAfterMillis = 5_000;
 

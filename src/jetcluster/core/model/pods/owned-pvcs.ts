@@ -1,3 +1,8 @@
+/**
+ * Decides which PVCs belong to this JetCluster, mainly from their stamps. A stamp is an annotation on a PVC that copies
+ * part of the ledger.
+ */
+
 import { keepsStateOnMemberVolumes, usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 
 import type { ArchiveFacts } from "../archive/archive-facts.ts";

@@ -86,7 +86,7 @@ export function surplusServices(observation: Observation): MemberService[] {
   return (placement?.services ?? []).filter(({ ordinal }) => ordinal >= desiredMemberServiceCount(observation));
 }
 
-/** Returns the `object` under which a failure to assign a placement to a pod is recorded. */
+/** Returns the key (`RejectedRequest.object`) that identifies a failure to assign a zone or public address to a pod. */
 export const placementRejectionKey = (pod: string, what: Placement) => `Placement/${pod}/${what}`;
 
 interface PlacementProblem {

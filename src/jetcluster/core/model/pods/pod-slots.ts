@@ -1,3 +1,5 @@
+/** Classifies each ordinal of the StatefulSet by whether its pod runs and whether that pod is a member. */
+
 import { inSomeView, type Views } from "../membership/views.ts";
 import type { Millis } from "../millis.ts";
 import type { Observation, PodFacts } from "../observation.ts";

@@ -71,8 +71,8 @@ export function ineffectiveAcceptance(observation: Observation): string | undefi
 
 /**
  * Returns the ledger field that marks the current acceptance as used. It is needed when a loss is first recorded, and
- * when a lost ledger is rebuilt. An acceptance that already exists then was given for something else, such as a drain
- * or an earlier loss. If it stayed valid, the user would never be asked about the new loss.
+ * when a lost ledger is rebuilt. An acceptance that already exists at that moment was given for something else, such as
+ * a drain or an earlier loss. If it stayed valid, the user would never be asked about the new loss.
  */
 export function consumeExistingAcceptance(observation: Observation): { readonly accepted?: string } {
   const left = acceptableActions.find((action) => userAccepted(observation, action));

@@ -45,7 +45,7 @@ export function engineCapabilities(version: string, edition: Engine["edition"]):
 
 /**
  * Returns whether the engine can read data written by the given version. Standalone Jet cannot read anything written by
- * 5.x. All other combinations work, although only the state of a job may be readable.
+ * 5.x. All other combinations work, although in some of them only a job's state can be read, and not the job itself.
  */
 export function canReadVersion({ line }: Engine, writtenBy: string): boolean {
   return line === "platform" || writtenBy.startsWith("4.");

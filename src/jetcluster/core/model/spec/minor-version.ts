@@ -1,7 +1,10 @@
 import type { Archive } from "../../ledger/archive-schema.ts";
 import type { ClusterContext } from "../cluster-context.ts";
 
-/** Returns `major.minor` of an engine version. Job records are bound to it. */
+/**
+ * Returns `major.minor` of an engine version. The engine's job records work only with the minor version that wrote
+ * them.
+ */
 export const minorVersion = (version: string): string => version.split(".").slice(0, 2).join(".");
 
 export function isOtherMinorVersion({ engine }: ClusterContext, { version }: Pick<Archive, "version">): boolean {

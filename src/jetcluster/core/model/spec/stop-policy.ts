@@ -1,7 +1,8 @@
 /**
  * A stop normally waits, or asks the user, rather than lose anything. A deletion has a deadline after which nothing is
- * saved, so it saves whatever there is, even if it arrives in the middle of another stop. This file lists everything that a
- * deletion waives. The planner asks the policy instead of testing for a deletion.
+ * saved, so it saves whatever there is, even if it arrives in the middle of another stop. This file lists everything
+ * that a deletion waives. Each flag is true for a normal stop and false once a deletion waives it. The planner reads
+ * these flags instead of testing for a deletion.
  */
 
 import type { ClusterContext } from "../cluster-context.ts";
@@ -25,7 +26,7 @@ export interface StopPolicy {
   readonly waitsForUnreachableNodes: boolean;
   /** A job gets its full timeout to be suspended. The second half of a deletion's timeout is reserved for the copy. */
   readonly waitsFullJobTimeout: boolean;
-  /** A rolling update finishes first, although its template may be rejected forever. */
+  /** A rolling update finishes first, although it may never finish if its pod template keeps being rejected. */
   readonly finishesRollingUpdate: boolean;
   /** The stop keeps trying if there is nothing newer to save, or no volume to save to. */
   readonly insistsOnSaving: boolean;

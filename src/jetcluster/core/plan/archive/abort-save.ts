@@ -30,7 +30,7 @@ export function abortStop(context: LedgerContext, failure: string): Step {
 /**
  * Aborts the stop if a job's last snapshot lacks entries, unless the user has accepted the loss. The missing entries
  * cannot be recovered. However, the new archive would be the only state left, and it would eventually displace an older
- * archive that may still contain them.
+ * archive that may still contain those entries.
  */
 export function abortOnSnapshotLoss(context: LedgerContext, step: "Reactivating" | "ResumingJobs"): Step | undefined {
   const failure = stopPolicy(context).requiresCompleteSnapshots ? lostBySuspension(context) : undefined;

@@ -87,7 +87,7 @@ function deleteBackupJob(context: ClusterContext): Step | undefined {
 export function deleteUnwantedArchiveJob(context: LedgerContext): Step | undefined {
   const { operation, stopped } = context.ledger;
   const { run, phase } = context.archive?.work ?? {};
-  // The user can start a backup at any time, even after the volume was freed for this Job.
+  // The user can start a backup at any time, even after the volume was freed for the archive Job.
   const late = phase === "Starting" || phase === "Ready" ? deleteBackupJob(context) : undefined;
   if (late?.kind === "effect") return late;
   const outdated = deleteOutdatedArchiveJob(context);
@@ -166,7 +166,7 @@ function diagnosticCommand({ cluster, archive }: ClusterContext, warning: string
 
 /**
  * The delay before a failed attempt is retried. An end time far in the future means that the clock has been reset
- * since.
+ * since, so the retry is not delayed then.
  */
 const retryMillis: Millis = 60_000;
 

@@ -1,3 +1,5 @@
+/** Plans a start from an archive: it starts empty members, runs the restore Job and resumes the Jet jobs. */
+
 import { formatCount } from "../../../../lib/format.ts";
 import type { Archive } from "../../ledger/archive-schema.ts";
 import type { StartOperation } from "../../ledger/operation.ts";
@@ -124,8 +126,8 @@ function haveMembersChanged(context: LedgerContext): boolean {
 
 /**
  * Whether no job has been resumed yet, so that restoring again rolls nothing back. Jobs are resumed in order, so
- * checking the first one is enough. A job without auto-scaling proves nothing, because the engine suspends it when
- * members are lost.
+ * checking the first one is enough. A suspended job without auto-scaling may have been resumed already, because the
+ * engine suspends such a job again when members are lost.
  */
 function noJobResumedYet(context: LedgerContext, { jobs = [] }: StartOperation): boolean {
   const [first] = jobs;
@@ -135,7 +137,7 @@ function noJobResumedYet(context: LedgerContext, { jobs = [] }: StartOperation):
   // The first job's record was lost with members. The restored state of the other jobs may be lost too, and none of
   // them was resumed before the first.
   if (!facts) {
-    // If the cluster ID has changed, no trace of the earlier jobs is left to decide by.
+    // If the cluster ID has changed, nothing is left that shows whether a job was resumed.
     if (isAnotherCluster(context)) return false;
     return jobs.every(({ id }) => (jobById(context, id)?.status ?? "SUSPENDED") === "SUSPENDED");
   }
@@ -211,8 +213,8 @@ function withJobs(context: ClusterContext, { result }: ArchiveJobFacts, archive:
   const live: Archive["live"] = archive.live ?? reported;
   if (!live) return archive;
   if (!result) return undefined;
-  // Sort jobs with auto-scaling first. `noJobResumedYet` checks only the first job, and a job without auto-scaling
-  // proves nothing.
+  // Sort jobs with auto-scaling first. `noJobResumedYet` checks only the first job, and a suspended job without
+  // auto-scaling does not show whether it was resumed earlier.
   const listed = unfinishedJobs(context)
     .map((job) => ({ ...job, quorum: job.quorum ?? 0 }))
     .sort((a, b) => Number(b.autoScaling === true) - Number(a.autoScaling === true));

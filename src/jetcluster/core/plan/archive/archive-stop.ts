@@ -49,7 +49,9 @@ export function stopToArchive(context: LedgerContext, because: StopReason): Step
   if (blocker) return waitOrBlocked(blocker);
   const accepted =
     unwrittenAcceptance ?? (policy.requiresCompleteSnapshots ? snapshotLossAcceptance(context, reliance) : undefined);
-  // For the other stuck jobs, the engine is queried for their target state after the stop has been recorded.
+  // `busy` lists the stuck jobs, which are neither running nor suspended and which the stop does not wait for. At first
+  // it has only those that are known to be meant to run. For each remaining stuck job, `updateStuckJobs` later asks the
+  // engine whether the job is restarting or a user has suspended or canceled it.
   const busy = stuckJobs(context).filter((job) => isMeantToRun(context, job));
   const begun = { size, because, nonce: attemptNonce(context.ledger), accepted, busy: busy.map(toStuckJobRecord) };
   const next = beginArchiveStop(
@@ -63,9 +65,9 @@ export function stopToArchive(context: LedgerContext, because: StopReason): Step
 }
 
 /**
- * Whether a deletion should keep the existing archive instead of saving. The user can no longer choose between the two,
- * so the archive stays unless the cluster has something newer. Members that are partitioned or unresponsive may have
- * newer state.
+ * Whether a deletion should keep the existing archive instead of saving. This applies after a total loss. The user can
+ * no longer choose between the archive and the members' current state, so the archive stays unless the cluster has
+ * something newer. Members that are partitioned or unresponsive may have newer state.
  */
 function prefersExistingArchive(context: ClusterContext): boolean {
   return (
@@ -133,8 +135,8 @@ export function startSaveJob(context: LedgerContext, operation: StopOperation): 
   const blocker = readyToSave(context);
   if (blocker) return waitOrBlocked(blocker);
   const busy = operation.busy?.length ? operation.busy.map(({ id }) => id) : undefined;
-  // The Job must keep the recorded archive. The user can go back to it until the stop has finished, and a deletion
-  // saves what is left after a loss next to it.
+  // The save Job must not delete the archive that the ledger records, because the user can return to that archive until
+  // the stop has finished. Also, a deletion after a loss saves incomplete state, which must not replace that archive.
   const task = { ...saveTask(operation), ...(archive && { retainedNonce: archive.nonce }), ...(busy && { busy }) };
   const dropsUnwritten = operation.dropsUnwritten === true || !stopPolicy(context).requiresWrittenEntries;
   return startArchiveJob(

@@ -26,7 +26,7 @@ export function suspendJobsForSave(context: LedgerContext, operation: StopOperat
   const changed = abortOnSnapshotLoss(context, "ResumingJobs") ?? updateStuckJobs(context, operation);
   if (changed) return changed;
   const isStarted = findSaveJob(context, operation) !== undefined;
-  // `updateStuckJobs` has requested a new save Job.
+  // When the list of stuck jobs changes, `updateStuckJobs` records a new attempt, which needs a new save Job.
   if (!isStarted && operation.busy && !operation.clientsOut) return startSaveJob(context, operation);
   const unsaved = checkSaveJobAlive(context, operation);
   if (unsaved) return abortStop(context, unsaved.observed);

@@ -64,7 +64,10 @@ export function bootstrapFromBackup(
   return planEffect(context, { kind: "CreateStatefulSet", replicas: 0, ledger }, message);
 }
 
-/** Only an explicit answer from the download Job counts. A Job that failed, or whose result was lost, proves nothing about the bucket. */
+/**
+ * Whether the cluster starts empty, because the spec allows that and the bucket has no backup. Only an explicit answer
+ * from the download Job counts. A Job that failed, or whose result was lost, proves nothing about the bucket.
+ */
 export function startsWithoutBackup(context: ClusterContext): boolean {
   if (context.cluster.spec.restoreFrom?.ifNoBackup !== "StartEmpty") return false;
   const work = findArchiveJob(context, downloadTask(context));

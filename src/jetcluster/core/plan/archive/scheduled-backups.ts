@@ -1,3 +1,5 @@
+/** Provides the settings for the backup CronJob, and records its newest good backup in the ledger. */
+
 import { mapStoresFromSpec } from "../../../../api/jetcluster/maps/map-stores.ts";
 import { formatCount } from "../../../../lib/format.ts";
 import type { BackupSource } from "../../desired/context.ts";

@@ -24,10 +24,12 @@ import { type Blocker, blocked, type Step, waitFor, waitOrBlocked } from "../ste
 import { archiveJobNotReady, deleteArchiveJob, mayRetry, startArchiveJob } from "./archive-job.ts";
 
 /**
- * Makes the backup in the restore annotation the archive that a stopped cluster starts from. A Job verifies or downloads it first, and the
- * ledger changes only after that Job has succeeded. The rule never acts on a cluster that has members, so it cannot discard running state.
+ * Makes the backup in the restore annotation the archive that a stopped cluster starts from. A Job verifies or
+ * downloads it first, and the ledger changes only after that Job has succeeded. The rule never acts on a cluster that
+ * has members, so it cannot discard running state.
  *
- * The ledger's `accepted` field records the annotation's value, which tells this rule and the plugin that the request is fulfilled.
+ * The ledger's `accepted` field records the annotation's value, which tells this rule and the kubectl plugin that the
+ * request is fulfilled.
  */
 export function selectBackup(context: LedgerContext): Step | undefined {
   const { metadata, spec } = context.cluster;
@@ -73,8 +75,9 @@ function fulfillRequest(context: LedgerContext, request: RestoreRequest): Step {
 }
 
 /**
- * The ledger no longer knows the jobs of an older copy, nor the serialization settings that it was saved with. `live` makes the restore
- * take the jobs from the manifest, which works for stop archives too.
+ * The ledger no longer knows the jobs of an older backup or archive, nor the serialization settings that it was saved
+ * with. Setting `live` makes the restore take the jobs from the manifest, which also works for an archive that a stop
+ * saved.
  */
 function archiveFrom(context: ClusterContext, result: ArchiveResult): Archive {
   const { since, savedAt, jobs, quorum = 0, names } = result;

@@ -15,8 +15,9 @@ import { attemptNonce } from "./archive-job.ts";
 /**
  * Handles stuck jobs, which the ledger calls `busy`. A job is stuck if it cannot start, or if one of its stages blocks
  * so that its last snapshot never finishes. The engine can neither suspend nor cancel such a job, and the cluster
- * cannot become PASSIVE while it exists. To protect the other jobs, the cluster is saved without waiting for it after a
- * timeout, and the job later resumes from its last complete snapshot (docs/decisions/0042-save-despite-stuck-jobs.md).
+ * cannot become PASSIVE while it exists. To protect the other jobs, the cluster is saved after a timeout without
+ * waiting for the stuck job, and the job later resumes from its last complete snapshot
+ * (docs/decisions/0042-save-despite-stuck-jobs.md).
  */
 
 /** Converts a stuck job to its ledger record. */
@@ -31,7 +32,7 @@ export function toStuckJobRecord({ id, name, snapshot }: JobFacts): BusyJob {
 /**
  * Whether a job that is not suspended yet is meant to run. A COMPLETING job that the operator did not suspend is either
  * restarting, which the engine does when members join or leave, or following a command of the user. The engine reveals
- * which only in the error with which it rejects a suspension.
+ * which case applies only in the error with which it rejects a suspension.
  * @returns undefined if the engine has not been queried yet
  */
 export function isMeantToRun(context: LedgerContext, { id, status }: JobFacts): boolean | undefined {
@@ -78,8 +79,8 @@ export function updateStuckJobs(context: LedgerContext, operation: StopOperation
 }
 
 /**
- * Requests a suspension, because the engine's rejection names the target state of the job. If the job is running by
- * now, it is suspended like all others.
+ * Requests a suspension, because the engine's rejection reveals whether the job is being restarted, suspended or
+ * canceled. If the job is running by now, it is suspended like all others.
  */
 function probeTargetState(context: ClusterContext, job: JobFacts): Step {
   const message = `asking the engine whether ${nameAndId(job)} is being restarted, or was suspended or cancelled`;

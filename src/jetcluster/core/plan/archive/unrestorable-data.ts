@@ -9,8 +9,8 @@ import { blocked, type Step, waitFor } from "../step/step.ts";
 import { archiveJobNotReady, deleteArchiveJob } from "./archive-job.ts";
 
 /**
- * Handles a restore that the members rejected for some data structures. It is not retried, because only a corrected spec
- * or the user's decision to start without them changes the result.
+ * Handles a restore that the members rejected for some data structures. It is not retried, because only a corrected
+ * spec or the user's decision to start without them changes the result.
  */
 export function handleRejectedData(
   context: LedgerContext,

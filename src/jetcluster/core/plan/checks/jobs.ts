@@ -18,10 +18,10 @@ import type { Blocker } from "../step/step.ts";
 import { firstBlocker, type Gate } from "./gates.ts";
 
 /**
- * The jobs have restarted after the previous member left. If a second member leaves earlier, the engine requests the
- * termination of a job that is still waiting to start, and later clears that request only in part. The job then takes a
- * terminal snapshot as soon as it runs, and hangs forever (observed on 4.5.4; `MasterJobContext` has the same code in
- * 5.5.0).
+ * Requires that the jobs have restarted after the previous member left. If a second member leaves earlier, the engine
+ * requests the termination of a job that is still waiting to start, and later clears that request only in part. The job
+ * then takes a terminal snapshot as soon as it runs, and hangs forever (observed on 4.5.4; `MasterJobContext` has the
+ * same code in 5.5.0).
  */
 export const jobsStarted: Gate = (context) => {
   const starting = startingJobs(context);
@@ -34,7 +34,7 @@ export const jobsStarted: Gate = (context) => {
   };
 };
 
-/** Two reads of the job list from the same cluster agree. */
+/** Requires a known job list, which means that two reads from the same cluster agree. */
 export const jobsKnown: Gate = (context) => {
   const { jobs } = context;
   if (jobs?.known) return undefined;
@@ -48,7 +48,7 @@ export const jobsKnown: Gate = (context) => {
   };
 };
 
-/** The number of members that each job needs to restart is known. */
+/** Requires that each job's quorum, the number of members that it needs to restart, is known. */
 export const quorumsKnown: Gate = (context) => quorumsKnownExcept([])(context);
 
 /** @param excused IDs of the jobs whose quorum is being refreshed */
@@ -98,8 +98,8 @@ export function jobsWouldStrand(
 }
 
 /**
- * While a job takes its last snapshot, a PASSIVE transition that waits for it may still take effect, and it cannot be
- * canceled.
+ * Waits until no job is taking its last snapshot. Until then, an earlier request to make the cluster PASSIVE may still
+ * take effect, and that request cannot be canceled.
  */
 export const noPassivePending: Gate = (context) => {
   const moving = unfinishedJobs(context).filter((job) => job.status === "COMPLETING");

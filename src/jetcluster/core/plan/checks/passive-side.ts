@@ -8,7 +8,7 @@ import type { Blocker } from "../step/step.ts";
  * Detects a split with a PASSIVE side. If the split happened during a change of the cluster state, one side is ACTIVE
  * and the other is still PASSIVE. If the user had made the cluster PASSIVE, all sides are. Waiting does not help,
  * because only ACTIVE sides merge and the operator deletes no pod while views differ.
- * @returns undefined unless every member of the sides reports that state itself
+ * @returns undefined unless every member of the sides itself reports the cluster state of its side
  */
 export function checkPassiveSide(context: ClusterContext): Blocker | undefined {
   const sides = splitSides(context.views);

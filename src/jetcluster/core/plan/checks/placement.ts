@@ -5,8 +5,8 @@ import type { Blocker } from "../step/step.ts";
 import type { Gate } from "./gates.ts";
 
 /**
- * Prevents replacing, stopping or adding a member if the new pod would wait for its placement information, possibly
- * forever. A forecast cannot know the placement and skips this check.
+ * Prevents replacing, stopping or adding a member if the new pod would wait for its placement (its zone or public
+ * address), possibly forever. A forecast cannot know the placement and skips this check.
  */
 export function placementKnown(context: ClusterContext, size = context.replicas): Blocker | undefined {
   return context.placement && (externalAddressesAssigned(context, size) ?? placementResolvable(context));
@@ -25,8 +25,9 @@ export function externalAddressesAssigned(context: ClusterContext, size: number)
 }
 
 /**
- * Checks that the placement can be determined for the running members, even though they do not use it. Pods that are
- * already waiting are ignored, because they may need this very change.
+ * Checks that the placement can be determined for the running members, even if they were started without one. This
+ * shows whether new pods would get theirs. Pods that are not ready are ignored, because the pending change may be what
+ * repairs them.
  */
 const placementResolvable: Gate = (context) => {
   const wanted = requiredPlacements(context.cluster.spec);

@@ -6,8 +6,8 @@ import type { Gate } from "./gates.ts";
 /** Gates that must pass before the planner decides anything about a cluster. */
 
 /**
- * Any value except `false` pauses the cluster. A user who writes `yes` means it, and is about to work on the cluster
- * manually.
+ * Any value except `false` pauses the cluster. This is deliberately lenient, because a user who sets the annotation to
+ * a value such as `yes` intends to pause and is about to work on the cluster manually.
  */
 export const notPaused: Gate = ({ cluster }) => {
   const given = cluster.metadata.annotations?.[annotation.paused];

@@ -25,8 +25,8 @@ export const noMemberJoined: Gate<LedgerContext> = (context) => {
 };
 
 /**
- * A PASSIVE cluster may not readmit a member that has left, so the only remedy is to return to ACTIVE.
- * A stop that saves an archive does not need pods that were already absent, as long as all recorded members are present.
+ * A PASSIVE cluster may not readmit a member that has left, so the only remedy is to return to ACTIVE. A stop that
+ * saves an archive does not need pods that were already absent, as long as all recorded members are present.
  */
 export function noMemberLost({ archive }: StopOperation): Gate<LedgerContext> {
   return (context) => {

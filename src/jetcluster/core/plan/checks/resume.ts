@@ -48,8 +48,8 @@ function checkAutomaticResume({ cluster }: ClusterContext): Blocker | undefined 
 }
 
 /**
- * A scale-down may have lowered `quorumBase` since, so the size of the cluster in which the job was suspended counts
- * too.
+ * Requires that a majority of the members is connected. A scale-down may have lowered `quorumBase` since the job was
+ * suspended, so the size of the cluster in which the job was suspended counts too.
  */
 function checkMajorityPresent(context: LedgerContext, job: WaitingJob): Blocker | undefined {
   const base = Math.max(context.ledger.quorumBase, job.size);

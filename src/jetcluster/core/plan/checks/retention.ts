@@ -4,9 +4,10 @@ import { type AnyPvc, ownedPvcs } from "../../model/pods/owned-pvcs.ts";
 import type { Blocker } from "../step/step.ts";
 
 /**
- * Waits until the PVCs reflect what should happen to their volumes, because nothing corrects them once the JetCluster
- * is gone. If the operator was down, the deletion timeout may have expired before its first reconcile, so the timeout
- * alone does not end this wait. A PVC is skipped only if the API server has also rejected the write.
+ * Delays a deletion until the PVCs have the owner references that the retention policy requires and the archive PVC
+ * records what was saved, because nothing corrects them once the JetCluster is gone. If the operator was down, the
+ * deletion timeout may have expired before its first reconcile, so the timeout alone does not end this wait. A PVC is
+ * skipped only if the API server has also rejected the write.
  */
 export function claimsReady(context: ClusterContext, isOverdue: boolean): Blocker | undefined {
   const refused = context.rejectedRequests.map(({ object }) => object);

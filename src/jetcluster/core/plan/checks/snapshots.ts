@@ -23,7 +23,10 @@ export interface SnapshotReliance {
    * are first suspended one at a time.
    */
   readonly snapshots: "Together" | "OneByOne";
-  /** The snapshots go into an archive, and the members that could provide more are stopped. */
+  /**
+   * True if the step is a stop that saves the snapshots to an archive and then shuts down all members. If an earlier
+   * attempt to stop lost snapshot entries, such a step needs the user's acceptance (`nothingLostByLastStop`).
+   */
   readonly archived?: true;
 }
 
@@ -47,8 +50,8 @@ export function checkSnapshotLoss(
 }
 
 /**
- * Every active job has complete snapshots. A suspended job has already taken its last snapshot and cannot lose anything
- * more.
+ * Every active job has complete snapshots. A suspended job has already taken its last snapshot and cannot lose any
+ * further entries.
  */
 export const snapshotsComplete: Gate = (context) => {
   const jobs = unfinishedJobs(context).filter(isRunningOrStarting);
@@ -104,7 +107,10 @@ function snapshotsFit(size: number): Gate {
   };
 }
 
-/** The other jobs' snapshots are ignored if they add no more than this fraction of the limit to the largest one. */
+/**
+ * The combined size of the snapshots is not a blocker if all snapshots except the largest add up to at most this
+ * fraction of the engine's limit.
+ */
 const negligibleFraction = 0.1;
 
 /**
@@ -144,8 +150,8 @@ export function lostBySuspension(context: LedgerContext): string | undefined {
 
 /**
  * Requires the user's acceptance before retrying a stop in which a job lost entries. The job's snapshots had been
- * complete until then and may be complete again, but another attempt can lose more. The gate passes if no job is that
- * large anymore, or after a scale-up or any other operation.
+ * complete until then and may be complete again, but another attempt can lose further entries. The gate passes once no
+ * active job's snapshot is large enough to lose entries, or after a scale-up or any other operation.
  */
 const nothingLostByLastStop: Gate = (context) => {
   const last = findLoss(context, "LastSnapshot");

@@ -1,3 +1,8 @@
+/**
+ * Gates that keep the cluster at or above the minimum size that Hazelcast's split-brain protection of data structures
+ * requires.
+ */
+
 import { formatCount } from "../../../../lib/format.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { roundUpToOdd } from "../../model/membership/quorum.ts";
@@ -15,7 +20,9 @@ export function desiredProtectionMet(size: number): Gate {
   return ({ config }) => belowMinimum(config?.desired?.protection, size);
 }
 
-/** Refuses an edit that raises the minimum above the size of the cluster. An edit that does not raise it is harmless. */
+/**
+ * Refuses an edit that raises the minimum above the size of the cluster. An edit that does not raise it is harmless.
+ */
 export function protectionNotRaisedAbove(context: ClusterContext, size: number): Blocker | undefined {
   const { running, desired } = context.config ?? {};
   const isRaised = (desired?.protection?.minimum ?? 0) > (running?.protection?.minimum ?? 0);

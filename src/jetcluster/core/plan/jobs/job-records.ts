@@ -1,3 +1,9 @@
+/**
+ * Maintains the ledger's job records: the jobs that await a resume (`waiting`), the running jobs without auto-scaling
+ * (`unscaled`), the jobs that the engine has lost (`vanished`), the jobs that are expected back after a stop
+ * (`stopped`), and since when the member list has been unchanged (`settled`).
+ */
+
 import { sameJson } from "../../../../lib/same-json.ts";
 import type { LedgerJobRecords, WaitingJob } from "../../ledger/job-schemas.ts";
 import { suspendedJobs } from "../../ledger/ledger.ts";
@@ -28,7 +34,7 @@ export const emptyJobRecords: LedgerJobRecords = { waiting: [], vanished: [] };
 
 /**
  * Keeps the job records in the ledger up to date, with one write whenever the observation differs from them. It never
- * blocks an operation, and it decides only which records can be dropped.
+ * blocks an operation, and it neither suspends nor resumes any job.
  */
 export function syncJobRecords(context: LedgerContext): Step | undefined {
   const before = context.ledger.jobs ?? emptyJobRecords;
@@ -101,7 +107,8 @@ function isStillWaiting(waiting: WaitingJob, context: ClusterContext): boolean {
   if (!job || job.status === "RUNNING" || hasEnded(job)) return false;
   if (job.status !== "SUSPENDED") return true;
   if (job.suspension) return false;
-  // A side of a split was told to suspend the job and never responded again, so this may be that side's copy.
+  // The operator asked one side of a split to suspend the job but never saw the resulting snapshot, so the suspended
+  // job may be that side's copy.
   const hasUnconfirmedSide = (waiting.asked?.length ?? 0) > waiting.snapshots.length;
   return waiting.snapshots.length === 0 || hasUnconfirmedSide || isAtRecordedSnapshot(job, waiting);
 }

@@ -82,8 +82,8 @@ function withSuspensionRequest(
 }
 
 /**
- * Records the snapshot on which this copy was suspended. It proves later that the operator suspended the job, and not
- * the user on another side.
+ * Records the snapshot on which the minority side's copy of the job was suspended. It proves later that the operator
+ * suspended the job, and not the user on another side.
  */
 function withSuspensionSnapshot(waiting: readonly WaitingJob[], job: JobFacts): WaitingJob[] {
   const stamp = lastSnapshotKey(job);

@@ -41,8 +41,9 @@ export const readyToSaveQuiesced: Gate = (context) =>
   checkIgnoringAbsentPods(context, membershipCompleteGates, [surplusPodsGone, remainingMembersSafe]);
 
 /**
- * Applies the relaxed gates if some pods are excluded from the save. All other pods must be in one view and make up
- * more than half of the former cluster, because otherwise the other half could have the state too.
+ * Requires the strict gates in `all`. If some pods are excluded from the save, the relaxed gates in `others` are
+ * enough. The pods that are not excluded must then be in one view and make up more than half of the former cluster,
+ * because otherwise the absent pods could form a separate cluster that has the state too.
  */
 function checkIgnoringAbsentPods(context: ClusterContext, all: readonly Gate[], others: readonly Gate[]) {
   const blocker = firstBlocker(context, all);

@@ -49,8 +49,8 @@ interface QuorumRequirement {
 
 function quorumsAboveSize({ jobs, live }: Archive, size: number): QuorumRequirement[] {
   const known = jobs.map((job) => ({ jobsText: nameAndId(job), quorum: job.quorum }));
-  // The jobs of a backup are known only after the restore. They then have their current quorum, which is lower if the
-  // user accepted that.
+  // The jobs of a backup are listed only after the restore, and their quorums may have been lowered by then with the
+  // user's acceptance. The backup's highest quorum (`live.quorum`) is therefore checked separately.
   const least = Math.max(0, ...jobs.map(({ quorum }) => quorum));
   const others = live && live.quorum > least ? [{ jobsText: "a job of the backup", quorum: live.quorum }] : [];
   return [...known, ...others].filter(({ quorum }) => quorum > size);

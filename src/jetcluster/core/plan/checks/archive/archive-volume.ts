@@ -1,3 +1,5 @@
+/** Gates that require the archive PVC to exist, to belong to this cluster and to be unused by other Jobs. */
+
 import { childNames } from "../../../../../api/jetcluster/names.ts";
 import { keepsStateWhenStopped } from "../../../../../api/jetcluster/spec/lossless-restart.ts";
 

@@ -31,7 +31,7 @@ export const ledgerFitsAnnotation: Gate = (context) => {
     const name = Buffer.byteLength(JSON.stringify(job.name ?? ""));
     return sum + timesListed(job) * (bytesPerJob + timesNamed * name);
   }, 0);
-  // The job list of the archive repeats why some jobs are waiting.
+  // The records of waiting jobs count a second time, because the job list of the archive copies them.
   const reasons = jsonBytes(memory?.waiting);
   const others = Buffer.byteLength(context.statefulSet?.ledgerText ?? "") - jsonBytes(operation?.busy);
   // The job list of the archive contains the statements of SQL jobs, and so does the record of the next start.

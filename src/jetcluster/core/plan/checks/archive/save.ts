@@ -51,7 +51,8 @@ const jobStartupMillis: Millis = 60_000;
 
 /**
  * Waits for jobs to start, because the engine suspends only running jobs (`JobCoordinationService.terminateJob`, 4.5
- * and 5.7). The wait applies to jobs that were not just submitted, and it is limited by `isBusy`.
+ * and 5.7). The wait applies to jobs that were not just submitted, and it ends once a job counts as stuck
+ * (`isJobStuck`).
  */
 export const jobsSuspendable: Gate = (context) => {
   const moving = unfinishedJobs(context).filter(
@@ -89,7 +90,7 @@ export function checkJobsQuiesced(context: ClusterContext, operation: StopOperat
 
 /**
  * Fails the attempt if a skipped job was suspended after all. The next attempt saves its latest snapshot, so the job
- * need not repeat its work since the copied one. A deletion has no next attempt.
+ * need not repeat its work since the older snapshot that this attempt copied. A deletion has no next attempt.
  */
 function checkLateSuspension(context: ClusterContext, { busy = [] }: StopOperation): Blocker | undefined {
   const suspendedLate = busy.filter(({ id }) => jobById(context, id)?.status === "SUSPENDED");

@@ -1,10 +1,15 @@
+/** Delays the retry of a stop that was aborted because a write-behind MapStore could not write its queued entries. */
+
 import type { ClusterContext } from "../../../model/cluster-context.ts";
 
 import type { Millis } from "../../../model/millis.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../../model/spec/acceptance.ts";
 import type { Gate } from "../gates.ts";
 
-/** Each attempt suspends the jobs until it gives up on the store, so attempts are further apart than after other failures. */
+/**
+ * Each attempt to stop keeps the jobs suspended while it waits for the MapStore to write its entries. This delay is
+ * therefore longer than the retry delay after other failures.
+ */
 const retryMillis: Millis = 300_000;
 
 /** The last stop, if it was aborted because a write-behind MapStore could not write its queue. */

@@ -1,4 +1,7 @@
-/** Gates for a change of the engine's minor version, to which job records are bound. */
+/**
+ * Gates for a change of the engine's minor version. The engine's job records work only with the minor version that
+ * wrote them.
+ */
 
 import { keepsStateOnMemberVolumes } from "../../../../../api/jetcluster/spec/lossless-restart.ts";
 import type { Archive } from "../../../ledger/archive-schema.ts";
@@ -56,7 +59,10 @@ function checkResubmitAccepted(context: LedgerContext): Blocker | undefined {
   };
 }
 
-/** The members' volumes can be used by the next minor version, but jobs cannot. */
+/**
+ * Requires that no unfinished job is left, because the next minor version can use the members' volumes but cannot
+ * resume the jobs on them.
+ */
 function checkNoJobsLeft(context: ClusterContext, before: string): Blocker | undefined {
   const unknown = firstBlocker(context, [jobsKnown]);
   const jobs = unfinishedJobs(context);
@@ -91,7 +97,10 @@ function minorVersionChanged({ engine }: ClusterContext, before: string): Omit<B
   };
 }
 
-/** There is no record of which jobs the volumes hold, and another minor version would lose them silently. */
+/**
+ * Requires the minor version that wrote the members' volumes when the ledger is lost. There is then no record of which
+ * jobs the volumes hold, and another minor version would lose them silently.
+ */
 export function checkVolumesVersion(context: ClusterContext, { version }: RecoveredState): Blocker | undefined {
   if (minorVersion(context.engine.version) === minorVersion(version)) return undefined;
   return {

@@ -9,7 +9,9 @@ export function lostSqlObjects({ engine }: ClusterContext, writtenBy: string, co
   return `${engine.version} cannot use the SQL catalog of ${writtenBy}, so you must create its ${formatCount(count, "object")} (mappings, views, types and data connections) again`;
 }
 
-/** The size of the catalog is polled rarely, so an upgrade that would lose it waits for a reading made after the edit. */
+/**
+ * The size of the catalog is polled rarely, so an upgrade that would lose it waits for a reading made after the edit.
+ */
 export function catalogKnown({ stateSize, engine }: ClusterContext, writtenBy: string): Blocker | undefined {
   if (!stateSize?.outdated || isCatalogCompatible(writtenBy, engine.version)) return undefined;
   return {
