@@ -1,6 +1,7 @@
 import { runPlugin } from "./cli/main.ts";
 import { processTerminal } from "./cli/process-terminal.ts";
 
+/** The entry point of the `kubectl jet` plugin. */
 process.exitCode = await runPlugin(process.argv.slice(2), {
   terminal: processTerminal(),
   environment: process.env,

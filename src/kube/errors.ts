@@ -71,8 +71,8 @@ export class TooManyRequestsError extends ApiError {}
 /**
  * Returns whether the server rejected a write in a way that a retry cannot fix until something changes. Causes are a
  * missing permission, a quota, the schema, or an admission policy or webhook, including a webhook that does not
- * respond. Conflicts, requests to retry later and failed patch `test`s (on 1.34, a 422 whose details name no kind) are
- * not rejections.
+ * respond. Conflicts, requests to retry later and failed patch `test`s (on Kubernetes 1.34, a 422 whose details name no
+ * kind) are not rejections.
  */
 export function isWriteRejection(error: unknown): error is ApiError {
   if (!(error instanceof ApiError) || error instanceof ConflictError) return false;
@@ -82,8 +82,8 @@ export function isWriteRejection(error: unknown): error is ApiError {
 }
 
 /**
- * Messages of 500 responses that are rejections, observed on 1.34. The second is caused by applying a field that the
- * installed CustomResourceDefinition does not have.
+ * Messages of 500 responses that are rejections, observed on Kubernetes 1.34. The second is caused by applying a field
+ * that the installed CustomResourceDefinition does not have.
  */
 const rejectionMessagesOn500 = ["failed calling webhook", "field not declared in schema"];
 
@@ -145,9 +145,9 @@ export function apiError(request: string, status: number, body: Status, options:
 }
 
 /**
- * Detects an apply whose UID differs from the live object's. On 1.34 the server responds with 422 "metadata.uid: field
- * is immutable", or with 409 if the object does not exist. Both mean that it is not the object that the request was
- * based on.
+ * Detects an apply whose UID differs from the live object's. On Kubernetes 1.34 the server responds with 422
+ * "metadata.uid: field is immutable", or with 409 if the object does not exist. Both mean that it is not the object
+ * that the request was based on.
  */
 function isUidMismatch(status: number, { details }: Status): boolean {
   const causes = details?.causes ?? [];

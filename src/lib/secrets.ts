@@ -1,6 +1,6 @@
 /**
- * Finds secrets in text that other programs wrote. The operator's log, the status, events and support reports all use this module, so
- * a secret that is masked in one of them cannot appear in another.
+ * Finds and masks secrets in text that other programs wrote. The operator's log, the status, events and support reports
+ * all use this module, so a secret that is masked in one of them cannot appear in another.
  */
 
 export const redacted = "[redacted]";
@@ -8,7 +8,10 @@ export const redacted = "[redacted]";
 const secretWord =
   "passw(?:or)?d|passphrase|pass(?![a-z])|pwd|token|secret|credential|authorization|cookie|(?:licen[cs]e|access|api|private)[-_. ]?key|licen[cs]e";
 const containsSecretWord = new RegExp(secretWord, "i");
-/** Names such as `secretKeyRef`, `tokenFile` or `InvalidTokenException` mention a secret, but their values are not secret. */
+/**
+ * Names such as `secretKeyRef`, `tokenFile` or `InvalidTokenException` mention a secret, but their values are not
+ * secret.
+ */
 const refersToSecret = /(?:ref|names?|file|path|seconds|exception|error)$/i;
 
 /** Whether the value of a field, variable or property with this name is a secret. */
@@ -30,9 +33,12 @@ const formats: readonly (readonly [RegExp, string])[] = [
 ];
 
 const value = String.raw`\[redacted\]|\\?"[^"\n]*"|'[^'\n]*'|["']?[^\s"',;&]+`;
-/** `password=…`, `"api-key": "…"` and `-Dstore.password=…`. */
+/** Matches assignments such as `password=…`, `"api-key": "…"` and `-Dstore.password=…`. */
 const assignment = new RegExp(String.raw`((?:${secretWord})[\w.-]{0,40})(\\?["']?[ \t]*[=:][ \t]*)(?:${value})`, "gi");
-/** `--password …` and `password '…'`. A space alone is not enough, because Kubernetes reports `secret "name" not found`. */
+/**
+ * Matches arguments such as `--password …` and `password '…'`. A space alone is not enough, because Kubernetes reports
+ * `secret "name" not found`.
+ */
 const argument = new RegExp(
   String.raw`((?<![\w-])--[\w-]{0,40}(?:${secretWord}) +(?!-)|\b(?:passw(?:or)?d|passphrase|token) +(?=["']))(?:${value})`,
   "gi",
@@ -43,7 +49,10 @@ const longRun = new RegExp(String.raw`[\w+/=-]{${minKeyLength},}`, "g");
 /** Image digests and container IDs look random, but are public and help with debugging. */
 const beforeIdentifier = /(?:sha256|containerd|cri-o|docker):$/;
 
-/** Replaces everything that looks like a secret with `[redacted]`. Masking a text twice gives the same result as masking it once. */
+/**
+ * Replaces everything that looks like a secret with `[redacted]`. Masking a text twice gives the same result as masking
+ * it once.
+ */
 export function withoutSecrets(text: string): string {
   return formats
     .reduce((result, [pattern, replacement]) => result.replace(pattern, replacement), text)

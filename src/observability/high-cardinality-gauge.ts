@@ -55,8 +55,9 @@ export class HighCardinalityGauge extends Gauge {
 }
 
 /**
- * Chunks of this size are collected in the young generation. As a single string, a scrape of thousands of clusters
- * would take a third of the heap.
+ * The length of the chunks in which a scrape is rendered. Strings of this size are freed cheaply by V8's
+ * young-generation garbage collection. As a single string, a scrape of thousands of clusters would take a third of the
+ * heap.
  */
 const chunkLength = 32 * 1024;
 

@@ -2,8 +2,8 @@ import { Counter, Gauge, Histogram, type Registry } from "prom-client";
 import type { WorkqueueObserver } from "../kube/queue/workqueue.ts";
 
 /**
- * From 1 ms to about 17 minutes, each about four times the previous one. This covers client-go's range with fewer
- * buckets.
+ * The histogram buckets, in seconds. They range from 1 ms to about 17 minutes, and each is about four times the
+ * previous one. This covers client-go's range with fewer buckets.
  */
 const buckets = [0.001, 0.004, 0.016, 0.064, 0.25, 1, 4, 16, 64, 256, 1_024];
 
@@ -12,7 +12,7 @@ export type UnfinishedWork = () => { readonly sum: number; readonly longest: num
 
 /**
  * Registers the work queue metrics under client-go's names, so that existing dashboards and alerts work.
- * @returns a function that creates the observer of one queue. Its `unfinished` is called at each scrape.
+ * @returns a function that creates the observer of one queue. Its `unfinished` argument is called at each scrape.
  */
 export function createWorkqueueMetrics(
   registry: Registry,

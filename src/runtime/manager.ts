@@ -52,7 +52,8 @@ export interface ControllerDefinition {
   readonly name: string;
   /**
    * The process is not ready and does not lead until the informers of a required controller have synced. An optional
-   * controller waits alone, so its missing CRD or permissions do not affect the others. It starts when they appear.
+   * controller waits for its own informers without delaying the process, so its missing CRD or permissions do not
+   * affect the other controllers. It starts once the CRD and the permissions exist.
    */
   readonly startup: "Required" | "Optional";
   create(context: ControllerContext): ManagedController;

@@ -25,9 +25,9 @@ const initialBackoffMillis = 2_000;
 const maxBackoffMillis = 60_000;
 
 /**
- * Groups rejections by the part of the reconcile that writes. Children are written in every reconcile but an effect
- * only in some, so a scope that a reconcile does not reach keeps its rejections. A rejected status write can only be
- * logged, and it blocks nothing.
+ * Groups rejections by the part of the reconcile that writes. Child objects are written in every reconcile, but an
+ * effect (a single planned action) only in some, so a scope that a reconcile does not reach keeps its rejections. A
+ * rejected status write can only be logged, and it blocks nothing.
  */
 export type WriteScope = "children" | "effect" | "status";
 

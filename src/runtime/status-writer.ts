@@ -54,7 +54,7 @@ interface StatusWriteOptions<T extends WithStatus> {
   readonly resource: Resource;
   readonly fieldManager: string;
   readonly cache: StatusCache<T>;
-  /** A tracker of the scope `status`. The write ends it. */
+  /** The tracker of rejected writes for the scope `status`. `writeStatus` calls its `end` method. */
   readonly writes: WriteTracker;
   readonly signal: AbortSignal;
 }

@@ -1,6 +1,6 @@
 /**
  * Reads the Kubernetes events that explain why a child does not come up. Kubernetes reports these causes in no field of
- * the object. The functions that interpret events take those of one object, newest first.
+ * the object. The functions that interpret events take the events of one object, newest first.
  */
 import type { CoreV1Event } from "@kubernetes/client-node";
 import type { KubeClient } from "../kube/client/client.ts";

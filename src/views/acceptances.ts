@@ -13,13 +13,14 @@ export const actionDescriptions: Record<AcceptedAction, string> = {
 
 export interface OfferedAcceptance {
   readonly action: AcceptedAction;
-  /** The value of the annotation. */
+  /** The value to which the accept annotation must be set. */
   readonly value: string;
 }
 
 /**
- * Returns the acceptances that the operator currently requests. Setting the annotation to any other value would accept
- * the next loss before the user has seen it. Requests for an earlier generation of the spec are ignored.
+ * Returns the acceptances (the user's consent to a risky action or a loss) that the operator currently requests.
+ * Setting the accept annotation to any other value would accept the next loss before the user has seen it. Requests for
+ * an earlier generation of the spec are ignored.
  * @param explainedBy limits the result to the acceptances of one failed check or condition
  */
 export function offeredAcceptances({ metadata, status }: JetCluster, explainedBy?: string): OfferedAcceptance[] {

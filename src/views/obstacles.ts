@@ -44,7 +44,10 @@ export function findObstacles(cluster: JetCluster): Obstacle[] {
   ];
 }
 
-/** Returns all other conditions that report a problem, including those that a newer operator adds. */
+/**
+ * Returns the conditions that report a problem but that `findObstacles` does not cover, including those that a newer
+ * operator adds.
+ */
 export function findRisks({ status }: JetCluster): Condition[] {
   const hasHighQuorum = ({ type }: Condition) => type === "QuorumMet" && status?.quorum?.neededBy !== undefined;
   return (status?.conditions ?? [])

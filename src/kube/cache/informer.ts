@@ -14,7 +14,7 @@ export interface InformerOptions<T> {
   readonly labelSelector?: string | undefined;
   /** If true, the informer counts as synced even if the operator is not permitted to read the resource anywhere. */
   readonly optional?: boolean | undefined;
-  /** See ReflectorOptions. */
+  /** Removes unused fields from each object before it is cached. */
   readonly drop?: DropFields | undefined;
   /**
    * Called after the store has changed. An exception terminates the process, because a change must not be lost
@@ -23,7 +23,7 @@ export interface InformerOptions<T> {
   readonly onChange?: ((change: StoreChange<T>) => void) | undefined;
   readonly observer?: ReflectorObserver | undefined;
   readonly clock?: Clock | undefined;
-  /** See ReflectorOptions. */
+  /** A watch is reopened after this long without data. */
   readonly silenceMillis?: number | undefined;
 }
 

@@ -61,8 +61,8 @@ const watchSeconds = { least: 300, spread: 300 };
 /** If the server has not ended the watch this long after the requested timeout, the connection is considered dead. */
 const graceMillis = 5_000;
 /**
- * client-go's maximum is 30 s. With only a dozen watches, a shorter one adds no real load on the API server and
- * recovers sooner.
+ * The delays before a failed list or watch is retried. client-go's maximum is 30 s. With only a dozen watches, a
+ * shorter maximum adds no real load on the API server and recovers sooner.
  */
 const backoffLimits = { firstMillis: 800, maxMillis: 10_000 };
 /** A watch that lasted this long was healthy and resets the backoff. */
@@ -136,8 +136,8 @@ async function listAll(options: ReflectorOptions, signal: AbortSignal): Promise<
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
 
 /**
- * The last two objects of each reflector, for structure sharing. Two are kept because Services and policies alternate
- * between two shapes.
+ * The last two objects of each reflector, with which the next object shares its equal parts to save memory. Two are
+ * kept because the listed Services, and likewise the policies, alternate between two shapes.
  */
 const lastReceived = new WeakMap<ReflectorOptions, readonly KubeObject[]>();
 

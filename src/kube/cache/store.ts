@@ -16,8 +16,8 @@ export interface Lister<T> {
   ownedBy(uid: string): T[];
   /**
    * Returns the objects for which the index function returns this value. The first call builds the index, and the store
-   * then maintains it, so controllers that share a store can each bring their own. The function identifies the index
-   * and must therefore be a constant.
+   * then maintains it, so controllers that share a store can each bring their own index. The function identifies the
+   * index and must therefore be a constant.
    */
   byIndex(index: IndexFunction, value: string): (T & KubeObject)[];
   list(namespace?: string): T[];

@@ -31,7 +31,8 @@ export function parseWithoutManagedFields(text: string): unknown {
   } catch {
     // Parsing the original text below reports the real error, if there is one.
   }
-  // A user's own field is also named `managedFields`, so parse the original text.
+  // Either the text is invalid, or the pattern also removed a user's own field named `managedFields`. Parse the
+  // original text instead.
   return JSON.parse(text);
 }
 

@@ -1,11 +1,14 @@
-/** Matches an escaped backslash too, so that the letters after it are not mistaken for an escape sequence. */
+/**
+ * Matches the characters in JSON text that the YAML parser rejects or changes. It matches an escaped backslash too, so
+ * that the letters after it are not mistaken for an escape sequence.
+ */
 const unsafeInYaml = /\\\\|\\ud[89a-f][\da-f]{2}|[\u007f-\u009f\u2028\u2029\ufffe\uffff]/g;
 
 /**
  * Serializes a request body as JSON that is also valid YAML, because the API server parses the body of a server-side
  * apply as YAML. That parser rejects or changes some characters that JSON allows, and they can reach status through the
- * names and errors of users' jobs. They are escaped. Half of a surrogate pair has no valid escape, so it becomes the
- * replacement character, as it does in the API server's JSON parser.
+ * names and errors of users' jobs. These characters are escaped. Half of a surrogate pair has no valid escape, so it
+ * becomes the replacement character, as it does in the API server's JSON parser.
  */
 export function serializeRequestBody(body: unknown): string {
   return JSON.stringify(body).replace(unsafeInYaml, (match) => {

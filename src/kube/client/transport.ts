@@ -121,8 +121,8 @@ export async function openStream(
 async function open(deps: TransportDependencies, request: HttpRequest, options: OpenOptions): Promise<IncomingMessage> {
   const what = `${request.method} ${request.path}`;
   const route = await deps.connection.route();
-  // Check leadership immediately before sending, because the lease may have expired while waiting for a permit or a
-  // retry.
+  // Check leadership immediately before sending, because the lease may have expired while waiting for a free request
+  // slot or for a retry.
   if (options.mayWrite && !options.mayWrite()) throw new NotLeaderError(what);
   const headers = {
     ...route.headers,

@@ -17,8 +17,8 @@ interface Series {
 }
 
 /**
- * These limits keep all events of a rolling update of 30 members, job by job. client-go's limits (25, 5 minutes, 10)
- * would drop most of them.
+ * These limits keep all events of a rolling update of 30 members, including the events for each job. client-go's limits
+ * (a burst of 25, then one event every 5 minutes, and 10 similar messages) would drop most of them.
  */
 const burst = 100;
 const refillMillis = 30_000;

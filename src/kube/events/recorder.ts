@@ -47,8 +47,8 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
   let writing: Promise<void> | undefined;
   const dropped = (event: EventRecord, why: string) => options.onDropped?.(event, why);
   const writeAll = async () => {
-    // Yield first, so that this function cannot finish before its promise is assigned to `writing`. Dropping an event
-    // awaits nothing.
+    // Yield first, so that this function cannot finish before its promise is assigned to `writing`. That could
+    // otherwise happen if every queued event is dropped, because dropping awaits nothing.
     await null;
     for (let event = queue.shift(); event; event = queue.shift()) {
       const decision = decide(event);

@@ -24,9 +24,9 @@ export interface LeaderElectionOptions {
 }
 
 /**
- * Elects one writer among several processes by using a Lease. This alone is not fencing. Safety depends on three
- * things: `mayWrite` turns false before another replica can lead, it is checked before every write, and destructive
- * writes have preconditions.
+ * Elects one writer among several processes by using a Lease. A Lease alone does not keep a former leader from writing.
+ * Safety depends on three things: `mayWrite` turns false before another replica can lead, it is checked before every
+ * write, and destructive writes have preconditions.
  */
 export interface LeaderElection {
   /** Reads the lease to establish the baseline for `followsAnother`. Never throws. */

@@ -114,8 +114,8 @@ class KubeLeaseHolder implements LeaseHolder {
 
   async renew(call: CallOptions): Promise<boolean> {
     if (this.#held && (await this.#tryWrite(this.#changes.renewed(this.#held), call))) return true;
-    // The lease changed, either through another replica or through an own renewal whose response was lost. Read it
-    // again.
+    // The lease changed, either through another replica or through a renewal by this process whose response was lost.
+    // Read it again.
     return this.acquire(call);
   }
 

@@ -24,8 +24,8 @@ export interface LeaseRecord {
 }
 
 /**
- * The record never compares the lease's timestamps with local time, because the clocks of two machines may differ by
- * days.
+ * Creates an empty record of the lease. The record never compares the lease's timestamps with local time, because the
+ * clocks of two machines may differ by days.
  */
 export function createLeaseRecord(clock: Clock): LeaseRecord {
   let spec: LeaseSpec = {};

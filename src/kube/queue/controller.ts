@@ -24,7 +24,7 @@ export interface ReconcileResult {
  */
 export type Reconcile = (key: string, signal: AbortSignal) => Promise<ReconcileResult>;
 
-/** For the conventional `controller_runtime_*` metrics. */
+/** Hooks for the conventional `controller_runtime_*` metrics. */
 export interface ControllerObserver extends WorkqueueObserver {
   reconciled(result: "success" | "requeue_after" | "error" | "conflict", seconds: number): void;
   activeWorkers(workers: number): void;
@@ -108,7 +108,8 @@ async function reconcileKey(
     return "requeue_after";
   } catch (error) {
     queue.addRateLimited(key);
-    // Another client wrote first. This is not a failure, and the key is simply retried.
+    // Another client wrote first, or this process is no longer the leader. This is not a failure, and the key is simply
+    // retried.
     if (error instanceof ConflictError || error instanceof NotLeaderError) return "conflict";
     if (!signal.aborted) options.onError(key, error);
     return "error";

@@ -28,7 +28,6 @@ export function createRateLimiter(options: RateLimiterOptions = {}): RateLimiter
     failed(key) {
       const before = failures.get(key) ?? 0;
       failures.set(key, before + 1);
-      // Cap the exponent so that the product cannot become Infinity times 0. 2^30 is far above any maximum.
       const wait = exponentialDelay(baseMillis, before, maxMillis);
       return wait * (1 - 0.25 * random());
     },

@@ -25,12 +25,12 @@ import { firstStep, type Rule, requires, unlessDeleting, withRepair } from "./ru
 import { deleteSurplusClaim } from "./scaling/surplus-pvcs.ts";
 import { done, type Step } from "./step/step.ts";
 
-/** The whole order of the planner's decisions. The first rule that returns a step wins. */
+/** All rules of the planner, in the order in which they are evaluated. The first rule that returns a step wins. */
 const rules: readonly Rule[] = [
   // A deletion has a deadline. Until then, it lets the later rules stop the cluster gracefully.
   finishDeletion,
   // The preconditions. An unreadable ledger is no reason to remove the finalizer of a cluster that has state, so a
-  // deletion waits for it too, until its deadline.
+  // deletion also waits for a readable ledger, until its deadline.
   unlessDeleting(requires(notPaused)),
   unlessDeleting(requires(namesFree)),
   requires(ledgerReadable),

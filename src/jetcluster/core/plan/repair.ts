@@ -25,8 +25,8 @@ import { type Step, waitOrBlocked } from "./step/step.ts";
 
 /**
  * Handles pods that cannot run. Any step that waits for all members would wait for such a pod, possibly forever, so
- * they are all handled here. The pod gets a corrected template, is replaced if its template is outdated, or is removed
- * if it is no longer wanted.
+ * such pods are handled here for every operation. The pod gets a corrected template, is replaced if its template is
+ * outdated, or is removed if it is no longer wanted.
  * @param step the step that would be taken without a repair
  */
 export function repair(context: LedgerContext, step: Step): Step | undefined {
@@ -46,7 +46,8 @@ export function repair(context: LedgerContext, step: Step): Step | undefined {
 }
 
 /**
- * If no pod runs, nothing else is possible, so a repair also takes precedence over a step that is blocked on the user.
+ * Whether a repair may replace the step. It may replace any wait. If no pod runs, only a repair can make progress, so
+ * it may also replace a step that is blocked on the user.
  */
 function isStalled(context: ClusterContext, step: Step): boolean {
   const needsNoMembers = isStopRequested(context) && !keepsStateWhenStopped(context);
@@ -83,7 +84,7 @@ function correctTemplate(context: LedgerContext): Step | undefined {
 /**
  * Replaces a failing pod that has an outdated template. Outside a rolling update, outdated pods are left alone until
  * the user requests a change. The exception is an update whose remainder waits for a maintenance window: an engine that
- * restarts reads the new configuration, which may name classes that its pod does not have.
+ * restarts inside an outdated pod reads the new configuration, which may name classes that the old pod does not have.
  */
 function replaceOutdated(context: LedgerContext): Step | undefined {
   const { changing } = context.ledger;
@@ -128,9 +129,10 @@ function onlyIfEffect(step: Step): Step | undefined {
 }
 
 /**
- * Whether a repair may interrupt a start. Once members may be active, the start cannot be rolled back and would wait
- * for a pod that cannot run. A repair is not allowed while an archive is being restored, or while a PASSIVE transition
- * is pending, because a rolling update would attribute that state to the user.
+ * Whether a repair may interrupt a start. Once members may be active, the start cannot be rolled back and, without a
+ * repair, would wait forever for a pod that cannot run. A repair is not allowed while an archive is being restored, or
+ * while a PASSIVE transition is pending, because a rolling update would assume that the user had made the cluster
+ * PASSIVE.
  */
 function mayInterruptStart(context: ClusterContext, { lossless, archive, step }: StartOperation): boolean {
   const isRestoring = archive !== undefined && step !== "Releasing";

@@ -1,3 +1,5 @@
+/** The type of a planner rule, and the functions that combine rules into the planner's ordered list. */
+
 import { type ClusterContext, hasLedger, type LedgerContext } from "../model/cluster-context.ts";
 import type { Gate } from "./checks/gates.ts";
 import { repair } from "./repair.ts";

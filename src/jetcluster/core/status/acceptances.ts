@@ -7,7 +7,10 @@ import { resumeBlocker } from "../plan/checks/resume.ts";
 import type { Assessment } from "./assessment.ts";
 import { reportedLoss } from "./conditions/state-lost.ts";
 
-/** Lists what the user can accept now, each with the failed check or the condition that explains it. */
+/**
+ * Builds `status.acceptances`: the risky actions and losses that the user can accept now by setting the accept
+ * annotation. Each entry names the failed check or the condition that explains it.
+ */
 export function acceptancesStatus(assessment: Assessment): Pick<JetClusterStatus, "acceptances"> {
   const offers = [
     ...assessment.blockers.map(({ check, accepts = [] }) => [check, accepts] as const),

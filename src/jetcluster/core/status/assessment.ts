@@ -52,7 +52,10 @@ export function assess(observed: Observation, planned: Step): Assessment {
   };
 }
 
-/** Without a ledger, the status keeps its previous quorum base, because it is the last record of it. */
+/**
+ * Without a ledger, the status keeps its previous quorum base (the size from which majorities are computed), because
+ * the status is then the only record of that size.
+ */
 function currentQuorum(context: ClusterContext): Assessment["quorum"] {
   const base = context.ledger?.quorumBase ?? context.cluster.status?.quorum?.base;
   return base === undefined ? undefined : requiredQuorum(base, context);

@@ -49,8 +49,8 @@ function refreshDaily(before: string | undefined, now: Millis): string {
 type JobStatusEntry = NonNullable<JetClusterStatus["jobs"]>[number];
 
 /**
- * Returns the reported jobs that the engine no longer lists although they had not ended. Each stays in the status until
- * the ledger records it, and for as long as that record exists.
+ * Returns the reported jobs that the engine no longer lists although they had not ended. Such a job is shown as UNKNOWN
+ * until the ledger records it as vanished, and as vanished for as long as that record exists.
  */
 function missingJobEntries({ context, ledger, cluster }: Assessment): JobStatusEntry[] {
   // Without a ledger, the status is the only record of these jobs. Keep them, so that the rebuilt ledger can record
@@ -79,7 +79,10 @@ export function unlistedJobs(assessment: Assessment): readonly Pick<MissingJob, 
   return (cluster.status?.jobs ?? []).filter(({ id, status }) => status !== vanishedStatus && !jobById(context, id));
 }
 
-/** A different cluster ID means a loss that is about to be either recorded or ruled out. */
+/**
+ * Whether the job list is known and comes from the cluster that the ledger records. A different cluster ID means a loss
+ * that is about to be either recorded or ruled out.
+ */
 function isListFromThisCluster({ context: { jobs }, ledger }: Assessment): boolean {
   if (!jobs?.known) return false;
   return jobs.clusterId === undefined || ledger?.clusterId === undefined || jobs.clusterId === ledger.clusterId;
@@ -112,8 +115,9 @@ function jobStatus(job: JobFacts): JobStatusEntry {
 }
 
 /**
- * Omits the entry counts unless entries were lost, because they change with each comparison. For a job that is not
- * running, only a loss is reported.
+ * Reports whether the job's snapshot is complete. The counts of emitted and stored entries are omitted unless entries
+ * were lost, because they change with each snapshot that is checked. For a job that is not running, only a loss is
+ * reported.
  */
 function snapshotFields({ completeness, status }: JobFacts): Pick<JobStatusEntry, "snapshot"> {
   if (completeness.kind === "Small" || (status !== "RUNNING" && completeness.kind !== "Incomplete")) return {};

@@ -11,8 +11,9 @@ import type { JobFacts, Observation, SnapshotCompleteness } from "../model/obser
 import type { ConditionResult } from "./condition-result.ts";
 
 /**
- * Returns whether the jobs in the status are still valid. After an operator restart or a master change there is only
- * one job list, and two are needed. Until the second arrives, the status stays as it is if the first list matches it.
+ * Returns whether the jobs in the status are still valid. After an operator restart or a master change the job list has
+ * been read only once, and a second read must confirm it. Until then, the jobs in the status are kept if they match the
+ * first read.
  */
 export function jobsMatchPreviousStatus({ jobs, cluster }: Observation, ledger: Ledger | undefined): boolean {
   if (jobs?.known !== false || !jobs.unconfirmed || !ledger) return false;
@@ -35,8 +36,9 @@ export function previousCondition({ status }: JetCluster, type: string): Conditi
 }
 
 /**
- * Fills in snapshot completeness from the previous status, because the comparisons are lost when the operator restarts.
- * The earlier findings, especially losses, apply until the new process has compared enough snapshots.
+ * Fills in snapshot completeness from the previous status, because the comparisons of emitted and stored snapshot
+ * entries are held in memory and lost when the operator restarts. The earlier findings, especially losses, apply until
+ * the new process has compared enough snapshots.
  */
 export function withPreviousCompleteness(observation: Observation): Observation {
   const { jobs, cluster, now } = observation;

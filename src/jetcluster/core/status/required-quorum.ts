@@ -12,8 +12,9 @@ export interface Quorum {
 }
 
 /**
- * A protected job keeps the quorum of the largest cluster that it has seen, and Hazelcast's protection of data structures
- * has a minimum of its own. Either can be more than a majority of the cluster.
+ * Computes how many members the cluster needs, for `status.quorum`. A job with split-brain protection keeps the quorum
+ * of the largest cluster that it has seen, and Hazelcast's protection of data structures has a minimum of its own.
+ * Either can be more than a majority of the cluster.
  */
 export function requiredQuorum(base: number, context: ClusterContext): Quorum {
   const { jobs, cluster, config } = context;

@@ -36,10 +36,11 @@ function readyEvent(before: JetClusterStatus | undefined, after: JetClusterStatu
   const now = findCondition(after, "Ready");
   const then = findCondition(before, "Ready");
   if (!now || now.reason === "Reconciling" || (now.status === then?.status && now.reason === then.reason)) return;
-  // The CreateStatefulSet event already reports this.
+  // The CreateStatefulSet event already reports that a new cluster is forming.
   if (!then && now.reason === "Forming") return undefined;
   const causedByOperator = after.operation !== undefined || routineWaitReasons.includes(now.reason);
-  // The StateLost condition has already caused a warning for this.
+  // Ready is True with another reason only after a loss of state, for which the StateLost condition has already caused
+  // a warning.
   if (now.status === "True" && now.reason !== "Ready") return undefined;
   const expected = now.status === "True" || then === undefined || causedByOperator;
   return { type: expected ? "Normal" : "Warning", reason: now.reason, message: now.message };

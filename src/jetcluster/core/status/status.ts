@@ -155,7 +155,10 @@ function commandField({ context }: Assessment, { check, ...blocker }: Blocker): 
   return command === undefined || command.length > statusLimit.text ? {} : { command };
 }
 
-/** If the text contains an accept command and the annotation has an ineffective value, appends that value. */
+/**
+ * If the text contains an accept command and the accept annotation is set to a value that accepts nothing, appends a
+ * note with that value.
+ */
 function withIneffectiveAcceptanceNote({ context }: Assessment, text: string): string {
   if (!text.includes(`${annotation.accept}=`)) return text;
   const given = ineffectiveAcceptance(context);
@@ -239,8 +242,8 @@ function operationStatus(assessment: Assessment): Pick<JetClusterStatus, "operat
 }
 
 /**
- * Derives the step name from the planned effect, because the ledger does not record the job steps of a membership
- * change.
+ * Derives the step name from the planned effect, because the ledger does not record whether a membership change is
+ * suspending jobs, refreshing their quorum or resuming them.
  */
 function jobStepName({ ledger, step }: Assessment): string | undefined {
   if (!ledger?.changing || step.kind !== "effect") return undefined;

@@ -1,3 +1,8 @@
+/**
+ * Suspends jobs before an operation disrupts them, refreshes their split-brain quorum while they are suspended, and
+ * resumes them afterward.
+ */
+
 import type { SuspendedJob } from "../../ledger/job-schemas.ts";
 import { suspendedJobs } from "../../ledger/ledger.ts";
 import { recordMembershipChange } from "../../ledger/transitions.ts";
@@ -70,7 +75,10 @@ export function suspendBeforeMemberLeaves(
   return planEffect(context, { kind: "WriteLedger", ledger: next }, "jobs are suspended before members leave");
 }
 
-/** @returns undefined when every job in the ledger's list is suspended, has ended or is skipped */
+/**
+ * Suspends the next of the jobs that the ledger lists for suspension.
+ * @returns undefined when every job in the ledger's list is suspended, has ended or is skipped
+ */
 export function suspendListedJobs(
   context: LedgerContext,
   size: number,
@@ -130,10 +138,10 @@ export function refreshNextQuorum(context: LedgerContext, size: number): Step | 
 
 /**
  * Resumes the next job that the operator suspended. The caller has checked that the members form one complete, safe
- * view.
- * A job that the engine has suspended because of a damaged snapshot is left alone, because it would be suspended again
- * immediately, every time. A resumed job that does not reach RUNNING, for example because of an unavailable source or
- * its quorum, is not waited for, because the operation would block any fix. The JobsHealthy condition reports it.
+ * view. A job that the engine has suspended because of a damaged snapshot is left alone, because the engine would
+ * suspend it again after every resume. A resumed job may not reach RUNNING, for example because its source is
+ * unavailable or its quorum is not met. The operator does not wait for such a job, because the unfinished operation
+ * would block any fix. The JobsHealthy condition reports the job instead.
  * @param isSkipped selects jobs that are being suspended but are not waited for. The caller records them.
  */
 export function resumeNextJob(
@@ -163,7 +171,10 @@ function listed(context: LedgerContext) {
   return suspendedJobs(context.ledger).map((job) => ({ job, facts: jobById(context, job.id) }));
 }
 
-/** In these states, the engine acknowledges a resume request but ignores it (observed on real engines). */
+/**
+ * Whether the job is being suspended. In these states, the engine acknowledges a resume request but ignores it
+ * (observed on real engines).
+ */
 function isBeingSuspended({ status }: JobFacts): boolean {
   return status === "COMPLETING" || status === "SUSPENDED_EXPORTING_SNAPSHOT";
 }

@@ -65,10 +65,11 @@ export function bootstrap(context: ClusterContext): Step | undefined {
 }
 
 /**
- * Rebuilds the ledger of a deleted StatefulSet. If it was deleted in the middle of a stop with an archive, the members
- * may be PASSIVE and the jobs suspended by the operator. Both are undone as at the end of a start. The cluster ID will
- * show whether the next members still have the state that is newer than the archive. If no ID is known, that state was
- * lost earlier, or its fate cannot be determined.
+ * Rebuilds the ledger of a deleted StatefulSet. If the StatefulSet was deleted in the middle of a stop with an archive,
+ * the members may be PASSIVE and the jobs suspended by the operator. The cluster is then made ACTIVE and the jobs are
+ * resumed, as at the end of a start. The cluster ID will show whether the next members still have the state that is
+ * newer than the archive. If no cluster ID is known, that state was lost earlier, or there is no way to tell whether it
+ * survived.
  */
 function rebuildLedger(context: ClusterContext, recovered: RecoveredState, start: ReopenOptions): Ledger {
   const alive = context.pods.some((pod) => !pod.terminating);
@@ -101,8 +102,8 @@ function recreateFromVolumes(context: ClusterContext, recovered: RecoveredState,
 }
 
 /**
- * Recreates a cluster that was stopped with an archive. It becomes a stopped cluster again and is started like any
- * other.
+ * Recreates a cluster that was stopped with an archive. It is first recorded as stopped again, and then goes through
+ * the normal start.
  */
 function recreateStopped(context: ClusterContext, recovered: RecoveredState, start: ReopenOptions): Step {
   const missing = firstBlocker(context, [archiveVolumeExists]);
@@ -113,9 +114,9 @@ function recreateStopped(context: ClusterContext, recovered: RecoveredState, sta
 }
 
 /**
- * Waits for the first view that contains all members. Clients are blocked until then, so the size can still change in
- * both directions. Once that view exists, it is recorded first, whatever the spec says by now. From then on, members
- * leave one at a time.
+ * Waits for the first view (the member list that a member reports) that contains all members. Clients are blocked until
+ * then, so the size can still change in both directions. Once that view exists, it is recorded first, whatever the spec
+ * says by now. From then on, members leave one at a time.
  */
 export function continueBootstrap(context: LedgerContext, operation: FormOperation): Step {
   const blocker = healthy(context);
@@ -137,15 +138,15 @@ export function continueBootstrap(context: LedgerContext, operation: FormOperati
 }
 
 /**
- * For a cluster without history, the identity is recorded in the same write, because there is nothing to compare it
- * with.
+ * Records that the cluster has formed. If the ledger knows of no earlier cluster, the cluster's identity (its ID and
+ * member UUIDs) is recorded in the same write, because there is no earlier identity to compare it with.
  */
 function finishBootstrap(context: LedgerContext, { to }: FormOperation): Step {
   const { ledger, jobs } = context;
   const wasRecorded = [ledger.formedSize, ledger.clusterId, ledger.members].some((fact) => fact !== undefined);
   const hasHistory = wasRecorded || hasLoss(context, "Unsaved", "Total");
-  // The cluster ID arrives with the second read of the job list, about a second later. If the jobs cannot be read at
-  // all, do not wait for them.
+  // The cluster ID is known only once a second read has confirmed the job list, about a second after the first read. If
+  // the jobs cannot be read at all, do not wait for them.
   const unconfirmedJobs =
     !hasHistory && jobs?.known === false && jobs.unconfirmed && firstBlocker(context, [jobsKnown]);
   if (unconfirmedJobs) return waitOrBlocked(unconfirmedJobs);

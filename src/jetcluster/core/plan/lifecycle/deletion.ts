@@ -11,8 +11,8 @@ import { planEffect } from "../step/effect.ts";
 import { done, type Step, waitFor } from "../step/step.ts";
 
 /**
- * Adds or removes the finalizer. A cluster has it only if a deletion can preserve its state. Any other cluster is
- * deleted immediately.
+ * Adds or removes the finalizer. A cluster has the finalizer only if it keeps its state when stopped and
+ * `deletion.graceful` is set. Without the finalizer, it is deleted immediately.
  */
 export function syncFinalizer(context: ClusterContext): Step | undefined {
   const { cluster } = context;

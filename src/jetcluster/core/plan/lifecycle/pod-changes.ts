@@ -11,8 +11,8 @@ import { fullRestart } from "./restart.ts";
 
 /**
  * Applies a changed pod spec, with either a full restart or a rolling update. If maintenance windows are configured,
- * the change begins only inside one of them. An edit that will be refused is refused immediately, so that the user does
- * not find out at night.
+ * the change begins only inside one of them. If the operator would refuse the edit, it does so immediately, so that the
+ * user does not learn of the refusal only when the window opens.
  */
 export function changePods(context: LedgerContext): Step | undefined {
   const change = pendingPodChange(context);
@@ -48,15 +48,16 @@ function pendingPodChange(context: LedgerContext): PodChange | undefined {
 }
 
 /**
- * Outside a maintenance window, only the pods that could not run received the new template. This updates the others.
+ * Updates the pods that still have the old template. They are left over from an update outside the maintenance windows,
+ * which gives the new template only to pods that cannot run.
  */
 function finishRollout(context: LedgerContext): Step | undefined {
   return context.cluster.spec.maintenanceWindows?.length ? updateRemainingPods(context) : undefined;
 }
 
 /**
- * Whether the change replaces only working members. Otherwise either no pod changes, or a failing pod gets a template
- * that it may need, which counts as a repair.
+ * Whether the change replaces only working members. It is false if no pod changes. It is also false if a pod is
+ * failing, because that pod may need the new template, so the change counts as a repair.
  */
 export function replacesOnlyWorkingMembers(context: ClusterContext): boolean {
   const replaces = context.pods.some((pod) => pod.templateHash !== context.templateHash);

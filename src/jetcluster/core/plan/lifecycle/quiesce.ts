@@ -1,3 +1,9 @@
+/**
+ * The middle part of a lossless stop. It quiesces the cluster, which means putting it into the PASSIVE state
+ * (NO_MIGRATION if a job is stuck), and then saves the archive or stops the members. It aborts the stop if that is no
+ * longer safe or requested.
+ */
+
 import { formatAllMembers } from "../../../../lib/format.ts";
 import type { StopOperation } from "../../ledger/operation.ts";
 import { beginStopAbort, enterHalting } from "../../ledger/stop-transitions.ts";
@@ -64,7 +70,10 @@ export function quiesce(context: LedgerContext, operation: StopOperation): Step 
   );
 }
 
-/** The copy may mix data from before and after a change. */
+/**
+ * Fails the save if the cluster left PASSIVE during it, because the archive may then mix data from before and after a
+ * write.
+ */
 const leftPassiveState: Blocker = {
   check: "SaveFailed",
   observed: "the cluster did not stay PASSIVE while it was saved",
@@ -100,8 +109,8 @@ function abortQuiescedStop(context: LedgerContext, why: Blocker | undefined): St
 }
 
 /**
- * Returns the step that undoes the stop. If PASSIVE was never requested, it can neither take effect late nor keep the
- * master from starting jobs.
+ * Returns the step that undoes the stop. Reactivating is needed only if the stop uses PASSIVE, because a PASSIVE
+ * request can take effect late or keep the master from starting jobs.
  */
 function rollbackStep(operation: Pick<StopOperation, "busy">): "Reactivating" | "ResumingJobs" {
   return quiescedState(operation) === "PASSIVE" ? "Reactivating" : "ResumingJobs";

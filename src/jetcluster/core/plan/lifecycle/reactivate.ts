@@ -13,10 +13,10 @@ import { planEffect } from "../step/effect.ts";
 import { type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 
 /**
- * Returns the cluster to ACTIVE after an aborted stop, including a requested PASSIVE that takes effect late. After the
+ * Returns the cluster to ACTIVE after an aborted stop, even if the stop's PASSIVE request takes effect late. After the
  * engine has rejected a PASSIVE request, the master starts no job until the state changes, whatever state it reports
- * (observed on real engines, docs/decisions/0040-refused-passive.md). The state is therefore changed once here, and
- * changed back in the next step.
+ * (observed on real engines, docs/decisions/0040-refused-passive.md). The state is therefore changed to NO_MIGRATION
+ * here, and back to ACTIVE in the next step.
  */
 export function reactivate(context: LedgerContext): Step {
   const members = context.members.filter((member) => member.known);
@@ -53,7 +53,7 @@ export function ensureActive(context: ClusterContext): Step | undefined {
 
 /**
  * Undoes a PASSIVE request that was abandoned but took effect after the jobs' last snapshots (observed on real
- * engines). That can happen just after the stop was aborted, while the next one is being prepared. Any other PASSIVE
+ * engines). That can happen just after the stop was aborted, while the next stop is being prepared. Any other PASSIVE
  * state was set by the user and is left alone.
  */
 export function undoLatePassive(context: LedgerContext): Step | undefined {

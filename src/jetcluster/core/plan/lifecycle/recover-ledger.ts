@@ -17,9 +17,9 @@ import { planEffect } from "../step/effect.ts";
 import { done, type Step } from "../step/step.ts";
 
 /**
- * Rebuilds a ledger annotation that was removed or damaged manually, from the StatefulSet, the pods, the status and the
- * PVCs. If there are no replicas and nothing can be recovered, the cluster has never run and is bootstrapped from the
- * beginning.
+ * Rebuilds the ledger, the operator's record in an annotation of the StatefulSet, after it was removed or damaged
+ * manually. The sources are the StatefulSet, the pods, the status and the PVCs. If there are no replicas and nothing
+ * can be recovered, the cluster has never run and is bootstrapped from the beginning.
  */
 export function recoverLedger(context: ClusterContext): Step | undefined {
   if (context.ledger) return undefined;
@@ -47,7 +47,7 @@ export function recoverLedger(context: ClusterContext): Step | undefined {
  */
 function ledgerFromRecoveredState(context: ClusterContext, recovered: RecoveredState, start: ReopenOptions): Ledger {
   const lossless = keepsStateWhenStopped(context);
-  // Like any stopped cluster, it starts from its archive, whatever its mode is now.
+  // A cluster that was stopped with an archive starts from that archive, whatever `losslessRestart.mode` is now.
   if (recovered.stopped) return reopenStopped(recovered, true, start);
   if (context.statefulSet?.replicas === 0 && (lossless || isStopRequested(context))) {
     return reopenStopped(recovered, keepsStateOnMemberVolumes(context), start);

@@ -27,8 +27,8 @@ export function fullRestart(context: LedgerContext): Step {
 }
 
 /**
- * Records the submit-again acceptance before the stop, because the stop may need another acceptance in the same
- * annotation.
+ * Records in the ledger that the user has accepted resubmitting the jobs (`submit-again`). This happens before the
+ * stop, because the stop may need another acceptance, which would replace this one in the accept annotation.
  */
 function recordResubmitAcceptance(context: LedgerContext): Step | undefined {
   const { version } = context.engine;

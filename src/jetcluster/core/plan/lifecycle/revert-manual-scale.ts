@@ -32,7 +32,7 @@ function revertManualScale(context: LedgerContext, expected: number): Step {
     const message = `the StatefulSet was scaled manually to ${replicas}: the scale-up ends at that size`;
     return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
   }
-  // With no members left, no view can be split. Otherwise the remaining members must agree first.
+  // With no members left, no view can be split. Otherwise the remaining members must first agree on one view.
   const blocker =
     replicas > 0
       ? firstBlocker(context, remainingMembersGates(ledger))
@@ -55,7 +55,10 @@ function isScaleUpReverted({ changing, formedSize }: Ledger, replicas: number): 
   return changing !== undefined && formedSize !== undefined && replicas >= formedSize;
 }
 
-/** A cluster that is stopping, or returning from an aborted stop, may be PASSIVE because the operator made it so. */
+/**
+ * Returns the checks that the remaining members must pass before the size is reverted. They do not require ACTIVE
+ * during a stop or its rollback, because the operator itself may have made the cluster PASSIVE.
+ */
 function remainingMembersGates({ operation }: Ledger): readonly Gate[] {
   return operation?.kind === "Stop" ? [...membershipCompleteGates, allPartitionsSafe] : [healthy];
 }
@@ -80,8 +83,8 @@ function scaleToExpected(context: LedgerContext, expected: number): Step {
 }
 
 /**
- * The new members may join at any moment, so `quorumBase` is raised immediately. Removing them again is a separate
- * scale-down.
+ * Records a manual scale-up in the ledger. The new members may join at any moment, so `quorumBase`, the size from which
+ * majorities are computed, is raised immediately. Removing the new members again is a separate scale-down.
  */
 function adoptLargerSize(context: LedgerContext, replicas: number): Step {
   return planEffect(

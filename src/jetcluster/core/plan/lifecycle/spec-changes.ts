@@ -8,14 +8,17 @@ import { isRefusedEdit } from "../step/refused-edit.ts";
 import { blocked, type Step } from "../step/step.ts";
 import { changePods } from "./pod-changes.ts";
 
-/** Scales first and updates pods afterward, so that new members get the same template as all others. */
+/** Scales first and updates pods afterward, so that new members get the same template as the existing members. */
 export function applySpecChanges(context: LedgerContext): Step | undefined {
   const step = resize(context) ?? changePods(context);
   if (!step) return refreshQuorums(context);
   return isRefusedEdit(step) ? (continueDespiteRefusal(context, step) ?? step) : step;
 }
 
-/** A refused edit blocks only itself. A full restart waits too, because the cluster would start at the refused size. */
+/**
+ * Continues the work that does not depend on a refused edit of the spec, such as a rolling update after a refused
+ * resize. A full restart does not continue, because the cluster would start at the refused size.
+ */
 function continueDespiteRefusal(context: LedgerContext, refusal: Step): Step | undefined {
   const isResize = desiredReplicas(context.cluster.spec) !== context.replicas;
   const rollout = isResize && !needsFullRestart(context) ? changePods(context) : undefined;

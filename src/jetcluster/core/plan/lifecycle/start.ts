@@ -41,7 +41,8 @@ function start(context: LedgerContext): Step {
   const versionGate = saved ? versionAccepted(saved) : stoppedJobsVersionMatches;
   const blocker = firstBlocker(context, [allPodsGone, versionGate, ...readable]);
   if (blocker) return waitOrBlocked(blocker);
-  // No member runs, so a template that came with an operator upgrade restarts nothing.
+  // No member runs, so even a template that changed only through an operator upgrade can be written without restarting
+  // a member.
   const { statefulSet, templateHash } = context;
   if (podSpecChanged(context) || (statefulSet?.templateHash ?? templateHash) !== templateHash) {
     const next = recordTemplateVersion(ledger, context.engine.version);
@@ -153,11 +154,12 @@ function restoreRollbackReason(
   if (step === "Releasing") return undefined;
   if (isStopRequested(context)) return "stopping again, as requested";
   const { archive, version = "" } = context.ledger ?? {};
-  // After a rollback, an earlier operator release has written the ledger without the fields that it does not know, so
-  // no restore would succeed.
+  // This happens after the operator was rolled back to an earlier release, which wrote the ledger without the fields
+  // that it does not know, such as `asSnapshots`. No restore would succeed then.
   if (archive && !asSnapshots && minorVersion(version) !== minorVersion(archive.version))
     return "stopping again: the archive was written by another minor version than the members run";
-  // Once this start has finished, only the state of the jobs would be left for a downgrade.
+  // The user has reverted a minor version upgrade. Roll back now, because after this start a downgrade could recover
+  // only the jobs' state, and not the jobs themselves.
   const isUpgradeReverted = asSnapshots && archive && !isOtherMinorVersion(context, archive);
   if (isUpgradeReverted) return "stopping again, to start with the archive's version and restore its jobs";
   const stuck = (incomplete && hasFailingPod(context)) || (step === "Loading" && hasRestoreFailed(context));
@@ -166,7 +168,9 @@ function restoreRollbackReason(
   return "stopping again, to start with the new number of members";
 }
 
-/** While the next attempt runs, only the status remembers that the previous one failed. */
+/**
+ * Whether a restore attempt has failed. While the next attempt runs, only the Stalled condition records the failure.
+ */
 function hasRestoreFailed({ archive, cluster }: ClusterContext): boolean {
   const stalled = cluster.status?.conditions?.find(({ type }) => type === "Stalled");
   return archive?.work?.phase === "Failed" || stalled?.reason === "RestoreFailed";

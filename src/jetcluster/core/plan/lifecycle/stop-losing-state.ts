@@ -25,7 +25,7 @@ export function stopLosingState(context: LedgerContext, because: StopReason, siz
   const blocker = firstBlocker(context, [evictionsBlocked]);
   if (blocker) return waitOrBlocked(blocker);
   const accepted = needsAcceptance ? requiredAcceptValue(context, "lose-data") : undefined;
-  // Accepting this loss also settles any earlier one.
+  // Accepting this loss also clears the record of an earlier total loss.
   const { stateLost: _, ...known } = ledger;
   const stop = { size, lossless: false, because, accepted } as const;
   const next = enterHalting(needsAcceptance ? known : ledger, stop, observationTime(context));
@@ -36,7 +36,10 @@ export function stopLosingState(context: LedgerContext, because: StopReason, siz
   );
 }
 
-/** Also reports jobs with incomplete snapshots, because a lossless mode alone would not save them. */
+/**
+ * Refuses the stop. It also reports jobs with incomplete snapshots, because switching to a lossless mode would not be
+ * enough to save their state.
+ */
 function refuseStop(context: LedgerContext, because: StopReason): Step {
   const snapshots = snapshotsComplete(context);
   const incomplete = snapshots?.check === "SnapshotIncomplete" ? [snapshots] : [];
@@ -58,7 +61,7 @@ function notLossless(context: LedgerContext, because: StopReason): Blocker {
     needed: "a mode that keeps them, or your consent to lose them",
     remedy: `${losslessRemedy}${restart ? "set the changed fields back" : "set suspend: false and replicas to the current size"}; or, to proceed this once and lose them: ${acceptCommand(context, "lose-data")}`,
     accepts: ["lose-data"],
-    // Of the two remedies, offer the command for the one that loses nothing.
+    // Offer the command that switches to Archive mode, which loses nothing, instead of the one that accepts the loss.
     ...(canArchive && {
       command: patchCommand(context.cluster.metadata, { losslessRestart: { mode: "Archive" } }),
     }),

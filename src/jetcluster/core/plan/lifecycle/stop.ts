@@ -46,8 +46,8 @@ export function stop(context: LedgerContext, because: StopReason): Step {
     return stopLosingState(context, because, size);
   }
   if (usesArchive(context)) return stopToArchive(context, because);
-  // After the deadline of a deletion, members would stop without any last snapshot, which is worse than a snapshot
-  // that lacks some entries.
+  // A deletion does not wait for complete snapshots. After its deadline, members would stop without any last snapshot,
+  // which is worse than a snapshot that lacks some entries.
   const { requiresCompleteSnapshots } = stopPolicy(context);
   const reliance = { size, snapshots: "Together" } as const;
   const kept = requiresCompleteSnapshots ? [noUnacceptedSnapshotLoss(reliance)] : [];
@@ -69,7 +69,7 @@ const stopMessageSuffix: Record<StopReason, string> = {
 
 /**
  * A cluster admits no clients before its first complete view, so it has no state yet. However, members may have written
- * their identity to their own volumes, and those must still come back together.
+ * their identity to their own volumes, and such members must still come back together.
  */
 export function hasNothingToLose(context: LedgerContext): boolean {
   const { formedSize, operation } = context.ledger;
@@ -96,8 +96,8 @@ export function continueStop(context: LedgerContext, operation: StopOperation): 
 }
 
 function prepareStop(context: LedgerContext, operation: StopOperation): Step {
-  // No job has been suspended yet, so the stop can be aborted without waiting. The same applies if the user changed the
-  // mode to cancel it.
+  // No job has been suspended yet, so the stop can be aborted without waiting. The same applies if the user changed
+  // `losslessRestart.mode` to cancel the stop.
   return isStopWithdrawn(context) || !usesArchive(context)
     ? finishAbortedStop(context, operation)
     : prepareArchive(context, operation);

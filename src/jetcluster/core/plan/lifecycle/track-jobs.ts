@@ -18,8 +18,9 @@ import { planEffect } from "../step/effect.ts";
 import type { Step } from "../step/step.ts";
 
 /**
- * Handles jobs regardless of other work in progress. A split must be handled without waiting for an operation that the
- * split itself blocks.
+ * Keeps the ledger's records of lost, waiting and resubmitted jobs up to date, and records the user's acknowledgments
+ * of losses. It also suspends jobs on the minority side of a network split. That happens even during an operation,
+ * because the split itself may keep the operation from finishing.
  */
 export function trackJobs(context: LedgerContext): Step | undefined {
   if (hasLoss(context, "Total")) return undefined;
@@ -33,7 +34,10 @@ export function trackJobs(context: LedgerContext): Step | undefined {
   return acceptanceStep ?? trackResubmittedJobs(context) ?? syncJobRecords(context) ?? clearJobsToResubmit(context);
 }
 
-/** A pending start may need the acceptance itself, so only a suspended cluster consumes it here. */
+/**
+ * Records that the user has acknowledged a loss from before the stop. It does so only while `spec.suspend` is set,
+ * because a pending start may need the same acceptance.
+ */
 function acknowledgeWhileSuspended(context: LedgerContext): Step | undefined {
   const acknowledged =
     hasLoss(context, "BeforeStop") && context.cluster.spec.suspend && lossAcknowledgement(context, true);
@@ -43,8 +47,8 @@ function acknowledgeWhileSuspended(context: LedgerContext): Step | undefined {
 }
 
 /**
- * Clears the list of jobs to resubmit, but only with an acceptance that nothing else needs. An acknowledgment of
- * another loss does not apply to these jobs.
+ * Clears the list of jobs to resubmit, once the user has accepted `acknowledge-loss`. The list is kept if the
+ * acceptance is needed for another loss, because it then does not apply to these jobs.
  */
 function clearJobsToResubmit(context: LedgerContext): Step | undefined {
   const { toSubmit } = context.ledger;
@@ -74,8 +78,8 @@ function clearResubmitAcceptance(context: LedgerContext): Step | undefined {
 const unconfirmedStatuses: readonly string[] = ["NOT_RUNNING", "STARTING", "COMPLETING", "FAILED"];
 
 /**
- * Tracks the jobs that another minor version could not take over. They are recognized by name when the user resubmits
- * them.
+ * Removes the jobs that the user has resubmitted from the ledger's `toSubmit` list, matching them by name. The list
+ * holds the jobs that could not be carried over to another minor version of the engine.
  */
 function trackResubmittedJobs(context: LedgerContext): Step | undefined {
   const { toSubmit = [] } = context.ledger;

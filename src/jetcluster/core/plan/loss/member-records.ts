@@ -8,8 +8,9 @@ import type { Step } from "../step/step.ts";
 import { detectTotalLoss } from "./total-loss.ts";
 
 /**
- * Records the members in the ledger whenever all of them are present. Pods that hold no data are left out, so that they
- * neither count as lost later nor delay a backup.
+ * Records the members in the ledger whenever all of them are present. `detectTotalLoss` plans that write, and reports a
+ * total loss if they are a different cluster. Pods that hold no data are left out, so that they neither count as lost
+ * later nor delay a backup.
  */
 export function recordMembers(context: LedgerContext): Step | undefined {
   const isComplete = usesArchive(context)
@@ -28,7 +29,8 @@ export function recordMembersDuringChange(context: LedgerContext): Step | undefi
 
 /**
  * Whether the recorded members need an update. A rolling update replaces every member, so each new one is recorded as
- * it joins. Otherwise knowing half of the members is enough to distinguish one cluster from another.
+ * it joins. During scaling, no update is needed while more than half of the members are recorded, which is enough to
+ * distinguish one cluster from another.
  */
 function tooFewMembersRecorded({ members, ledger: { members: before, changing, formedSize } }: LedgerContext): boolean {
   if (!before || !changing) return false;

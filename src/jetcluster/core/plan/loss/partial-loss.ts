@@ -10,8 +10,9 @@ import { planEffect } from "../step/effect.ts";
 import type { Step } from "../step/step.ts";
 
 /**
- * Records a possible partial loss immediately. Once all members are back, the only remaining evidence is what the
- * engine itself finds missing.
+ * Detects that part of the data may be lost, for example because more members were lost at once than there are
+ * partition backups. The loss is recorded in the ledger immediately, because once all members are back, the only
+ * remaining evidence is what the engine itself finds missing.
  */
 export function detectPartialLoss(context: LedgerContext): Step | undefined {
   const { stopped, operation, changing } = context.ledger;
@@ -19,7 +20,7 @@ export function detectPartialLoss(context: LedgerContext): Step | undefined {
   const isBeingPopulated =
     operation?.kind === "Form" || (operation?.kind === "Start" && operation.step !== "Releasing");
   if (isBeingPopulated || operation?.step === "Halting") return undefined;
-  // Scaling or a rolling update brings new members of its own.
+  // During scaling or a rolling update, new members are expected and do not indicate a restart.
   const replaced = changing ? undefined : restartedWhilePassive(context);
   const message = replaced ?? lostAtOnce(context);
   if (message === undefined) return undefined;
@@ -29,9 +30,9 @@ export function detectPartialLoss(context: LedgerContext): Step | undefined {
 }
 
 /**
- * Like `consumeExistingAcceptance`, for the write that records a new loss. If the user has accepted restoring the archive for an
- * earlier loss, that acceptance stays valid for this one. The engine reveals a loss gradually, and the archive is being
- * checked in the meantime.
+ * Marks the user's current acceptance as used when a new loss is recorded, so that the user is asked about the new
+ * loss. There is one exception: if the user has accepted restoring the archive for an earlier loss, that acceptance
+ * stays valid for the new loss. The engine reveals a loss gradually, and the archive is being checked in the meantime.
  */
 export function consumeEarlierAcceptance(context: LedgerContext) {
   const wasReported = hasLoss(context, "Partial", "VanishedJobs") || isArchiveBeingChecked(context);

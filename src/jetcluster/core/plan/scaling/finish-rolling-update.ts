@@ -9,9 +9,10 @@ import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 
 /**
- * Updates the remaining pods after some pods got a new template because they could not run. The others are replaced one
- * at a time, in a maintenance window if any is configured. A single member is not replaced, because all state would be
- * lost with it. Its template waits (`status.pendingTemplate`) for a change of the spec, which then causes a restart.
+ * Updates the remaining pods after some pods got a new template because they could not run. The remaining pods are
+ * replaced one at a time, in a maintenance window if any is configured. The only member of a cluster is not replaced,
+ * because all state would be lost with it. Its template waits (`status.pendingTemplate`) for a change of the spec,
+ * which then causes a restart.
  * @param base The ledger to record the update in. It is newer than the observed one if a change ends in the same write.
  */
 export function updateRemainingPods(context: LedgerContext, base = context.ledger): Step | undefined {

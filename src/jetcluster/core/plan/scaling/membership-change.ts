@@ -44,7 +44,7 @@ function finishMembershipChange(context: LedgerContext, { suspended, rollout }: 
   const size = context.replicas;
   const jobs = suspended && (refreshNextQuorum(context, size) ?? resumeNextJob(context));
   if (jobs) return jobs;
-  // This is the only place where `quorumBase` decreases, because one safe view of exactly these members has been
+  // `quorumBase` decreases only now, at the end of the change, when one safe view of exactly these members has been
   // observed.
   const next = finishOperation(ledger, size, observationTime(context));
   const continuesRollout = rollout && !isRolloutAbandoned(context) && !nextWindow(context);

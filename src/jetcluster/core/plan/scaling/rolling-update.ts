@@ -38,8 +38,9 @@ export function beginRollingUpdate(context: LedgerContext): Step {
   const healthGates = hasIdlePod
     ? [remainingMembersHealthy]
     : [healthy, ...(revertsSerialization ? [] : [noUnacceptedSnapshotLoss(reliance)])];
-  // Jobs are not listed while half of the members or fewer are present. Only the new template may bring the others
-  // back, or make the jobs readable.
+  // Jobs are not listed while half of the members or fewer are present. The job list is not required then, because the
+  // new template may be the only way to bring the missing members back. The same applies to a template that reverts a
+  // serialization change, which may be the only way to make the jobs readable.
   const jobListGates = revertsSerialization || (hasIdlePod && context.jobs === undefined) ? [] : [jobsKnown];
   // A job that the previous operation has just resumed cannot be suspended yet, and the engine would suspend it when
   // the first member leaves.
@@ -57,7 +58,7 @@ export function beginRollingUpdate(context: LedgerContext): Step {
 /**
  * Writes a template that changed again during the rolling update. Neither members that never become ready (a bad image,
  * or a configuration that the engine rejects) nor a possible loss of job state may block a rollback. It is enough that
- * all other members form one safe view. Stricter gates apply before each pod is replaced.
+ * the remaining members form one safe view. Stricter gates apply before each pod is replaced.
  */
 function rewriteTemplate(context: LedgerContext): Step {
   const others = noPodRuns(context) ? [] : [placementKnown, allNodesReachable, remainingMembersSafe, evictionsBlocked];
@@ -69,7 +70,8 @@ function rewriteTemplate(context: LedgerContext): Step {
 function writeTemplate(context: LedgerContext, accepted?: string): Step {
   const size = context.replicas;
   const at = observationTime(context);
-  // The jobs cannot be inspected until the rolling update has finished.
+  // While a serialization change is being reverted, the jobs and their snapshots cannot be inspected, so a possible
+  // loss counts as accepted until the rolling update has finished.
   const lossAccepted = revertsSerializationChange(context) && { lossAccepted: size };
   // Reset the start time, because the maintenance window in which the previous template was written may have closed.
   const next = recordMembershipChange(context.ledger, { since: at, rollout: true, ...lossAccepted }, at, accepted);

@@ -27,8 +27,8 @@ export function scaleDown(context: LedgerContext, desiredSize: number): Step | u
   const size = context.replicas;
   const nonMemberCount = countLastThatCannotJoin(context);
   if (nonMemberCount > 0) return removeNonMemberPod(context, Math.max(desiredSize, size - nonMemberCount));
-  // Check again before each member leaves. A member that crashes and rejoins while its predecessor is still listed
-  // raises the job quorums.
+  // Check again before each member leaves. A member that crashes and rejoins while its old entry is still in the member
+  // list makes the cluster look larger, which raises the job quorums.
   const jobs = jobsToSuspend(context, desiredSize);
   const jobsCanRestart = (seen: ClusterContext) => jobsWouldStrand(seen, desiredSize, jobs);
   const reliance = membershipChangeReliance(context, desiredSize);
@@ -58,8 +58,8 @@ export function scaleDown(context: LedgerContext, desiredSize: number): Step | u
 }
 
 /**
- * Removes pods that are not members, such as unschedulable ones. They hold no data, so this skips the gates that only
- * they could satisfy.
+ * Removes pods that are not members, such as unschedulable ones. They hold no data, so this skips the gates that could
+ * pass only if these pods joined.
  */
 function removeNonMemberPod(context: LedgerContext, to: number): Step {
   const { ledger } = context;
@@ -67,7 +67,7 @@ function removeNonMemberPod(context: LedgerContext, to: number): Step {
   const blocker = firstBlocker(context, [remainingMembersHealthy, jobsKnown, jobsCanRestart, evictionsBlocked]);
   if (blocker) return waitOrBlocked(blocker);
   const size = context.replicas;
-  // If a scale-down is in progress, the other members leave afterward, with the same jobs suspended.
+  // If a scale-down is in progress, the surplus members leave after this pod, with the same jobs suspended.
   const targetSize = Math.min(to, ledger.changing?.to ?? to);
   const next = recordMembershipChange(ledger, { replicas: size - 1, to: targetSize }, observationTime(context));
   const message = `scaling down from ${size} to ${formatCount(to, "pod")}: pod ${size - 1} never joined`;

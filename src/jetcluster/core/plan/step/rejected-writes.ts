@@ -19,7 +19,8 @@ interface StepWithRejections {
  */
 export function withRejectedWrites(observation: Observation, step: Step): StepWithRejections {
   const effectKind = step.kind === "effect" ? step.effect.kind : undefined;
-  // A failure to give a pod its placement is reported by the gate that waits for the placement.
+  // A failure to give a pod its placement (its zone and public address) is left out here, because the gate that waits
+  // for the placement reports it.
   const all = observation.rejectedRequests.filter(
     ({ effect, object }) => (effect === undefined || effect === effectKind) && !object.startsWith("Placement/"),
   );

@@ -17,7 +17,7 @@ export interface Preconditions {
   readonly generation: number | undefined;
   readonly statefulSetUid: string | undefined;
   readonly ledgerEpoch: number | undefined;
-  /** The key of the undivided view, or undefined if the effect needs none. */
+  /** The key of the view (member list) of a cluster that is not split, or undefined if the effect needs none. */
   readonly view: string | undefined;
   /** The UIDs of the pods that were ready and not terminating. */
   readonly pods: readonly string[];
@@ -53,8 +53,8 @@ export type Effect =
   /** Creates the Kubernetes Job that saves to the archive volume or restores from it. */
   | { readonly kind: "CreateArchiveJob"; readonly task: ArchiveTask }
   /**
-   * Deletes the Job and its pod, whatever it is doing. Its output does not count as an archive without its termination
-   * message.
+   * Deletes the Job and its pod, whatever it is doing. What a save Job has written counts as an archive only if the Job
+   * has reported it in its termination message.
    */
   | { readonly kind: "DeleteArchiveJob"; readonly name: string; readonly uid: string }
   | { readonly kind: "AddFinalizer" }
@@ -73,12 +73,13 @@ export interface Blocker {
   /** The complete shell command that the remedy refers to. */
   readonly command?: string | undefined;
   /**
-   * The actions that the user can accept once instead. If `command` is absent, the first of them provides the command.
+   * The actions that the user can accept once, through the accept annotation, instead of applying the remedy. If
+   * `command` is absent, the first of them provides the command.
    */
   readonly accepts?: readonly AcceptedAction[];
 }
 
-/** The reasons of warning events that report what an effect gives up. */
+/** The reasons of the warning events for effects that lose data or leave a job behind. */
 export type Warning = "DataDropped" | "JobLeftBehind" | "StateNotSaved";
 
 export type Step =

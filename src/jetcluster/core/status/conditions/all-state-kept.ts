@@ -25,8 +25,8 @@ const type = "AllStateKept";
  */
 export function allStateKept(assessment: Assessment): ConditionResult {
   const previous = assessment.cluster.status?.conditions?.find((condition) => condition.type === type);
-  // Keep the condition from before the stop, because it describes what is missing afterwards, unless the mode has
-  // changed since.
+  // Keep the condition from before the stop, because it describes what the stop has lost. It is recomputed if lossless
+  // restart has been enabled or disabled since.
   if (
     isStoppedOrStarting(assessment) &&
     previous &&
@@ -74,9 +74,9 @@ function isStoppedOrStarting({ ledger }: Assessment): boolean {
 
 interface StopLoss {
   readonly lost: readonly UnsavedItem[];
-  /** True if more is lost, which the spec accepts. */
+  /** True if a stop would also lose items that `losslessRestart.mayLose` accepts. They are not in `lost`. */
   readonly accepted: boolean;
-  /** Why the list may be incomplete. */
+  /** Why `lost` may be incomplete. */
   readonly unknown: string | undefined;
 }
 
@@ -134,7 +134,7 @@ function unknownContentsMessage(stateSize: Observation["stateSize"]): string {
 const inStore = "not archived because it has a store, so only what the store holds comes back";
 const addedByClient = "a client added it with settings that a restore cannot apply; declare it in spec.config";
 
-/** The consequence for each kind, where it is not obvious. */
+/** What the loss means for each kind of unsaved item, where it is not obvious. */
 const outcomes: Readonly<Record<string, string>> = {
   job: "without a processing guarantee, a job starts again from its beginning",
   "light job": "it ends with the members",

@@ -109,7 +109,10 @@ function describeStateSize({ context: { stateSize } }: Assessment): string {
   return `the state of jobs and the maps (how much is not known: ${stateSize.reason})`;
 }
 
-/** Uses the PVC's actual capacity if known. An unbound PVC may get more than it requests. */
+/**
+ * Reports an archive volume that is too small. It uses the PVC's actual capacity if that is known, because a PVC may
+ * get more than it requests.
+ */
 function volumeTooSmall(
   assessment: Assessment,
   claim: NonNullable<ArchiveFacts["claim"]>,
@@ -133,7 +136,10 @@ function mapsNotArchived({ lacking }: StateSize): ConditionResult | undefined {
   return { type, status: "False", reason: "MapsNotArchived", message };
 }
 
-/** A small loss does not prevent a stop, but the user should know about it beforehand. */
+/**
+ * Points to AllStateKept if a stop would lose anything. A small loss does not prevent a stop, but the user should know
+ * about it beforehand.
+ */
 function unsavedStateHint(assessment: Assessment): string[] {
   return lossAtStop(assessment).lost.length === 0 ? [] : ["Some things are not kept: see the condition AllStateKept."];
 }
@@ -145,7 +151,8 @@ function unsavedStateHint(assessment: Assessment): string[] {
 const typicalRates = { least: 25e6, most: 200e6 } as const;
 
 /**
- * The duration of a smaller archive says nothing about the volume's speed, because every save takes a second or two.
+ * The minimum size of an archive from which the volume's speed is estimated. The duration of a smaller save says
+ * nothing about the speed, because every save takes a second or two.
  */
 const minBytesForRate = 10_000_000;
 

@@ -102,7 +102,10 @@ function currentFailure(assessment: Assessment): Failure | undefined {
   };
 }
 
-/** A failure outlives its Job. Only a backup that succeeds afterwards clears it. */
+/**
+ * Returns the backup failure in the previous status, which is still reported after its Job is gone. Only a backup that
+ * succeeds afterwards clears it.
+ */
 function earlierFailure({ cluster, context }: Assessment): JetClusterStatus["lastBackupFailure"] {
   const failure = cluster.status?.lastBackupFailure;
   if (!failure) return undefined;

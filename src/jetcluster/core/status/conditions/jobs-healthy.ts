@@ -65,7 +65,8 @@ export function jobsHealthy(assessment: Assessment): ConditionResult {
     const unknown = `It is not known whether the large snapshots of these jobs are complete: ${unchecked.join(", ")}.`;
     return { type, status: "Unknown", reason: "SnapshotUnchecked", message: unknown };
   }
-  // A suspended job may have lost part of its snapshot, which has never been compared.
+  // After a partial loss, a suspended job may have lost part of its snapshot, and no completeness check has ruled that
+  // out.
   const part = partialLossSinceArchive(assessment.context);
   if (part) {
     const message = `Every active job runs or is suspended on request, but ${part.message}: see StateLost.`;
@@ -87,8 +88,8 @@ export function jobsHealthy(assessment: Assessment): ConditionResult {
 }
 
 /**
- * Reports jobs that are suspended while members are disconnected. The cause and the state of their snapshots are known
- * only after the members reconnect.
+ * Reports jobs that are suspended while members are disconnected. The cause of the suspension and the state of the
+ * jobs' snapshots are known only after the members reconnect.
  */
 function uncertainSuspensions(
   assessment: Assessment,

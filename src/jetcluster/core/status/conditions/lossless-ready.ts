@@ -16,8 +16,9 @@ const disabledMessage =
   "A stop of all members saves nothing, because spec.losslessRestart.mode is Disabled. To save jobs and maps, set it to Archive.";
 
 /**
- * Returns whether trusted interfaces prevent the save Job from reading the version of Jet 4.x members. Members of 5.x
- * report it to every client that they admit (src/engine/cluster-metadata.ts).
+ * Returns whether the setting `management-center.trusted-interfaces` prevents the save Job from reading the version of
+ * Jet 4.x members. Members of 5.x report their version to every client that they admit
+ * (src/engine/cluster-metadata.ts).
  */
 function isSaveJobUntrusted({ cluster, context }: Assessment): boolean {
   const { "management-center": center }: Readonly<Record<string, unknown>> = { ...cluster.spec.config?.hazelcast };

@@ -6,7 +6,10 @@ import type { ConditionResult } from "../condition-result.ts";
 
 const checkPods = "Check the pods that are not ready, and the network between them.";
 
-/** True when one view has more than half of the cluster, and as many members as every protected job and data structure needs. */
+/**
+ * True when one view (member list) contains more than half of the cluster's members, and as many members as every
+ * protected job and data structure needs.
+ */
 export function quorumMet(assessment: Assessment): ConditionResult {
   const type = "QuorumMet";
   const stopped = unknownIfStopped(assessment, type);

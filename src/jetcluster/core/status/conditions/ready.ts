@@ -11,9 +11,9 @@ import { reportedLoss } from "./state-lost.ts";
 const type = "Ready";
 
 /**
- * True only if every pod is ready, all members share one view and are safe, and no operation is running or blocked. An
- * unresponsive member makes the condition Unknown rather than False, because a missing response does not prove a
- * failure.
+ * True only if every pod is ready, all members share one view and have all partition backups in place, and no operation
+ * is running or blocked. An unresponsive member makes the condition Unknown rather than False, because a missing
+ * response does not prove a failure.
  */
 export function ready(assessment: Assessment): ConditionResult {
   const { context, ledger } = assessment;

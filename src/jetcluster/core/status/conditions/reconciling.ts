@@ -3,8 +3,8 @@ import type { ConditionResult } from "../condition-result.ts";
 import { explainPostponed } from "../pending-template.ts";
 
 /**
- * An abnormal-true condition (kstatus). True while the operator works toward the spec, or waits for something that
- * resolves without intervention.
+ * The Reconciling condition, which follows the kstatus convention that True is the abnormal state. It is True while the
+ * operator works toward the spec, or waits for something that resolves without intervention.
  */
 export function reconciling(assessment: Assessment): ConditionResult {
   const type = "Reconciling";

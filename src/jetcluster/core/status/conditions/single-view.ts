@@ -4,7 +4,10 @@ import { currentClusterSize } from "../../model/spec/replicas.ts";
 import { type Assessment, largestView, unknownIfStopped } from "../assessment.ts";
 import type { ConditionResult } from "../condition-result.ts";
 
-/** False during a split, with the sides in the message. Unknown while members are joining or do not respond. */
+/**
+ * Reports whether all members have the same view (member list). It is False during a split, with the sides in the
+ * message, and Unknown while members are joining or do not respond.
+ */
 export function singleView(assessment: Assessment): ConditionResult {
   const type = "SingleView";
   const stopped = unknownIfStopped(assessment, type);

@@ -8,8 +8,8 @@ import type { ConditionResult } from "../condition-result.ts";
 export const waitDeadlineMillis = 600_000;
 
 /**
- * An abnormal-true condition (kstatus). True if the operator cannot continue without the user, or has waited longer
- * than a step should take.
+ * The Stalled condition, which follows the kstatus convention that True is the abnormal state. It is True if the
+ * operator cannot continue without the user, or has waited longer than a step should take.
  */
 export function stalled(assessment: Assessment): ConditionResult {
   const type = "Stalled";
@@ -51,7 +51,8 @@ function previousAttemptFailure({
 }
 
 /**
- * A copy in progress is not stalled. If it stops making progress, the user's timeout or the Job's own timeout ends it.
+ * Whether a save or restore is copying data, which does not count as stalled. If it stops making progress, the user's
+ * timeout or the Job's own timeout ends it.
  */
 function isCopying({ context }: Assessment, check: string): boolean {
   return context.archiveProgress?.known === true && (check === "Archiving" || check === "Restoring");

@@ -1,6 +1,7 @@
 import type { Assessment } from "../assessment.ts";
 import type { ConditionResult } from "../condition-result.ts";
 
+/** True if the spec requests a stop, with `suspend` or zero replicas, and all members have stopped. */
 export function suspended(assessment: Assessment): ConditionResult {
   const type = "Suspended";
   const isRequested = assessment.cluster.spec.suspend || assessment.cluster.spec.replicas === 0;

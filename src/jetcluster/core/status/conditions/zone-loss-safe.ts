@@ -9,8 +9,8 @@ import type { ConditionResult } from "../condition-result.ts";
 const type = "ZoneLossSafe";
 
 /**
- * Applies only with `zoneAware`. True if, after any one zone fails, the others still have a replica of all data and
- * enough members for the protected jobs.
+ * Applies only with `zoneAware`. True if, after any one zone fails, the remaining zones still have a replica of all
+ * data and enough members for the protected jobs.
  */
 export function zoneLossSafe(assessment: Assessment): ConditionResult {
   return unknownIfStopped(assessment, type) ?? { type, ...evaluateZones(assessment) };
