@@ -1,3 +1,5 @@
+/** Parses and compares the Hazelcast version that a member reports. */
+
 import { MalformedError } from "./protocol/errors.ts";
 
 /**

@@ -2,8 +2,9 @@
 export const sqlCatalog = "__sql.catalog";
 
 /**
- * The catalog's serialized form changes between minor versions, and a catalog that cannot be read makes every SQL
- * statement fail. `test/integration/archive/sql-catalog.test.ts` checks each pair listed here.
+ * The version upgrades across which the SQL catalog stays readable. The catalog's serialized form changes between minor
+ * versions, and a catalog that cannot be read makes every SQL statement fail.
+ * `test/integration/archive/sql-catalog.test.ts` checks each pair listed here.
  */
 export const catalogUpgrades: readonly (readonly [from: string, to: string])[] = [
   ["5.2", "5.7"],

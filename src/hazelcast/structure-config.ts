@@ -1,3 +1,8 @@
+/**
+ * Describes the configuration of Hazelcast's data structures, and decides which configurations clients added at run
+ * time and which of them a restore can add again.
+ */
+
 import * as z from "zod";
 import { matchingConfigName } from "./config-pattern.ts";
 

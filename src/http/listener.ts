@@ -9,7 +9,7 @@ export interface ListenAddress {
 
 export interface HttpListener {
   readonly port: number;
-  /** Closes the server and all connections immediately. No request served here is worth waiting for. */
+  /** Closes the server and all connections immediately, because probes and metrics scrapes do not need to finish. */
   stop(): Promise<void>;
 }
 

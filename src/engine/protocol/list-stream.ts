@@ -21,8 +21,8 @@ const readBytes = 256 * 1024;
 const authenticationBytes = 1024 * 1024;
 
 /**
- * Streams a response that is a single list and may not fit in memory, as several short lists. It uses a connection of
- * its own. Backpressure makes the member wait while the caller processes a list.
+ * Streams a response that consists of one list, which may not fit in memory, by yielding it as several short lists. The
+ * request uses a connection of its own. Backpressure makes the member wait while the caller processes a short list.
  * @throws NoAnswerError, MalformedError or EngineError, each naming the member
  */
 export async function* streamList(request: ListRequest): AsyncGenerator<Buffer, void, void> {

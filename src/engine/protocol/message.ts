@@ -1,3 +1,5 @@
+/** Encodes the requests and decodes the responses and events of Hazelcast's binary client protocol. */
+
 import { EngineError, MalformedError } from "./errors.ts";
 import { type Field, optionalTextAt, parseFields, structListAt, textAt } from "./fields.ts";
 import { flag, headerBytes, offset, splitFrames } from "./frames.ts";
@@ -15,7 +17,7 @@ interface RequestMessage {
   readonly partition?: number;
   /** The fixed-size parameters, in order. */
   readonly fixed?: readonly Buffer[];
-  /** The other parameters. A nested array is a list. */
+  /** The variable-size parameters. A nested array is encoded as a list. */
   readonly fields?: readonly Field[];
   /** Pre-encoded frames that follow the fields. The last one must be marked as the message's final frame. */
   readonly encoded?: Buffer;
@@ -124,7 +126,7 @@ export function readIncoming(message: Buffer): Incoming {
   return new ReceivedMessage(message);
 }
 
-/** Creates the view of each part lazily. */
+/** A received message that slices out its fixed-size part, frames and fields only when they are accessed. */
 class ReceivedMessage implements Incoming {
   readonly type: number;
   readonly correlation: bigint;

@@ -1,3 +1,5 @@
+/** Represents the entries of a data structure as serialized bytes, and iterates over them without copying. */
+
 import { releaseMemory } from "../release-memory.ts";
 import { MalformedError } from "./errors.ts";
 import { flag, headerBytes } from "./frames.ts";

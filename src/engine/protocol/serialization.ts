@@ -1,3 +1,7 @@
+/**
+ * Reads and writes values in Hazelcast's binary serialization format, and computes the partition of a serialized key.
+ */
+
 import { gunzipSync } from "node:zlib";
 import { MalformedError } from "./errors.ts";
 
@@ -5,7 +9,7 @@ import { MalformedError } from "./errors.ts";
 const typeIds = { null: 0, identified: -2, long: -8, string: -11, java: -100 } as const;
 const headerBytes = 8;
 const gzip = Buffer.from([0x1f, 0x8b]);
-/** A serialized enum takes a few hundred bytes. */
+/** The size limit for a decompressed Java object. Only enums are decompressed, and they take a few hundred bytes. */
 const maxOutputLength = 65_536;
 
 /**
@@ -88,7 +92,8 @@ export class DataReader {
   }
 
   /**
-   * Reads the header of an object of this class, after which its fields follow. Returns false if the object is null.
+   * Reads the header that precedes the fields of an `IdentifiedDataSerializable` object with the given factory and
+   * class IDs. Returns false if the object is null.
    */
   identified(factory: number, classId: number): boolean {
     const type = this.int();

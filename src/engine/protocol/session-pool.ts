@@ -5,8 +5,8 @@ import { authenticateSession, openSocket, type ProtocolSession, type SessionRequ
 import type { ProtocolSocket } from "./socket.ts";
 
 /**
- * Longer than the interval between two requests in steady state, and shorter than the minute after which a member drops
- * a silent client.
+ * An unused connection is closed after this time. It is longer than the interval between two requests in steady state,
+ * and shorter than the minute after which a member drops a silent client.
  */
 const idleMillis = 50_000;
 
@@ -16,8 +16,9 @@ const idleMillis = 50_000;
  */
 export interface SessionPool {
   /**
-   * Runs `action` on the pooled connection, opening it if necessary. `peer` dates from when the connection was opened,
-   * and the byte limit applies to the connection's whole lifetime. Any failure closes the connection.
+   * Runs `action` on the pooled connection, opening it if necessary. The session's `peer` is what the member reported
+   * when the connection was opened, and `limits.receivedBytes` applies to the connection's whole lifetime. Any failure
+   * closes the connection.
    */
   withSession<T>(request: SessionRequest, action: (session: ProtocolSession) => Promise<T>): Promise<T>;
   has(address: MemberAddress): boolean;

@@ -78,7 +78,7 @@ export function openSocket({ address, limits }: SessionRequest): ProtocolSocket 
 
 /**
  * Authenticates on a connected socket.
- * @throws the same errors as `ProtocolSession.ask`
+ * @throws the same errors as `ProtocolSession.request`
  */
 export async function authenticateSession(connection: ProtocolSocket, clusterName: string): Promise<ProtocolSession> {
   return {

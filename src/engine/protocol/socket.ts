@@ -4,7 +4,7 @@ import { MalformedError, NoAnswerError } from "./errors.ts";
 import type { MessageReader } from "./frames.ts";
 import { encodeMessage, encodeMessages, type Incoming, type Message, readIncoming, readResponse } from "./message.ts";
 
-/** The first three bytes select the protocol, because the member's port serves several. */
+/** The first three bytes on a connection select the protocol, because the member's port serves several protocols. */
 const protocolPrefix = Buffer.from("CP2");
 
 interface PendingResponse {

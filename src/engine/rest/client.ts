@@ -142,7 +142,10 @@ export function createPooledRestClient(options: EngineRestOptions = {}): PooledR
   };
 }
 
-/** The cache fits the health replies of healthy members for all cluster sizes. */
+/**
+ * The limits of the cache of parsed health replies. It is large enough for the replies of healthy members for all
+ * cluster sizes.
+ */
 const healthCacheLimits = { replies: 128, bytes: 256 };
 
 /** Returns a parser that validates each distinct reply only once, because most members send the same bytes. */

@@ -94,8 +94,9 @@ interface PooledRequestOptions extends RequestOptions {
 }
 
 /**
- * Sends each request on the socket that the request names. It never opens one itself, so a request cannot
- * reconnect after its connection was closed. A member would count such a connection as a client during a stop.
+ * An HTTP agent that sends each request on the socket given in the request's options. It never opens a socket itself,
+ * so a request cannot reconnect after its connection was closed. While the cluster is being stopped, a member would
+ * count such a new connection as a client.
  */
 class PoolAgent extends Agent {
   override getName({ connectionId }: PooledRequestOptions): string {

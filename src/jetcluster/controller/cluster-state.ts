@@ -18,7 +18,7 @@ import type { StateSizeRequest, StateSizeState } from "./observe/state-size.ts";
 import type { WarningEventState } from "./observe/warning-events.ts";
 import type { StatusDebounceState } from "./status-debounce.ts";
 
-/** Each inherited part is declared by the only module that uses it. */
+/** The in-memory state of one cluster. Each interface that it extends is declared by the only module that uses it. */
 export interface PerClusterState
   extends MemberState,
     JobState,
@@ -42,13 +42,13 @@ export interface PerClusterState
    */
   hasAttemptedWrites?: boolean;
   /**
-   * Whether the last reconcile listed jobs. Otherwise health polls do not list them either, because the address of a
-   * stopped member may belong to another pod by now.
+   * Whether the last reconcile listed jobs. If it did not, health polls do not list them either, because the address of
+   * a stopped member may belong to another pod by now.
    */
   hasListedJobs?: boolean;
   /** The job state of each minority side of a split, because each side is queried separately. */
   splitSides?: JobState[];
-  /** The request of the last reconcile, which health polls repeat. */
+  /** The last reconcile's request to measure the size of the cluster's data. Health polls repeat this request. */
   stateSizeRequest?: StateSizeRequest;
   /** When this process first saw the deletion timestamp, in monotonic milliseconds. */
   deletionSeen?: { readonly uid: string; readonly at: number };
@@ -110,7 +110,10 @@ function newState(key: string, lifetime: AbortSignal, options: ClusterStateOptio
   };
 }
 
-/** Returns the job state of one minority side. Its background work queues the cluster itself and ends with it. */
+/**
+ * Returns the job state of one minority side of a split cluster. It shares the cluster's key and lifetime, so its
+ * background work triggers reconciles of the cluster and is aborted together with the cluster's own work.
+ */
 export function splitSideState(state: PerClusterState, index: number): JobState {
   state.splitSides ??= [];
   state.splitSides[index] ??= { key: state.key, lifetime: state.lifetime };

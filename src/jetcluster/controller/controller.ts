@@ -52,7 +52,7 @@ interface EngineClients {
 interface Substitutes {
   readonly observer?: Partial<ObserverDependencies>;
   readonly reconciler?: Partial<Pick<ReconcilerDependencies, "children" | "plan">>;
-  /** The monotonic time that measures how long a rejection took to arrive. */
+  /** Returns the monotonic time that is used to measure how long a write took to be rejected. */
   readonly rejectionTime?: () => number;
 }
 
@@ -113,7 +113,8 @@ function buildObserver(deps: JetClusterControllerDependencies): Observer {
     namespaceTerminating: (namespace, signal) => isTerminating(client, namespace, signal),
     warningEvents: createWarningEventSource(client, elapsed, createWarningIndex(client, elapsed)),
     progress: createProgressSource({ now: elapsed }),
-    // After an operator restart, the reconcile that confirms the job list also picks up the size.
+    // The reconcile is delayed briefly. After an operator restart, the reconcile that confirms the job list can then
+    // also report the measured state size.
     stateSize: createStateSizeSource(engine.mapStats, elapsed, (key) => enqueue(key, enqueueOptions.Soon)),
     withoutArchiveImage: settings.archiveImage === undefined,
     hashes: (cluster, desiredEngine, files) => desiredHashes(settings, cluster, desiredEngine, files),
@@ -123,7 +124,10 @@ function buildObserver(deps: JetClusterControllerDependencies): Observer {
   });
 }
 
-/** Also returns false without permission to read the namespace. The deletion's timeout then ends the wait. */
+/**
+ * Returns whether the namespace is being deleted. The result is false if the operator is not permitted to read the
+ * namespace. The deletion of the JetCluster then waits until its timeout expires.
+ */
 async function isTerminating(client: KubeClient, name: string, signal: AbortSignal): Promise<boolean> {
   try {
     const ref = { resource: resources.namespaces, name };

@@ -14,8 +14,8 @@ const maxConcurrentPolls = 32;
 
 export interface ClusterReconcileResult extends ReconcileResult {
   /**
-   * Set when the cluster is idle. For this long, health polls replace reconciles, because only the members can change
-   * without notifying the operator.
+   * Set when the cluster is idle. For this long, health polls replace reconciles. That is enough because watches report
+   * changes to Kubernetes objects, and only the members can change without notifying the operator.
    */
   readonly resyncAfterMillis?: number | undefined;
 }

@@ -18,8 +18,8 @@ import type { ClusterStates } from "./cluster-state.ts";
 export type Urgency = "Now" | "Next" | "Soon" | "Never";
 
 /**
- * New clusters are queued below live events, so that creating hundreds at once does not delay edits or clusters already
- * in progress.
+ * The queue options for each urgency. New clusters (`Next`) have a lower priority than other changes, so that creating
+ * hundreds at once does not delay edits or clusters that are already in progress.
  */
 export const enqueueOptions: Readonly<Record<Exclude<Urgency, "Never">, AddOptions>> = {
   Now: { priority: livePriority },

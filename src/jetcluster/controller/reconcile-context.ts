@@ -1,4 +1,6 @@
-/** What the parts of a reconcile share. */
+/**
+ * The dependencies and the per-reconcile data that are passed to the children, effect and status phases of a reconcile.
+ */
 import type { JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
 import type { KubeClient } from "../../kube/client/client.ts";
 import type { EventRecorder } from "../../kube/events/recorder.ts";

@@ -36,7 +36,8 @@ export function createReconciler(deps: ReconcilerDependencies) {
       return {};
     }
     if (!state.expectations.satisfied()) {
-      // This reconcile may be waiting for the operator's own status write, so that event must not be filtered out.
+      // This reconcile may be waiting for the cache to show the operator's own status write. The watch event for that
+      // write is normally ignored, but must now trigger a reconcile.
       state.statusCache.expect(undefined);
       log.skipped("CacheStale");
       return { requeueAfterMillis: staleCacheRequeueMillis };
@@ -53,7 +54,8 @@ async function planAndApply(
   const { state, observation } = reconcile;
   const step = (deps.plan ?? plan)(observation);
   const assessment = assess(observation, step);
-  // The assessed step includes rejected writes, which are often the reason why nothing happens.
+  // Log the assessed step instead of the planned one, because it also reflects the writes that were rejected. They are
+  // often the reason why nothing happens.
   reconcile.log.planned(assessment.step);
   const status = buildStatus(assessment);
   deps.onObserved(state.key, { observation, status });

@@ -23,7 +23,8 @@ export function computeResyncInterval(observation: Observation, status: JetClust
   // The status write may have been rejected.
   if (!sameJson(observation.cluster.status, status)) return shortResyncMillis;
   const later = { ...observation, now: observation.now + longResyncMillis };
-  // The next snapshot of such a job changes status, but a snapshot does not trigger a reconcile.
+  // If a job's snapshots would count as stalled by the later time, its next snapshot changes status. A snapshot does
+  // not trigger a reconcile, so the interval must be short.
   if (unfinishedJobs(later).some((job) => snapshotsStalledSince(job, later.now) !== undefined))
     return shortResyncMillis;
   // Only a reconcile queries the progress of an archive Job and the sides of a split.
@@ -35,8 +36,8 @@ export function computeResyncInterval(observation: Observation, status: JetClust
 }
 
 /**
- * Returns whether nothing is outstanding that only a reconcile would learn more about, whether from events, from
- * elapsed time or from a member that did not report its jobs.
+ * Returns whether all pods are ready, the job list is not unknown and no object is pending. Otherwise health polls are
+ * not enough, because only a reconcile reads Kubernetes events, acts on elapsed time and asks again for the jobs.
  */
 function isFullyObserved(observation: Observation): boolean {
   const { pods, jobs } = observation;

@@ -15,8 +15,8 @@ export function admitClients(names: readonly string[] | undefined): Message<unde
   return {
     type: 0x200d00,
     fixed: [intField(names ? modes.named : modes.everybody)],
-    // The tag must be new each time. If it equals the previous tag, the member assumes that the list is already in
-    // effect.
+    // The first field is a tag that identifies the list of clients, and it must be new each time. If it equals the
+    // previous tag, the member assumes that the list is already in effect.
     fields: [Buffer.from(randomUUID()), entries],
     read: () => undefined,
   };

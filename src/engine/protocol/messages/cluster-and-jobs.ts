@@ -1,3 +1,8 @@
+/**
+ * The client protocol messages that authenticate, read the cluster's members and metadata, and list and control Jet
+ * jobs. A `platform` parameter is true for Hazelcast Platform 5.x and false for standalone Jet 4.x.
+ */
+
 import { randomUUID } from "node:crypto";
 import { EngineError, MalformedError } from "../errors.ts";
 import {
@@ -215,7 +220,8 @@ export function mapGet(name: string, key: Buffer, partition: number): Message<Bu
 }
 
 /**
- * 5.x also expects the coordinator of a light job. It is always null, because these requests never concern light jobs.
+ * Encodes a job ID. Version 5.x also expects the UUID of the member that coordinates a light job. That UUID is always
+ * null, because these requests never concern light jobs.
  */
 function jobAndCoordinator(id: bigint, platform: boolean): Buffer[] {
   return platform ? [longField(id), uuidField(undefined)] : [longField(id)];

@@ -25,7 +25,7 @@ type Layout = (encode: Encoder) => Required<Pick<Message<undefined>, "type" | "f
 const protection = "split-brain-protection-ref";
 const mergeBatch = "merge-policy@batch-size";
 const backups = ({ int }: Encoder) => [int("backup-count"), int("async-backup-count")];
-/** Stands in for listeners, stores and other parts that need the application's classes. */
+/** The value that is sent for listeners, stores and other settings that need the application's classes. */
 const absent = null;
 
 const collection =

@@ -1,3 +1,5 @@
+/** The client protocol messages that read and write map entries together with their expiry settings. */
+
 import { MalformedError } from "../errors.ts";
 import { allBytesAt, bytesAt, intField, longField } from "../fields.ts";
 import { flag, headerBytes } from "../frames.ts";
@@ -51,7 +53,10 @@ export function fetchKeys(
 }
 
 const threadId = longField(1n);
-/** Offsets within the ten numbers that precede the key of an entry view. */
+/**
+ * Byte offsets within the ten 64-bit numbers that precede the key of an entry view. `live` is the time to live, and
+ * `idle` is the maximum idle time.
+ */
 const viewOffset = { endsAt: 16, updatedAt: 48, live: 64, idle: 72 } as const;
 
 /**
@@ -67,8 +72,8 @@ const numbersBytes = 80;
 const notContent = flag.structBegin | flag.structEnd | flag.null;
 
 /**
- * Parses either null or a structure that starts with the numbers, the key and the value. It reads in place, because it
- * runs once per entry.
+ * Parses an entry view, which is either null or a structure that starts with ten numbers (see `viewOffset`), the key
+ * and the value. The frames are read without copying, because this function runs once per entry.
  * @throws MalformedError
  */
 function parseEntryView(frames: Buffer): EntryView | undefined {

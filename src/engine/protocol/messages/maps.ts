@@ -1,3 +1,8 @@
+/**
+ * The client protocol messages that list distributed objects, read and write maps, and report the partition table. A
+ * proxy is the handle under which members register a distributed object. Only objects with a proxy are listed.
+ */
+
 import { releaseMemory } from "../../release-memory.ts";
 import { MalformedError } from "../errors.ts";
 import { allBytesAt, bytesAt, intField, structListAt, textAt, uuidAt, uuidBytes } from "../fields.ts";
@@ -56,8 +61,9 @@ export function mapExpiresOrEvicts(name: string): Message<boolean> {
     type: 0x200300,
     fields: [Buffer.from(name)],
     read(fixed) {
-      // After three other numbers, the fields are: time to live and max idle in seconds, max size and its policy, read
-      // from backups, and the eviction policy.
+      // The results start with three numbers that are not needed here. They are followed by the time to live and the
+      // maximum idle time in seconds, the maximum size and its policy, the read-from-backups flag and the eviction
+      // policy.
       const results = bytesAt([fixed], 0, offset.responseFixed + 33).subarray(offset.responseFixed);
       return (
         results.readInt32LE(12) > 0 || results.readInt32LE(16) > 0 || results.readInt32LE(29) !== evictionPolicyNone

@@ -2,7 +2,7 @@ import { bytesAt, type Field, longField, uuidField } from "../fields.ts";
 import type { Message } from "../message.ts";
 
 export interface CollectedMetrics {
-  /** See `readMetricsBlob`. */
+  /** The encoded metrics, which `readMetricsBlob` decodes. */
   readonly blob: Buffer;
   /** Milliseconds since the epoch, on the member's clock. */
   readonly collectedAt: number | undefined;

@@ -1,3 +1,8 @@
+/**
+ * The client protocol messages that read and write the data structures other than maps: queues, lists, sets,
+ * ringbuffers, multimaps and replicated maps.
+ */
+
 import { allBytesAt, bytesAt, type Field, intField, longField, textAt } from "../fields.ts";
 import { offset } from "../frames.ts";
 import type { Message } from "../message.ts";

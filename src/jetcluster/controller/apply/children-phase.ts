@@ -1,4 +1,7 @@
-/** The phase of a reconcile that updates the children and decides whether the effect may run. */
+/**
+ * The phase of a reconcile that updates the children, which are the Kubernetes objects that a JetCluster owns. It also
+ * decides whether the effect, which is the one action that the planner chose, may run.
+ */
 import { finalizer } from "../../../api/jetcluster/names.ts";
 import { waitsForChildren } from "../../core/plan/step/rejected-writes.ts";
 import type { Step } from "../../core/plan/step/step.ts";
@@ -20,8 +23,8 @@ export async function ensureChildren(
   reconcile: ReconcileContext,
   step: Step,
 ): Promise<ChildrenState> {
-  // A cluster that is being deleted keeps the children that it needs to stop. Without the finalizer there is no stop,
-  // and the garbage collector is already deleting them.
+  // A cluster that is being deleted keeps the children that it needs to stop. Without the finalizer, the operator does
+  // not stop the cluster, and the garbage collector is already deleting the children.
   const { deletionTimestamp, finalizers } = reconcile.observation.cluster.metadata;
   if (deletionTimestamp !== undefined && !finalizers?.includes(finalizer)) return "InSync";
   const writes = beginWrites(reconcile, "children");

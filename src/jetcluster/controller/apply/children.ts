@@ -1,3 +1,8 @@
+/**
+ * Creates, updates and deletes the children of a JetCluster, which are the Kubernetes objects that it owns, such as
+ * Services, the ConfigMap and NetworkPolicies.
+ */
+
 import type { V1Service, V1StatefulSet } from "@kubernetes/client-node";
 import { childNames, fieldManager } from "../../../api/jetcluster/names.ts";
 import { createApplier } from "../../../kube/client/apply.ts";
@@ -101,8 +106,8 @@ async function ensureDesiredChildren(
 ): Promise<ChildOutcome[]> {
   const { caches, context } = work;
   const { namespace, name } = context.cluster.metadata;
-  // The configuration files are left unchanged while a new template is pending. If they are missing they are written
-  // anyway, because no member could restart without them.
+  // The configuration files are left unchanged while the StatefulSet does not have the desired pod template yet. If
+  // they are missing they are written anyway, because no member could restart without them.
   const hasFiles = caches.configMaps.get(namespace, childNames(name).config) !== undefined;
   const live = hasFiles ? observation.statefulSet : undefined;
   const inSyncEntry = inSyncCache.entryFor(
@@ -147,9 +152,9 @@ function applyChild(work: EnsureContext, { resource, object, ownedWhole }: Child
 }
 
 /**
- * Rechecks name conflicts for the objects that effects create. Such an effect is not retried while the conflict is
- * recorded. A foreign object without the operator's label is not cached, so only a direct read shows when the name is
- * free.
+ * Checks whether objects of another owner still have the name of the StatefulSet or the archive Job. The effect that
+ * creates either one is not retried while its name conflict is recorded. An object without the operator's label is not
+ * cached, so only a direct read shows when the name is free.
  */
 async function recheckNameConflicts(work: EnsureContext, known: readonly string[]): Promise<string[]> {
   const { namespace, name } = work.context.cluster.metadata;

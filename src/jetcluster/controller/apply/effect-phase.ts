@@ -1,4 +1,7 @@
-/** The phase of a reconcile that executes the planned effect and records its outcome. */
+/**
+ * The phase of a reconcile that executes the effect, which is the one action that the planner chose, and records its
+ * outcome.
+ */
 import { childNames } from "../../../api/jetcluster/names.ts";
 import { AlreadyExistsError } from "../../../kube/errors.ts";
 import { resources } from "../../../kube/objects.ts";

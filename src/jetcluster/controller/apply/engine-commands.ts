@@ -17,7 +17,10 @@ import { selectMemberTarget } from "../observe/member-target.ts";
  */
 export interface EngineCommands {
   changeState(observation: Observation, to: RequestedClusterState, signal: AbortSignal): Promise<void>;
-  /** @param which.through the UUID of a member on the intended side of a split. */
+  /**
+   * @param which.through the UUID of the member that receives the command. When the cluster is split, this selects the
+   * side on which the job is suspended.
+   */
   suspendJob(observation: Observation, which: { job: string; through?: string }, signal: AbortSignal): Promise<void>;
   resumeJob(observation: Observation, job: string, signal: AbortSignal): Promise<void>;
   setProtection(observation: Observation, job: string, to: "On" | "Off", signal: AbortSignal): Promise<void>;

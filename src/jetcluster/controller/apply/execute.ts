@@ -1,3 +1,9 @@
+/**
+ * Carries out an effect, which is the one action that the planner chose, as a Kubernetes write or an engine command.
+ * Effects on the StatefulSet also write the ledger, which is the operator's persistent record in an annotation of the
+ * StatefulSet.
+ */
+
 import type { V1Job, V1StatefulSet } from "@kubernetes/client-node";
 import { annotation, fieldManager, finalizer } from "../../../api/jetcluster/names.ts";
 import { jetClusterResource } from "../../../api/jetcluster/resource.ts";
@@ -43,7 +49,7 @@ export interface ExecutionContext {
   readonly signal: AbortSignal;
 }
 
-/** The object that an effect wrote or deleted, to be recorded in the expectations. */
+/** The object that an effect wrote or deleted. The next reconcile waits until the informer cache shows this change. */
 export interface ExecutionResult {
   readonly written?: KubeObject;
   readonly deleted?: KubeObject;
@@ -173,8 +179,8 @@ function removesMembers(effect: Effect): boolean {
 }
 
 /**
- * Fails if a pod has stopped being ready since planning, because removing another member would then lose one too many.
- * Pods show this immediately, while member responses may be a minute old.
+ * Fails if a pod has stopped being ready since planning, because removing a member as well would leave one member fewer
+ * than planned. A pod's status shows the loss immediately, while member responses may be a minute old.
  */
 function requirePodsStillReady(planned: Preconditions, now: Preconditions): void {
   if (planned.pods.some((uid) => !now.pods.includes(uid))) throw new StaleObservationError("the set of ready pods");
@@ -271,8 +277,9 @@ function serializeClusterLedger({ cluster }: Observation, ledger: Ledger): strin
 }
 
 /**
- * Requests strict field validation when `podTemplate` is set, so that a typo in it is not silently dropped. Other specs
- * are not validated strictly, because they may have long had a typo in `affinity`.
+ * Requests strict field validation when `spec.podTemplate` is set, so that a typo in it is not silently dropped.
+ * Clusters without that field are not validated strictly, because they may have been running for a long time with a
+ * typo in `affinity`.
  */
 function templateWriteOptions({ cluster }: Observation) {
   return { fieldManager, ...(cluster.spec.podTemplate && { fieldValidation: "Strict" as const }) };

@@ -5,8 +5,8 @@ import { type Caches, cacheForObject } from "../caches.ts";
 import { hashKey } from "../observe/hash-cache.ts";
 
 /**
- * Remembers children that were found in sync. Rebuilding and comparing them would be most of the cost of a reconcile
- * that writes nothing.
+ * Remembers the child objects that were found to match their desired state. Rebuilding and comparing them would be most
+ * of the cost of a reconcile that writes nothing.
  */
 export interface InSyncCache {
   /** @param extraInputs any other input that determines the desired children. */

@@ -9,7 +9,7 @@ import { addressSource, requiredPlacements } from "../../core/desired/pod/placem
 import type { Observation, Placement, PodFacts } from "../../core/model/observation.ts";
 import { formatAddress, missingPlacement, placementRejectionKey, reachedAt } from "../../core/model/pods/placement.ts";
 
-/** The value to write is unavailable until the user changes something. */
+/** The node has no zone label or no external address, so the pod cannot be updated until the user fixes that. */
 class ValueUnavailableError extends WriteRejectedError {}
 
 interface PlacementContext {
@@ -55,7 +55,7 @@ async function patchPlacement(work: PlacementContext, pod: PodFacts, what: Place
     ] as const;
     return await client.jsonPatch<KubeObject>(ref, operations, { fieldManager }, { signal });
   } catch (error) {
-    // The pod is gone, or its node is gone and the pod will follow.
+    // Either the pod was deleted, or its node was deleted and the pod will be deleted too.
     if (error instanceof NotFoundError) return undefined;
     throw error;
   }

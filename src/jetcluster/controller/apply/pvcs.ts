@@ -30,7 +30,8 @@ export async function ensurePvcs(
   const ledger = observedLedger(observation);
   const created = await createArchivePvc(client, context, observation, ledger, writes, signal);
   const written: KubeObject[] = created ? [created] : [];
-  // Use this JetCluster's UID, because the StatefulSet and its ledger may have been adopted from a predecessor.
+  // Use this JetCluster's UID, because the StatefulSet and its ledger may have been adopted from an earlier JetCluster
+  // with the same name.
   const { uid } = context.cluster.metadata;
   for (const claim of ownedPvcs(observation)) {
     const stamp = ledger ? toClaimRecord({ ...ledger, uid }, desiredClusterName(context)) : claim.stamp;
@@ -76,8 +77,9 @@ async function createArchivePvc(
 }
 
 /**
- * Written together with the claim record, so that an archive from this operator version is never mistaken for a legacy
- * one.
+ * This annotation records that the pods that write to the archive PVC run with the same identity as the members. It is
+ * written together with the claim record, so that an archive from this operator version is never mistaken for one that
+ * an earlier version wrote with another identity.
  */
 const sharedIdentity = { [annotation.sharedIdentity]: "true" };
 
@@ -106,8 +108,8 @@ function nextPvcChange(
 }
 
 /**
- * Compares claim records. The epoch is ignored, so that a PVC is not written at every step. The comparison is
- * structural, because a parsed record has a different key order than a newly built one.
+ * Compares claim records. The ledger epoch in them is ignored, so that a PVC is not written at every step of an
+ * operation. The comparison is structural, because a parsed record has a different key order than a newly built one.
  */
 function isClaimRecordOutdated(written: ClaimRecord | undefined, stamp: ClaimRecord): boolean {
   return !isDeepStrictEqual({ ...written, epoch: 0 }, { ...stamp, epoch: 0 });

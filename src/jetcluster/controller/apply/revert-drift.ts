@@ -30,9 +30,9 @@ export function newDriftCache(): DriftCache {
 }
 
 /**
- * Reverts drift in the StatefulSet (see stateful-set-drift.ts). The planner's own writes use different
- * preconditions. A patch that an admission webhook rewrites, for example to change the image registry, is not retried,
- * because the result would always differ.
+ * Reverts manual changes to the StatefulSet, as computed by `detectStatefulSetDrift`. The writes that the planner
+ * requests are separate and use different preconditions. A patch that an admission webhook rewrites, for example to
+ * change the image registry, is not retried, because the result would always differ from the desired StatefulSet.
  */
 export async function revertManualChanges(
   client: KubeClient,

@@ -90,9 +90,9 @@ const hashAnnotations = [
 ];
 
 /**
- * Restores hash annotations that were removed. The template hash is recovered from the pod template. The spec at that
- * time is unknown, so the current one is assumed, which avoids an unrequested rolling update. A template that differs
- * shows up as pending.
+ * Restores hash annotations that were removed. The template hash is recovered from the pod template. The spec from
+ * which that template was built is unknown, so the other annotations are computed from the current spec, which avoids
+ * an unrequested rolling update. If the template differs from the desired one, the update shows up as pending.
  */
 function hashAnnotationDrift(live: V1StatefulSet, desired: V1StatefulSet): DriftPart[] {
   const existing = live.metadata?.annotations;

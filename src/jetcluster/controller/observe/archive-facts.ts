@@ -11,7 +11,7 @@ import type { Caches } from "../caches.ts";
 
 /**
  * Reads the archive PVC and the Jobs that use it from the caches. Returns undefined if neither the PVC nor the archive
- * Job exists and the cluster's mode does not use an archive.
+ * Job exists and the cluster's lossless restart mode does not use an archive.
  */
 export function archiveFacts(caches: Caches, cluster: JetCluster, withoutImage = false): ArchiveFacts | undefined {
   const { metadata } = cluster;

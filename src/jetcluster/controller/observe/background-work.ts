@@ -1,4 +1,4 @@
-/** The cluster for which a source works in the background, between reconciles. */
+/** The cluster for which a background task, such as a snapshot check or a size measurement, runs between reconciles. */
 export interface WorkOwner {
   /** The cluster's key in the work queue. */
   readonly key: string;

@@ -1,4 +1,7 @@
-/** Builds the part of the observation that needs no request, from the informer caches and the cluster's state. */
+/**
+ * Builds the part of the observation (the planner's input) that needs no network request. It is read from the informer
+ * caches and from the controller's in-memory state of the cluster.
+ */
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { childNames } from "../../../api/jetcluster/names.ts";
 import type { RejectedWrite } from "../../../runtime/rejected-writes.ts";
@@ -99,9 +102,9 @@ function parseStatefulSet(object: Parameters<typeof statefulSetFacts>[0]): State
 }
 
 /**
- * Returns when this process first saw the deletion. Earlier time does not count, because the cluster was not being
- * stopped then. A clock that jumps forward or a machine that was suspended must not expire the deletion timeout before
- * anything is saved.
+ * Returns when this process first saw that the JetCluster is being deleted. The time before that does not count toward
+ * the deletion timeout, because the cluster was not being stopped then. Monotonic time is used, so that a clock that
+ * jumps forward or a machine that was suspended does not expire the timeout before anything is saved.
  * @param elapsed returns monotonic time in milliseconds.
  */
 function deletionSeenAt(state: PerClusterState, { metadata }: JetCluster, now: Millis, elapsed: () => number) {

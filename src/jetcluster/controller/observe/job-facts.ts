@@ -12,7 +12,10 @@ export interface JobDetailSources {
   readonly state: SnapshotState;
 }
 
-/** Reads the details of the unfinished jobs in a confirmed list, and starts the snapshot checks that are due. */
+/**
+ * Reads the details of the unfinished jobs in a list that a second list has confirmed, and starts the snapshot checks
+ * that are due.
+ */
 export async function readJobFacts(
   { jobs, snapshots, state }: JobDetailSources,
   cluster: SnapshotCluster,
@@ -61,9 +64,9 @@ function knownJobConfig(details: JobDetails | undefined) {
 }
 
 /**
- * Infers job settings from the execution record. Only members can read a job configuration written by a user's
- * serializer (`override-java-serialization`). The record reveals part of it: only protected jobs need a quorum, and
- * only jobs that keep their state have a snapshot.
+ * Infers job settings from the execution record if the job's configuration is unreadable. Only members can read a
+ * configuration written by a user's serializer (`override-java-serialization`). The record reveals two settings: only
+ * jobs with split-brain protection need a quorum, and only jobs that keep their state have a snapshot.
  */
 function inferSettingsFromRecord({ config, record }: JobDetails): Pick<JobFacts, "protected" | "keepsState"> {
   const isUnreadable = !config.known && config.why === "Malformed";
@@ -79,7 +82,7 @@ function buildJobFacts(
 ): JobFacts {
   const config = knownJobConfig(details);
   const record = details?.record.known ? details.record.value : undefined;
-  // The list is slightly older than the record.
+  // The execution record was read after the job list, so it may show a suspension that the list does not show yet.
   const suspension = job.suspension ?? record?.suspension;
   return {
     id: job.id,

@@ -4,8 +4,8 @@ import type { JobFacts, JobsFacts } from "../../core/model/observation.ts";
 export type LastActive = Map<string, NonNullable<JobFacts["lastActive"]>>;
 
 /**
- * Adds each job's last active snapshot. This survives failed list requests, because what a job did before a member loss
- * shows who suspended it.
+ * Adds to each job the snapshot that it had when it was last seen active, and updates `lastActive`. These snapshots are
+ * kept when a request for the job list fails, because what a job did before a member was lost shows who suspended it.
  */
 export function withLastActive(facts: JobsFacts, lastActive: LastActive): JobsFacts {
   if (!facts.known) return facts;

@@ -39,7 +39,7 @@ export async function observeJobs(
 
 /**
  * Returns whether a job may be resumed automatically. That is never decided from a cached list, because the user may
- * have taken control of the job in the meantime.
+ * have taken control of the job since the list was read.
  */
 export function mayResume({ spec }: JetCluster, { jobs }: Ledger): boolean {
   return spec.jobs.resume === "Automatic" && (jobs?.waiting.some((job) => job.snapshots.length > 0) ?? false);
@@ -57,8 +57,8 @@ export function expectedMemberCount(cached: CachedObservation): number {
 }
 
 /**
- * Lists the jobs on the minority sides of a split, but only if the policy acts on them, because each request opens a
- * connection to an unhealthy cluster.
+ * Lists the jobs on the minority sides of a split cluster. This is done only if `spec.splitBrain.minority` is
+ * `SuspendJobs`, because each request opens a connection to an unhealthy cluster.
  */
 export async function observeMinoritySides(
   jobs: JobSource,
@@ -84,8 +84,9 @@ export async function observeMinoritySides(
 
 /**
  * Returns whether the last reconcile of this generation had nothing to do and was not stalled. Otherwise an operation
- * is about to begin, possibly through an acceptance annotation alone. The jobs that it may touch must not come from a
- * cached list, or a job that the user has since suspended would be resumed afterward.
+ * may be about to begin, even without a spec change if the user adds an annotation that accepts a risk. The jobs that
+ * the operation may touch must not come from a cached list, or a job that the user has since suspended would be resumed
+ * afterward.
  */
 export function isUpToDate({ metadata, status }: JetCluster): boolean {
   const isFalse = (type: string) => status?.conditions?.find((c) => c.type === type)?.status === "False";

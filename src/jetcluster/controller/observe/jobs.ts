@@ -47,7 +47,10 @@ export interface JobListRequest {
   /** The members that have joined. */
   readonly members: readonly KnownMember[];
   readonly clusterName: string;
-  /** Lower than the member count when zones give some members more partitions than others. See `partitionShareCount`. */
+  /**
+   * The number n such that the most loaded member holds 1/n of the partitions. It is lower than the member count when
+   * zones give some members more partitions than others. See `partitionShareCount`.
+   */
   readonly shares?: number;
   /** True if no operation is in progress, so a response from some seconds ago is good enough. */
   readonly isSteady: boolean;
@@ -224,7 +227,10 @@ async function readStoredEntryCounts(
   return response?.known ? response.value : new Map();
 }
 
-/** Counts the members in a member's own view, so that one that is briefly unresponsive is still included. */
+/**
+ * Returns the member count, limited to `shares`. The members are counted in the first member's own member list, so that
+ * a member that is briefly unresponsive is still included.
+ */
 function countPartitionShares({ members, shares = Number.POSITIVE_INFINITY }: JobListRequest): number {
   return Math.min(members[0]?.view.length ?? 0, shares);
 }

@@ -1,3 +1,8 @@
+/**
+ * Queries each member over REST for its health and its view, which is the list of members that it sees. A full query
+ * reads the health, the view and, from version 5.2, the ready endpoint.
+ */
+
 import type {
   MemberAddress,
   MemberHealth,
@@ -63,7 +68,10 @@ interface MemberQueryOptions {
    * predecessor. When it matters how long a view has been stable, that must not be mistaken for the same view.
    */
   readonly forceFullQuery: boolean;
-  /** Leaves no connection open, because a save counts connections and would mistake the operator's for a client's. */
+  /**
+   * Leaves no connection open, because the Job that saves the cluster's state counts connections and would mistake the
+   * operator's connection for a client's.
+   */
   readonly closeConnections?: boolean;
 }
 

@@ -24,8 +24,8 @@ export interface PendingObjects {
   /** The unbound PVC for which status reports that no volume can be provisioned. */
   readonly unprovisionedClaim?: string;
   /**
-   * How long status has already reported a blocker, so that a restarted operator does not wait out the grace period
-   * again.
+   * How long status has already reported a blocker. With it, a restarted operator does not repeat the grace period that
+   * it waits before reading events.
    */
   readonly blockedForMillis: Millis;
 }

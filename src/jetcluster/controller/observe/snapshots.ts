@@ -64,8 +64,8 @@ interface TrackedJob {
  */
 const maxConcurrentChecks = 8;
 /**
- * The slots that a cluster with two running checks must leave to other clusters. A check of slow snapshots takes most
- * of an hour.
+ * How many of the concurrent checks are reserved for other clusters once a cluster has two checks running. A check of
+ * slow snapshots takes most of an hour.
  */
 const slotsReservedForOthers = 4;
 /** The delay before a job with complete snapshots is checked again, since its state changes over time. */
@@ -176,8 +176,8 @@ export function createSnapshotSource(
   };
 
   /**
-   * Tracks a job whose record could not be read. Its unchecked time starts now, so that the operator does not wait for
-   * it forever.
+   * Tracks a job whose execution record could not be read. The job counts as unchecked from now, so that the operator
+   * does not wait forever for a result.
    */
   const trackUnreadableJob = (problem: string, members: number): TrackedJob => ({
     dueAt: now(),
@@ -227,8 +227,8 @@ function stopTracking(trackedJobs: Map<string, TrackedJob>, id: string): void {
 }
 
 /**
- * Returns why a comparison is unusable, if it is. More entries stored than emitted means that a member did not count,
- * so the comparison proves nothing.
+ * Returns why a comparison of a snapshot's emitted and stored entry counts is unusable, or undefined if it is usable.
+ * If more entries were stored than emitted, a member did not count what it emitted, so the comparison proves nothing.
  */
 function comparisonProblem(response: Awaited<ReturnType<EngineJobs["checkSnapshot"]>>): string | undefined {
   if (!response.known) return `its entry counts could not be compared (${response.reason})`;

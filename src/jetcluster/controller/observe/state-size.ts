@@ -11,9 +11,9 @@ import type { Engine } from "../../core/model/spec/engine-capabilities.ts";
 import { beginBackgroundWork, type WorkOwner } from "./background-work.ts";
 
 /**
- * Measures how much state a stop would have to save. Members are queried rarely, and only while the cluster is complete
- * and in steady state. The result is updated only after a significant change, so that status does not change with every
- * entry. A reconcile never waits for a measurement.
+ * Measures how much data would have to be saved if the cluster were stopped. Members are queried rarely, and only while
+ * all of them are present and in steady state. The result is updated only after a significant change, so that status
+ * does not change with every entry. A reconcile never waits for a measurement.
  */
 export interface StateSizeSource {
   /**
@@ -101,7 +101,8 @@ function chooseResult(before: CachedMeasurement | undefined, found: StateSizeFac
   const last = before?.facts;
   if (!last?.known) return found;
   if (!found.known) return last;
-  // The members may report their maps but fail to respond to the other requests.
+  // The members may report their maps but fail to respond to the requests about other data structures. In that case,
+  // keep the previous findings about those.
   const merged = found.notKept ? found : { ...last, ...found };
   return before?.requestKey === key && !hasStateSizeChanged(last, merged) ? last : merged;
 }

@@ -135,7 +135,8 @@ async function readEventFacts(
       report({ object: `Job/${pending.job.name}`, uid: pending.job.uid }, jobPodCreationWarning(events));
     }
     for (const claim of pending.claims.slice(0, maxObjectsQueried)) {
-      // Read all events of a PVC that status reports as unavailable, because a Normal event clears that report.
+      // Always read the events of a PVC that status reports as unavailable, even if it has no warning, because an event
+      // of type Normal clears that report.
       const events = await (claim === pending.unprovisionedClaim ? listAll : listIfWarned)({
         kind: "PersistentVolumeClaim",
         name: claim,

@@ -43,7 +43,10 @@ export interface AbsentChild {
   readonly name: string;
 }
 
-/** The part of the live StatefulSet that shows whether a template is pending. */
+/**
+ * The part of the live StatefulSet that shows whether a pod template is pending, which means that the desired template
+ * has not been written to the StatefulSet yet.
+ */
 export interface LiveTemplate {
   readonly templateHash: string | undefined;
 }

@@ -9,7 +9,7 @@ import type { Engine } from "../model/spec/engine-capabilities.ts";
 /** All inputs from which the child objects of a cluster are built. Equal contexts produce byte-identical objects. */
 export interface DesiredContext {
   readonly cluster: JetCluster;
-  /** Derived from the version in the ledger, which persists when `spec.version` is absent. */
+  /** The engine's version and capabilities. If `spec.version` is absent, the version comes from the ledger. */
   readonly engine: Engine;
   readonly operator: {
     readonly namespace: string;
@@ -32,11 +32,14 @@ export interface DesiredContext {
   readonly clientAccess: "open" | "closed";
   /** Whether the current operation saves or restores an archive. */
   readonly worksOnArchive: boolean;
-  /** See `hasLegacyOwner` of the archive PVC. */
+  /**
+   * True if the archive PVC holds archives from an operator version whose archive pods took their identity only from
+   * `spec.podSecurityContext`.
+   */
   readonly archiveHasLegacyOwner?: boolean | undefined;
   /** The number of pods that may currently be evicted, one after another. */
   readonly disruptionsAllowed: number;
-  /** Whether a member is working in a pod that is not ready. */
+  /** Whether a pod is not ready because of a sidecar or a readiness gate, although its member is working. */
   readonly hasUnreadySidecar?: boolean;
   /** With `externalAccess`: the number of members that have their own Service. */
   readonly memberServices?: number;

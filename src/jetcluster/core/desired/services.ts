@@ -74,8 +74,8 @@ function memberFamilies({ cluster, runningFamily }: DesiredContext): Families {
 }
 
 /**
- * With `ipFamily`, members listen on both families. The client Service then specifies no family, so that a wrong one
- * can never block the update that opens or closes client access.
+ * With `spec.network.ipFamily`, members listen on both IP families. The client Service then specifies no family, so
+ * that a wrong family can never block the update that opens or closes client access.
  */
 function clientFamilies(context: DesiredContext): Families {
   const listensOnBoth = context.cluster.spec.network.ipFamily !== undefined || context.runningFamily === "IPv6";

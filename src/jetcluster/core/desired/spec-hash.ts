@@ -55,8 +55,8 @@ function fieldsAfterFirstReleases(spec: JetClusterSpec) {
 }
 
 /**
- * Whether the spec uses a field that the first releases did not have. After a rollback, such an operator would treat
- * the field as removed and restart the members without their classes or zones.
+ * Whether the spec uses a field that the operator's first releases did not have. After a rollback to one of those
+ * releases, the operator would treat the field as removed and restart the members without their classes or zones.
  */
 export function usesFieldsAfterFirstReleases(spec: JetClusterSpec): boolean {
   return Object.values(fieldsAfterFirstReleases(spec)).some((value) => value !== undefined);
@@ -85,8 +85,8 @@ export function restartHash(context: DesiredContext): string {
 }
 
 /**
- * Returns the mode as far as it affects members. The operator implements Archive mode without them, so turning it on or
- * off needs no restart.
+ * Returns the lossless restart mode as far as it affects members. Archive mode needs no member settings, so turning it
+ * on or off needs no restart.
  */
 function memberPersistenceMode(context: DesiredContext): "HotRestart" | undefined {
   return keepsStateOnMemberVolumes(context) ? "HotRestart" : undefined;

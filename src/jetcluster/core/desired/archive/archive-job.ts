@@ -30,7 +30,10 @@ export interface ArchiveTask {
   readonly mostQuorum?: number;
   /** Jobs are restored only as exported snapshots, because they were saved by another minor version of the engine. */
   readonly asSnapshots?: true;
-  /** For a save: the nonce of the archive that the ledger refers to. That archive is retained regardless of `keep`. */
+  /**
+   * For a save: the nonce (the unique ID) of the archive that the ledger refers to. That archive is retained regardless
+   * of `spec.losslessRestart.archive.keep`.
+   */
   readonly retainedNonce?: string;
   /** For a save: the IDs of jobs that do not suspend. They are saved with their last complete snapshot. */
   readonly busy?: readonly string[];
@@ -50,7 +53,10 @@ export interface ArchiveTask {
   readonly dropsUnwritten?: true;
   /** For a restore: skip the data structures that the members reject. */
   readonly skipsUnrestorable?: true;
-  /** For `select`: the backup that is verified on the volume or downloaded from the bucket. */
+  /**
+   * For a `select` task: the backup that the user asked to restore. It is verified on the volume or downloaded from the
+   * bucket.
+   */
   readonly requested?: RestoreRequest;
 }
 

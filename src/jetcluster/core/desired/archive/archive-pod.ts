@@ -58,7 +58,10 @@ const doNotDisruptAnnotations = {
   "cluster-autoscaler.kubernetes.io/safe-to-evict": "false",
 };
 
-/** These annotations name containers of member pods. Kubernetes rejects an AppArmor profile for a container that does not exist. */
+/**
+ * Matches the annotations that name containers of member pods, which are not copied to archive pods. Kubernetes rejects
+ * an AppArmor profile for a container that does not exist.
+ */
 const containerAnnotationPattern =
   /^(container\.apparmor\.security\.beta\.kubernetes\.io\/|kubectl\.kubernetes\.io\/default-container$)/;
 
@@ -67,9 +70,10 @@ function withoutContainerAnnotations(annotations: Readonly<Record<string, string
 }
 
 /**
- * Returns the identity of archive pods. They run with the members' identity, unless the PVC holds archives that were
- * written with the legacy identity. The legacy identity is known to be admitted, and another user could not read its
- * files on volumes that ignore `fsGroup`, such as NFS.
+ * Returns the identity (user, groups and ServiceAccount) that archive pods run as. It is the members' identity, unless
+ * the PVC holds archives from an earlier operator version, whose pods used only `spec.podSecurityContext`. That earlier
+ * identity is then kept, because it is known to be admitted, and another user could not read its files on volumes that
+ * ignore `fsGroup`, such as NFS.
  */
 function archivePodIdentity({ cluster: { spec }, archiveHasLegacyOwner }: DesiredContext): PodIdentity {
   if (!archiveHasLegacyOwner) return podAdmission(spec).identity;
@@ -92,7 +96,8 @@ function podSpec(context: DesiredContext, steps: readonly ArchiveStep[]): V1PodS
     restartPolicy: "Never",
     automountServiceAccountToken: false,
     enableServiceLinks: false,
-    // A long grace period gains nothing, because an interrupted generation is discarded with all of its entries.
+    // A long grace period gains nothing, because an archive whose writing was interrupted is discarded with all of its
+    // entries.
     terminationGracePeriodSeconds: 10,
     ...podAdmission(spec).podSpec,
     ...(serviceAccountName !== undefined && { serviceAccountName }),

@@ -5,9 +5,9 @@ import type { DesiredContext } from "../context.ts";
 import { pvcLabels } from "../metadata.ts";
 
 /**
- * Builds the PVC that stores archives, or returns undefined if the mode does not need one. The PVC has no owner, so it
- * outlives the JetCluster unless `whenDeleted: Delete` adds an owner later. Only one pod uses it at a time, so any
- * storage class works.
+ * Builds the PVC that stores archives, or returns undefined if the lossless restart mode does not need one. The PVC has
+ * no owner, so it outlives the JetCluster unless the retention policy `whenDeleted: Delete` adds an owner later. Only
+ * one pod uses it at a time, so any storage class works.
  */
 export function archivePvc(context: DesiredContext): V1PersistentVolumeClaim | undefined {
   if (!usesArchive(context)) return undefined;

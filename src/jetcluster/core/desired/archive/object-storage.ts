@@ -1,3 +1,5 @@
+/** Builds the arguments, environment variables and volumes with which an archive pod accesses an S3 bucket. */
+
 import type { V1EnvVar, V1Volume, V1VolumeMount } from "@kubernetes/client-node";
 import type { ObjectStorage } from "../../../../api/jetcluster/spec/object-storage.ts";
 import type { DesiredContext } from "../context.ts";
@@ -29,7 +31,7 @@ export function storageArguments(
   ];
 }
 
-/** The schema also accepts the name as a URL, `s3://backups`. */
+/** Returns the plain bucket name. The schema also accepts the name as a URL, such as `s3://backups`. */
 export function bucketName({ bucket }: ObjectStorage): string {
   return bucket.replace(/^s3:\/\//, "").replace(/\/$/, "");
 }

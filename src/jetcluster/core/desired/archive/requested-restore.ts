@@ -1,3 +1,5 @@
+/** Builds the archive program's arguments for a backup that the user has asked to restore. */
+
 import { archiveContainerName } from "../../../../api/jetcluster/names.ts";
 import { currentRestoreRequest, type RestoreRequest } from "../../model/archive/restore-request.ts";
 import type { DesiredContext } from "../context.ts";
@@ -5,8 +7,8 @@ import { type ArchiveStep, backupDirectory } from "./archive-pod.ts";
 import { storageArguments } from "./object-storage.ts";
 
 /**
- * Protects the requested backup from retention until the ledger refers to it. Without this, the stop before a restore
- * could delete it.
+ * Returns the argument that protects the requested backup from being deleted as too old, until the ledger refers to it.
+ * Without it, stopping the cluster before the restore could delete that backup.
  */
 export function pinArguments({ cluster }: DesiredContext): string[] {
   const request = currentRestoreRequest(cluster.metadata);

@@ -1,3 +1,8 @@
+/**
+ * Parses the engine's configuration files and finds changes to the settings that must be the same on all members. Such
+ * a change needs a full restart.
+ */
+
 import { hazelcastKeys } from "../../../../api/jetcluster/engine-keys/hazelcast.ts";
 import { hazelcastJetKeys } from "../../../../api/jetcluster/engine-keys/hazelcast-jet.ts";
 import type { FullRestartPolicy, KeyTable } from "../../../../api/jetcluster/engine-keys/key-policy.ts";

@@ -1,14 +1,14 @@
+/**
+ * Implements `spec.config.secrets`. The kubelet mounts the secret values as files in the member's pod, and nothing
+ * outside the pod has access to them (docs/decisions/0051).
+ */
+
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import { secretsContainerName } from "../../../../api/jetcluster/names.ts";
 import type { DesiredContext } from "../context.ts";
 import { isPlainObject } from "../hash.ts";
 import { type PodPart, partsDirectory, shellCommand } from "../pod/pod-part.ts";
 import { at, type Tree } from "../tree.ts";
-
-/**
- * Implements `spec.config.secrets`. The kubelet mounts the values in this directory, and nothing outside the pod has
- * access to them (docs/decisions/0051).
- */
 
 const directory = `${partsDirectory}/secrets`;
 const secretReplacerClass = "jetoperator.SecretReplacer";
@@ -90,8 +90,9 @@ export function withSecretReplacer(user: Tree, { config }: JetClusterSpec): Tree
 }
 
 /**
- * Reverses `withSecretReplacer`. Members may differ in the operator's replacer, so it must not cause a full restart. A
- * user's replacer does, because it can change any key.
+ * Reverses `withSecretReplacer`, so that configurations can be compared. The operator's replacer need not be the same
+ * on all members, so a change to it must not cause a full restart. A change to a user's replacer does cause one,
+ * because a replacer can change any key.
  */
 export function withoutSecretReplacer(tree: Tree): Tree {
   const others = listReplacers(tree).filter((each) => at(each, ["class-name"]) !== secretReplacerClass);

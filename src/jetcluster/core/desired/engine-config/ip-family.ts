@@ -1,8 +1,8 @@
+/** The member settings that implement `spec.network.ipFamily`. Nothing is added if the field is absent. */
+
 import { annotation } from "../../../../api/jetcluster/names.ts";
 import type { DesiredContext } from "../context.ts";
 import type { Tree } from "../tree.ts";
-
-/** The member settings that implement `spec.network.ipFamily`. Nothing is added if the field is absent. */
 
 export const usesIpv6 = ({ cluster }: DesiredContext) => cluster.spec.network.ipFamily === "IPv6";
 

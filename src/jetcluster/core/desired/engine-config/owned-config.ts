@@ -1,3 +1,8 @@
+/**
+ * Recognizes the configuration keys, properties, environment variables and JVM options that the operator manages (owns)
+ * and that a user may therefore not set.
+ */
+
 import {
   engineMapNames,
   engineMapPrefixes,

@@ -1,3 +1,8 @@
+/**
+ * Builds the volumes and init containers that put the user's classes and jars (`spec.classPath`) on a member's class
+ * path.
+ */
+
 import type { V1Container, V1EnvVar, V1Volume } from "@kubernetes/client-node";
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import { classesPrefix } from "../../../../api/jetcluster/names.ts";

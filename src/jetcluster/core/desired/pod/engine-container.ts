@@ -69,7 +69,10 @@ function environment(context: DesiredContext): V1EnvVar[] {
   ];
 }
 
-/** The heap option is first, where `setMaxHeap` expects it. The paths of the 4.x files are last, so that nothing overrides them. */
+/**
+ * Returns the JVM options. The heap option is first, where `setMaxHeap` expects it. The paths of Jet 4.x's
+ * configuration files are last, so that nothing overrides them.
+ */
 function javaOptions(context: DesiredContext): string[] {
   const { cluster, engine } = context;
   const { options } = cluster.spec.jvm;

@@ -1,11 +1,12 @@
+/**
+ * Sets the maximum heap size of a member's JVM. The JVM in older engine images does not detect cgroup v2 limits on some
+ * kernels from 6.12 on. It then applies `MaxRAMPercentage` to the node's memory, and the member is OOM-killed. The
+ * start command therefore passes `-Xmx`.
+ */
+
 import type { V1EnvVar } from "@kubernetes/client-node";
 import { engineContainerName } from "../../../../api/jetcluster/names.ts";
 import type { DesiredContext } from "../context.ts";
-
-/**
- * The JVM in older engine images does not detect cgroup v2 limits on some kernels from 6.12 on. It then applies
- * `MaxRAMPercentage` to the node's memory, and the member is OOM-killed. The start command therefore passes `-Xmx`.
- */
 
 const memoryLimitName = "JET_OPERATOR_MEMORY_LIMIT_MIB";
 

@@ -1,3 +1,5 @@
+/** Delivers the operator's own Java classes to member pods through the ConfigMap, and puts them on the class path. */
+
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import { annotation, childNames, operatorNamePrefix } from "../../../../api/jetcluster/names.ts";
 import type { DesiredContext } from "../context.ts";

@@ -1,14 +1,15 @@
+/**
+ * Mounts an `/etc/passwd` file in member pods. The public images have no entry in that file for the user that members
+ * run as. Java then reports `?` as `user.name`, and the login of the Hadoop connectors fails. The file is mounted from
+ * a pod annotation, which needs neither an init container nor a ConfigMap key that an older operator would remove after
+ * a rollback.
+ */
+
 import { group } from "../../../../api/common/kind.ts";
 import { operatorNamePrefix } from "../../../../api/jetcluster/names.ts";
 import type { DesiredContext } from "../context.ts";
 import { engineOverrides, podOverrides } from "./pod-overrides.ts";
 import type { PodPart } from "./pod-part.ts";
-
-/**
- * The public images have no entry in `/etc/passwd` for the user that members run as. Java then reports `?` as
- * `user.name`, and the login of the Hadoop connectors fails. The file is mounted from a pod annotation, which needs
- * neither an init container nor a ConfigMap key that an older operator would remove after a rollback.
- */
 
 /** The user and group ID of a member, unless the spec sets others. */
 export const defaultMemberId = 1000;

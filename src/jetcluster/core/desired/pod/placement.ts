@@ -1,3 +1,8 @@
+/**
+ * Gives a member its zone and public address. The operator writes them to the pod's metadata, a downward API volume
+ * exposes them as files, and an init container waits until those files have content.
+ */
+
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import { annotation, label, operatorNamePrefix } from "../../../../api/jetcluster/names.ts";
 import type { Placement } from "../../model/observation.ts";

@@ -47,7 +47,10 @@ const sharedPodFields = [
   "hostAliases",
 ] as const;
 
-/** Policies can require these fields. Fields that only grant privileges, such as capabilities and sysctls, are left out. */
+/**
+ * The security context fields that all pods of the cluster share, because admission policies can require them. Fields
+ * that only grant privileges, such as capabilities and sysctls, are left out.
+ */
 const sharedContainerSecurity = ["runAsUser", "runAsGroup", "seLinuxOptions", "seccompProfile"] as const;
 const sharedPodSecurity = [
   ...sharedContainerSecurity,
