@@ -79,7 +79,7 @@ test.each<[string, Case, object]>([
     { job: { name: "orders-archive", uid: "j1" } },
   ],
   ["not the pod that saves once it runs", withArchiveJob({}), {}],
-  ["nor one that says why itself", withArchiveJob({ address: undefined, waitingReason: "no room" }), {}],
+  ["not a pod that reports its own problem", withArchiveJob({ address: undefined, problem: "no room" }), {}],
 ])("lists as pending: %s", (_, scenario, expected) => {
   expect(pendingObjects(observe(scenario))).toEqual({
     namespace: "shop",
