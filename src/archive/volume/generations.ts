@@ -146,7 +146,7 @@ export async function removeInterrupted(volume: string): Promise<Generation[]> {
 /**
  * Removes generations whose save was killed during verification. The operator has not recorded them, and each takes the
  * space of a whole archive.
- * @param expected the nonce of the generation that the operator has recorded in the cluster's ledger, which is
+ * @param noted the nonce of the generation that the operator has recorded in the cluster's ledger, which is
  * kept (see `prune`)
  * @returns the removed generations
  * @throws ArchiveIoError
