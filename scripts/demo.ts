@@ -143,7 +143,7 @@ function printNextSteps(): void {
 async function removeEarlierDemo(): Promise<void> {
   const found = await clusterHost.kubectl(["get", "namespace", namespace, "--ignore-not-found", "-o", "name"]);
   if (found.trim() === "") return;
-  narration.line("removing what an earlier demo left");
+  narration.line("removing the leftovers of an earlier demo");
   await removeWithClusters(namespace);
 }
 

@@ -29,7 +29,7 @@ const repositoryRoot = join(import.meta.dirname, "..");
 const check = process.argv.includes("--check");
 const unknown = process.argv.slice(2).filter((argument) => argument !== "--check");
 if (unknown.length > 0) {
-  console.error(`generate: "${unknown.join(" ")}" is not known; accepted is --check, or nothing`);
+  console.error(`generate: unknown argument "${unknown.join(" ")}"; the only option is --check`);
   process.exit(2);
 }
 // Generate sequentially, because later outputs read the files that earlier ones write.

@@ -41,5 +41,5 @@ ${count(texts, takesObservationAndLedger)} functions that take observation and l
 ${count(
   all.map(({ text }) => text),
   comparesMode,
-)} places in ${comparing.length} files compare losslessRestart.mode, ${count(texts, callsModePredicate)} of the planner ask what follows from it
+)} places in ${comparing.length} files compare losslessRestart.mode, ${count(texts, callsModePredicate)} in the planner call a predicate on it
 ${touched[Math.floor(touched.length / 2)]} files of the planner changed by a commit at the median, ${touched.at(-1)} at most`);

@@ -14,9 +14,9 @@ import { runStages, StageFailed } from "./stages.ts";
 /** `npm run release` builds all release artifacts from a clean checkout. See docs/development.md. */
 const usage = `Usage: npm run release -- --repository=REGISTRY/PATH/jet-operator [options]
 
-  --repository   where the image goes; the chart goes beside it, to REGISTRY/PATH/charts
+  --repository   the image repository; the chart is pushed to REGISTRY/PATH/charts
   --platforms    default linux/amd64,linux/arm64
-  --builder      ${Object.keys(builders).join(" or ")}, default docker; you are logged in to the registry with it, and with helm
+  --builder      ${Object.keys(builders).join(" or ")}, default docker; log in to the registry with it and with helm first
   --output       folder for chart, npm package, manifest, bill of materials and checksums, default dist/release
   --plain-http   for a registry without TLS
 `;

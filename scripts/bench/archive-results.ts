@@ -85,7 +85,7 @@ export function missedTargets(results: ArchiveResults): string[] {
   // The larger ratio is the one to the slower baseline. The comparisons are negated so that NaN counts as a miss.
   if (!(Math.max(toFile, toClient) >= targets.ratio)) {
     missed.push(
-      `${what}: ${Math.max(toFile, toClient).toFixed(2)} of the slower of the two, promised ${targets.ratio}`,
+      `${what}: ${Math.max(toFile, toClient).toFixed(2)} of the slower baseline; the target is ${targets.ratio}`,
     );
   }
   if (!(most < targets.peakBytes)) missed.push(`${what}: ${megabytes} MB, promised below ${targets.peakBytes / 1e6}`);

@@ -2,5 +2,5 @@
 export function parsePositiveInteger(name: string, text: string): number {
   const value = Number(text);
   if (Number.isInteger(value) && value > 0) return value;
-  throw new RangeError(`--${name} "${text}": a whole number of at least 1 is accepted`);
+  throw new RangeError(`--${name} "${text}": expected a positive integer`);
 }

@@ -89,7 +89,7 @@ await run(["ip", "address", "add", `${network}.1/24`, "dev", "lo"]);
 await using cluster = await startBenchCluster(2, task.classPath);
 
 console.log(
-  `Two members, values of ${valueBytes} B, as fast as it goes.\n\n| MB in maps | peak memory, MB | s |\n|---|---|---|`,
+  `Two members, values of ${valueBytes} B, without a rate limit.\n\n| MB in maps | peak memory, MB | s |\n|---|---|---|`,
 );
 let filled = 0;
 for (const megabytes of task.megabytes) {
@@ -112,9 +112,9 @@ for (let round = 0; round < task.rounds; round++) {
 }
 const quantile = (sorted: readonly number[], share: number) => sorted[Math.floor(share * sorted.length)]?.toFixed(2);
 console.log(`
-A job that works as fast as it can, beside a backup of ${task.bytesPerSecond / 1e6} MB/s and without, ${sampleMillis / 1_000} s each in turn.
+An unthrottled job, alternately with and without a backup at ${task.bytesPerSecond / 1e6} MB/s, for ${sampleMillis / 1_000} s each.
 
-| to what it is without | median | quartiles | turns |\n|---|---|---|---|`);
+| relative to no backup | median | quartiles | samples |\n|---|---|---|---|`);
 for (const [name, of] of [
   ["throughput", "perSecond"],
   ["throughput for the members' processor time", "perCpuSecond"],

@@ -62,7 +62,7 @@ export async function startBenchCluster(size = 3, classPath: readonly string[] =
       if (now - before <= idleCpuMillis) return;
       before = now;
     }
-    throw new Error("the members do not come to rest");
+    throw new Error("the members did not become idle");
   };
   return {
     rest,

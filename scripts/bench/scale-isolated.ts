@@ -26,6 +26,7 @@ const { clusters: count, program, nodeOptions, crd, memoryMiB, profile } = task;
 const minute = 60_000;
 /** A phase is over once the operator has sent only Lease requests for this long. */
 const idleThresholdMillis = 15_000;
+const idleSampleMillis = 5_000;
 const steadyStateMillis = Number(task.restSeconds) * 1_000;
 
 /**
@@ -68,13 +69,14 @@ try {
   /** Waits until the operator is idle and returns the cost until then. The audit log lags by one second. */
   const waitUntilIdle = async (): Promise<Cost> => {
     const all: Cost[] = [];
-    for (let idleMillis = 0; idleMillis < idleThresholdMillis; idleMillis += 5_000) {
-      await new Promise((resolve) => setTimeout(resolve, 5_000));
+    let idleMillis = 0;
+    while (idleMillis < idleThresholdMillis) {
+      await new Promise((resolve) => setTimeout(resolve, idleSampleMillis));
       clusters.check();
       if (operator.pid === undefined) throw new Error(`the operator has ended: ${operator.logTail()}`);
       const cost = costNow();
       all.push(cost);
-      if (Object.keys(cost.requests).length > 0) idleMillis = 0;
+      idleMillis = Object.keys(cost.requests).length > 0 ? 0 : idleMillis + idleSampleMillis;
     }
     return sumCosts(all);
   };

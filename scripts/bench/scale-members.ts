@@ -72,9 +72,15 @@ export class FakeEngines {
     this.#engines.set(cluster, engine);
     const member = new Member(
       {
-        ...{ clusterName: cluster, host, port: 5701, discovery: { kind: "list", hosts: [] }, persistence: undefined },
+        clusterName: cluster,
+        host,
+        port: 5701,
+        discovery: { kind: "list", hosts: [] },
+        persistence: undefined,
         restGroups: new Set(["HEALTH_CHECK", "CLUSTER_READ", "CLUSTER_WRITE"]),
-        ...{ gracefulSeconds: 600, heartbeatSeconds: 60, joinSeconds: 0 },
+        gracefulSeconds: 600,
+        heartbeatSeconds: 60,
+        joinSeconds: 0,
       },
       () => undefined,
     );
@@ -99,9 +105,18 @@ export class FakeEngines {
 function runningJob(number: number): Job {
   const [submittedAt, intervalMillis] = [Date.now(), 10_000];
   return {
-    ...{ id: String(number).padStart(16, "0"), name: `job-${number}`, status: "RUNNING", guarantee: "EXACTLY_ONCE" },
-    ...{ protection: true, quorum: 2, executed: true, emitted: 0, executions: [], resumes: 0 },
-    ...{ submittedAt, intervalMillis },
+    id: String(number).padStart(16, "0"),
+    name: `job-${number}`,
+    status: "RUNNING",
+    guarantee: "EXACTLY_ONCE",
+    protection: true,
+    quorum: 2,
+    executed: true,
+    emitted: 0,
+    executions: [],
+    resumes: 0,
+    submittedAt,
+    intervalMillis,
     get snapshot() {
       const id = Math.floor((Date.now() - submittedAt) / intervalMillis);
       const at = submittedAt + id * intervalMillis;

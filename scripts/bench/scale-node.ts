@@ -99,7 +99,12 @@ export class FakeNode {
       lastTransitionTime: now,
     }));
     const containerStatuses = (spec?.containers ?? []).map(({ name: container, image = "" }) => ({
-      ...{ name: container, image, imageID: image, ready, started: true, restartCount: 0 },
+      name: container,
+      image,
+      imageID: image,
+      ready,
+      started: true,
+      restartCount: 0,
       state: { running: { startedAt: now } },
     }));
     const status = { phase: "Running", podIP, podIPs: [{ ip: podIP }], startTime: now, conditions, containerStatuses };

@@ -24,7 +24,9 @@ export function readNodeOptions(dockerfile: string): string[] {
 
 /** The allocator settings of the chart's container. */
 const allocatorEnvironment = {
-  ...{ MALLOC_ARENA_MAX: "1", MALLOC_TRIM_THRESHOLD_: "131072", MALLOC_MMAP_THRESHOLD_: "131072" },
+  MALLOC_ARENA_MAX: "1",
+  MALLOC_TRIM_THRESHOLD_: "131072",
+  MALLOC_MMAP_THRESHOLD_: "131072",
 };
 
 interface OperatorOptions {
@@ -71,7 +73,7 @@ export async function waitForInitialReconciles(clusters: number): Promise<void> 
     const reconciles = Number(/^controller_runtime_reconcile_time_seconds_count\S* (\d+)/m.exec(metrics)?.[1]);
     return reconciles >= 2 * clusters ? true : undefined;
   };
-  await until("the operator to look at all clusters", hasReconciledAll, { timeoutMillis: 1_200_000, everyMillis });
+  await until("the operator to reconcile all clusters", hasReconciledAll, { timeoutMillis: 1_200_000, everyMillis });
 }
 
 /** The resources that the operator used during an interval. */

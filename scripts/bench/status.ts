@@ -75,7 +75,7 @@ export async function benchStatus(argv: readonly string[], signal: AbortSignal):
     for (const version of versions) {
       const program = version === "this checkout" ? undefined : join(await cachedCheckout(version), "src/main.ts");
       const seconds = await measure(program, rounds, signal);
-      console.log(`\n${version}\n\n| | s until status says so: median | longest |\n|---|---|---|`);
+      console.log(`\n${version}\n\n| | s until the status reports it: median | longest |\n|---|---|---|`);
       for (const [name, all] of seconds)
         console.log(`| ${name} | ${median(all).toFixed(1)} | ${all.at(-1)?.toFixed(1)} |`);
     }
@@ -98,7 +98,10 @@ async function measure(program: string | undefined, rounds: number, signal: Abor
   try {
     await cluster.apply({
       ...disposableSpec,
-      ...{ replicas: size, version: newestEngine, network: { policy: "None" }, losslessRestart: { mode: "Disabled" } },
+      replicas: size,
+      version: newestEngine,
+      network: { policy: "None" },
+      losslessRestart: { mode: "Disabled" },
       resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "400Mi" } },
       config: {
         properties: {

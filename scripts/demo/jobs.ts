@@ -47,7 +47,7 @@ export function verifyProgress(before: ProgressByJob, after: ProgressByJob): str
     .map(([job, earlier]) => {
       const later = after.get(job);
       if (later?.origin !== earlier.origin || later.bad !== 0 || later.count <= earlier.count) {
-        throw new Error(`job ${job} restarted from nothing or lost an update: this is a bug, please report it`);
+        throw new Error(`job ${job} restarted without its state or lost an update: this is a bug, please report it`);
       }
       return `${job} ${earlier.count} → ${later.count}`;
     })

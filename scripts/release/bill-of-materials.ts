@@ -24,7 +24,7 @@ export async function writeBillOfMaterials(file: string): Promise<void> {
     .filter((each) => shipped.has(each["bom-ref"]))
     .map((each) => ({ ...each, scope: "required" }));
   const missing = [...shipped].filter((ref) => !components.some((each) => each["bom-ref"] === ref));
-  if (missing.length > 0) throw new Error(`the lockfile does not know ${missing.join(", ")}`);
+  if (missing.length > 0) throw new Error(`the lockfile has no entry for ${missing.join(", ")}`);
   const dependencies = all.dependencies
     .filter(({ ref }) => shipped.has(ref))
     .map(({ ref, dependsOn = [] }) => ({ ref, dependsOn: dependsOn.filter((each) => shipped.has(each)) }));

@@ -33,7 +33,7 @@ export const fullOnlyFiles = [
   ...paths("integration", ["archive/sql-catalog"]),
   ...paths("e2e", [
     ...["archive-clients", "archive-contents", "archive-kills", "archive-losses", "conditions", "engine-upgrade"],
-    ...["backup-commands", "example-claims", "previous-release", "public-images", "restore-repair", "true-safety"],
+    ...["backup-commands", "example-claims", "previous-release", "public-images", "restore-repair", "data-safety"],
     ...["ip-families", "kubectl-plan", "maintenance-window", "mesh", "object-storage", "operator-killed"],
     ...[
       "outside-clients",

@@ -1,6 +1,6 @@
-import { queryProtocol } from "./protocol-questions.ts";
-import { queryRest } from "./rest-questions.ts";
-import { queryMemberLeave, queryRestart, queryStates } from "./state-questions.ts";
+import { queryProtocol } from "./protocol-probes.ts";
+import { queryRest } from "./rest-probes.ts";
+import { queryMemberLeave, queryRestart, queryStates } from "./state-probes.ts";
 import type { Behavior, Target } from "./target.ts";
 
 export interface ConformanceOptions {

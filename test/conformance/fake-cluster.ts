@@ -90,7 +90,11 @@ export async function startFakeCluster(options: FakeOptions): Promise<FakeCluste
   start(members.map((_, index) => index));
   await formed(size);
   return {
-    ...{ clusterName, members, start, formed, log },
+    clusterName,
+    members,
+    start,
+    formed,
+    log,
     stop: (indexes) => end(indexes, "SIGTERM"),
     ended: (indexes) => end(indexes),
     async kill(indexes) {

@@ -55,7 +55,9 @@ function parseAddress(text: string): MemberAddress {
 async function run(argv: readonly string[]): Promise<number> {
   const { members, clusterName, job, restart, leave } = parseOptions(argv);
   const target = {
-    ...{ members, clusterName, jobName: job },
+    members,
+    clusterName,
+    jobName: job,
     restart: restart === undefined ? undefined : () => command(["sh", "-c", restart]),
   };
   const size = members.length;

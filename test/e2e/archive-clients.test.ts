@@ -27,7 +27,9 @@ const job = { name: "counter", keys, snapshotMillis: 1_000, protected: false };
 const content = { entries: 2_000, length: 1_000 };
 const labels = { "jet-e2e/client": "yes" };
 const spec = (suspend: boolean) => ({
-  ...{ replicas: 3, suspend, version },
+  replicas: 3,
+  suspend,
+  version,
   ...archiveModeSpec(labels),
 });
 const address = `${name}.${namespace}.svc.cluster.local:${port.member}`;

@@ -57,7 +57,9 @@ describe.each(testedEngines)("an archive of %s", (version) => {
   let failed = false;
 
   const spec = (replicas: number, suspend: boolean) => ({
-    ...{ replicas, suspend, version },
+    replicas,
+    suspend,
+    version,
     resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "512Mi" } },
     network: { policy: "None" as const },
     losslessRestart: { mode: "Archive" as const, archive: { storage: { size: "2Gi" } } },

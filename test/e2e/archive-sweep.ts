@@ -38,7 +38,9 @@ const keys = 10;
 const jobs = { counter: { protected: false }, guarded: { protected: true } };
 const jobNames = Object.keys(jobs);
 const spec = (suspend: boolean) => ({
-  ...{ replicas: size, suspend, version },
+  replicas: size,
+  suspend,
+  version,
   resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "400Mi" } },
   // The operator does not run in a pod here, so a NetworkPolicy could not admit it.
   network: { policy: "None" as const },

@@ -133,13 +133,13 @@ export function chosenMembers<Pod extends Pick<KubeObject, "metadata">>(
 
 /** Whether every member responds, sees all members, and has its partition backups. */
 async function isFullyHealthy(cluster: TestedCluster, size: number): Promise<boolean> {
-  const asked = Array.from({ length: size }, async (_, ordinal) => {
+  const responses = Array.from({ length: size }, async (_, ordinal) => {
     const health = await readMemberHealth(cluster, `${cluster.name}-${ordinal}`);
     return health.safe && health.size === size;
   });
   // A member that is still starting may accept the request and never respond.
   const silence = sleep(2_000, [false]);
-  return (await Promise.race([Promise.all(asked), silence]).catch(() => [false])).every(Boolean);
+  return (await Promise.race([Promise.all(responses), silence]).catch(() => [false])).every(Boolean);
 }
 
 /** Force-deletes the worker pod, so that its object disappears as it does when its node is lost. */

@@ -39,7 +39,10 @@ describe.each(testedEngines)("an archive of %s", (version) => {
   let shared: JetClusterSpecInput = {};
   let clusterName = "ledger";
   const spec = (replicas: number, suspend: boolean): JetClusterSpecInput => ({
-    ...{ replicas, suspend, version, ...shared },
+    replicas,
+    suspend,
+    version,
+    ...shared,
     ...archiveModeSpec(client),
   });
   const address = `ledger.${namespace}.svc.cluster.local:5701`;
@@ -100,7 +103,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     await cluster.apply(spec(5, true));
     await expectStopped();
     await cluster.apply(spec(1, false));
-    const blocked = await cluster.waitFor("the refusal", ({ status }) =>
+    const blocked = await cluster.waitFor("the rejection", ({ status }) =>
       (status?.blockedBy ?? []).some(({ check }) => check === "TooFewForJobs"),
     );
     expect(blocked.status?.blockedBy?.[0]?.remedy).toMatch(/spec\.replicas\b\D+3\b/);
@@ -114,7 +117,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
   if (otherMinor !== undefined) {
     test("refuses to restart with another minor version, which could not resume the jobs", async () => {
       await cluster.apply({ ...spec(3, false), version: otherMinor });
-      const refused = await cluster.waitFor("the refusal", ({ status }) =>
+      const refused = await cluster.waitFor("the rejection", ({ status }) =>
         (status?.blockedBy ?? []).some(({ check }) => check === "MinorVersionChanged"),
       );
       expect(refused.status?.blockedBy?.[0]?.remedy).toEqual(naming("spec.version", version));
@@ -131,7 +134,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     });
     const before = await pods();
     await cluster.apply(withKey("enable-compression"));
-    const refused = await cluster.waitFor("the refusal", ({ status }) =>
+    const refused = await cluster.waitFor("the rejection", ({ status }) =>
       (status?.blockedBy ?? []).some(({ check }) => check === "ConfigurationLosesState"),
     );
     expect(refused.status?.blockedBy?.[0]?.observed).toContain("config.hazelcast.serialization.enable-compression");
@@ -147,7 +150,7 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     const factories = [{ "factory-id": 7, "class-name": "no.such.Factory" }];
     const config = { hazelcast: { serialization: { "data-serializable-factories": factories } } };
     await cluster.apply({ ...spec(3, false), config });
-    await cluster.waitFor("the engine's words", ({ status }) =>
+    await cluster.waitFor("the engine's error message in the status", ({ status }) =>
       (status?.blockedBy ?? []).some(({ observed }) => observed.includes("no.such.Factory")),
     );
     await cluster.apply(spec(3, false));
@@ -184,7 +187,9 @@ test("replaces a single member through an archive, because a rolling update is n
   const address = `solo.${namespace}.svc.cluster.local:5701`;
   const labels = client;
   const spec = (heapPercent: number): JetClusterSpecInput => ({
-    ...{ replicas: 1, version, jvm: { heapPercent } },
+    replicas: 1,
+    version,
+    jvm: { heapPercent },
     ...archiveModeSpec(labels),
   });
   let job: CountingJob | undefined;

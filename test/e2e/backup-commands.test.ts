@@ -26,7 +26,10 @@ let client: EngineClient | undefined;
 let failed = false;
 
 const spec = (backup: NonNullable<JetClusterSpecInput["backup"]>): JetClusterSpecInput => ({
-  ...{ replicas: 1, backupCount: 0, version: newestEngine, backup },
+  replicas: 1,
+  backupCount: 0,
+  version: newestEngine,
+  backup,
   ...archiveModeSpec(labels),
   ...disposableSpec,
 });

@@ -33,7 +33,9 @@ let progress: JobProgress;
 let failed = false;
 
 const spec = (more: JetClusterSpecInput = {}): JetClusterSpecInput => ({
-  ...{ replicas: 3, version: newestEngine, backup: { schedule: "* * * * *", keep: 2 } },
+  replicas: 3,
+  version: newestEngine,
+  backup: { schedule: "* * * * *", keep: 2 },
   ...archiveModeSpec(client),
   ...disposableSpec,
   ...more,

@@ -69,7 +69,11 @@ export async function podNamespace(prefix: string): Promise<PodNamespace> {
   const ready = (pod: string) =>
     until(`pod ${pod} to be ready`, () => readyAddress(api, `${path("pods")}/${pod}`), waitOptions);
   return {
-    ...{ name, api, path, create, ready },
+    name,
+    api,
+    path,
+    create,
+    ready,
     async run(pod) {
       await create(pod);
       return ready(pod.name);

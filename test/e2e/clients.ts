@@ -1,4 +1,4 @@
-import { connect, type KubeApi } from "../cluster/kube-watch.ts";
+import { ApiError, connect, type KubeApi } from "../cluster/kube-watch.ts";
 import { until } from "../cluster/run.ts";
 import { ensureImage } from "../images/images.ts";
 import type { DataStructureContents } from "./client-structures.ts";
@@ -148,7 +148,11 @@ async function remove(api: KubeApi, path: string): Promise<void> {
   const gone = () =>
     api.request("GET", path).then(
       () => undefined,
-      () => true,
+      (error: unknown) => {
+        if (error instanceof ApiError && error.status === 404) return true;
+        // `until` retries, and reports the last error if it times out.
+        throw error;
+      },
     );
   await until(`${path} to be gone`, gone, { timeoutMillis: 60_000 });
 }

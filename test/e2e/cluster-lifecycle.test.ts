@@ -65,7 +65,7 @@ describe("two nodes", () => {
         ? true
         : undefined;
     };
-    await until("the other node's pod to answer", reaches(true), waitOptions);
+    await until("the other node's pod to respond", reaches(true), waitOptions);
     const spec = { podSelector: { matchLabels: { app: "far" } }, policyTypes: ["Ingress"] };
     await pods.apply([
       { apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", metadata: { name: "closed" }, spec },

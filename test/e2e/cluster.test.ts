@@ -58,7 +58,7 @@ describe("DNS", () => {
     expect(await lookup(names.headless)).toContain(address);
     expect(await lookup(names.service)).toContain(`Address: ${addresses.services.split(".").slice(0, 2).join(".")}.`);
     const fetched = () => pods.shell("server-0", "wget -q -O- http://named:8080/index.html");
-    expect(await until("the service to answer", fetched, waitOptions)).toBe("named\n");
+    expect(await until("the Service to respond", fetched, waitOptions)).toBe("named\n");
   });
 
   test("the node and this machine resolve and reach the same names", async () => {
@@ -152,7 +152,7 @@ test("an eviction that violates a PodDisruptionBudget is rejected with 429", asy
     const { status } = (await pods.api.request("GET", budget)) as { status?: { disruptionsAllowed?: number } };
     return status?.disruptionsAllowed === 1 ? true : undefined;
   };
-  await until("the budget to allow one", allowed, waitOptions);
+  await until("the disruption budget to allow one eviction", allowed, waitOptions);
   const evict = (name: string) =>
     pods.api.request("POST", `${pods.path("pods")}/${name}/eviction`, {
       apiVersion: "policy/v1",
@@ -180,7 +180,7 @@ test("a NetworkPolicy admits only the pods that it selects, until it is deleted"
     );
   const state = (friend: boolean, stranger: boolean) => async () =>
     (await reaches("friend")) === friend && (await reaches("stranger")) === stranger ? true : undefined;
-  await until("both to get through without a policy", state(true, true), waitOptions);
+  await until("both pods to connect without a policy", state(true, true), waitOptions);
   const spec = {
     podSelector: { matchLabels: { app: "guarded" } },
     policyTypes: ["Ingress"],
@@ -188,9 +188,9 @@ test("a NetworkPolicy admits only the pods that it selects, until it is deleted"
   };
   const policy = { apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy", metadata: { name: "guard" }, spec };
   await pods.apply([policy]);
-  await until("only the friend to get through", state(true, false), waitOptions);
+  await until("only the allowed pod to connect", state(true, false), waitOptions);
   await pods.api.request("DELETE", `/apis/networking.k8s.io/v1/namespaces/${pods.name}/networkpolicies/guard`);
-  await until("both to get through again", state(true, true), waitOptions);
+  await until("both pods to connect again", state(true, true), waitOptions);
 });
 
 describe("network isolation", () => {

@@ -26,7 +26,9 @@ const fastFailureDetection = {
 };
 const spec = {
   ...disposableSpec,
-  ...{ replicas: 3, version, backupCount: 1 },
+  replicas: 3,
+  version,
+  backupCount: 1,
   resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "400Mi" } },
   losslessRestart: { mode: "Disabled" as const },
   // A job is submitted from a pod that a NetworkPolicy would not admit.
@@ -71,7 +73,7 @@ const isHealthy = (seen: JetCluster, type: string) =>
 async function waitForUnhealthy(...types: readonly string[]): Promise<void> {
   const left = new Set(types);
   await cluster.waitFor(
-    `${types.join(", ")} not to say that all is well`,
+    `${types.join(", ")} to report the fault`,
     (seen) => {
       for (const type of left) if (condition(seen, type) && !isHealthy(seen, type)) left.delete(type);
       return left.size === 0;
@@ -85,14 +87,16 @@ const allHealthy = (seen: JetCluster) =>
 
 async function waitForHealthy(): Promise<void> {
   await cluster.ready(3);
-  await cluster.waitFor("all conditions to say that all is well", allHealthy);
+  await cluster.waitFor("all conditions to be healthy", allHealthy);
 }
 
 /** Runs the acknowledge-loss command from the condition's message, as a user would paste it. */
 async function acknowledgeLoss(): Promise<void> {
   const command = /kubectl (annotate [^;]*?acknowledge-loss[\d/]*)/;
   const offersCommand = (seen: JetCluster) => command.test(condition(seen, "StateLost")?.message ?? "");
-  const lossMessage = condition(await cluster.waitFor("what helps", offersCommand), "StateLost")?.message ?? "";
+  const lossMessage =
+    condition(await cluster.waitFor("the remedy in the StateLost condition", offersCommand), "StateLost")?.message ??
+    "";
   const [, words = ""] = command.exec(lossMessage) ?? [];
   await cluster.kubectl(...words.split(" "));
 }
@@ -198,7 +202,7 @@ test("reports in the status that the liveness probe killed a frozen member", { t
   await signal(1, "SIGSTOP");
   const reportsProbeFailure = ({ status }: JetCluster) =>
     status?.blockedBy?.some(({ observed }) => /torn-2: [^;]*failed liveness probe/.test(observed));
-  await cluster.waitFor("why it ended", (now) => reportsProbeFailure(now) === true, 400_000);
+  await cluster.waitFor("the probe failure in the status", (now) => reportsProbeFailure(now) === true, 400_000);
   await waitForHealthy();
 });
 

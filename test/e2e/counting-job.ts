@@ -43,7 +43,9 @@ export async function waitForNewProgress(client: EngineClient, before: JobProgre
 export async function startCountingJob(target: JobTarget, job: SampleJob): Promise<CountingJob> {
   await submitSampleJob(clusterHost, target, { keys, ...job }, console.log);
   const reader = await startClient(clusterHost, {
-    ...{ namespace: target.namespace, name: `${job.name}-reader`, labels: target.labels ?? {} },
+    namespace: target.namespace,
+    name: `${job.name}-reader`,
+    labels: target.labels ?? {},
     engine: { clusterName: target.clusterName, address: target.address },
   });
   const until = (count: number) => waitForCount(reader, { count, keys, timeoutMillis: countMillis });

@@ -45,7 +45,9 @@ export async function createDocumentationShell(namespace: string): Promise<Docum
   const env = {
     KUBECONFIG: kubeconfig,
     PATH: [programs, binaryDirectory, process.env["PATH"]].join(delimiter),
-    ...{ HELM_CACHE_HOME: home, HELM_CONFIG_HOME: home, HELM_DATA_HOME: home },
+    HELM_CACHE_HOME: home,
+    HELM_CONFIG_HOME: home,
+    HELM_DATA_HOME: home,
   };
   const runOptions = { env, cwd: repositoryRoot, timeoutMillis: 590_000 };
   await run(["kubectl", "config", "set-context", "--current", `--namespace=${namespace}`], runOptions);

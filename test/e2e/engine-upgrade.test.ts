@@ -43,7 +43,8 @@ let progress: JobProgress;
 let failed = false;
 
 const spec = (version: string, more: JetClusterSpecInput = {}): JetClusterSpecInput => ({
-  ...{ replicas: 3, version },
+  replicas: 3,
+  version,
   ...archiveModeSpec(client),
   ...disposableSpec,
   ...more,
@@ -72,7 +73,10 @@ afterAll(async () => {
 async function acceptUpgrade(to: string): Promise<void> {
   const findVersionBlocker = ({ status }: JetCluster) =>
     status?.blockedBy?.find(({ check, observed }) => check === "MinorVersionChanged" && observed.endsWith(to));
-  const now = await cluster.waitFor("the question", (seen) => findVersionBlocker(seen) !== undefined);
+  const now = await cluster.waitFor(
+    "the blocker that needs the user's acceptance",
+    (seen) => findVersionBlocker(seen) !== undefined,
+  );
   await cluster.kubectl(...(findVersionBlocker(now)?.command ?? "").split(" ").slice(1));
 }
 
@@ -90,7 +94,7 @@ describe.each(["4.5.4", "5.5.0"] as const)("from %s", (old) => {
     await reader?.fill("prices", prices);
     const before = (await cluster.pods()).map(({ metadata }) => metadata.uid);
     await cluster.apply(spec("5.7.0"));
-    const { status } = await cluster.waitFor("the question", (now) =>
+    const { status } = await cluster.waitFor("the blocker that needs the user's acceptance", (now) =>
       (now.status?.blockedBy ?? []).some(({ check }) => check === "MinorVersionChanged"),
     );
     const blocker = status?.blockedBy?.find(({ check }) => check === "MinorVersionChanged");

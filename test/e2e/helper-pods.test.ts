@@ -72,7 +72,7 @@ test("one manifest waits for a forbidden bucket, starts empty the first time, an
   });
 
   await cluster.apply(manifest("wrong"));
-  await cluster.waitFor("the refusal", ({ status }) =>
+  await cluster.waitFor("the rejection", ({ status }) =>
     (status?.blockedBy ?? []).some(({ check }) => check === "RestoreFailed"),
   );
   expect(await cluster.pods()).toEqual([]);

@@ -107,7 +107,7 @@ test("the status reports why the members cannot run, and does not report Ready",
 
 test("manually scaling the StatefulSet to 0 and deleting it keeps every volume", async () => {
   originalPvcs = await until(
-    "bound claims",
+    "bound PVCs",
     async () => ((await listPvcs()).includes("Pending") ? undefined : listPvcs()),
     {
       timeoutMillis: 60_000,

@@ -42,7 +42,10 @@ beforeAll(async () => {
   api = connect(clusterHost.kubeconfigPath);
   await clusterHost.importImage((await ensureImage("hazelcast-5.7.0", console.log)).tar);
   release = releaseHandle({
-    ...{ name: "jet-operator", namespace: "jet-operator", watches: [shop], values: [] },
+    name: "jet-operator",
+    namespace: "jet-operator",
+    watches: [shop],
+    values: [],
     settings: ["--set=image.repository=jet-operator"],
   });
   // Remove what an earlier run left behind, because the README's commands assume an empty cluster.
@@ -285,6 +288,6 @@ describe("docs/quick-start.md", () => {
   test("removes all objects of the cluster", async () => {
     const left = ["get", "jetclusters,statefulsets,pvc,jobs", "-n", shop, "-o", "name"];
     const gone = async () => ((await clusterHost.kubectl(left)) === "" ? true : undefined);
-    await until("nothing to be left of the cluster", gone, waitOptions);
+    await until("all objects of the cluster to be deleted", gone, waitOptions);
   });
 });

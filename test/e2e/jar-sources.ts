@@ -41,11 +41,9 @@ export async function serveJars(cluster: TestedCluster) {
   await importImage();
   const metadata = { name: "jars", namespace: cluster.namespace, labels: { app: "jars" } };
   const server = {
-    ...{
-      name: "server",
-      image: jarsImage,
-      command: ["sh", "-c", "cp -R /jars/claim /volume/v1 && exec httpd -f -p 8000 -h /jars/url"],
-    },
+    name: "server",
+    image: jarsImage,
+    command: ["sh", "-c", "cp -R /jars/claim /volume/v1 && exec httpd -f -p 8000 -h /jars/url"],
     securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
     readinessProbe: { tcpSocket: { port: 8000 }, periodSeconds: 1 },
     volumeMounts: [{ name: "jars", mountPath: "/volume" }],
@@ -54,7 +52,8 @@ export async function serveJars(cluster: TestedCluster) {
     PersistentVolumeClaim: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "100Mi" } } },
     Service: { selector: metadata.labels, ports: [{ port: 8000 }] },
     Pod: {
-      ...{ containers: [server], terminationGracePeriodSeconds: 0 },
+      containers: [server],
+      terminationGracePeriodSeconds: 0,
       securityContext: { runAsNonRoot: true, fsGroup: 1000, seccompProfile: { type: "RuntimeDefault" } },
       volumes: [{ name: "jars", persistentVolumeClaim: { claimName: "jars" } }],
     },

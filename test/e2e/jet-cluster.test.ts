@@ -129,7 +129,9 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     const target = { namespace, version, clusterName: "orders", address: address(), labels: client };
     await submitSampleJob(clusterHost, target, { name: "counter", keys }, console.log);
     reader = await startClient(clusterHost, {
-      ...{ namespace, name: "reader", labels: client },
+      namespace,
+      name: "reader",
+      labels: client,
       engine: { clusterName: "orders", address: address() },
     });
     await reader.waitConnected(120_000);
@@ -170,7 +172,7 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     await clusterHost.kubectl(["cordon", nodePlans[0].name]);
     try {
       await cluster.kubectl("delete", "pod", victim.name, "--grace-period=1", "--wait=false");
-      await cluster.waitFor("Ready to be taken back", (now) => condition(now, "Ready")?.status !== "True", 60_000);
+      await cluster.waitFor("Ready to no longer be True", (now) => condition(now, "Ready")?.status !== "True", 60_000);
       await new Promise((resolve) => setTimeout(resolve, 12_000));
     } finally {
       await clusterHost.kubectl(["uncordon", nodePlans[0].name]);
@@ -198,7 +200,7 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     const fixed = { name: "fixed", map: "fixed", keys, snapshotMillis: 20_000, autoScaling: false };
     await submitSampleJob(clusterHost, target, fixed, console.log);
     const runs = (now: JetCluster) => now.status?.jobs?.find(({ name }) => name === "fixed")?.status === "RUNNING";
-    await cluster.waitFor("status to tell of the job", runs, 120_000);
+    await cluster.waitFor("the status to report the job", runs, 120_000);
     const counted = (count: number) => waitForCount(reader, { count, keys, map: "fixed", timeoutMillis: 300_000 });
     // The job counts 100 numbers per second and takes a snapshot every 20 s. Wait until the last snapshot is so old
     // that only a member loss can explain the suspension (docs/decisions/0015).

@@ -110,7 +110,15 @@ export function testedCluster(namespace: string, name: string): TestedCluster {
   const waitFor: TestedCluster["waitFor"] = (what, holds, timeoutMillis = startMillis) =>
     waitForStatus(`${namespace}/${name}: ${what}`, read, holds, timeoutMillis);
   return {
-    ...{ name, namespace, api, path, at, kubectl, read, pods, waitFor },
+    name,
+    namespace,
+    api,
+    path,
+    at,
+    kubectl,
+    read,
+    pods,
+    waitFor,
     manifest,
     async apply(spec) {
       await clusterHost.kubectl(["apply", "-f", "-"], { input: manifest(spec) });

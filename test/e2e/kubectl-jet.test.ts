@@ -17,7 +17,9 @@ const where = { namespace, name: "shop" };
 const cluster = testedCluster(namespace, where.name);
 const brokenSpec = {
   ...disposableSpec,
-  ...{ replicas: 1, backupCount: 0, version },
+  replicas: 1,
+  backupCount: 0,
+  version,
   resources: { requests: { cpu: "50m", memory: "900Gi" }, limits: { memory: "900Gi" } },
   image: { tag: `${version}-typo`, pullPolicy: "Never" as const },
   env: [{ name: "GREETING", valueFrom: { secretKeyRef: { name: "greeting", key: "text" } } }],
@@ -106,6 +108,9 @@ test("resolves the loss of all members", async () => {
 test("resolves a stop that would lose the jobs' state", async () => {
   await patch({ losslessRestart: { mode: "Disabled" }, suspend: true });
   await solve("NotLossless", /losslessRestart\.mode is Disabled/);
-  const { status } = await cluster.waitFor("it to be stopped", (now) => condition(now, "Suspended")?.status === "True");
+  const { status } = await cluster.waitFor(
+    "the cluster to be suspended",
+    (now) => condition(now, "Suspended")?.status === "True",
+  );
   expect(status?.archive?.generation).toBe(1);
 });

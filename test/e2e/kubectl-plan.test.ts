@@ -22,7 +22,9 @@ const archived = { mode: "Archive", archive: { storage: { size: "1Gi" } } } as c
 
 let spec: JetClusterSpecInput = {
   ...disposableSpec,
-  ...{ replicas: 3, version: "5.7.0", losslessRestart: archived },
+  replicas: 3,
+  version: "5.7.0",
+  losslessRestart: archived,
   resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "400Mi" } },
   network: { clients: [{ podSelector: { matchLabels: clients } }] },
 };
@@ -100,7 +102,7 @@ async function edit(change: Partial<JetClusterSpecInput>, isOver: (now: JetClust
   const before = await podUidsByName();
   await cluster.apply(spec);
   const hasSeen = ({ metadata, status }: JetCluster) => status?.observedGeneration === metadata.generation;
-  await cluster.waitFor("the edit to be carried out", (now) => hasSeen(now) && isOver(now), 900_000);
+  await cluster.waitFor("the edit to be applied", (now) => hasSeen(now) && isOver(now), 900_000);
   const reasons = prediction.steps.map(({ reason }) => reason);
   const all = async () => ((await readActionEvents()).length >= reasons.length ? true : undefined);
   await until("the last event", all, { timeoutMillis: 30_000, everyMillis: 1_000 }).catch(() => undefined);

@@ -202,7 +202,7 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
         Boolean(status?.jobs?.some((each) => each.name === "counter" && each.status === "SUSPENDED")),
       );
       await cluster.waitFor(
-        "the roll to end",
+        "the rolling update to end",
         ({ status }) => status?.lastOperation?.kind === "Roll" && !status.operation,
       );
       await cluster.ready(3);
@@ -231,12 +231,12 @@ describe.each(testedEngines)("the lifecycle of a cluster of %s", (version) => {
     const since = Date.now();
     const repository = "registry.invalid/none";
     await cluster.apply(spec(3, { image: { repository } }));
-    const held = await cluster.waitFor("the pod's trouble", ({ status }) =>
+    const held = await cluster.waitFor("the pod's waiting reason", ({ status }) =>
       /ErrImagePull|ImagePullBackOff/.test(JSON.stringify(status?.blockedBy ?? [])),
     );
     expect(condition(held, "Ready")?.status).toBe("False");
     // The job is protected and once ran on five members, so two members are below its quorum.
-    await cluster.waitFor("the job to be named", (now) => {
+    await cluster.waitFor("JobsHealthy to name the job", (now) => {
       const { reason, message = "" } = condition(now, "JobsHealthy") ?? {};
       return reason === "JobsNotRunning" && /counter \(.*\b3\b/.test(message);
     });

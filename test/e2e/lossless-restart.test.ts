@@ -96,7 +96,7 @@ async function waitForJobProgress(): Promise<Job> {
   );
   const before = running.snapshot?.value ?? 0;
   return until(
-    "the job to count on",
+    "the job to make progress",
     async () => {
       const now = await readJob();
       return now.status === "RUNNING" && (now.snapshot?.value ?? 0) > before ? now : undefined;
@@ -238,7 +238,7 @@ test("reports a stop that is blocked by a member refusing PASSIVE, and is ACTIVE
   await fake().control(podName(2), { refusePassive: true });
   await cluster.apply({ ...spec, suspend: true });
   await cluster.waitFor(
-    "the refusal in status",
+    "the rejection in the status",
     ({ status }) => status?.operation?.waitingFor?.includes("refuses") === true,
   );
   expect(await cluster.pods()).toHaveLength(size);

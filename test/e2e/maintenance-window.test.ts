@@ -8,7 +8,9 @@ import type { Release } from "./operator-release.ts";
 const namespace = "jet-e2e-windows";
 const [version = newestEngine] = testedEngines;
 const spec = {
-  ...{ replicas: 3, version, ...disposableSpec },
+  replicas: 3,
+  version,
+  ...disposableSpec,
   resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "450Mi" } },
 };
 

@@ -124,7 +124,7 @@ test("uploads a backup to the bucket, and keeps a valid backup on the volume whe
   const backups = (verb: string, ...more: string[]) => before.kubectl(verb, "cronjob", `${name}-backup`, ...more);
   await before.kubectl("create", "job", `--from=cronjob/${name}-backup`, "refused");
   const refused = await before.waitFor(
-    "the refusal",
+    "the rejection",
     (now) => condition(now, "BackedUp")?.reason === "LastBackupFailed" && now.status?.archive !== undefined,
   );
   expect(condition(refused, "BackedUp")?.message).toMatch(/InvalidAccessKeyId|AccessDenied|credentials/);
@@ -134,7 +134,8 @@ test("uploads a backup to the bucket, and keeps a valid backup on the volume whe
     "the CronJob's other Secret",
     async () => (await backups("get", "-o", template)) === "store" || undefined,
     {
-      ...{ timeoutMillis: 60_000, everyMillis: 500 },
+      timeoutMillis: 60_000,
+      everyMillis: 500,
     },
   );
   await before.kubectl("create", "job", `--from=cronjob/${name}-backup`, "accepted");
@@ -167,7 +168,7 @@ test("keeps the newest of twelve backups, an hour's worth at five-minute interva
   };
   await Promise.all([write(), backUpAll().finally(() => hour.abort())]);
   const { status } = await before.waitFor(
-    "the last one",
+    "the latest backup in the bucket",
     (now) => Date.parse(now.status?.backupInBucket?.copiedSince ?? "") > lastBegun,
   );
   expect(status?.archive).toMatchObject({ generation: 14, ...status?.backupInBucket });
@@ -186,7 +187,7 @@ test("restores the newest backup with one command after all members are killed, 
   const { status } = await before.waitFor("the loss", (now) => condition(now, "StateLost")?.status === "True");
   const isCronJobUpdated = async () =>
     !(await before.kubectl("get", "cronjobs", "-o", "json")).includes("--cluster-id") || undefined;
-  await until("the CronJob to know of the loss", isCronJobUpdated, { timeoutMillis: 60_000, everyMillis: 1_000 });
+  await until("the CronJob to reflect the loss", isCronJobUpdated, { timeoutMillis: 60_000, everyMillis: 1_000 });
   await backUp("of-nothing");
   expect(await generationsInBucket()).toEqual(kept);
   const blocker = status?.blockedBy?.find(({ check }) => check === "StateLost");
@@ -263,7 +264,7 @@ test("resumes a job from standalone Jet 4.5 in a new 5.x cluster when it is resu
   await before.ready(1);
   await submitSampleJob(clusterHost, old, job);
   reader = await nextReader(reader, { namespace, labels: client, engine: old });
-  const counted = await waitForCount(reader, { ...{ count: 200, map: job.map, keys }, timeoutMillis: 120_000 });
+  const counted = await waitForCount(reader, { count: 200, map: job.map, keys, timeoutMillis: 120_000 });
   await before.kubectl("create", "job", `--from=cronjob/${name}-backup`, "elder");
   await before.waitFor("the bucket", (now) => now.status?.archive?.location !== undefined);
   // This cluster has the same name and prefix as the first one, and its retention must not delete the first cluster's
@@ -275,7 +276,7 @@ test("resumes a job from standalone Jet 4.5 in a new 5.x cluster when it is resu
 
   const s3 = { ...bucket.s3(), prefix: `${namespace}/${name}` };
   await after.apply(spec({ replicas: 1, restoreFrom: { s3 } }));
-  const { status } = await after.waitFor("the question", (now) =>
+  const { status } = await after.waitFor("the blocker that needs the user's acceptance", (now) =>
     (now.status?.blockedBy ?? []).some(({ check }) => check === "ArchiveOfOtherVersion"),
   );
   await after.kubectl(...(status?.blockedBy?.[0]?.command ?? "").split(" ").slice(1));

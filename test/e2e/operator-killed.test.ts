@@ -72,7 +72,7 @@ afterAll(async () => {
   await clusterHost.kubectl(["delete", "namespace", namespace], { timeoutMillis: 300_000 });
 });
 
-test(`killed ${kills} times in a script of edits, the operator leaves what it would have without`, async () => {
+test(`reaches the same final state when the operator is killed ${kills} times during a sequence of edits`, async () => {
   const before = await template();
   const since = Date.now();
   const health = sampleHealth(cluster);

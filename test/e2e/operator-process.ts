@@ -42,10 +42,16 @@ export async function startOperatorProcess(
 ): Promise<OperatorProcess> {
   const kubeconfig = await userKubeconfig(user, ["system:masters"]);
   const options = {
-    ...{ kubeconfig, "watch-namespaces": namespace, "pod-name": user, "pod-namespace": namespace },
-    ...{ "leader-election-lease-duration": "12s", "leader-election-renew-deadline": "10s" },
-    ...{ "leader-election-retry-period": "1s", "log-format": "text" },
-    ...{ "metrics-bind-address": "127.0.0.1:0", "health-bind-address": "127.0.0.1:0" },
+    kubeconfig,
+    "watch-namespaces": namespace,
+    "pod-name": user,
+    "pod-namespace": namespace,
+    "leader-election-lease-duration": "12s",
+    "leader-election-renew-deadline": "10s",
+    "leader-election-retry-period": "1s",
+    "log-format": "text",
+    "metrics-bind-address": "127.0.0.1:0",
+    "health-bind-address": "127.0.0.1:0",
     ...more,
   };
   const flags = Object.entries(options).map(([name, value]) => `--${name}=${value}`);

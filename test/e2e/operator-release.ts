@@ -98,7 +98,9 @@ export function releaseHandle({ name, namespace, watches, settings, values }: Kn
   };
   return {
     ...operator,
-    ...{ namespace, user: `system:serviceaccount:${namespace}:${name}`, uninstall },
+    namespace,
+    user: `system:serviceaccount:${namespace}:${name}`,
+    uninstall,
     install: () => roll("install", values),
     async rendered(more = []) {
       const all = [...settings, ...values, ...more, "--kube-version=1.34.4"];

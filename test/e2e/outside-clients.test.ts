@@ -32,7 +32,10 @@ let singleMemberWriters: Writer[] = [];
 function spec(type?: "NodePort" | "LoadBalancer", cidr = `${addresses.outsideHost}/32`): JetClusterSpecInput {
   const base = archiveModeSpec(labels);
   return {
-    ...{ replicas: 3, version, ...base, ...disposableSpec },
+    replicas: 3,
+    version,
+    ...base,
+    ...disposableSpec,
     service: { type: "LoadBalancer", externalTrafficPolicy: "Local" },
     network: { clients: [...base.network.clients, { ipBlock: { cidr } }] },
     ...(type && { externalAccess: { type } }),
@@ -94,7 +97,10 @@ async function expectAllPodsReplaced(change: () => Promise<unknown>): Promise<vo
 }
 
 async function expectAddressPending(): Promise<void> {
-  const { status } = await cluster.waitFor("the wait", (now) => now.status?.blockedBy?.[0]?.check === "AddressPending");
+  const { status } = await cluster.waitFor(
+    "the AddressPending blocker",
+    (now) => now.status?.blockedBy?.[0]?.check === "AddressPending",
+  );
   expect(status?.blockedBy?.[0]?.observed).toContain(memberServices[2]);
   expect(status?.conditions).toContainEqual(expect.objectContaining({ type: "ExternalAccessReady", status: "False" }));
 }

@@ -79,7 +79,10 @@ test.each(mistakes)("%s", async (_, edit, named, remedy, replaced) => {
   expect(await cluster.kubectl("get", "jetclusters,pods,events", "-o=json")).not.toContain(canary);
   if (edit.podTemplate) {
     const joined = (state: { state: string }) => state.state === "Joined";
-    await cluster.waitFor("all members to work", ({ status }) => status?.members?.filter(joined).length === 3);
+    await cluster.waitFor(
+      "all members to process events",
+      ({ status }) => status?.members?.filter(joined).length === 3,
+    );
   }
   if (named === "exit code 3") {
     const eviction = {

@@ -168,9 +168,9 @@ test("reports why a PVC does not bind, and proceeds once a volume exists", async
     const phase = await withoutVolume.kubectl("get", "pvc", "data-diskless-0", "-o", "jsonpath={.status.phase}");
     return phase === "Bound" ? true : undefined;
   };
-  await until("the claim to be bound", bound, { timeoutMillis: 180_000, everyMillis: 1_000 });
+  await until("the PVC to be bound", bound, { timeoutMillis: 180_000, everyMillis: 1_000 });
   await withoutVolume.waitFor(
-    "nothing said of the volume",
+    "the volume's blocker to clear",
     (now) => !findBlocker(now, "PodsNotReady", /data-diskless-0|Unschedulable/),
   );
 });

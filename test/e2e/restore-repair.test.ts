@@ -22,7 +22,9 @@ const maps = {
   loaded: { "map-store": { enabled: true, "class-name": "shop.ReadOnlyLoader" } },
   queued: {
     "map-store": {
-      ...{ enabled: true, "class-name": "shop.DirectoryStore", "write-delay-seconds": 1 },
+      enabled: true,
+      "class-name": "shop.DirectoryStore",
+      "write-delay-seconds": 1,
       properties: { directory: "/tmp/database" },
     },
   },
@@ -104,7 +106,10 @@ test("a stop requires an acceptance before it drops entries that a write-behind 
   for (const map of ["queued", "loaded"]) await client?.fill(map, content);
   await apply({ suspend: true });
   const obstacle = await waitForBlockerContaining(cluster, "map queued has 100 entries");
-  await cluster.waitFor("the question", ({ status }) => status?.blockedBy?.[0]?.check === "UnwrittenEntries");
+  await cluster.waitFor(
+    "the blocker that needs the user's acceptance",
+    ({ status }) => status?.blockedBy?.[0]?.check === "UnwrittenEntries",
+  );
   expect(await client?.size("queued"), obstacle.observed).toBe(100);
   await plugin("accept shop lose-data");
   await cluster.waitFor("the archive", ({ status }) => status?.operation?.step === "Halting" || status?.replicas === 0);

@@ -46,7 +46,9 @@ export function runningOperator(
     return status.containerStatuses[0]!.restartCount;
   };
   return {
-    ...{ pod, restarts, metrics },
+    pod,
+    restarts,
+    metrics,
     log: async () => {
       const lines = async () => api.request("GET", `${pods}/${await pod()}/log?tailLines=200`);
       return lines().then(String, String);

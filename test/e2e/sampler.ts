@@ -73,7 +73,7 @@ export function sample(cluster: TestedCluster, size: number): Sampler {
     async whole() {
       const from = Date.now();
       const seen = async () => samples.views.find(({ at, whole }) => at >= from && whole);
-      await until("a whole view", seen, { timeoutMillis: 120_000, everyMillis: everyMillis });
+      await until("a complete member view", seen, { timeoutMillis: 120_000, everyMillis: everyMillis });
     },
     async stop() {
       stopped = true;

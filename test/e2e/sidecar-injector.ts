@@ -57,13 +57,17 @@ export async function injectSidecars(namespace: string, sidecar: () => Sidecar):
 
 function injectionPatch({ spec }: V1Pod, image: string, { kind, startSeconds }: Sidecar) {
   const redirect: V1Container = {
-    ...{ name: "mesh-init", image, command: ["nft", "-f", "/redirection.nft"] },
+    name: "mesh-init",
+    image,
+    command: ["nft", "-f", "/redirection.nft"],
     securityContext: { runAsUser: 0, runAsNonRoot: false, capabilities: { add: ["NET_ADMIN"] } },
   };
   // Run the proxy under a shell, because it would not exit on SIGTERM as the container's first process.
   const script = `trap exit TERM; (busybox sleep ${startSeconds}; exec haproxy -f /proxy.cfg) & wait`;
   const proxy: V1Container = {
-    ...{ name: "mesh-proxy", image, command: ["busybox", "sh", "-c", script] },
+    name: "mesh-proxy",
+    image,
+    command: ["busybox", "sh", "-c", script],
     securityContext: { runAsUser: 1337 },
     startupProbe: { tcpSocket: { port: 15_021 }, periodSeconds: 1, failureThreshold: 600 },
   };

@@ -95,9 +95,13 @@ test.each(["services", "networking.k8s.io/networkpolicies", "policy/poddisruptio
     const name = collection === "configmaps" ? "twin-config" : "twin";
     const { uid } = (await read(collection, name)).metadata;
     await east.api.request("DELETE", east.at(collection, name));
-    await until("another one", async () => ((await read(collection, name)).metadata.uid === uid ? undefined : true), {
-      timeoutMillis: 60_000,
-    });
+    await until(
+      "the object to be recreated",
+      async () => ((await read(collection, name)).metadata.uid === uid ? undefined : true),
+      {
+        timeoutMillis: 60_000,
+      },
+    );
   },
 );
 
@@ -115,7 +119,7 @@ test("adopts children that lost their owner reference, as after restoring a back
     const owners = await Promise.all(children.map(readOwners));
     return JSON.stringify(owners) === JSON.stringify(before) ? true : undefined;
   };
-  await until("the owners to be back", areBack, { timeoutMillis: 60_000 });
+  await until("the owner references to be restored", areBack, { timeoutMillis: 60_000 });
   expect(before.every((owners) => owners?.length === 1)).toBe(true);
   await east.ready(1);
   expect(await podUids(east)).toEqual(pods);
@@ -125,7 +129,9 @@ test("a pod that is deleted in its first second exits immediately instead of usi
   const { spec } = (await read("apps/statefulsets", "twin")) as unknown as { spec: { template: object } };
   // Omit the member labels, so that nothing counts these pods as members.
   const pods = Array.from({ length: 6 }, (_, index) => `early-${index}`).map((name) => ({
-    ...{ apiVersion: "v1", kind: "Pod", ...spec.template },
+    apiVersion: "v1",
+    kind: "Pod",
+    ...spec.template,
     metadata: { name, namespace: east.namespace },
   }));
   const isThere = async (name: string) => !(await isGone(east.api, east.at("pods", name)));
@@ -185,7 +191,9 @@ test("recreates a StatefulSet that was deleted without its pod, and keeps the me
   status.stop();
   expect(await podUids(east)).toEqual([pod]);
   const summaries = status.recorded.map((each) => ({
-    ...{ replicas: each.replicas, ready: each.readyMembers, members: each.members?.length },
+    replicas: each.replicas,
+    ready: each.readyMembers,
+    members: each.members?.length,
     view: each.conditions?.find(({ type }) => type === "SingleView")?.status,
   }));
   expect(summaries.length).toBeGreaterThan(1);
@@ -197,7 +205,7 @@ test("recreates a StatefulSet that was deleted without its pod, and keeps the me
 test("a restarted operator writes no status if nothing has changed", async () => {
   const waitUntilIdle = (cluster: TestedCluster) =>
     cluster.waitFor(
-      "rest",
+      "the steady state",
       (now) =>
         condition(now, "Ready")?.status === "True" &&
         condition(now, "Reconciling")?.status === "False" &&
@@ -281,7 +289,7 @@ test("helm uninstall leaves clusters and their members, and the next operator ta
 test("does not report a frozen member as safe", async () => {
   expect(signalMembers(await east.pods(), "SIGSTOP")).toBe(true);
   const frozen = await east.waitFor(
-    "it to be unknown",
+    "the member's state to be Unknown",
     ({ status }) => status?.members?.[0]?.state === "Unknown",
     60_000,
   );
@@ -318,7 +326,7 @@ test("the status lists before a stop exactly what is missing after it, for every
   const before = await runHoldingsProgram(clusterHost, target, "show");
   // Any edit makes the operator query the members again. Without one, that may take ten minutes.
   await west.apply({ ...open, deletion: { timeoutSeconds: 300 } });
-  const warned = await west.waitFor("what a stop would lose", ({ status }) =>
+  const warned = await west.waitFor("the unsaved state in the status", ({ status }) =>
     Boolean(status?.notKept?.some(({ kind }) => kind === "PN counter")),
   );
   expect(condition(warned, "AllStateKept")).toMatchObject({ status: "False", reason: "StateNotKept" });

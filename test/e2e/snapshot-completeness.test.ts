@@ -106,7 +106,7 @@ test("reports how many snapshot entries the engine loses on one member", async (
 
 test("refuses a stop while the snapshot is incomplete, and gives a remedy", async () => {
   await cluster.apply({ ...spec(1), suspend: true });
-  const { status } = await cluster.waitFor("the refusal", isBlockedByIncompleteSnapshot, snapshotTimeoutMillis);
+  const { status } = await cluster.waitFor("the rejection", isBlockedByIncompleteSnapshot, snapshotTimeoutMillis);
   const refusal = status?.blockedBy?.find(({ check }) => check === "SnapshotIncomplete");
   expect(refusal?.observed).toContain("ledger (");
   expect(refusal?.remedy).toContain("lose-data");
@@ -117,7 +117,7 @@ test("refuses a stop while the snapshot is incomplete, and gives a remedy", asyn
 test("refuses a restart while the snapshot is incomplete", async () => {
   const [pod] = await cluster.pods();
   await cluster.kubectl("annotate", "jetcluster", name, `${annotation.restartAt}=first`);
-  const { status } = await cluster.waitFor("the refusal", isBlockedByIncompleteSnapshot, snapshotTimeoutMillis);
+  const { status } = await cluster.waitFor("the rejection", isBlockedByIncompleteSnapshot, snapshotTimeoutMillis);
   expect(status?.blockedBy?.find(({ check }) => check === "SnapshotIncomplete")?.remedy).toContain("lose-data");
   await cluster.kubectl("annotate", "jetcluster", name, `${annotation.restartAt}-`);
   await cluster.ready(1);
@@ -147,7 +147,7 @@ test("the missing entries are really lost: some keys restart from empty state af
 test("allows a scale-up, after which the snapshots are complete on three members", { timeout: 1_000_000 }, async () => {
   await cluster.apply(spec(3));
   const whole = await cluster.waitFor(
-    "whole snapshots",
+    "complete snapshots",
     (seen) => findLargeJob(seen)?.snapshot?.state === "Complete",
     900_000,
   );
@@ -159,7 +159,7 @@ test("refuses a scale-down to one member, which would lose entries again", async
   await cluster.apply(spec(1));
   // The operator may first have to check the snapshots for completeness again.
   const refused = await cluster.waitFor(
-    "the refusal",
+    "the rejection",
     (seen) => checks(seen).includes("SnapshotsTooLarge"),
     snapshotTimeoutMillis,
   );
@@ -173,11 +173,15 @@ test("refuses a scale-down to one member, which would lose entries again", async
 test("completes a rolling restart of the three members", { timeout: 2_000_000 }, async () => {
   const before = (await cluster.pods()).map(({ metadata }) => metadata.uid);
   await cluster.kubectl("annotate", "jetcluster", name, `${annotation.restartAt}=second`);
-  await cluster.waitFor("the roll", ({ status }) => status?.operation?.kind === "Roll", snapshotTimeoutMillis);
+  await cluster.waitFor(
+    "the rolling update",
+    ({ status }) => status?.operation?.kind === "Roll",
+    snapshotTimeoutMillis,
+  );
   // The operator checks the job's snapshots again before each member, because the job restarts whenever a member
   // leaves.
   const rolled = await cluster.waitFor(
-    "the end of the roll",
+    "the end of the rolling update",
     ({ status }) => status?.operation === undefined && status?.lastOperation?.kind === "Roll",
     1_800_000,
   );

@@ -162,7 +162,10 @@ async function applyDisruptiveEdits(size: number): Promise<string[]> {
   for (const edit of edits) {
     await edit();
     const { generation = 0 } = (await cluster.read()).metadata;
-    const now = await cluster.waitFor("the edit to be seen", ({ status }) => status?.observedGeneration === generation);
+    const now = await cluster.waitFor(
+      "the edit to be observed",
+      ({ status }) => status?.observedGeneration === generation,
+    );
     expect(now.status?.blockedBy?.length).toBeGreaterThan(0);
     await new Promise((resolve) => setTimeout(resolve, 8_000));
   }

@@ -26,7 +26,9 @@ const terminationMillis = 900_000;
 const address = `shop.${namespace}.svc.cluster.local:5701`;
 const target = { namespace, version, clusterName: "shop", address, labels };
 const spec = (suspend: boolean): JetClusterSpecInput => ({
-  ...{ replicas: 1, suspend, version },
+  replicas: 1,
+  suspend,
+  version,
   ...archiveModeSpec(labels, { jobTimeoutSeconds: 20 }),
   deletion: { timeoutSeconds: 240 },
 });

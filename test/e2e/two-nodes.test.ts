@@ -187,8 +187,8 @@ test("reports a lost node, force-deletes nothing, and recovers when the node ret
   expect(condition(named, "Ready")?.status).not.toBe("True");
   const leaving = async () =>
     (await scheduledPods()).find(({ metadata }) => metadata.name === lost!.metadata.name)?.metadata.deletionTimestamp;
-  await until("Kubernetes to evict it", leaving, { timeoutMillis: 120_000, everyMillis: 1_000 });
-  await cluster.waitFor("it to be named still", reportsUnreachableNode(lost!.metadata.name), 120_000);
+  await until("Kubernetes to evict the pod", leaving, { timeoutMillis: 120_000, everyMillis: 1_000 });
+  await cluster.waitFor("the status to still name the lost node", reportsUnreachableNode(lost!.metadata.name), 120_000);
   expect((await scheduledPods()).map(({ metadata }) => metadata.uid)).toContain(lost!.metadata.uid);
   const deletions = readAuditedRequests(operator!.user, since).filter(({ verb }) => verb.startsWith("delete"));
   expect(deletions).toEqual([]);

@@ -126,8 +126,18 @@ async function submit(member: Member, { name, guarantee, protection, intervalMil
   const id = `0${randomBytes(8).toString("hex").slice(1)}`;
   const quorum = protection ? quorumSizeFor(allMemberUuids(facts).length) : 0;
   const job: Job = {
-    ...{ id, guarantee, protection, intervalMillis, quorum, ...(name !== undefined && { name }) },
-    ...{ status: "NOT_RUNNING", submittedAt: Date.now(), executed: false, emitted: 0, executions: [], resumes: 0 },
+    id,
+    guarantee,
+    protection,
+    intervalMillis,
+    quorum,
+    ...(name !== undefined && { name }),
+    status: "NOT_RUNNING",
+    submittedAt: Date.now(),
+    executed: false,
+    emitted: 0,
+    executions: [],
+    resumes: 0,
   };
   await member.alone(() => member.change((now) => ({ ...now, jobs: [...now.jobs, job] })));
   return id;

@@ -31,18 +31,18 @@ export async function joinOrFormCluster(member: Member): Promise<void> {
   const limit = member.configuration.persistence?.validationSeconds;
   const settleMillis = member.configuration.joinSeconds * 1_000;
   const search = { began, known: new Set<string>(), heardAt: new Map<string, number>(), changedAt: began };
-  let said = "";
+  let lastReason = "";
   while (!member.isJoined) {
     const why = await tryOnce(
       member,
       await discoverMembers(member, search),
       Date.now() - search.changedAt > settleMillis,
     );
-    if (why !== undefined && why !== said) member.log(`starting: ${why}`);
-    said = why ?? said;
+    if (why !== undefined && why !== lastReason) member.log(`starting: ${why}`);
+    lastReason = why ?? lastReason;
     if (member.phase === "Recovering" && limit !== undefined && Date.now() - began > limit * 1_000) {
       throw new ValidationFailed(
-        `Hot Restart procedure failed: not all expected members have joined within ${limit} seconds; ${said}`,
+        `Hot Restart procedure failed: not all expected members have joined within ${limit} seconds; ${lastReason}`,
       );
     }
     if (!member.isJoined) await new Promise((resolve) => setTimeout(resolve, pollIntervalMillis));
@@ -73,13 +73,13 @@ async function tryOnce(member: Member, found: readonly Hello[], settled: boolean
 
 async function join(member: Member, master: string): Promise<string | undefined> {
   try {
-    const said = (await sendToPeer(
+    const response = (await sendToPeer(
       master,
       { kind: "join", joiner: member.hello() },
       responseTimeoutMillis,
     )) as Admission;
-    if (said.kind === "refuse") return said.why;
-    if (said.kind === "admit") return undefined;
+    if (response.kind === "refuse") return response.why;
+    if (response.kind === "admit") return undefined;
     if (!member.configuration.persistence?.autoRemoveStaleData) {
       throw new ValidationFailed("the cluster runs without this member, whose data are of the past");
     }

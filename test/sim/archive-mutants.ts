@@ -55,13 +55,13 @@ export const archiveMutants: readonly Mutant[] = [
     workloads: ["while a job is being suspended"],
   },
   {
-    name: "a list of jobs that nothing bears out is believed",
+    name: "an unconfirmed job list is trusted",
     caughtBy: "I17",
     plan: mutateObservation(unknownAsNone),
     workloads: ["archive:"],
   },
   {
-    name: "an archive counts as good before it was read back",
+    name: "an archive counts as valid before it is verified",
     caughtBy: "A8",
     program: { markFirst: true },
     workloads: ["archive: a file is damaged"],
@@ -73,7 +73,7 @@ export const archiveMutants: readonly Mutant[] = [
     workloads: ["archive: stop and start"],
   },
   {
-    name: "the cluster is not looked at again after it was copied",
+    name: "the cluster is not rechecked after the copy",
     caughtBy: "A1",
     program: { looksOnce: true },
     plan: mutateObservation(stillPassive),
@@ -90,25 +90,25 @@ export const archiveMutants: readonly Mutant[] = [
     name: "the newest archive on the volume is restored, whatever the ledger names",
     caughtBy: "A6",
     program: { takesNewest: true },
-    workloads: ["archive: another archive is laid"],
+    workloads: ["archive: another archive is placed"],
   },
   {
-    name: "jobs are released before all members are one view",
+    name: "jobs are released before all members share one view",
     caughtBy: "I5",
     plan: releaseWithMissingMembers,
     workloads: ["archive: a member is lost when jobs are"],
   },
   {
-    name: "clients are let in while the archive is loaded",
+    name: "clients are admitted while the archive is being restored",
     caughtBy: "A5",
     client: openGateDuringRestore,
     workloads: ["archive: stop and start", "archive: start with five"],
   },
   {
-    name: "a job that does not come to rest is archived as one that runs",
+    name: "a stuck job is archived as a running job",
     caughtBy: "A1",
     program: { leavesBusy: true },
-    workloads: ["beside a job that never rests, and start"],
+    workloads: ["with a stuck job, and start"],
   },
   {
     name: "a job that a stop did not wait for stays suspended after the start",
@@ -117,19 +117,19 @@ export const archiveMutants: readonly Mutant[] = [
       ...ledger,
       ...(operation && { operation: withoutBusyJobs(operation) }),
     })),
-    workloads: ["beside a job that never rests, and start"],
+    workloads: ["with a stuck job, and start"],
   },
   {
-    name: "room is made on the volume before the new archive is good",
+    name: "space is freed on the volume before the new archive is verified",
     caughtBy: "A2",
     program: { pruneFirst: true },
     workloads: ["archive: a full volume", "archive: a file is damaged"],
   },
   {
-    name: "the archive that the ledger names goes when there are enough newer ones",
+    name: "retention deletes the archive that the ledger names",
     caughtBy: "A2",
     program: { ignoresNoted: true },
-    workloads: ["archive: all is lost right after"],
+    workloads: ["archive: total loss right after"],
   },
   {
     name: "a job that its user had suspended is resumed after a restore",
@@ -151,28 +151,28 @@ export const archiveMutants: readonly Mutant[] = [
     workloads: ["archive: stop and start"],
   },
   {
-    name: "nobody waits until the one before has left the volume",
+    name: "an archive Job starts before the previous one has released the volume",
     caughtBy: "A3",
     client: deleteAtOnce,
     workloads: ["archive: a volume that does not"],
   },
   {
-    name: "what is left after a loss is saved over the archive that has all",
+    name: "the data that survived a loss replaces the complete archive",
     caughtBy: "A7",
     plan: mutateObservation(nothingLost),
     workloads: ["archive: a job is lost"],
   },
   {
-    name: "what is left after a loss is given up without anybody's word",
+    name: "the data that survived a loss is discarded without the user's acceptance",
     caughtBy: "I8",
     plan: mutateObservation(withRestoreAccepted),
-    workloads: ["archive: a part is lost at work"],
+    workloads: ["archive: partial loss while running"],
   },
   {
-    name: "what is left after a loss is given up for an archive that nobody has read",
+    name: "the data that survived a loss is discarded for an unverified archive",
     caughtBy: "L1",
     plan: mutateObservation(withArchiveCheckSucceeded),
-    workloads: ["archive: a part is lost, and the archive"],
+    workloads: ["archive: partial loss, and the archive"],
   },
 ];
 
@@ -196,15 +196,19 @@ function missingAsListed(observation: Observation): Observation {
 }
 
 const defaultJobFacts: Omit<JobFacts, "id" | "name" | "status"> = {
-  ...{ protected: undefined, quorum: undefined, keepsState: undefined, suspension: undefined, failure: undefined },
-  ...{
-    autoScaling: undefined,
-    snapshotInterval: undefined,
-    snapshot: undefined,
-    submittedAt: 0,
-    recordedAt: undefined,
-  },
-  ...{ lastActive: undefined, completeness: { kind: "Small", chunks: 0 } },
+  protected: undefined,
+  quorum: undefined,
+  keepsState: undefined,
+  suspension: undefined,
+  failure: undefined,
+
+  autoScaling: undefined,
+  snapshotInterval: undefined,
+  snapshot: undefined,
+  submittedAt: 0,
+  recordedAt: undefined,
+  lastActive: undefined,
+  completeness: { kind: "Small", chunks: 0 },
 };
 
 /**
@@ -268,8 +272,15 @@ function withArchiveCheckSucceeded(observation: Observation): Observation {
   if (!archive || nonce === undefined || !userAccepted(observation, "restore-archive")) return observation;
   const run = archiveRunId("check", nonce);
   const work: ArchiveJobFacts = {
-    ...{ name: "c-archive", uid: "none", run, phase: "Succeeded", deleting: false },
-    ...{ address: undefined, endedAt: observation.now, problem: undefined, result: undefined },
+    name: "c-archive",
+    uid: "none",
+    run,
+    phase: "Succeeded",
+    deleting: false,
+    address: undefined,
+    endedAt: observation.now,
+    problem: undefined,
+    result: undefined,
   };
   return { ...observation, archive: { ...archive, work } };
 }
@@ -292,8 +303,14 @@ function stopEarly(plan: Planner): Planner {
     const { operation } = ledger ?? {};
     if (operation?.step !== "Saving" || archive?.work?.phase !== "Ready") return plan(observation);
     const result = {
-      ...{ generation: 1, nonce: operation.archive ?? "", digest: "0".repeat(64), clusterId: ledger?.clusterId ?? "" },
-      ...{ version: "5.7.0", entries: 1, bytes: 1, jobs: 1 },
+      generation: 1,
+      nonce: operation.archive ?? "",
+      digest: "0".repeat(64),
+      clusterId: ledger?.clusterId ?? "",
+      version: "5.7.0",
+      entries: 1,
+      bytes: 1,
+      jobs: 1,
     };
     const work = { ...archive.work, phase: "Succeeded" as const, result };
     return plan({ ...observation, archive: { ...archive, work } });

@@ -1,5 +1,5 @@
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
-import { archiveActions } from "./archive-person.ts";
+import { archiveActions } from "./archive-user-actions.ts";
 import {
   acceptLoss,
   allGone,
@@ -22,7 +22,7 @@ import {
   submit,
   suspendJob,
   wipeStatus,
-} from "./person.ts";
+} from "./user-actions.ts";
 import type { Workload } from "./workloads.ts";
 import type { World } from "./world.ts";
 
@@ -81,12 +81,12 @@ const losesAllOnceSaved = [
 export const archiveWorkloads: readonly Workload[] = [
   { name: "archive: stop and start", spec: archiveSpec(3), acts: [...jobs, suspendCluster, start] },
   {
-    name: "archive: stop beside a job that never rests, and start",
+    name: "archive: stop with a stuck job, and start",
     spec: archiveSpec(3, shortJobTimeout),
     acts: [...jobs, submit("stuck", { protected: false }), blockJob("stuck", whenStuckJobRuns), suspendCluster, start],
   },
   {
-    name: "archive: stop beside two jobs that never rest, while a member is lost",
+    name: "archive: stop with two stuck jobs, while a member is lost",
     spec: archiveSpec(3, shortJobTimeout),
     acts: [
       ...jobs,
@@ -100,7 +100,7 @@ export const archiveWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "archive: stop beside a job that never rests, and think again",
+    name: "archive: stop with a stuck job, and revert",
     spec: archiveSpec(3, shortJobTimeout),
     acts: [
       ...jobs,
@@ -112,7 +112,7 @@ export const archiveWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "archive: deleted beside a job that never rests, and made again",
+    name: "archive: deleted with a stuck job, and recreated",
     spec: archiveSpec(3),
     acts: [
       ...jobs,
@@ -128,12 +128,12 @@ export const archiveWorkloads: readonly Workload[] = [
     acts: [...jobs, suspendCluster, edit({ suspend: false, replicas: 5 }, { when: isStopped })],
   },
   {
-    name: "archive: the master dies as PASSIVE is asked for",
+    name: "archive: the master dies when PASSIVE is requested",
     spec: archiveSpec(3),
     acts: [...jobs, archiveActions.crashMasterAsked({ when: waiting("mine") }), suspendCluster, start],
   },
   {
-    name: "archive: stop while a pod has no room",
+    name: "archive: stop while a pod is unschedulable",
     spec: archiveSpec(3),
     acts: [
       ...jobs,
@@ -145,7 +145,7 @@ export const archiveWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "archive: stop while a pod in the middle has no room",
+    name: "archive: stop while a pod in the middle is unschedulable",
     spec: archiveSpec(3),
     acts: [
       ...jobs,
@@ -157,7 +157,7 @@ export const archiveWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "archive: deleted while a node does not report, and made again",
+    name: "archive: deleted while a node is unreachable, and recreated",
     spec: archiveSpec(3),
     acts: [
       ...jobs,
@@ -168,7 +168,7 @@ export const archiveWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "archive: deleted while a pod has no room, and made again",
+    name: "archive: deleted while a pod is unschedulable, and recreated",
     spec: archiveSpec(5),
     acts: [
       ...jobs,
@@ -180,7 +180,7 @@ export const archiveWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "archive: start with fewer, twice",
+    name: "archive: start with fewer members, twice",
     spec: archiveSpec(5),
     acts: [
       ...jobs,
@@ -191,7 +191,7 @@ export const archiveWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "archive: too few for a protected job",
+    name: "archive: too few members for a protected job",
     spec: archiveSpec(5),
     acts: [
       ...jobs,
@@ -206,7 +206,7 @@ export const archiveWorkloads: readonly Workload[] = [
     acts: [...jobs, edit({ backupCount: 2 }, { when: waiting("mine") })],
   },
   {
-    name: "archive: stop, think again, stop, start",
+    name: "archive: stop, revert, stop, start",
     spec: archiveSpec(3),
     acts: [
       ...jobs,
@@ -217,12 +217,12 @@ export const archiveWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "archive: stop and think again while a job is being suspended",
+    name: "archive: stop and revert while a job is being suspended",
     spec: archiveSpec(3),
     acts: [...jobs, suspendCluster, edit({ suspend: false }, { when: suspending, pause: [0, 0] })],
   },
   {
-    name: "archive: start and think again",
+    name: "archive: start and revert",
     spec: archiveSpec(3),
     acts: [
       ...jobs,
@@ -244,12 +244,12 @@ export const archiveWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "archive: ledger taken away while stopped",
+    name: "archive: ledger removed while stopped",
     spec: archiveSpec(3),
     acts: [...jobs, suspendCluster, removeLedger({ when: isStopped }), edit({ suspend: false })],
   },
   {
-    name: "archive: deleted and made again",
+    name: "archive: deleted and recreated",
     spec: archiveSpec(3),
     acts: [...jobs, deleteCluster({ when: waiting("mine") }), createAgain({ when: allGone })],
   },
@@ -279,7 +279,7 @@ export const archiveWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "archive: another archive is laid on the volume",
+    name: "archive: another archive is placed on the volume",
     spec: archiveSpec(3),
     acts: [...jobs, suspendCluster, archiveActions.layOlder({ when: isStopped }), start],
   },
@@ -295,7 +295,7 @@ export const archiveWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "archive: a job is there before the restore begins",
+    name: "archive: a job exists before the restore begins",
     spec: archiveSpec(3),
     acts: [
       ...jobs,
@@ -322,7 +322,7 @@ export const archiveWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "archive: a volume that does not answer",
+    name: "archive: a volume that does not respond",
     spec: archiveSpec(3),
     acts: [
       ...jobs,
@@ -335,7 +335,7 @@ export const archiveWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "archive: a part is lost, and the person goes back",
+    name: "archive: partial loss, and the user restores",
     spec: archiveSpec(3),
     acts: [
       ...losesPart,
@@ -345,12 +345,12 @@ export const archiveWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "archive: a part is lost at work, and the person goes back",
+    name: "archive: partial loss while running, and the user restores",
     spec: archiveSpec(3),
     acts: [...losesPart, archiveActions.goBack({ when: archiveActions.partLost, pause: [0, 60_000] })],
   },
   {
-    name: "archive: a part is lost, and the archive with it",
+    name: "archive: partial loss, and the archive is lost too",
     spec: archiveSpec(3),
     acts: [
       ...losesPart,
@@ -360,7 +360,7 @@ export const archiveWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "archive: all is lost right after it was saved, twice, and the person goes back",
+    name: "archive: total loss right after it was saved, twice, and the user restores",
     spec: archiveSpec(3, { losslessRestart: { mode: "Archive", archive: { storage: { size: "10Gi" }, keep: 2 } } }),
     acts: [
       submit("protected", { protected: true }, { when: isSteady }),
@@ -385,7 +385,7 @@ export const archiveWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "archive: a job is lost, deleted and made again",
+    name: "archive: a job is lost, deleted and recreated",
     spec: archiveSpec(3),
     acts: [
       ...jobs,
@@ -406,12 +406,12 @@ export const archiveWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "archive: stopped for good",
+    name: "archive: stopped permanently",
     spec: archiveSpec(3),
     acts: [...jobs, edit({ replicas: 0 }, { when: waiting("mine") })],
   },
   {
-    name: "archive: stop with snapshots that lack entries, accepted, and start",
+    name: "archive: stop with incomplete snapshots, accepted, and start",
     spec: archiveSpec(3),
     acts: [
       submit("large", { protected: false, chunks: 3_500 }, { when: isSteady }),
@@ -421,7 +421,7 @@ export const archiveWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "archive: deleted with snapshots that lack entries, and made again",
+    name: "archive: deleted with incomplete snapshots, and recreated",
     spec: archiveSpec(3),
     acts: [
       submit("large", { protected: false, chunks: 3_500 }, { when: isSteady }),
@@ -430,7 +430,7 @@ export const archiveWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "archive: all is lost, deleted and made again, and the person goes back",
+    name: "archive: total loss, deleted and recreated, and the user restores",
     spec: archiveSpec(3),
     acts: [
       submit("protected", { protected: true }, { when: isSteady }),

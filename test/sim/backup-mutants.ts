@@ -5,24 +5,24 @@ import { type Mutant, mutateLedger, mutateObservation, observedLedger } from "./
 /** Mutants for backups of running clusters. */
 export const backupMutants: readonly Mutant[] = [
   {
-    name: "a backup of the empty cluster that came after a loss is noted",
+    name: "a backup of the empty cluster that formed after a loss is recorded",
     caughtBy: "B2",
     plan: mutateObservation(attributeBackupsToLostCluster),
-    workloads: ["backup: what came after a loss"],
+    workloads: ["backup: the cluster that formed after a loss"],
   },
   {
-    name: "the backup that the ledger names goes when there are enough newer ones",
+    name: "retention deletes the backup that the ledger names",
     caughtBy: "A2",
     program: { ignoresNoted: true },
-    workloads: ["backup: what came after a loss"],
+    workloads: ["backup: the cluster that formed after a loss"],
   },
   {
-    name: "a backup is not ended for a stop",
+    name: "a stop does not cancel a running backup",
     caughtBy: "A3",
     plan: mutateObservation((observation) =>
       withBackups(observation, (all) => all.filter(({ phase }) => phase === "Succeeded")),
     ),
-    workloads: ["backup: stop during one"],
+    workloads: ["backup: stop during a backup"],
   },
   {
     name: "all jobs of a backup are resumed, including those that their users had suspended",
@@ -32,7 +32,7 @@ export const backupMutants: readonly Mutant[] = [
       const jobs = ledger.archive?.jobs.map(({ id }) => ({ id, refresh: false })) ?? [];
       return { ...ledger, ...(operation && { operation: isLoaded ? { ...operation, jobs } : operation }) };
     }),
-    workloads: ["backup: all is lost at any time"],
+    workloads: ["backup: total loss at any time"],
   },
 ];
 

@@ -1,7 +1,7 @@
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
-import { archiveActions } from "./archive-person.ts";
-import { backupActions } from "./backup-person.ts";
-import { allJobsRun, edit, isStateLost, isSteady, isStopped, submit, suspendJob } from "./person.ts";
+import { archiveActions } from "./archive-user-actions.ts";
+import { backupActions } from "./backup-user-actions.ts";
+import { allJobsRun, edit, isStateLost, isSteady, isStopped, submit, suspendJob } from "./user-actions.ts";
 import type { Workload } from "./workloads.ts";
 
 const { backedUp, copying, crashAll, startBackup, takeBack } = backupActions;
@@ -24,12 +24,12 @@ const start = edit({ suspend: false }, { when: isStopped });
 /** Workloads in which a running cluster is backed up every minute. */
 export const backupWorkloads: readonly Workload[] = [
   {
-    name: "backup: all is lost at any time, and the person goes back",
+    name: "backup: total loss at any time, and the user restores",
     spec: backupSpec(3),
     acts: [...jobs, crashAll({ when: backedUp, pause: [0, 90_000] }), acceptRestore],
   },
   {
-    name: "backup: all is lost during one, and the person goes back",
+    name: "backup: total loss during a backup, and the user restores",
     spec: backupSpec(3),
     acts: [
       ...jobs,
@@ -38,12 +38,12 @@ export const backupWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "backup: all is lost right after one, and the person goes back",
+    name: "backup: total loss right after a backup, and the user restores",
     spec: backupSpec(3),
     acts: [...jobs, backupActions.crashAllOnceBackedUp({ when: backedUp }), acceptRestore],
   },
   {
-    name: "backup: all is lost twice, and the person goes back each time",
+    name: "backup: total loss twice, and the user restores each time",
     spec: backupSpec(3),
     acts: [
       ...jobs,
@@ -54,7 +54,7 @@ export const backupWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "backup: what came after a loss is lost as well, and the person goes back",
+    name: "backup: the cluster that formed after a loss is lost too, and the user restores",
     spec: backupSpec(3),
     acts: [
       ...jobs,
@@ -68,12 +68,12 @@ export const backupWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "backup: stop during one, and start",
+    name: "backup: stop during a backup, and start",
     spec: backupSpec(3),
     acts: [...jobs, edit({ suspend: true }, { when: copying, pause: [0, 4_000] }), start],
   },
   {
-    name: "backup: growth during one, then all is lost",
+    name: "backup: growth during a backup, then total loss",
     spec: backupSpec(3),
     acts: [
       ...jobs,
@@ -83,7 +83,7 @@ export const backupWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "backup: shrink during one, then all is lost",
+    name: "backup: shrink during a backup, then total loss",
     spec: backupSpec(5),
     acts: [
       ...jobs,
@@ -93,7 +93,7 @@ export const backupWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "backup: roll during one, then all is lost",
+    name: "backup: roll during a backup, then total loss",
     spec: backupSpec(3),
     acts: [
       ...jobs,
@@ -103,7 +103,7 @@ export const backupWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "backup: the person goes back, and thinks again",
+    name: "backup: the user requests a restore and cancels it",
     spec: backupSpec(3),
     acts: [
       ...jobs,
@@ -116,7 +116,7 @@ export const backupWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "backup: one is asked for while another comes back",
+    name: "backup: a backup is requested while another is restored",
     spec: backupSpec(3),
     acts: [
       ...jobs,
@@ -128,7 +128,7 @@ export const backupWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "backup: one is asked for while the cluster shrinks, then all is lost",
+    name: "backup: a backup is requested while the cluster shrinks, then total loss",
     spec: backupSpec(5),
     acts: [
       ...jobs,

@@ -6,7 +6,7 @@ import { crashLane, faultFreeLane } from "./lanes.ts";
 import { expectLaneToPass } from "./report.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 
-const workloadName = "backup: all is lost at any time, and the person goes back";
+const workloadName = "backup: total loss at any time, and the user restores";
 
 /**
  * These tests have their own file so that they run in parallel with the others. They also have their own list of

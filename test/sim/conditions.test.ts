@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
+import { type ConditionCheck, conditionChecks } from "./conditions/condition-checks.ts";
 import { randomNodes, randomSituations, randomSpec } from "./conditions/situations.ts";
-import { type ConditionCheck, conditionChecks } from "./conditions/truths.ts";
 import { noFaults } from "./faults.ts";
 import { createRandom } from "./model/random.ts";
-import { isSteady, submit } from "./person.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
+import { isSteady, submit } from "./user-actions.ts";
 import { World, type WorldOptions } from "./world.ts";
 
 /**

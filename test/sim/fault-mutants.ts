@@ -12,37 +12,37 @@ import type { Planner } from "./operator.ts";
  */
 export const faultMutants: readonly Mutant[] = [
   {
-    name: "a stop does not look again before its end",
+    name: "a stop does not recheck the cluster state before it ends",
     caughtBy: "I8",
     plan: mutateEffect(withoutLastCheck),
     workloads: ["ACTIVE right before"],
   },
   {
-    name: "a start ends while a PASSIVE may still come",
+    name: "a start ends while a PASSIVE request may still take effect",
     caughtBy: "I6c",
     plan: mutateObservation(nothingCompletes),
-    workloads: ["ledger taken away while it stops"],
+    workloads: ["ledger removed while it stops"],
   },
   {
-    name: "a refused PASSIVE is taken for one that left nothing behind",
+    name: "a rejected PASSIVE request is assumed to have had no effect",
     caughtBy: "L3",
     plan: mutateObservation(asIfChanged),
-    workloads: ["on the way to PASSIVE", "as PASSIVE is asked for"],
+    workloads: ["on the way to PASSIVE", "when PASSIVE is requested"],
   },
   {
-    name: "a PASSIVE side of a split is waited for",
+    name: "the operator waits for a PASSIVE side of a split",
     caughtBy: "L1",
     plan: waitForPassiveSide,
     workloads: ["side stays PASSIVE"],
   },
   {
-    name: "hand edits of the pod template are left",
+    name: "manual edits of the pod template are not reverted",
     caughtBy: "L3",
     client: withoutDriftRepair,
-    workloads: ["pod template edited by hand"],
+    workloads: ["pod template edited manually"],
   },
   {
-    name: "a refusal is taken for an outage",
+    name: "a rejected request is treated as an outage",
     caughtBy: "I22",
     client: rejectionAsOutage,
     faults: ["writes fail"],

@@ -9,9 +9,9 @@ import type { Commit } from "./model/api-server.ts";
 import { isArchivePod } from "./model/archive-pods.ts";
 import type { Job } from "./model/jobs.ts";
 import { simulatedOperatorSettings } from "./operator.ts";
-import { allJobsRun, edit, isSteady, submit } from "./person.ts";
 import { testTimeoutMillis } from "./settings.ts";
 import { maintenanceWindows } from "./stop-workloads.ts";
+import { allJobsRun, edit, isSteady, submit } from "./user-actions.ts";
 import { World } from "./world.ts";
 
 /**
@@ -126,7 +126,10 @@ function changedPodNames(before: ReturnType<typeof podUidsByName>, after: Return
 function computeForecast({ api, cluster, statefulSet, pods, timeline }: World): Forecast {
   const [job] = api.list(resources.jobs);
   const objects = {
-    ...{ statefulSet, pods, configMap: undefined, nameConflicts: [] },
+    statefulSet,
+    pods,
+    configMap: undefined,
+    nameConflicts: [],
     claims: api.list(resources.persistentVolumeClaims),
     archiveJob: job && { job, pods: api.list(resources.pods).filter(isArchivePod) },
   };

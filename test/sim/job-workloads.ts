@@ -12,7 +12,7 @@ import {
   statusListsRunningJob,
   submit,
   suspendJob,
-} from "./person.ts";
+} from "./user-actions.ts";
 import type { Workload } from "./workloads.ts";
 
 const whenJobsRun = { when: allJobsRun, pause: [0, 5_000] } as const;
@@ -56,12 +56,12 @@ export const jobWorkloads: readonly Workload[] = [
     acts: [submitFixedJob, suspendJob("fixed", whenFixedJobRecorded), crash(1, pauseSeconds(1, 40))],
   },
   {
-    name: "a lost member, jobs are resumed by hand",
+    name: "a lost member, jobs are resumed manually",
     spec: { replicas: 3, jobs: { resume: "Manual" } },
     acts: [submitFixedJob, crash(1, whenFixedJobRecorded)],
   },
   {
-    name: "a lost member and a shrink below half of what it was",
+    name: "a lost member and a shrink below half of the earlier size",
     spec: { replicas: 5, splitBrain: { settleSeconds: 300 } },
     acts: [submitFixedJob, crash(4, whenFixedJobRecorded), edit({ replicas: 1 }, pauseSeconds(20, 40))],
   },

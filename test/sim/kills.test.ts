@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { killLane } from "./archive-lane.ts";
 import { Counters } from "./counters.ts";
-import { requiredKillCases } from "./reached.ts";
 import { expectLaneToPass } from "./report.ts";
+import { requiredKillCases } from "./required-cases.ts";
 import { firstSeed, isFullRun, killWorkloadNames, testTimeoutMillis } from "./settings.ts";
 
 /** These tests have their own file so that they run in parallel with the others. */

@@ -2,11 +2,11 @@ import { majorityOf } from "../../src/jetcluster/core/model/membership/quorum.ts
 import { desiredReplicas } from "../../src/jetcluster/core/model/spec/replicas.ts";
 import { resources } from "../../src/kube/objects.ts";
 import { archiveProblem } from "./archive-liveness.ts";
-import { followStatusRemedies } from "./help.ts";
 import { byOperator } from "./invariants/invariant.ts";
 import { finishedConditionType } from "./model/job-controller.ts";
 import { type Job, losesEntries } from "./model/jobs.ts";
 import { specReplicas } from "./model/stateful-set-controller.ts";
+import { followStatusRemedies } from "./status-remedies.ts";
 import type { World } from "./world.ts";
 
 /** The virtual time within which the cluster must converge after the last fault and the last edit, in milliseconds. */

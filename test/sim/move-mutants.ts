@@ -6,7 +6,7 @@ import { type Mutant, mutateEffect, mutateLedger, mutateObservation, observedLed
 /** Mutants for upgrades to another minor version of the engine, and for new clusters restored from a bucket. */
 export const moveMutants: readonly Mutant[] = [
   {
-    name: "an upgrade does not ask",
+    name: "an upgrade does not wait for the user's acceptance",
     caughtBy: "U1",
     plan: mutateObservation((observation) => {
       const { cluster } = observation;
@@ -23,13 +23,13 @@ export const moveMutants: readonly Mutant[] = [
     workloads: ["upgrade: from 5.5"],
   },
   {
-    name: "an upgrade tells to submit jobs without their state",
+    name: "an upgrade advises submitting jobs without their state",
     caughtBy: "A4",
     plan: mutateLedger((ledger) => ({ ...ledger, withoutState: ledger.toSubmit })),
     workloads: ["upgrade: from 5.5"],
   },
   {
-    name: "an upgrade tells to submit a job from state that it has not",
+    name: "an upgrade advises submitting a job from a snapshot that does not exist",
     caughtBy: "L3",
     plan: mutateLedger(({ withoutState: _, ...ledger }) => ledger),
     workloads: ["upgrade: from 5.5"],
@@ -52,10 +52,10 @@ export const moveMutants: readonly Mutant[] = [
         ? { ...observation, specHash, engine: engineCapabilities(version, "OpenSource") }
         : observation;
     }),
-    workloads: ["upgrade: the new version does not come up"],
+    workloads: ["upgrade: the new version does not start"],
   },
   {
-    name: "a cluster begins empty where its bucket refuses",
+    name: "a cluster starts empty when its bucket denies access",
     caughtBy: "A5",
     plan: mutateObservation((observation) => {
       const { restoreFrom: _, ...spec } = observation.cluster.spec;
@@ -63,10 +63,10 @@ export const moveMutants: readonly Mutant[] = [
         ? { ...observation, cluster: { ...observation.cluster, spec } }
         : observation;
     }),
-    workloads: ["bucket: it refuses"],
+    workloads: ["bucket: access is denied"],
   },
   {
-    name: "a cluster from a bucket takes the newest engine, not that of its backup",
+    name: "a cluster from a bucket uses the newest engine version instead of its backup's",
     caughtBy: "L1",
     plan: mutateEffect((effect) =>
       effect.kind === "CreateStatefulSet" ? { ...effect, ledger: { ...effect.ledger, version: "5.7.0" } } : effect,

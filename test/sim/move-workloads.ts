@@ -1,7 +1,7 @@
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
-import { archiveActions } from "./archive-person.ts";
-import { followUpgrade } from "./move-person.ts";
-import { allJobsRun, edit, isSteady, submit, suspendJob, type UserAction } from "./person.ts";
+import { archiveActions } from "./archive-user-actions.ts";
+import { followUpgrade } from "./move-user-actions.ts";
+import { allJobsRun, edit, isSteady, submit, suspendJob, type UserAction } from "./user-actions.ts";
 import type { Workload } from "./workloads.ts";
 import type { World } from "./world.ts";
 
@@ -48,7 +48,7 @@ export const moveWorkloads: readonly Workload[] = [
     acts: [hasBackup(["mine"]), archiveActions.writers()],
   },
   {
-    name: "bucket: it refuses at first, and the cluster has a newer engine",
+    name: "bucket: access is denied at first, and the cluster has a newer engine",
     spec: { ...restored, replicas: 3, version: "5.7.0" },
     acts: [
       hasBackup([]),
@@ -70,7 +70,7 @@ export const moveWorkloads: readonly Workload[] = [
   { name: "upgrade: from 5.5", spec: { ...archived, version: "5.5.0" }, acts: [...jobs, upgrade] },
   { name: "upgrade: from 4.5", spec: { ...archived, version: "4.5.4" }, acts: [...jobs, upgrade] },
   {
-    name: "upgrade: the new version does not come up, and is taken back",
+    name: "upgrade: the new version does not start, and is reverted",
     spec: { ...archived, version: "5.5.0" },
     acts: [
       ...jobs,

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { killLane } from "./archive-lane.ts";
 import { Counters } from "./counters.ts";
 import { crashLane, faultFreeLane } from "./lanes.ts";
-import { jobResubmittedCounter } from "./move-person.ts";
+import { jobResubmittedCounter } from "./move-user-actions.ts";
 import { moveWorkloads } from "./move-workloads.ts";
 import { expectLaneToPass } from "./report.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";

@@ -11,7 +11,7 @@ import { capturePreconditions } from "../../src/jetcluster/core/plan/step/effect
 import type { Effect, Step } from "../../src/jetcluster/core/plan/step/step.ts";
 import type { JsonPatchOperation, KubeClient } from "../../src/kube/client/client.ts";
 import type { FaultKind } from "./faults.ts";
-import type { ProgramMutation } from "./model/program-bend.ts";
+import type { ProgramMutation } from "./model/program-mutation.ts";
 import type { Planner } from "./operator.ts";
 
 /**
@@ -86,16 +86,16 @@ export const mutants: readonly Mutant[] = [
     workloads: ["shrink by", "roll"],
   },
   {
-    name: "a split is taken for one view",
+    name: "a split is treated as a single view",
     caughtBy: "I6c",
     plan: mutateObservation(asOneView),
     workloads: ["grow under", "sizes", "grow twice"],
   },
   {
-    name: "a member that does not answer is taken for a good one",
+    name: "an unresponsive member is treated as healthy",
     caughtBy: "I2",
     plan: mutateObservation(unknownAsGood),
-    workloads: ["ledger taken away while shrinking"],
+    workloads: ["ledger removed while shrinking"],
   },
   {
     name: "leaving members count as staying",
@@ -106,56 +106,56 @@ export const mutants: readonly Mutant[] = [
   { name: "Q is not raised by a growth", caughtBy: "I6", plan: mutateLedger(keepQuorum), workloads: ["grow"] },
   { name: "Q is raised only after a growth", caughtBy: "I6", plan: mutateLedger(raiseLate), workloads: ["grow"] },
   {
-    name: "Q falls as soon as a shrink begins",
+    name: "the quorum base is lowered as soon as a scale-down begins",
     caughtBy: "I6",
     plan: mutateLedger(lowerEarly),
     workloads: ["shrink"],
   },
   {
-    name: "Q never falls again",
+    name: "the quorum base is never lowered",
     caughtBy: "L3",
     plan: mutateLedger(neverLower),
-    workloads: ["shrink", "take it back"],
+    workloads: ["shrink", "undo it"],
   },
   {
-    name: "Q is one too small",
+    name: "the quorum base is too small by one",
     caughtBy: "I6",
     plan: mutateLedger((ledger) => ({ ...ledger, quorumBase: Math.max(1, ledger.quorumBase - 1) })),
     workloads: ["form three", "grow"],
   },
   { name: "a growth is finished without its view", caughtBy: "I6c", plan: finishEarly, workloads: ["grow"] },
   {
-    name: "pods that joined are taken back",
+    name: "reverting a scale-up removes pods that have joined",
     caughtBy: "L1",
     plan: revertScaleUpAtOnce,
-    workloads: ["take it back", "sizes"],
+    workloads: ["undo it", "sizes"],
   },
   {
-    name: "a shrink takes two at once",
+    name: "a scale-down removes two members at once",
     caughtBy: "I1",
     plan: mutateEffect(twoAtOnce),
     workloads: ["shrink by", "shrink, and"],
   },
   {
-    name: "a shrink does not wait between members",
+    name: "a scale-down does not wait between members",
     caughtBy: "I1",
     plan: mutateObservation(surplusIgnored),
     workloads: ["shrink by", "shrink, and"],
   },
   {
-    name: "a new StatefulSet forgets what there was",
+    name: "a recreated StatefulSet ignores the earlier members",
     caughtBy: "I6b",
     plan: forgetPreviousCluster,
     workloads: ["StatefulSet orphaned"],
   },
   {
-    name: "a ledger written again counts only what is asked for",
+    name: "a recovered ledger counts only the desired replicas",
     caughtBy: "I6b",
     plan: mutateLedger(resetQuorumInRebuiltLedger),
-    workloads: ["ledger taken away, other"],
+    workloads: ["ledger removed, another"],
   },
   {
-    name: "the epoch stands still",
+    name: "the epoch is not incremented",
     caughtBy: "I14",
     plan: mutateLedger((ledger, seen) => ({ ...ledger, epoch: observedLedger(seen)?.epoch ?? ledger.epoch })),
     workloads: ["form three", "grow"],
@@ -168,7 +168,7 @@ export const mutants: readonly Mutant[] = [
   },
   { name: "deletes have no preconditions", caughtBy: "I12", client: deleteByName, workloads: ["roll"] },
   {
-    name: "maintenance windows are not looked at",
+    name: "maintenance windows are ignored",
     caughtBy: "windows",
     plan: mutateObservation(({ cluster: { spec, ...cluster }, ...seen }) => {
       return { ...seen, cluster: { ...cluster, spec: { ...spec, maintenanceWindows: [] } } };
@@ -184,19 +184,19 @@ export const mutants: readonly Mutant[] = [
   },
   { name: "a stop needs nobody's word", caughtBy: "I8", plan: stopAtOnce, workloads: ["stop refused"] },
   {
-    name: "PASSIVE is left behind when a stop is given up",
+    name: "an aborted stop leaves the cluster PASSIVE",
     caughtBy: "L1",
     plan: leavePassive,
-    workloads: ["stop and think"],
+    workloads: ["stop and revert"],
   },
   {
-    name: "a stopped cluster starts at the size asked for",
+    name: "a stopped cluster starts at the desired size instead of its earlier size",
     caughtBy: "I9",
     plan: mutateEffect(startAtDesiredSize),
     workloads: ["replicas 0 and start larger"],
   },
   {
-    name: "a start does not look at the volumes",
+    name: "a start does not check the volumes",
     caughtBy: "I9",
     plan: mutateObservation(assumeAllPvcsExist),
     workloads: ["a volume deleted"],
@@ -214,41 +214,41 @@ export const mutants: readonly Mutant[] = [
     workloads: ["shrink with jobs suspended", "shrink that refreshes"],
   },
   {
-    name: "a shrink does not ask what jobs need",
+    name: "a scale-down does not check the quorum that jobs need",
     caughtBy: "L3",
     plan: mutateObservation(jobsWithoutQuorum),
     workloads: ["strand"],
   },
   {
-    name: "a job's snapshots are not asked for",
+    name: "a job's snapshots are not checked",
     caughtBy: "I21",
     plan: mutateObservation((seen) => mapJobs(seen, (job) => ({ ...job, completeness: { kind: "Small", chunks: 0 } }))),
     faults: ["caches lag"],
-    workloads: ["roll refused for snapshots"],
+    workloads: ["roll refused for incomplete"],
   },
   {
-    name: "a large snapshot is taken for whole as long as it was not compared",
+    name: "a large snapshot is assumed to be complete until it is checked",
     caughtBy: "I21",
     plan: mutateObservation((seen) => mapJobs(seen, uncheckedAsSmall)),
     faults: ["caches lag"],
-    workloads: ["roll refused for snapshots"],
+    workloads: ["roll refused for incomplete"],
   },
   {
-    name: "a shrink does not ask whether snapshots will fit",
+    name: "a scale-down does not check whether snapshots will fit",
     caughtBy: "I21",
     plan: mutateObservation((seen) =>
       mapJobs(seen, (job) => ({ ...job, completeness: { ...job.completeness, chunks: 0 } })),
     ),
-    workloads: ["would lack entries"],
+    workloads: ["would be incomplete"],
   },
   {
-    name: "claims are deleted with their members",
+    name: "PVCs are deleted with their members",
     caughtBy: "I10",
     plan: mutateObservation(deleteClaims),
     workloads: ["surplus", "stop and start"],
   },
   {
-    name: "status is believed although it is not settled",
+    name: "the status reports Ready before the cluster has settled",
     caughtBy: "I17",
     plan: mutateObservation(assumeDesiredSizeReached),
     workloads: ["grow under", "shrink by"],

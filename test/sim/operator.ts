@@ -215,10 +215,10 @@ export class OperatorProcess {
 /** Polls jobs without connection reuse, because the models have no connections. */
 function createIdleJobPoller(jobs: EngineJobs, rest: EngineRest): PooledJobsClient {
   return {
-    async list(asked, signal) {
-      const view = await rest.view(asked.address, signal);
+    async list(request, signal) {
+      const view = await rest.view(request.address, signal);
       if (!view.known) return view;
-      const list = await jobs.list(asked, signal);
+      const list = await jobs.list(request, signal);
       const members = view.value.members.map(({ uuid }) => uuid);
       return list.known ? { ...list, value: { ...list.value, members } } : list;
     },

@@ -22,11 +22,11 @@ const workloadNames: readonly string[] = [
   "roll",
   "stop and start",
   "restart for a cluster-wide key",
-  "deleted gracefully and made again",
+  "deleted gracefully and recreated",
   "split, jobs of the smaller side suspended",
   "archive: stop and start",
   "archive: restart for another backup count",
-  "archive: deleted and made again",
+  "archive: deleted and recreated",
 ];
 
 /** Crashes the operator at one write of a workload and continues with the other release. */

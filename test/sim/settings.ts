@@ -11,5 +11,5 @@ export const testTimeoutMillis = 6_000_000;
 
 /** The workloads in which every component is killed at every step. */
 export const killWorkloadNames: readonly string[] = isFullRun
-  ? ["archive: stop and start", "archive: start with five", "archive: deleted and made again"]
+  ? ["archive: stop and start", "archive: start with five", "archive: deleted and recreated"]
   : ["archive: stop and start"];

@@ -22,7 +22,7 @@ import {
   split,
   submit,
   wipeStatus,
-} from "./person.ts";
+} from "./user-actions.ts";
 import type { Workload } from "./workloads.ts";
 import type { World } from "./world.ts";
 
@@ -69,12 +69,12 @@ export const stopWorkloads: readonly Workload[] = [
     acts: [...jobs, edit({ replicas: 0 }, whenJobsRun), edit({ replicas: 5 }, { when: isStopped })],
   },
   {
-    name: "stop and think again",
+    name: "stop and revert",
     spec: hotRestartSpec(3),
     acts: [...jobs, edit({ suspend: true }, whenJobsRun), edit({ suspend: false }, { pause: [0, 8_000] })],
   },
   {
-    name: "stop, lose a member on the way to PASSIVE, and think again",
+    name: "stop, lose a member on the way to PASSIVE, and revert",
     spec: hotRestartSpec(3),
     acts: [
       ...jobs,
@@ -84,7 +84,7 @@ export const stopWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "stop and think again often",
+    name: "stop and revert often",
     spec: hotRestartSpec(3),
     acts: [
       ...jobs,
@@ -107,7 +107,7 @@ export const stopWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "stopped, ledger taken away, started",
+    name: "stopped, ledger removed, started",
     spec: hotRestartSpec(3),
     acts: [...jobs, edit({ suspend: true }, whenJobsRun), removeLedger({ when: isStopped }), edit({ suspend: false })],
   },
@@ -123,7 +123,7 @@ export const stopWorkloads: readonly Workload[] = [
     ],
   },
   {
-    name: "ledger taken away while it stops",
+    name: "ledger removed while it stops",
     spec: hotRestartSpec(3),
     acts: [
       ...jobs,
@@ -153,7 +153,7 @@ export const stopWorkloads: readonly Workload[] = [
     acts: [...jobs, ...splitDuringStart, activateSide("smallest", whenSplit), ...restoreConnectivity],
   },
   {
-    name: "stopped, scaled by hand, started",
+    name: "stopped, scaled manually, started",
     spec: hotRestartSpec(3),
     acts: [
       ...jobs,
@@ -184,7 +184,7 @@ export const stopWorkloads: readonly Workload[] = [
       acceptLoss({ pause: [1_000, 20_000] }),
     ],
   },
-  { name: "stopped for good", spec: hotRestartSpec(5), acts: [...jobs, edit({ replicas: 0 }, whenJobsRun)] },
+  { name: "stopped permanently", spec: hotRestartSpec(5), acts: [...jobs, edit({ replicas: 0 }, whenJobsRun)] },
   {
     name: "restart for a cluster-wide key",
     spec: hotRestartSpec(3),

@@ -6,7 +6,7 @@
 import { resources } from "../../src/kube/objects.ts";
 import type { FaultKind } from "./faults.ts";
 import { isArchivePod } from "./model/archive-pods.ts";
-import { healNetwork, splitNetwork } from "./model/divide.ts";
+import { healNetwork, splitNetwork } from "./model/network-split.ts";
 import { clusterName } from "./stored-cluster.ts";
 import { isRemovingMembers, type World } from "./world.ts";
 

@@ -1,6 +1,7 @@
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { archiveWorkloads } from "./archive-workloads.ts";
 import { jobWorkloads } from "./job-workloads.ts";
+import { maintenanceWindows, stopWorkloads } from "./stop-workloads.ts";
 import {
   acceptLoss,
   allGone,
@@ -30,8 +31,7 @@ import {
   suspendJob,
   type UserAction,
   wipeStatus,
-} from "./person.ts";
-import { maintenanceWindows, stopWorkloads } from "./stop-workloads.ts";
+} from "./user-actions.ts";
 import type { World } from "./world.ts";
 
 /**
@@ -75,14 +75,14 @@ export const workloads: readonly Workload[] = [
   { name: "grow under jobs", spec: { replicas: 3 }, acts: [...jobs, edit({ replicas: 5 }, whenSteady)] },
   { name: "grow stand-alone Jet", spec: { replicas: 1, version: "4.5.4" }, acts: [edit({ replicas: 3 }, whenSteady)] },
   { name: "grow twice at once", spec: { replicas: 3 }, acts: [edit({ replicas: 5 }, whenSteady), setReplicas(7)] },
-  { name: "grow and take it back", spec: { replicas: 3 }, acts: [edit({ replicas: 5 }, whenSteady), setReplicas(3)] },
+  { name: "grow and undo it", spec: { replicas: 3 }, acts: [edit({ replicas: 5 }, whenSteady), setReplicas(3)] },
   {
-    name: "grow without room and take it back",
+    name: "grow without capacity and undo it",
     spec: { replicas: 3 },
     acts: [makeUnschedulableFrom(3, whenSteady), setReplicas(7), edit({ replicas: 3 }, { pause: [5_000, 60_000] })],
   },
   {
-    name: "grow without room for the last and take it back",
+    name: "grow without capacity for the last pod and undo it",
     spec: { replicas: 3 },
     acts: [
       makeUnschedulableFrom(4, whenSteady),
@@ -92,7 +92,7 @@ export const workloads: readonly Workload[] = [
     ],
   },
   {
-    name: "grow from one without room, also not for smaller members, and take it back",
+    name: "grow from one without capacity, even for smaller members, and undo it",
     spec: { replicas: 1 },
     acts: [
       ...jobs,
@@ -103,7 +103,7 @@ export const workloads: readonly Workload[] = [
     ],
   },
   {
-    name: "grow without room for one in the middle and take it back",
+    name: "grow without capacity for a pod in the middle and undo it",
     spec: { replicas: 3, jobs: { quorumRefresh: "Automatic" } },
     acts: [
       ...jobs,
@@ -113,7 +113,7 @@ export const workloads: readonly Workload[] = [
     ],
   },
   {
-    name: "shrink past a pod without room",
+    name: "shrink past an unschedulable pod",
     spec: { replicas: 7, jobs: { duringDisruption: "Suspend", quorumRefresh: "Automatic" } },
     acts: [
       ...jobs,
@@ -128,23 +128,23 @@ export const workloads: readonly Workload[] = [
     spec: { replicas: 3 },
     acts: [edit({ replicas: 5 }, whenSteady), setReplicas(3), setReplicas(7), setReplicas(3), setReplicas(5)],
   },
-  { name: "scaled up by hand", spec: { replicas: 3 }, acts: [scaleManually(5, whenSteady)] },
-  { name: "scaled down by hand", spec: { replicas: 5 }, acts: [scaleManually(3, whenSteady)] },
-  { name: "scaled to nobody by hand", spec: { replicas: 3 }, acts: [scaleManually(0, whenSteady)] },
+  { name: "scaled up manually", spec: { replicas: 3 }, acts: [scaleManually(5, whenSteady)] },
+  { name: "scaled down manually", spec: { replicas: 5 }, acts: [scaleManually(3, whenSteady)] },
+  { name: "scaled to zero manually", spec: { replicas: 3 }, acts: [scaleManually(0, whenSteady)] },
   {
-    name: "scaled by hand while growing",
+    name: "scaled manually while growing",
     spec: { replicas: 3 },
     acts: [edit({ replicas: 5 }, whenSteady), scaleManually(3), scaleManually(7)],
   },
   { name: "StatefulSet orphaned", spec: { replicas: 3 }, acts: [deleteStatefulSet("Orphan", whenSteady)] },
   {
-    name: "StatefulSet orphaned, status wiped",
+    name: "StatefulSet orphaned, status cleared",
     spec: { replicas: 5 },
     acts: [wipeStatus(whenSteady), deleteStatefulSet("Orphan", { pause: [0, 100] }), wipeStatus({ pause: [0, 500] })],
   },
   { name: "StatefulSet deleted", spec: { replicas: 3 }, acts: [...jobs, deleteStatefulSet("Background", whenJobsRun)] },
   {
-    name: "StatefulSet deleted, the loss taken note of",
+    name: "StatefulSet deleted, the loss acknowledged",
     spec: { replicas: 3 },
     acts: [...jobs, deleteStatefulSet("Background", whenJobsRun), acceptLoss({ when: isStateLost }), setReplicas(5)],
   },
@@ -153,33 +153,33 @@ export const workloads: readonly Workload[] = [
     spec: { replicas: 3 },
     acts: [edit({ replicas: 5 }, whenSteady), deleteStatefulSet("Orphan")],
   },
-  { name: "ledger taken away", spec: { replicas: 3 }, acts: [removeLedger(whenSteady)] },
+  { name: "ledger removed", spec: { replicas: 3 }, acts: [removeLedger(whenSteady)] },
   {
     name: "ledger damaged while growing",
     spec: { replicas: 3 },
     acts: [edit({ replicas: 5 }, whenSteady), damageLedger(soonAfterFormed)],
   },
   {
-    name: "ledger taken away, other size wanted",
+    name: "ledger removed, another size requested",
     spec: { replicas: 5 },
     acts: [pause(true, whenSteady), setReplicas(7), removeLedger(), pause(false)],
   },
   {
-    name: "annotations taken away",
+    name: "annotations removed",
     spec: { replicas: 3 },
     acts: [...jobs, removeAnnotations(whenJobsRun), edit({ jvm: { heapPercent: 50 } }, whenSteady)],
   },
   {
-    name: "annotations taken away while rolling",
+    name: "annotations removed while rolling",
     spec: { replicas: 3 },
     acts: [edit({ jvm: { heapPercent: 50 } }, whenSteady), removeAnnotations(), restart(whenSteady)],
   },
   {
-    name: "pod template edited by hand",
+    name: "pod template edited manually",
     spec: { replicas: 3 },
     acts: [editTemplate(whenSteady), deletePod(1), edit({ jvm: { heapPercent: 50 } }, whenSteady), editTemplate()],
   },
-  { name: "status wiped", spec: { replicas: 3 }, acts: [wipeStatus(whenSteady)] },
+  { name: "status cleared", spec: { replicas: 3 }, acts: [wipeStatus(whenSteady)] },
   {
     name: "pods deleted one after the other",
     spec: { replicas: 3 },
@@ -249,7 +249,7 @@ export const workloads: readonly Workload[] = [
     ],
   },
   {
-    name: "scaled down by hand while shrinking",
+    name: "scaled down manually while shrinking",
     spec: { replicas: 7 },
     acts: [edit({ replicas: 3 }, whenSteady), scaleManually(2), scaleManually(6)],
   },
@@ -285,7 +285,7 @@ export const workloads: readonly Workload[] = [
     ],
   },
   {
-    name: "a pod without room gets its template at once, the others in a maintenance window",
+    name: "an unschedulable pod gets its template at once, the others in a maintenance window",
     spec: { replicas: 3, jobs: { duringDisruption: "Suspend" }, maintenanceWindows },
     acts: [
       ...jobs,
@@ -302,7 +302,7 @@ export const workloads: readonly Workload[] = [
     acts: [edit({ jvm: { heapPercent: 50 } }, whenSteady)],
   },
   {
-    name: "roll refused for snapshots that lack entries, until there are more members",
+    name: "roll refused for incomplete snapshots, until there are more members",
     spec: { replicas: 3 },
     acts: [
       ...submitLargeJob,
@@ -312,7 +312,7 @@ export const workloads: readonly Workload[] = [
     ],
   },
   {
-    name: "roll that stops for snapshots that lack entries, until there are more members",
+    name: "roll that stops for incomplete snapshots, until there are more members",
     spec: { replicas: 3 },
     acts: [
       edit({ jvm: { heapPercent: 50 } }, whenSteady),
@@ -321,17 +321,17 @@ export const workloads: readonly Workload[] = [
     ],
   },
   {
-    name: "roll with snapshots that lack entries, accepted",
+    name: "roll with incomplete snapshots, accepted",
     spec: { replicas: 3 },
     acts: [...submitLargeJob, edit({ jvm: { heapPercent: 50 } }, whenJobsRun), acceptLoss({ pause: [0, 90_000] })],
   },
   {
-    name: "shrink with snapshots that lack entries",
+    name: "shrink with incomplete snapshots",
     spec: { replicas: 3, jobs: { duringDisruption: "Suspend" } },
     acts: [...submitLargeJob, edit({ replicas: 1 }, whenJobsRun)],
   },
   {
-    name: "shrink with snapshots that would lack entries",
+    name: "shrink with snapshots that would be incomplete",
     spec: { replicas: 5 },
     acts: [...submitLargeJob, edit({ replicas: 3 }, whenJobsRun)],
   },
@@ -346,12 +346,12 @@ export const workloads: readonly Workload[] = [
     acts: [...jobs, ...submitLargeJob, edit({ jvm: { heapPercent: 50 } }, whenJobsRun)],
   },
   {
-    name: "stop with snapshots that lack entries, and think again",
+    name: "stop with incomplete snapshots, and revert",
     spec: hotRestartSpec(3),
     acts: [...submitLargeJob, edit({ suspend: true }, whenJobsRun), edit({ suspend: false }, { pause: [0, 120_000] })],
   },
   {
-    name: "stop with snapshots that lack entries, accepted, and start",
+    name: "stop with incomplete snapshots, accepted, and start",
     spec: hotRestartSpec(3),
     acts: [
       ...submitLargeJob,
@@ -361,7 +361,7 @@ export const workloads: readonly Workload[] = [
     ],
   },
   {
-    name: "deleted gracefully with snapshots that lack entries",
+    name: "deleted gracefully with incomplete snapshots",
     spec: hotRestartSpec(3),
     acts: [...submitLargeJob, deleteCluster(whenJobsRun)],
   },
@@ -389,22 +389,22 @@ export const workloads: readonly Workload[] = [
     acts: [edit({ replicas: 3 }, whenSteady)],
   },
   {
-    name: "deleted and made again",
+    name: "deleted and recreated",
     spec: { replicas: 3 },
     acts: [deleteCluster(whenSteady), createAgain({ when: allGone })],
   },
   {
-    name: "deleted and made again at once",
+    name: "deleted and recreated at once",
     spec: { replicas: 3 },
     acts: [deleteCluster(whenSteady), createAgain({ when: isDeleted, pause: [0, 500] })],
   },
   {
-    name: "deleted gracefully and made again",
+    name: "deleted gracefully and recreated",
     spec: hotRestartSpec(3),
     acts: [...jobs, deleteCluster(whenJobsRun), createAgain({ when: allGone })],
   },
   {
-    name: "deleted gracefully and made again at once",
+    name: "deleted gracefully and recreated at once",
     spec: hotRestartSpec(3),
     acts: [...jobs, deleteCluster(whenJobsRun), createAgain({ when: isDeleted, pause: [0, 500] })],
   },
@@ -419,12 +419,12 @@ export const workloads: readonly Workload[] = [
     acts: [...jobs, setState("PASSIVE", whenJobsRun), setReplicas(5), setState("ACTIVE", { pause: [5_000, 60_000] })],
   },
   {
-    name: "ledger taken away while shrinking",
+    name: "ledger removed while shrinking",
     spec: { replicas: 5 },
     acts: [edit({ replicas: 1 }, whenSteady), removeLedger()],
   },
   {
-    name: "ledger taken away while rolling",
+    name: "ledger removed while rolling",
     spec: { replicas: 3 },
     acts: [edit({ jvm: { heapPercent: 50 } }, whenSteady), removeLedger(), restart(whenSteady)],
   },
@@ -434,7 +434,7 @@ export const workloads: readonly Workload[] = [
     acts: [edit({ jvm: { heapPercent: 50 } }, whenSteady), deleteStatefulSet("Orphan"), restart(whenSteady)],
   },
   {
-    name: "status wiped while shrinking",
+    name: "status cleared while shrinking",
     spec: { replicas: 5 },
     acts: [edit({ replicas: 3 }, whenSteady), wipeStatus(), wipeStatus()],
   },
@@ -474,7 +474,7 @@ export const workloads: readonly Workload[] = [
     acts: [...jobs, edit({ jvm: { heapPercent: 50 } }, whenJobsRun), deletePod(1), deletePod(0)],
   },
   {
-    name: "scaled by hand while it stops",
+    name: "scaled manually while it stops",
     spec: hotRestartSpec(3),
     acts: [
       ...jobs,

@@ -10,10 +10,10 @@ import type { EventRecord } from "../../src/kube/events/event-series.ts";
 import { resources } from "../../src/kube/objects.ts";
 import { Counters } from "./counters.ts";
 import { type Faults, randomWriteOutcomes } from "./faults.ts";
-import { ArchiveTruth } from "./invariants/archive-truth.ts";
-import { BackupTruth } from "./invariants/backup-truth.ts";
+import { ArchiveTruth } from "./invariants/archive-ground-truth.ts";
+import { BackupTruth } from "./invariants/backup-ground-truth.ts";
+import { GroundTruth } from "./invariants/ground-truth.ts";
 import { byOperator, type Invariant } from "./invariants/invariant.ts";
-import { GroundTruth } from "./invariants/truth.ts";
 import { ApiServer, type Commit, type StoredObject } from "./model/api-server.ts";
 import { ArchivePods, isArchivePod } from "./model/archive-pods.ts";
 import { ArchiveProgram } from "./model/archive-program.ts";
@@ -25,14 +25,14 @@ import { CronJobController } from "./model/cron-job-controller.ts";
 import { Engine } from "./model/engine.ts";
 import { createSimJobs } from "./model/engine-jobs.ts";
 import { createSimRest, type RestFaults } from "./model/engine-rest.ts";
+import { podEngineVersion } from "./model/engine-versions.ts";
 import { collectGarbage } from "./model/garbage-collector.ts";
 import type { Island } from "./model/island.ts";
 import { JobController } from "./model/job-controller.ts";
 import type { Job } from "./model/jobs.ts";
 import { Kubelet } from "./model/kubelet.ts";
 import { Network } from "./model/network.ts";
-import { podEngineVersion } from "./model/other-line.ts";
-import type { ProgramMutation } from "./model/program-bend.ts";
+import type { ProgramMutation } from "./model/program-mutation.ts";
 import { createRandom, type Random } from "./model/random.ts";
 import { StatefulSetController } from "./model/stateful-set-controller.ts";
 import { Timeline } from "./model/timeline.ts";
@@ -152,7 +152,9 @@ export class World {
     const startupSplit = options.faults.has("start-up splits") ? 0.15 : 0;
     const { groupOf } = options;
     this.engine = new Engine(this.timeline, this.random, this.network, {
-      ...{ backups: spec.backupCount, startupSplit, groupOf },
+      backups: spec.backupCount,
+      startupSplit,
+      groupOf,
     });
     new StatefulSetController(this.api, this.timeline, this.random);
     this.kubelet = new Kubelet(this.api, this.timeline, this.random, this.engine);

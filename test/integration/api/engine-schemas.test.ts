@@ -12,24 +12,28 @@ import { parseJsonSchemaKeys, parseXmlSchemaKeys, readEngineJarFile, type Schema
  */
 const platform = (version: string, minorVersions: readonly string[]) =>
   minorVersions.map((line) => ({
-    ...{ shown: `Platform ${line}`, artifact: `com.hazelcast:hazelcast:${version}`, keys: hazelcastKeys },
-    ...{ file: `hazelcast-config-${line}.json`, read: parseJsonSchemaKeys },
+    shown: `Platform ${line}`,
+    artifact: `com.hazelcast:hazelcast:${version}`,
+    keys: hazelcastKeys,
+    file: `hazelcast-config-${line}.json`,
+    read: parseJsonSchemaKeys,
   }));
 const jet = "com.hazelcast.jet:hazelcast-jet:4.5.4";
 const engines = [
   ...platform("5.7.0", ["5.7"]),
   ...platform("5.5.0", ["5.5", "5.4", "5.3", "5.2"]),
   {
-    ...{ shown: "Jet 4.5, hazelcast.yaml", artifact: jet, keys: hazelcastKeys, file: "hazelcast-config-4.2.xsd" },
+    shown: "Jet 4.5, hazelcast.yaml",
+    artifact: jet,
+    keys: hazelcastKeys,
+    file: "hazelcast-config-4.2.xsd",
     read: (text: string) => parseXmlSchemaKeys(text, "hazelcast"),
   },
   {
-    ...{
-      shown: "Jet 4.5, hazelcast-jet.yaml",
-      artifact: jet,
-      keys: hazelcastJetKeys,
-      file: "hazelcast-jet-config-4.5.xsd",
-    },
+    shown: "Jet 4.5, hazelcast-jet.yaml",
+    artifact: jet,
+    keys: hazelcastJetKeys,
+    file: "hazelcast-jet-config-4.5.xsd",
     read: (text: string) => parseXmlSchemaKeys(text, "hazelcast-jet"),
   },
 ];

@@ -15,7 +15,9 @@ afterAll(() => api?.stop());
 const read = async (name: string) => (await api.send({ method: "GET", path: name })).body;
 
 const archiveDefaults = {
-  ...{ maps: { exclude: [] }, keep: 2, deadlineSeconds: 3_600 },
+  maps: { exclude: [] },
+  keep: 2,
+  deadlineSeconds: 3_600,
   resources: { requests: { cpu: "50m", memory: "128Mi" }, limits: { cpu: "2", memory: "1Gi" } },
 };
 

@@ -16,12 +16,12 @@ afterAll(() => api?.stop());
 describe("the API server rejects", () => {
   test.each(rejectedCases.map((c) => ({ ...c, shown: JSON.stringify(c.spec) })))(
     "$shown",
-    async ({ at, message: says, spec }) => {
+    async ({ at, message, spec }) => {
       const { status, causes } = await api.judge(spec);
       expect(status).toBe(422);
       // If a field has both a pattern and a rule that explains the pattern, the API server reports both.
       expect(causes.filter(({ message }) => !message.includes("in body should match"))).toEqual([
-        { field: expect.stringContaining(at), reason: expect.any(String), message: expect.stringContaining(says) },
+        { field: expect.stringContaining(at), reason: expect.any(String), message: expect.stringContaining(message) },
       ]);
     },
   );
@@ -86,7 +86,9 @@ interface RuleAtPath {
 
 function collectRules(schema: Structural, at: string): RuleAtPath[] {
   const own = (schema["x-kubernetes-validations"] ?? []).map(({ message, messageExpression = "" }) => ({
-    ...{ at, message, messageExpression },
+    at,
+    message,
+    messageExpression,
   }));
   const properties = Object.entries(schema.properties ?? {}).flatMap(([name, child]) =>
     collectRules(child, `${at}.${name}`),
@@ -99,7 +101,7 @@ test("every validation rule of the spec is violated by at least one test case", 
   const { spec } = objectSchema(jetClusterDescriptor).properties!;
   const rules = collectRules(spec!, "spec");
   expect(rules.length).toBeGreaterThan(100);
-  const template = (says: string) => says.replace(/\[".*"\]$/, "%s");
+  const template = (message: string) => message.replace(/\[".*"\]$/, "%s");
   const isCovered = ({ at, message, messageExpression }: RuleAtPath) =>
     violations.some(
       (c) => c.at === at && (message.startsWith(c.message) || messageExpression.includes(`'${template(c.message)}`)),

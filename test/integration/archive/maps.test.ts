@@ -116,7 +116,9 @@ test.each(enginesToTest())(
         Object.entries(expiresByPattern).filter(([name]) => !(withoutWildcard && name === "*")),
       );
       await using cluster = await startCluster({
-        ...{ version, size: 1, partitions: 11 },
+        version,
+        size: 1,
+        partitions: 11,
         maps: Object.fromEntries(maps.filter(([name]) => String(name) in remainingPatterns)),
       });
       const members = cluster.members.map(({ address }) => address);

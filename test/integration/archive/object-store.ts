@@ -57,7 +57,8 @@ export async function startObjectStore(location = loopbackLocation): Promise<Obj
   ];
   const endpoint = `http://${address}:${port}`;
   const store: ObjectStore = {
-    ...{ endpoint, gateway },
+    endpoint,
+    gateway,
     async started() {
       gateway.start();
       await waitForStore("answers", async () => (await fetch(`${endpoint}/status`)).ok);

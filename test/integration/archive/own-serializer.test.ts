@@ -19,7 +19,9 @@ import { sampleClasses } from "./sample-classes.ts";
  * in that case.
  */
 const options = {
-  ...{ version: "5.7.0", size: 1, partitions: 31 },
+  version: "5.7.0",
+  size: 1,
+  partitions: 31,
   sections: {
     serialization: { "global-serializer": { "class-name": "OwnSerializer", "override-java-serialization": true } },
   },

@@ -31,7 +31,8 @@ export async function startArchiveProgram(
     {
       output: { print: (text) => output.push(text), printError: (text) => output.push(text) },
       signal: AbortSignal.timeout(120_000),
-      ...{ terminationMessagePath, addresses: podOrLoopbackAddresses() },
+      terminationMessagePath,
+      addresses: podOrLoopbackAddresses(),
     },
   );
   const ready = async () => (await fetch(`http://127.0.0.1:${port}/readyz`).catch(() => undefined))?.status === 200;

@@ -2,8 +2,8 @@ import { describe, expect, test } from "vitest";
 import { enginesToTest, startCluster } from "../engine/members.ts";
 import { archiveVolumes, memberAddresses, restoreAll, saveAll } from "./archives.ts";
 import { createJobControl, readSampleCounts, waitForHigherCounts } from "./jobs.ts";
-import { startThrottledProxy } from "./narrow-line.ts";
 import { sampleClasses } from "./sample-classes.ts";
+import { startThrottledProxy } from "./throttled-proxy.ts";
 
 /**
  * Every five seconds the engine cleans up the snapshot maps of jobs that no longer exist. The restore lasts for at

@@ -18,7 +18,9 @@ describe.each(enginesToTest())("maps that depend on an application's classes on 
   const databases = mkdtempSync(join(tmpdir(), "jet-databases-"));
   const writeBehind = (name: string, seconds: number) => ({
     "map-store": {
-      ...{ enabled: true, "class-name": "shop.DirectoryStore", "write-delay-seconds": seconds },
+      enabled: true,
+      "class-name": "shop.DirectoryStore",
+      "write-delay-seconds": seconds,
       properties: { directory: join(databases, name) },
     },
   });

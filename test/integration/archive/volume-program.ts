@@ -123,10 +123,10 @@ async function readOnlyVolume(volume: string) {
   await saveSampleArchive(volume, 1_000_000);
   execFileSync("mount", ["-o", "remount,ro", volume]);
   const save = await describeOutcome(() => saveSampleArchive(volume, 1_000));
-  const said: string[] = [];
-  const output = { print: (text: string) => said.push(text), printError: (text: string) => said.push(text) };
+  const printed: string[] = [];
+  const output = { print: (text: string) => printed.push(text), printError: (text: string) => printed.push(text) };
   const verify = await runCommand(["verify", volume], output);
-  return { save, verify, output: said, states: await describeGenerations(volume) };
+  return { save, verify, output: printed, states: await describeGenerations(volume) };
 }
 
 /** Returns the outcome of starting a restore Job and a save Job on the volume in its current state. */

@@ -39,8 +39,11 @@ test("distinguishes a JetCluster that no operator manages from one that is waiti
   expect(await shell.commandFor(inDefault("orders"), "NotSeenByOperator", /./)).toMatch(/^kubectl get deployments/);
   const program = join(import.meta.dirname, "../../../src/main.ts");
   const flags = {
-    ...{ kubeconfig: server.kubeconfig, "pod-name": "operator", "pod-namespace": "default" },
-    ...{ "metrics-bind-address": "127.0.0.1:0", "health-bind-address": "127.0.0.1:0" },
+    kubeconfig: server.kubeconfig,
+    "pod-name": "operator",
+    "pod-namespace": "default",
+    "metrics-bind-address": "127.0.0.1:0",
+    "health-bind-address": "127.0.0.1:0",
   };
   const argv = Object.entries(flags).map(([flag, value]) => `--${flag}=${value}`);
   operator = spawn("setpriv", ["--pdeathsig", "KILL", "--", process.execPath, program, ...argv], { stdio: "ignore" });

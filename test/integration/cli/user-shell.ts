@@ -51,7 +51,9 @@ export function userShell(kubeconfig: string): UserShell {
     return (JSON.parse(output) as { clusters: { obstacles: Obstacle[] }[] }).clusters[0]?.obstacles ?? [];
   };
   return {
-    ...{ directory, why, run: runLine },
+    directory,
+    why,
+    run: runLine,
     async commandFor({ namespace, name }, check, seen) {
       let last: readonly Obstacle[] = [];
       const findCommand = async () => {

@@ -19,11 +19,15 @@ afterAll(async () => {
 
 function spawnOperator(name: string, lease: { readonly seconds: number }) {
   const options = {
-    ...{ kubeconfig: api.server.kubeconfig, "pod-name": name, "pod-namespace": "default" },
+    kubeconfig: api.server.kubeconfig,
+    "pod-name": name,
+    "pod-namespace": "default",
     "leader-election-lease-duration": `${lease.seconds}s`,
     "leader-election-renew-deadline": `${lease.seconds - 2}s`,
     "leader-election-retry-period": "1s",
-    ...{ "metrics-bind-address": "127.0.0.1:0", "health-bind-address": "127.0.0.1:0", "log-format": "text" },
+    "metrics-bind-address": "127.0.0.1:0",
+    "health-bind-address": "127.0.0.1:0",
+    "log-format": "text",
   };
   const program = join(import.meta.dirname, "../../../src/main.ts");
   const flags = Object.entries(options).map(([option, value]) => `--${option}=${value}`);

@@ -38,7 +38,10 @@ function reportedSafety({ members }: TestCluster, group: object) {
 }
 
 const options = (version: string, group: object, sections: ClusterOptions["sections"] = {}): ClusterOptions => ({
-  ...{ version, size: 3, partitions: 31, maps: { copied: { "backup-count": backupCount } } },
+  version,
+  size: 3,
+  partitions: 31,
+  maps: { copied: { "backup-count": backupCount } },
   sections: { "partition-group": group, ...sections },
 });
 

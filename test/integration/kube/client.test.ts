@@ -103,8 +103,12 @@ describe("the client on a real API server", () => {
   test("a dry run is rejected like the real write and stores nothing, as in the simulation", async () => {
     const real = await runDryRunWrites(client);
     expect(real).toEqual({
-      ...{ patched: { data: { k: "changed" }, isNew: false }, patchedOther: 422, createdAgain: 409 },
-      ...{ created: { data: { k: "1" }, isNew: true }, left: { data: { k: "1" }, isNew: false }, leftOther: 404 },
+      patched: { data: { k: "changed" }, isNew: false },
+      patchedOther: 422,
+      createdAgain: 409,
+      created: { data: { k: "1" }, isNew: true },
+      left: { data: { k: "1" }, isNew: false },
+      leftOther: 404,
     });
     expect(await runDryRunWritesInSimulation()).toEqual(real);
   });

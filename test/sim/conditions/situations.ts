@@ -1,9 +1,9 @@
 import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
 import { resources } from "../../../src/kube/objects.ts";
-import { splitNetwork } from "../model/divide.ts";
+import { splitNetwork } from "../model/network-split.ts";
 import type { Random } from "../model/random.ts";
-import { deletePod, loseRecord, setState, submit, suspendJob, wipeStatus } from "../person.ts";
 import { clusterName } from "../stored-cluster.ts";
+import { deletePod, loseRecord, setState, submit, suspendJob, wipeStatus } from "../user-actions.ts";
 import type { World } from "../world.ts";
 
 /** An event that may make a condition wrong, and of which the operator is not notified. */
@@ -17,7 +17,7 @@ export interface Situation {
 const situations: readonly Situation[] = [
   { name: "the network splits", strike: splitRandomly },
   { name: "a member crashes", strike: (world) => crashSome(world, 1) },
-  { name: "a member crashes and finds no room", strike: crashAndLeaveUnschedulable },
+  { name: "a member crashes and its pod is unschedulable", strike: crashAndLeaveUnschedulable },
   { name: "two members crash at once", strike: (world) => crashSome(world, 2) },
   { name: "all members crash at once", strike: (world) => crashSome(world, Number.POSITIVE_INFINITY) },
   { name: "a member is killed for lack of memory", strike: oomKillOneMember },
@@ -25,26 +25,26 @@ const situations: readonly Situation[] = [
     name: "a node is lost",
     strike: (world) => world.pods[0] && world.kubelet.loseNodeOf(world.random.pick(world.pods)),
   },
-  { name: "an unprotected job comes", strike: submit("open", { protected: false }).act },
+  { name: "an unprotected job is submitted", strike: submit("open", { protected: false }).act },
   {
-    name: "a job without a processing guarantee comes",
+    name: "a job without a processing guarantee is submitted",
     strike: submit("forgetful", { protected: true, guaranteed: false }).act,
   },
   // If a job is suspended before the operator has seen it run, the operator cannot know who suspended it
   // (docs/decisions/0015-who-suspended-a-job.md).
   {
-    name: "a job without auto-scaling comes",
+    name: "a job without auto-scaling is submitted",
     strike: submit("fixed", { protected: true, autoScaling: false }).act,
     lasts: 30_000,
   },
   { name: "a user suspends a job", strike: suspendJob("first").act },
   { name: "the engine loses a job's record", strike: loseRecord("first").act },
   { name: "the user makes the cluster PASSIVE", strike: setState("PASSIVE").act },
-  { name: "the archive's claim is deleted", strike: deleteArchiveClaim },
+  { name: "the archive's PVC is deleted", strike: deleteArchiveClaim },
   { name: "a pod is deleted", strike: deletePod(0).act },
-  { name: "status is wiped", strike: wipeStatus().act },
-  { name: "the operator starts again", strike: restartOperator },
-  { name: "one member does not hear the operator", strike: silenceOne },
+  { name: "the status is cleared", strike: wipeStatus().act },
+  { name: "the operator restarts", strike: restartOperator },
+  { name: "the operator cannot reach one member", strike: silenceOne },
 ];
 
 export function randomSpec(random: Random): JetClusterSpecInput {

@@ -4,7 +4,7 @@ import { executionRecordsMap } from "../model/maps.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";
 
 import { storedLedger } from "../stored-cluster.ts";
-import { newlyRecordedArchive, opensGate, scalesToZero } from "./archive-truth.ts";
+import { newlyRecordedArchive, opensGate, scalesToZero } from "./archive-ground-truth.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 
 /**
@@ -36,7 +36,7 @@ const archiveIsComplete: Invariant = {
 
 const archiveIsRetained: Invariant = {
   id: "A2",
-  message: "the newest good archive, and the one that the ledger names, are never removed",
+  message: "the newest valid archive and the archive that the ledger names are never removed",
   removed(world, generation, volume) {
     if (volume.good[0] === generation) return `generation ${generation.number} was the newest good one`;
     if (world.ledger?.archive?.nonce === generation.nonce && generation.verified)
@@ -47,7 +47,7 @@ const archiveIsRetained: Invariant = {
 
 const markedOnlyAfterVerification: Invariant = {
   id: "A8",
-  message: "an archive has its mark only when all of it was read back",
+  message: "an archive is marked as verified only after all of it was read back",
   stepped(_, { volume }) {
     const all = [...volume.generations, ...volume.backups.generations];
     const bad = all.find((generation) => generation.verified && generation.damaged);
@@ -57,7 +57,7 @@ const markedOnlyAfterVerification: Invariant = {
 
 const oneProgramPerVolume: Invariant = {
   id: "A3",
-  message: "never two programs at work on one volume",
+  message: "two archive programs never use one volume at the same time",
   stepped(world, program) {
     const there = world.archivePods.programs.filter((each) => each.alive && each.volume === program.volume);
     // The CronJob and users start backups independently of each other, so backups may overlap.
@@ -72,7 +72,7 @@ const oneProgramPerVolume: Invariant = {
  */
 const jobsResumeFromLastSnapshot: Invariant = {
   id: "A4",
-  message: "after a stop with an archive no job starts from nothing, or from an older snapshot than its last",
+  message: "after a stop with an archive, no job starts without state or from a snapshot older than its last",
   started(world, job) {
     const { stopped, lostSince } = world.archiveTruth;
     const before = stopped?.jobs.find((each) => each.id === job.id);

@@ -20,7 +20,7 @@ const newestBackupIsRestored: Invariant = {
 
 const newestBackupIsRetained: Invariant = {
   id: "B2",
-  message: "the newest good backup of a cluster that had all its state is never removed",
+  message: "the newest valid backup of a cluster that had all its state is never removed",
   removed(world, { number, nonce }) {
     return world.backupTruth.newest?.nonce === nonce ? `generation ${number} was the newest good backup` : undefined;
   },

@@ -6,7 +6,7 @@ import { byOperator, type Invariant } from "./invariant.ts";
 /** Two writers that start from the same ledger cannot both succeed. */
 export const epochGrowsByOne: Invariant = {
   id: "I14",
-  message: "each ledger follows from the one before it: the epoch grows by exactly one",
+  message: "each ledger write increments the epoch by exactly one",
   committed(_, commit) {
     if (!byOperator(commit) || commit.resource !== resources.statefulSets || !commit.before) return undefined;
     const [before, after] = [storedLedger(commit.before), storedLedger(commit.object)];

@@ -4,7 +4,7 @@ import type { Commit } from "../model/api-server.ts";
 import { storedLedger } from "../stored-cluster.ts";
 import type { World } from "../world.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
-import { isSettledMember, podsRemovedBy } from "./taken.ts";
+import { isSettledMember, podsRemovedBy } from "./removed-pods.ts";
 
 /** The longest time from the operator's observation to its write, in milliseconds, unless a request is delayed. */
 const maxDecisionMillis = 20_000;

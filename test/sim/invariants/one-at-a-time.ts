@@ -1,11 +1,12 @@
 import { resources } from "../../../src/kube/objects.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";
 import type { Invariant } from "./invariant.ts";
-import { isSettledMember, podsRemovedBy } from "./taken.ts";
+import { isSettledMember, podsRemovedBy } from "./removed-pods.ts";
 
 export const oneAtATime: Invariant = {
   id: "I1",
-  message: "never two members away by our hand, nor one more before the cluster is whole again after the last",
+  message:
+    "the operator removes one member at a time, and waits until the cluster is complete before it removes the next",
   committed(world, commit) {
     const { truth } = world;
     const taken = podsRemovedBy(world, commit).filter((pod) => isSettledMember(world, pod));

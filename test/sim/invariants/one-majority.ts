@@ -5,7 +5,7 @@ import type { Invariant } from "./invariant.ts";
 /** At most one side of a split has a majority. This is the purpose of all rules about the quorum base Q. */
 export const oneMajority: Invariant = {
   id: "I18",
-  message: "never two islands that both hold more than half of Q",
+  message: "two sides of a split never both have more than half of the quorum base",
   holds(world) {
     const base = Math.max(world.ledger?.quorumBase ?? 0, world.scaledByHand);
     if (base === 0) return undefined;

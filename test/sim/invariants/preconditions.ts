@@ -5,7 +5,8 @@ import type { Invariant } from "./invariant.ts";
 /** A write that was decided on stale data must fail instead of doing harm. */
 export const writesHavePreconditions: Invariant = {
   id: "I12",
-  message: "every destructive call names the uid, and a change of replicas the replicas and ledger it came from",
+  message:
+    "every destructive request has a UID precondition, and a change of replicas also tests the previous replicas and ledger",
   asked(_, call) {
     if (call.verb === "delete") {
       return (call.body as DeleteOptions).uid === undefined ? `${call.ref.name} deleted without a uid` : undefined;

@@ -7,7 +7,7 @@ import { byOperator, type Invariant } from "./invariant.ts";
 export const quorumBaseCoversMembers: Invariant = {
   id: "I6",
   message:
-    "Q is never below the number of live members, and falls only in a whole and safe view of exactly those it counts",
+    "the quorum base is never below the number of live members, and is lowered only in a complete and safe view of exactly that size",
   holds(world) {
     const { ledger } = world;
     const live = world.truth.live().length;

@@ -6,7 +6,7 @@ import { byOperator, type Invariant } from "./invariant.ts";
 /** The ledger of a new StatefulSet, or a rebuilt ledger, counts at least the members that are still alive. */
 export const quorumNotForgotten: Invariant = {
   id: "I6b",
-  message: "a ledger that is made anew counts every member that lives",
+  message: "a recovered ledger counts every live member",
   committed(world, commit) {
     if (!byOperator(commit) || commit.resource !== resources.statefulSets) return undefined;
     const after = storedLedger(commit.object);

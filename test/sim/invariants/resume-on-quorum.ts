@@ -2,8 +2,8 @@ import { majorityOf } from "../../../src/jetcluster/core/model/membership/quorum
 import type { Job } from "../model/jobs.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";
 import type { World } from "../world.ts";
+import { observationWindowMillis } from "./ground-truth.ts";
 import type { Invariant } from "./invariant.ts";
-import { observationWindowMillis } from "./truth.ts";
 
 /**
  * Checks the resume of a job that was not suspended by an operation, but by a member loss or on the smaller side of a

@@ -2,7 +2,7 @@ import { resources } from "../../../src/kube/objects.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";
 
 import { storedLedger } from "../stored-cluster.ts";
-import { isDeletedWhileEmpty, isSavingWithStuckJob } from "./archive-truth.ts";
+import { isDeletedWhileEmpty, isSavingWithStuckJob } from "./archive-ground-truth.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 
 export const stopOnlyWhenPassive: Invariant = {

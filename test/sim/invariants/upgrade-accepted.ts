@@ -1,5 +1,5 @@
 import { executionRecordsIn } from "../model/archive-program.ts";
-import { upgradeAcceptedCounter } from "../move-person.ts";
+import { upgradeAcceptedCounter } from "../move-user-actions.ts";
 import type { Invariant } from "./invariant.ts";
 
 export const upgradeAccepted: Invariant = {

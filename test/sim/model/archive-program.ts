@@ -3,13 +3,13 @@ import { successResult } from "./archive-result.ts";
 import { type ArchiveVolume, type StoredGeneration, VolumeError } from "./archive-volume.ts";
 import type { Bucket, DownloadTask } from "./bucket.ts";
 import type { Engine } from "./engine.ts";
+import { asExportedSnapshots, haveSameMinorVersion } from "./engine-versions.ts";
 import { currentMaster, type Island } from "./island.ts";
 import { recordsChanged, scanJobRecords } from "./job-coordinator.ts";
 import { clientsMap, type Entries, executionRecordsMap, recordsMap, snapshotMapName } from "./maps.ts";
 import { isInCluster } from "./member.ts";
-import { asExportedSnapshots, haveSameMinorVersion } from "./other-line.ts";
-import type { ProgramMutation } from "./program-bend.ts";
-import { ProgramAborted } from "./refused.ts";
+import { ProgramAborted } from "./program-aborted.ts";
+import type { ProgramMutation } from "./program-mutation.ts";
 import { copyRunning } from "./running-copy.ts";
 
 /** Callbacks that run before each step. Each of them may kill the program. */
@@ -114,7 +114,7 @@ export class ArchiveProgram {
     const retainedNonce = new Set(this.#jobIds());
     await this.#step("has noted the jobs");
     this.onReady();
-    while (this.#look().island.state !== requiredClusterState(task)) {
+    while (this.#requireSingleView().island.state !== requiredClusterState(task)) {
       await this.#step(`waits for ${requiredClusterState(task)}`, statePollMillis);
       for (const id of this.#jobIds()) retainedNonce.add(id);
     }
@@ -154,7 +154,7 @@ export class ArchiveProgram {
       const manifest = await copyRunning(task, {
         engine: this.#parts.engine,
         version: this.#parts.version(),
-        look: () => this.#look().island,
+        currentIsland: () => this.#requireSingleView().island,
         step: (name) => this.#step(name),
         write: (map, entries) => backups.write(generation, map, entries),
       });
@@ -196,7 +196,7 @@ export class ArchiveProgram {
     const snapshots = new Map(jobs.map(({ id, snapshot }) => [id, snapshot?.id]));
     for (const map of before.maps.namesFor(jobs)) {
       await this.#step(`copies ${map}`);
-      const entries = this.#look().island.maps.read(map, this.#look().island.jobs);
+      const entries = this.#requireSingleView().island.maps.read(map, this.#requireSingleView().island.jobs);
       const copyUnchanged = map !== executionRecordsMap || task.busy.length === 0 || this.#parts.bend.leavesBusy;
       this.volume.write(generation, map, copyUnchanged ? entries : asSuspendedRecords(entries));
     }
@@ -254,7 +254,7 @@ export class ArchiveProgram {
     if (task.kind === "check") return successResult(generation);
     this.restoring = generation;
     this.onReady();
-    const { island } = this.#look();
+    const { island } = this.#requireSingleView();
     if (island.state !== "ACTIVE") throw new ProgramAborted(`the cluster is ${island.state}, not ACTIVE`);
     if (island.clusterId === generation.manifest?.clusterId) throw new ProgramAborted("the cluster that was archived");
     if (task.jobs) return await this.#loadAsSnapshots(generation);
@@ -280,7 +280,7 @@ export class ArchiveProgram {
     if (bend.snapshotsFirst) for (const map of snapshots) await this.#load(generation, map, true);
     if (bend.recordsFirst) {
       await this.#load(generation, recordsMap, true);
-      scanJobRecords(this.#parts.engine, this.#look().island);
+      scanJobRecords(this.#parts.engine, this.#requireSingleView().island);
     }
     for (const map of records) await this.#load(generation, map, !bend.recordsUnseen);
     await this.#takenOver(generation);
@@ -316,7 +316,7 @@ export class ArchiveProgram {
   async #load(generation: StoredGeneration, map: string, known: boolean): Promise<void> {
     await this.#step(`writes ${map}`);
     const entries = generation.files.get(map);
-    const { island } = this.#look();
+    const { island } = this.#requireSingleView();
     if (!entries) return;
     this.#parts.onWrite(this, island, map);
     // Records of jobs that the master has already taken over are left unchanged.
@@ -324,7 +324,7 @@ export class ArchiveProgram {
     recordsChanged(this.#parts.engine, island);
     await this.#step(`compares ${map}`);
     if (this.#parts.bend.trustsWrites) return;
-    const found = this.#look().island.maps.read(map, this.#look().island.jobs);
+    const found = this.#requireSingleView().island.maps.read(map, this.#requireSingleView().island.jobs);
     if (found.size !== entries.size)
       throw new ProgramAborted(`map ${map} has ${found.size} entries after it was written`);
   }
@@ -332,9 +332,9 @@ export class ArchiveProgram {
   async #takenOver(generation: StoredGeneration): Promise<void> {
     const ids = Object.keys(executionRecordsIn(generation));
     const { timeline } = this.#parts.engine;
-    scanJobRecords(this.#parts.engine, this.#look().island);
+    scanJobRecords(this.#parts.engine, this.#requireSingleView().island);
     for (const until = timeline.now + takeoverTimeoutMillis; ; ) {
-      const listed = this.#look().island.jobs.all();
+      const listed = this.#requireSingleView().island.jobs.all();
       const other = listed.find((job) => !ids.includes(job.id));
       if (other && !this.#parts.bend.intoAnyCluster) throw new ProgramAborted(`there is job ${other.id}`);
       const suspended = listed.filter((job) => job.status === "SUSPENDED").map((job) => job.id);
@@ -345,13 +345,13 @@ export class ArchiveProgram {
   }
 
   #jobIds(): readonly string[] {
-    return this.#look()
+    return this.#requireSingleView()
       .island.jobs.all()
       .map((job) => job.id);
   }
 
   #standingStill(task: SaveTask): Island {
-    const { island } = this.#look();
+    const { island } = this.#requireSingleView();
     const needed = requiredClusterState(task);
     if (island.state !== needed) throw new ProgramAborted(`the cluster is ${island.state}, not ${needed}`);
     return island;
@@ -368,7 +368,7 @@ export class ArchiveProgram {
   }
 
   /** Queries every member in `#hosts` and requires that all share one view of exactly these members. */
-  #look(): { readonly island: Island } {
+  #requireSingleView(): { readonly island: Island } {
     const members = this.#hosts.map((host) =>
       this.#parts.engine.members.find((member) => member.address === host && isInCluster(member)),
     );

@@ -2,7 +2,7 @@ import type { StorageTask } from "../../../src/archive/object-storage/arguments.
 import { ArchiveVolume, type StoredGeneration } from "./archive-volume.ts";
 import { Jobs } from "./jobs.ts";
 import { Maps } from "./maps.ts";
-import { ProgramAborted } from "./refused.ts";
+import { ProgramAborted } from "./program-aborted.ts";
 
 export type DownloadTask = StorageTask & { readonly kind: "download" };
 

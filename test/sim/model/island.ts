@@ -36,8 +36,10 @@ export interface Island {
 /**
  * True while a change to PASSIVE is in progress. Any member that joins or leaves in the meantime reverts the change.
  */
-export function isBecomingPassive({ becomingPassive: asked, members }: Island): boolean {
-  return asked?.length === members.length && members.every((member, index) => member === asked[index]);
+export function isBecomingPassive({ becomingPassive, members }: Island): boolean {
+  return (
+    becomingPassive?.length === members.length && members.every((member, index) => member === becomingPassive[index])
+  );
 }
 
 /**

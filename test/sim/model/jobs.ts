@@ -103,7 +103,8 @@ export class Jobs {
 
   submit(job: Submission, members: number): void {
     this.#jobs.set(job.id, {
-      ...{ guaranteed: true, ...job },
+      guaranteed: true,
+      ...job,
       status: "NOT_RUNNING",
       quorum: job.protected ? quorumForMembers(members) : 0,
       suspendedBy: undefined,

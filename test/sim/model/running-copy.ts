@@ -5,7 +5,7 @@ import type { Island } from "./island.ts";
 import type { Job } from "./jobs.ts";
 import { clientsMap, type Entries, executionRecordsMap, recordsMap, snapshotMapName } from "./maps.ts";
 import { partitionCount } from "./partitions.ts";
-import { ProgramAborted } from "./refused.ts";
+import { ProgramAborted } from "./program-aborted.ts";
 
 /** The interval between two checks that the cluster is unchanged. */
 const checkIntervalMillis = 10_000;
@@ -16,7 +16,7 @@ export interface CopyParts {
   readonly engine: Engine;
   readonly version: string;
   /** Returns the island, after checking that all members share one view. */
-  readonly look: () => Island;
+  readonly currentIsland: () => Island;
   /** Advances time before the named item is read. */
   readonly step: (name: string) => Promise<void>;
   readonly write: (map: string, entries: Entries) => void;
@@ -27,14 +27,14 @@ export async function copyRunning(
   { clusterId, snapshots }: BackupTask,
   parts: CopyParts,
 ): Promise<Omit<StoredManifest, "digest">> {
-  const { engine, look, write } = parts;
-  const before = requireActive(look());
+  const { engine, currentIsland, write } = parts;
+  const before = requireActive(currentIsland());
   if (clusterId !== undefined && before.clusterId !== clusterId)
     throw new ProgramAborted(`OtherCluster: the cluster is ${before.clusterId}, not ${clusterId}`);
   const [since, topology] = [engine.timeline.now, topologyFingerprint(before)];
   let checkedAt = since;
   const checkTopologyUnchanged = () => {
-    if (topologyFingerprint(requireActive(look())) !== topology)
+    if (topologyFingerprint(requireActive(currentIsland())) !== topology)
       throw new ProgramAborted("members or entries moved while they were copied");
     checkedAt = engine.timeline.now;
   };
@@ -48,10 +48,10 @@ export async function copyRunning(
     if (job) copied.push(job);
   }
   await step(`copies ${clientsMap}`);
-  write(clientsMap, look().maps.read(clientsMap, look().jobs));
+  write(clientsMap, currentIsland().maps.read(clientsMap, currentIsland().jobs));
   await step("copies records");
   // Jobs that have ended in the meantime are left out of the copy.
-  const jobs = copied.filter(({ id }) => look().jobs.get(id));
+  const jobs = copied.filter(({ id }) => currentIsland().jobs.get(id));
   const records = Object.fromEntries(jobs.map((job) => [job.id, { ...job, status: "SUSPENDED" }]));
   write(executionRecordsMap, { size: jobs.length, value: records });
   write(recordsMap, { size: jobs.length, value: jobs.map(({ id }) => id).sort() });
@@ -71,18 +71,18 @@ export async function copyRunning(
  */
 async function copyJob(
   { id, status, suspendedBy }: Job,
-  { look, step, write }: CopyParts,
+  { currentIsland, step, write }: CopyParts,
   snapshots: BackupTask["snapshots"],
 ): Promise<Job | undefined> {
   for (let tries = 1; tries <= maxAttempts; tries += 1) {
-    const known = readCurrentJob(look(), id);
+    const known = readCurrentJob(currentIsland(), id);
     if (!known) return undefined;
     const map = snapshotMapName(known);
     await step(`copies ${map}`);
-    const now = readCurrentJob(look(), id);
+    const now = readCurrentJob(currentIsland(), id);
     if (!now) return undefined;
     if (now.snapshot?.id !== known.snapshot?.id) continue;
-    const entries = look().maps.read(map, look().jobs);
+    const entries = currentIsland().maps.read(map, currentIsland().jobs);
     if (snapshots === "Whole" && known.snapshot && entries.size !== known.chunks + 1)
       throw new ProgramAborted(`SnapshotIncomplete (job ${id}): a snapshot of job ${id} is not whole`);
     if (known.snapshot) write(map, entries);

@@ -2,7 +2,7 @@ import { label } from "../../../src/api/jetcluster/names.ts";
 import { resources } from "../../../src/kube/objects.ts";
 import type { ApiServer, StoredObject } from "./api-server.ts";
 import { controllerReference } from "./controller-reference.ts";
-import { podImage } from "./other-line.ts";
+import { podImage } from "./engine-versions.ts";
 import type { Random } from "./random.ts";
 import type { Timeline } from "./timeline.ts";
 

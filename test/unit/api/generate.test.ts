@@ -76,7 +76,7 @@ describe("a file that needs Java or Helm to be generated", () => {
   test.each([
     ["an input changes", "chart/templates/one.yaml"],
     ["an input is added", "chart/templates/two.yaml"],
-    ["it is edited by hand", "made.yaml"],
+    ["it is edited manually", "made.yaml"],
   ])("is stale when %s", (_, file) => {
     writeFixture(file, "changed\n");
     expect(matchesDigest(output, directory)).toBe(false);

@@ -162,7 +162,8 @@ export class FakeCluster {
       objects: async () => {
         called();
         const held = [...this.structures.contents.values()].map(({ structure: { kind, name } }) => ({
-          ...{ service: structureServiceName(kind), name },
+          service: structureServiceName(kind),
+          name,
         }));
         return [...[...this.proxies].map((name) => ({ service: "hz:impl:mapService", name })), ...held];
       },

@@ -4,14 +4,22 @@ import { jetClusterSpec } from "../../../src/api/jetcluster/jet-cluster.ts";
 const since = "2026-01-01T11:57:00Z";
 
 export const condition = (type: string, status: "True" | "False", reason: string, message = reason) => ({
-  ...{ type, status, reason, message },
-  ...{ observedGeneration: 3, lastTransitionTime: since },
+  type,
+  status,
+  reason,
+  message,
+  observedGeneration: 3,
+  lastTransitionTime: since,
 });
 
 /** Creates a cluster in steady state with three members and one job. */
 export function cluster(name: string, status: JetClusterStatus = {}, spec: object = {}): JetCluster {
   const members = [0, 1, 2].map((ordinal) => ({
-    ...{ pod: `${name}-${ordinal}`, address: `10.0.0.${ordinal}`, state: "Joined", master: ordinal === 0, safe: true },
+    pod: `${name}-${ordinal}`,
+    address: `10.0.0.${ordinal}`,
+    state: "Joined",
+    master: ordinal === 0,
+    safe: true,
   }));
   return {
     apiVersion: "jet-operator.io/v1beta1",
@@ -27,8 +35,14 @@ export function cluster(name: string, status: JetClusterStatus = {}, spec: objec
     spec: jetClusterSpec.parse({ replicas: 3, ...spec }),
     status: {
       observedGeneration: 3,
-      ...{ replicas: 3, readyMembers: 3, version: "5.7.0", clusterState: "ACTIVE", members },
-      ...{ quorum: { base: 3, needed: 2, live: 3 }, quorumSummary: "3 of 3", jobsSummary: "1/1" },
+      replicas: 3,
+      readyMembers: 3,
+      version: "5.7.0",
+      clusterState: "ACTIVE",
+      members,
+      quorum: { base: 3, needed: 2, live: 3 },
+      quorumSummary: "3 of 3",
+      jobsSummary: "1/1",
       jobs: [{ id: "0000-0001", name: "count", status: "RUNNING", protected: true, quorum: 2 }],
       conditions: [condition("Ready", "True", "Ready"), condition("StateLost", "False", "StateKept")],
       ...status,

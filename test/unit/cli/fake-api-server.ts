@@ -61,7 +61,8 @@ export async function apiServer(): Promise<ApiServer> {
   const state = {
     objects: {} as Record<string, StoredObject[]>,
     logs: {} as Record<string, string>,
-    ...{ directory, kubeconfig },
+    directory,
+    kubeconfig,
     instead: (() => false) as Interceptor,
     input: "",
     whileWaiting: () => {},
@@ -73,7 +74,8 @@ export async function apiServer(): Promise<ApiServer> {
   const run = async (columns: number | undefined, argv: readonly string[]) => {
     const [printed, errors]: [string[], string[]] = [[], []];
     const terminal = {
-      ...{ columns, colors: columns !== undefined },
+      columns,
+      colors: columns !== undefined,
       print: (text: string) => void printed.push(text),
       printError: (text: string) => void errors.push(text),
       input: (): AsyncIterable<Uint8Array> => Readable.from([Buffer.from(state.input)]),

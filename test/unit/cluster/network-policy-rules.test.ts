@@ -58,7 +58,7 @@ describe("isolation", () => {
   test.each<[string, NetworkPolicy["spec"], { in: boolean; out: boolean }]>([
     ["ingress only by default", {}, { in: true, out: false }],
     ["egress too when it has egress rules", { egress: [] }, { in: true, out: true }],
-    ["what policyTypes says", { policyTypes: ["Egress"] }, { in: false, out: true }],
+    ["the directions in policyTypes", { policyTypes: ["Egress"] }, { in: false, out: true }],
     ["both when both are named", { policyTypes: ["Ingress", "Egress"] }, { in: true, out: true }],
   ])("covers %s", (_, spec, expected) => {
     const ruleset = rules(spec);
@@ -91,7 +91,7 @@ describe("isolation", () => {
 describe("ingress rules allow", () => {
   test.each<[string, NonNullable<NetworkPolicy["spec"]["ingress"]>[number], string[]]>([
     ["everything, by an empty rule", {}, ["return"]],
-    ["a port for everybody", { ports: [{ port: 5701 }] }, ["tcp dport 5701 return"]],
+    ["a port that is open to all peers", { ports: [{ port: 5701 }] }, ["tcp dport 5701 return"]],
     ["a named port by the pod's own number", { ports: [{ port: "member" }] }, ["tcp dport 5701 return"]],
     ["nothing, by a name that the pod lacks", { ports: [{ port: "nope" }] }, []],
     ["nothing, by a name of another protocol", { ports: [{ port: "member", protocol: "UDP" }] }, []],
@@ -103,7 +103,7 @@ describe("ingress rules allow", () => {
       { from: [{ podSelector: { matchLabels: { role: "client" } } }], ports: [{ port: 5701 }, { port: 8080 }] },
       ["ip saddr { 10.244.0.6 } tcp dport 5701 return", "ip saddr { 10.244.0.6 } tcp dport 8080 return"],
     ],
-    ["nobody, by a selector that matches nobody", { from: [{ podSelector: { matchLabels: { a: "b" } } }] }, []],
+    ["no peer, through a selector that matches no pod", { from: [{ podSelector: { matchLabels: { a: "b" } } }] }, []],
     [
       "pods of another namespace",
       { from: [{ namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": "elsewhere" } } }] },

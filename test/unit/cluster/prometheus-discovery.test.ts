@@ -53,7 +53,7 @@ describe("a pod is a target", () => {
   });
 
   test.each<[string, PodMonitor, Pod, number]>([
-    ["in any namespace when the monitor says so", monitor(), engine, 1],
+    ["in any namespace if the monitor selects all namespaces", monitor(), engine, 1],
     ["in the monitor's own namespace by default", monitor({ namespaceSelector: {} }), engine, 0],
     ["in a namespace that is named", monitor({ namespaceSelector: { matchNames: ["shop"] } }), engine, 1],
     ["not without the labels", monitor(), pod("web-0", "shop", { app: "web" }), 0],

@@ -77,9 +77,9 @@ describe("a volume is deleted with its PVC", () => {
 
 describe("PVC expansion", () => {
   test.each([
-    ["the claim asks for more", pvc({ wanted: "2Gi", capacity: "1Gi" }), volume(), "2Gi"],
+    ["the PVC requests more", pvc({ wanted: "2Gi", capacity: "1Gi" }), volume(), "2Gi"],
     ["only the volume was updated", pvc({ wanted: "2Gi", capacity: "1Gi" }), volume({ capacity: "2Gi" }), "2Gi"],
-    ["both say the size already", pvc({ wanted: "1024Mi", capacity: "1Gi" }), volume(), undefined],
+    ["both already have the requested size", pvc({ wanted: "1024Mi", capacity: "1Gi" }), volume(), undefined],
     ["the claim is not bound", pvc({ wanted: "2Gi" }), volume(), undefined],
     ["the volume is not ours", pvc({ wanted: "2Gi", capacity: "1Gi" }), volume({ by: "other" }), undefined],
   ])("%s", (_, requestingPvc, existingVolume, expected) => {

@@ -6,7 +6,12 @@ import { type Departure, findSimultaneousDepartures, findUnsafeDepartures } from
 function safeSamples(size: number, times: readonly number[], change: Partial<HealthSample> = {}): HealthSample[] {
   return times.flatMap((at) =>
     Array.from({ length: size }, (_, ordinal) => ({
-      ...{ pod: `orders-${ordinal}`, uid: `uid-${ordinal}`, askedAt: at, answeredAt: at + 10, safe: true, size },
+      pod: `orders-${ordinal}`,
+      uid: `uid-${ordinal}`,
+      askedAt: at,
+      answeredAt: at + 10,
+      safe: true,
+      size,
       ...change,
     })),
   );

@@ -21,7 +21,7 @@ export type Reply =
 export interface FakeMember extends AsyncDisposable {
   readonly address: MemberAddress;
   /** The message types of the requests received on all connections. */
-  readonly asked: number[];
+  readonly requests: number[];
   allClosed(): Promise<void>;
 }
 
@@ -33,14 +33,14 @@ export async function fakeMember(
   replies: Readonly<Record<number, Reply | ((request: Incoming) => Reply)>>,
   serverVersion = "5.7.0",
 ): Promise<FakeMember> {
-  const asked: number[] = [];
+  const requests: number[] = [];
   const open = new Set<Socket>();
   const server = createServer((socket) => {
     open.add(socket);
     socket.on("error", () => {});
     socket.once("close", () => open.delete(socket));
     serveProtocol(socket, (request) => {
-      asked.push(request.type);
+      requests.push(request.type);
       const reply =
         replies[request.type] ?? (request.type === 0x000100 ? authenticationReply(serverVersion) : unrecognized);
       sendReply(socket, request, typeof reply === "function" ? reply(request) : reply);
@@ -49,7 +49,7 @@ export async function fakeMember(
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   return {
     address: { host: "127.0.0.1", port: (server.address() as AddressInfo).port },
-    asked,
+    requests,
     async allClosed() {
       while (open.size > 0) await new Promise((resolve) => setTimeout(resolve, 10));
     },

@@ -14,14 +14,17 @@ afterEach(() => rmSync(directory, { recursive: true }));
 
 function jobWith(id: number, value: number): Job {
   return {
-    ...{
-      id: "0123456789abcdef",
-      guarantee: "EXACTLY_ONCE",
-      protection: false,
-      intervalMillis: 1_000,
-      status: "NOT_RUNNING",
-    },
-    ...{ submittedAt: 1, quorum: 0, executed: true, emitted: 0, executions: [], resumes: 0 },
+    id: "0123456789abcdef",
+    guarantee: "EXACTLY_ONCE",
+    protection: false,
+    intervalMillis: 1_000,
+    status: "NOT_RUNNING",
+    submittedAt: 1,
+    quorum: 0,
+    executed: true,
+    emitted: 0,
+    executions: [],
+    resumes: 0,
     snapshot: { id, value, startedAt: 1, endedAt: 2, keys: 10 },
   };
 }

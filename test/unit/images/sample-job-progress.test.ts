@@ -21,7 +21,7 @@ describe("the progress computed from the sample job's map", () => {
       output: { count: 42, bad: 1, keys: 2, origin: began },
     },
     {
-      case: "the job began again from nothing and has not come to every key yet",
+      case: "the job restarted without state and has not reached every key yet",
       values: [`3:1:ok:${restarted}`, `9001:901:ok:${began}`],
       output: { count: 4, bad: 0, keys: 2, origin: restarted },
     },

@@ -33,17 +33,17 @@ function allowedSources(...policies: NetworkPolicy[]): string[] {
 
 describe("which sources can connect to a pod, according to the API reference", () => {
   test.each<[string, NetworkPolicy[], string[]]>([
-    ["without a policy: everybody", [], ["client", "elsewhere", "outside"]],
-    ["selected without rules: nobody", [policy(selectServer)], []],
+    ["without a policy: all peers", [], ["client", "elsewhere", "outside"]],
+    ["selected without rules: no peer", [policy(selectServer)], []],
     [
-      "not selected: everybody",
+      "not selected: all peers",
       [policy({ podSelector: { matchLabels: { app: "x" } } })],
       ["client", "elsewhere", "outside"],
     ],
-    ["selected by an empty selector: nobody", [policy({})], []],
-    ["an empty rule: everybody", [policy({ ...selectServer, ingress: [{}] })], ["client", "elsewhere", "outside"]],
+    ["selected by an empty selector: no peer", [policy({})], []],
+    ["an empty rule: all peers", [policy({ ...selectServer, ingress: [{}] })], ["client", "elsewhere", "outside"]],
     [
-      "an empty list of peers: everybody",
+      "an empty list of peers: all peers",
       [policy({ ...selectServer, ingress: [{ from: [] }] })],
       ["client", "elsewhere", "outside"],
     ],
@@ -97,7 +97,7 @@ describe("which sources can connect to a pod, according to the API reference", (
       ["client"],
     ],
     [
-      "a policy for egress only: everybody",
+      "a policy for egress only: all peers",
       [policy({ ...selectServer, policyTypes: ["Egress"] })],
       ["client", "elsewhere", "outside"],
     ],

@@ -40,8 +40,8 @@ describe("for a cluster that is saved to an archive", () => {
 
   test.each([
     ["members are reached by who saves and restores", "member", 5701, [...members, "archive pod"]],
-    ["how far it is may be asked by the operator alone", "archive pod", 8081, ["operator"]],
-    ["nothing else of its pod is reached by anybody", "archive pod", 8080, []],
+    ["only the operator can query its progress", "archive pod", 8081, ["operator"]],
+    ["no other port of its pod is reachable", "archive pod", 8080, []],
   ])("%s", (_, target, port, expected) => {
     expect(allowedSources(archived, target, port)).toEqual(expected);
   });

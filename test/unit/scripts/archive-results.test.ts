@@ -2,12 +2,20 @@ import { expect, test } from "vitest";
 import { type ArchiveResults, missedTargets, type Round } from "../../../scripts/bench/archive-results.ts";
 
 const round = (more: Partial<Round> = {}): Round => ({
-  ...{ jobMillis: 1_000, fileMillis: 900, clientMillis: 300, rawMillis: 200, jobCpuMillis: 1_500 },
+  jobMillis: 1_000,
+  fileMillis: 900,
+  clientMillis: 300,
+  rawMillis: 200,
+  jobCpuMillis: 1_500,
   ...more,
 });
 
 const archiveResults = (more: Partial<ArchiveResults> = {}): ArchiveResults => ({
-  ...{ kind: "save", valueBytes: 100, bytes: 1e9, rounds: [round()], peaks: [120e6, 130e6, 125e6] },
+  kind: "save",
+  valueBytes: 100,
+  bytes: 1e9,
+  rounds: [round()],
+  peaks: [120e6, 130e6, 125e6],
   ...more,
 });
 
@@ -18,7 +26,7 @@ test("compares a Job with the slower of the plain file and plain client baseline
 
 test("a Job below 0.8 of both baselines misses the target, but a single slow round does not", () => {
   const slow = round({ fileMillis: 790 });
-  const missed = ["save of values of 100 B: 0.79 of the slower of the two, promised 0.8"];
+  const missed = ["save of values of 100 B: 0.79 of the slower baseline; the target is 0.8"];
   expect(missedTargets(archiveResults({ rounds: [slow] }))).toEqual(missed);
   expect(missedTargets(archiveResults({ rounds: [slow, round(), round()] }))).toEqual([]);
   expect(missedTargets(archiveResults({ rounds: [] })), "nothing measured is nothing shown").toHaveLength(1);

@@ -12,7 +12,10 @@ describe("defaults", () => {
       losslessRestart: {
         mode: "Archive",
         archive: {
-          ...{ storage: { size: "20Gi" }, maps: { exclude: [] }, keep: 2, deadlineSeconds: 3_600 },
+          storage: { size: "20Gi" },
+          maps: { exclude: [] },
+          keep: 2,
+          deadlineSeconds: 3_600,
           resources: { requests: { cpu: "50m", memory: "128Mi" }, limits: { cpu: "2", memory: "1Gi" } },
         },
       },

@@ -89,7 +89,8 @@ describe("a file with valid checksums", () => {
     writeFileSync(path, bytes);
     const expected = { ...header, entries: 1, bytes: 8, digest: "", storedBytes: bytes.length };
     await expect(readAll(path, expected)).rejects.toMatchObject({
-      ...{ name: "DamagedFileError", found: naming(` ${bytes.length} `) },
+      name: "DamagedFileError",
+      found: naming(` ${bytes.length} `),
     });
   });
 
@@ -125,7 +126,9 @@ describe("a file that this process has written or read", () => {
   const checksum = naming(/\b[0-9a-f]{8}$/);
   /** The change is detected from what this process has cached about the file, so the error has no second digest. */
   const changedFileError = ({ digest }: { digest: string }) => ({
-    ...{ name: "DamagedFileError", found: expect.not.stringMatching(/[0-9a-f]{64}/), expected: naming(digest) },
+    name: "DamagedFileError",
+    found: expect.not.stringMatching(/[0-9a-f]{64}/),
+    expected: naming(digest),
   });
 
   async function readValues(...args: Parameters<typeof readMapFile>): Promise<string[]> {

@@ -22,15 +22,13 @@ describe("the arguments of the archive Job", () => {
     const [subcommand, ...rest] = jobArguments(task, { keep: 4, maps: { exclude: ["scratch", "tmp*"] } });
     expect(subcommand).toBe("save");
     expect(parseTask("save", rest)).toMatchObject({
-      ...{
-        kind: "save",
-        nonce,
-        clusterName: "orders",
-        size: 3,
-        keep: 4,
-        directory: "/archive",
-        uid: "uid-of-orders",
-      },
+      kind: "save",
+      nonce,
+      clusterName: "orders",
+      size: 3,
+      keep: 4,
+      directory: "/archive",
+      uid: "uid-of-orders",
       owner: { namespace: "shop", name: "orders" },
       members: [
         { host: "10.0.0.1", port: 5701 },

@@ -11,7 +11,7 @@ export interface Attempt {
   /** Whether the task signaled to the operator that it may stop the cluster, or that the whole archive is intact. */
   readonly ready: boolean;
   /** The number of requests to the member before the task became ready or failed. */
-  readonly asked: number;
+  readonly requests: number;
   /** Why the task ended. The task is aborted as soon as it is ready. */
   readonly message: string;
 }
@@ -21,8 +21,18 @@ const nonce = "0123456789abcdef";
 
 /** The options that a save and a backup share, except the directory. */
 export const commonTaskOptions = {
-  ...{ owner, nonce, uid: "uid-1", size: 1, keep: 2, exclude: [], snapshots: "Whole" as const, mapStores: {} },
-  ...{ clusterName: "orders", members: [], healthPort: 0, include: [] },
+  owner,
+  nonce,
+  uid: "uid-1",
+  size: 1,
+  keep: 2,
+  exclude: [],
+  snapshots: "Whole" as const,
+  mapStores: {},
+  clusterName: "orders",
+  members: [],
+  healthPort: 0,
+  include: [],
 };
 
 export function attemptSave(directory: string, overrides: Partial<SaveTask> = {}): Promise<Attempt> {
@@ -72,7 +82,7 @@ async function attempt(
   const health = {
     port: 0,
     ready: () => {
-      requestsWhenReady = member.asked.length;
+      requestsWhenReady = member.requests.length;
       abortController.abort(new Error("ready"));
     },
     progress: () => {},
@@ -86,7 +96,7 @@ async function attempt(
   )
     .then(() => "done")
     .catch((error: Error) => error.message);
-  return { ready: requestsWhenReady !== undefined, asked: requestsWhenReady ?? member.asked.length, message };
+  return { ready: requestsWhenReady !== undefined, requests: requestsWhenReady ?? member.requests.length, message };
 }
 
 /** Starts the only member of a cluster without jobs. It handles the requests that a save sends before it is ready. */

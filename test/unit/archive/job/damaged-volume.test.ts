@@ -8,7 +8,7 @@ import { attemptRestore, attemptSave } from "./attempt-task.ts";
 
 const parent = temporaryDirectory();
 /** The task sent no request to the cluster and did not signal readiness. */
-const nothingStarted = { ready: false, asked: 0 };
+const nothingStarted = { ready: false, requests: 0 };
 
 /**
  * Creates a volume with two archives. For each kind of file, returns the path that the newer archive uses and the path
@@ -56,7 +56,7 @@ const cases = kinds.flatMap((kind) => Object.entries(damages).map(([name, damage
 describe("a restore", () => {
   test("verifies the whole archive before it contacts a member", async () => {
     const { volume, newest } = await volumeWithArchives();
-    expect(await attemptRestore(volume, newest)).toMatchObject({ ready: true, asked: 0 });
+    expect(await attemptRestore(volume, newest)).toMatchObject({ ready: true, requests: 0 });
   });
 
   test.each(cases)("refuses a $kind $name and reports its path", async ({ kind, damage }) => {
@@ -100,8 +100,8 @@ describe("a restore", () => {
 describe("a save", () => {
   test("becomes ready once the volume is valid and the members are reached", async () => {
     const { volume } = await volumeWithArchives();
-    const { ready, asked } = await attemptSave(volume);
-    expect({ ready, reached: asked > 0 }).toEqual({ ready: true, reached: true });
+    const { ready, requests } = await attemptSave(volume);
+    expect({ ready, reached: requests > 0 }).toEqual({ ready: true, reached: true });
   });
 
   test.each(cases.filter(({ kind }) => kind === "volume.json"))(

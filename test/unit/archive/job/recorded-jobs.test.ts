@@ -87,9 +87,9 @@ test("tolerates a failed job list request while the cluster is still running", a
   const cluster = runningCluster();
   const open = cluster.open();
   let lists = 0;
-  const list: typeof open.jobs.list = (...asked) => {
+  const list: typeof open.jobs.list = (...parameters) => {
     lists += 1;
-    return lists === 2 ? Promise.resolve(unknown("NoAnswer", "x")) : open.jobs.list(...asked);
+    return lists === 2 ? Promise.resolve(unknown("NoAnswer", "x")) : open.jobs.list(...parameters);
   };
   const recorded = waitUntilQuiesced({ ...open, jobs: { ...open.jobs, list } }, await recordJobs(open), []);
   while (lists < 2) await new Promise((resolve) => setTimeout(resolve, 10));

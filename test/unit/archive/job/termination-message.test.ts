@@ -35,7 +35,10 @@ test("stays on one line when a name contains a line break", () => {
 
 test("the result of restoring many jobs, half of them suspended, fits the kubelet's size limit", () => {
   const jobs = Array.from({ length: 300 }, (_, index) => ({
-    ...{ id: `0000-0000-0000-${1_000 + index}`, name: `payments-of-shop-${index}`, protected: false, quorum: 0 },
+    id: `0000-0000-0000-${1_000 + index}`,
+    name: `payments-of-shop-${index}`,
+    protected: false,
+    quorum: 0,
     statusBefore: index % 2 === 0 ? ("RUNNING" as const) : ("SUSPENDED" as const),
   }));
   const manifest = sampleManifest({ jobs });

@@ -51,7 +51,7 @@ test("authenticates with a ServiceAccount token", async () => {
   });
   const role = { AWS_ROLE_ARN: "arn:aws:iam::123456789012:role/backups", AWS_WEB_IDENTITY_TOKEN_FILE: token };
   await list(fake, { ...withoutCredentials, ...role, AWS_ENDPOINT_URL_STS: service });
-  expect(fake.asked[0]?.headers).toMatchObject({
+  expect(fake.requests[0]?.headers).toMatchObject({
     authorization: naming("ASIAROLE"),
     "x-amz-security-token": "session",
   });
@@ -66,7 +66,7 @@ test("authenticates through a credentials agent on the node", async () => {
   });
   const agent = { AWS_CONTAINER_CREDENTIALS_FULL_URI: service, AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE: token };
   await list(fake, { ...withoutCredentials, ...agent });
-  expect(fake.asked[0]?.headers).toMatchObject({ authorization: naming("ASIAAGENT") });
+  expect(fake.requests[0]?.headers).toMatchObject({ authorization: naming("ASIAAGENT") });
 });
 
 test("explains how to provide credentials when there are none", async () => {

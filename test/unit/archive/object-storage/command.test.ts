@@ -183,7 +183,7 @@ test("reads credentials from a mounted Secret", async () => {
   writeFileSync(join(secret, "AWS_SECRET_ACCESS_KEY"), "mounted\n");
   writeFileSync(join(secret, "AWS_SESSION_TOKEN"), "a-token\n");
   await runCapturingOutput("list", bucketUrl, ...storeFlags, "--credentials", secret);
-  expect(fake.asked[0]?.headers).toMatchObject({
+  expect(fake.requests[0]?.headers).toMatchObject({
     authorization: naming("Credential=AKIAMOUNTED/"),
     "x-amz-security-token": "a-token",
   });

@@ -102,12 +102,12 @@ describe.each([3, 18])("a store that rejects x-amz-checksum headers, with a back
   test("stores and returns it, and gets Content-MD5 with every body", async () => {
     expect(await upload()).toMatchObject({ code: 0, error: "" });
     expect(await download()).toMatchObject({ code: 0, error: "" });
-    expect(store.asked.filter((asked) => hasBody(asked) && !asked.headers["content-md5"])).toEqual([]);
+    expect(store.requests.filter((request) => hasBody(request) && !request.headers["content-md5"])).toEqual([]);
   });
 
   test("detects a body that was corrupted in transit", async () => {
-    store.corrupt = (asked, body) => {
-      if (hasBody(asked) && asked.key.endsWith(".entries")) body[100]! ^= 1;
+    store.corrupt = (request, body) => {
+      if (hasBody(request) && request.key.endsWith(".entries")) body[100]! ^= 1;
     };
     expect(await upload()).toMatchObject({ code: 1, error: naming("BadDigest") });
     expect(store.keys()).toEqual([ownerFile]);
@@ -145,8 +145,8 @@ describe("retention", () => {
 
 describe("a bucket in another region", () => {
   const isSignedForBucket = ({ headers }: S3Request) => headers.authorization?.includes("/eu-central-1/s3/");
-  const redirectWith = (status: number, code: string) => (asked: S3Request) =>
-    isSignedForBucket(asked) ? undefined : { status, code, headers: { "x-amz-bucket-region": "eu-central-1" } };
+  const redirectWith = (status: number, code: string) => (request: S3Request) =>
+    isSignedForBucket(request) ? undefined : { status, code, headers: { "x-amz-bucket-region": "eu-central-1" } };
 
   test.each([
     [301, "PermanentRedirect"],
@@ -162,7 +162,7 @@ describe("a bucket in another region", () => {
     const argv = ["upload", "s3://backups/demo/orders", "--path-style", `--directory=${volume}`];
     await runStorageCommand(argv, { output, signal, terminationMessagePath: undefined });
     expect(errors).toEqual([]);
-    expect(store.asked.filter((asked) => !isSignedForBucket(asked))).toHaveLength(1);
+    expect(store.requests.filter((request) => !isSignedForBucket(request))).toHaveLength(1);
   });
 
   test("is reported with the field name when the wrong region is set", async () => {

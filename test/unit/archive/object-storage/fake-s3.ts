@@ -60,11 +60,11 @@ const bucket = "backups";
 export class FakeS3 implements AsyncDisposable {
   readonly objects = new Map<string, StoredObject>();
   readonly uploads = new Map<string, Upload>();
-  readonly asked: S3Request[] = [];
+  readonly requests: S3Request[] = [];
   /** Returns the fault to inject into a request, if any. */
-  fault: (asked: S3Request) => Fault | undefined = () => undefined;
+  fault: (s3Request: S3Request) => Fault | undefined = () => undefined;
   /** Changes a request body in transit. */
-  corrupt: (asked: S3Request, body: Buffer) => void = () => {};
+  corrupt: (s3Request: S3Request, body: Buffer) => void = () => {};
   readonly #scheme: "http" | "https";
   readonly #server;
 
@@ -90,7 +90,7 @@ export class FakeS3 implements AsyncDisposable {
   }
 
   count(operation: Operation): number {
-    return this.asked.filter((asked) => asked.operation === operation).length;
+    return this.requests.filter((s3Request) => s3Request.operation === operation).length;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -102,9 +102,13 @@ export class FakeS3 implements AsyncDisposable {
     const url = new URL(request.url ?? "", "http://store");
     const [, name = "", ...path] = decodeURIComponent(url.pathname).split("/");
     const key = path.join("/");
-    const asked = { operation: classifyRequest(request.method, key, url.searchParams), key, headers: request.headers };
-    this.asked.push(asked);
-    const fault = this.fault(asked);
+    const s3Request = {
+      operation: classifyRequest(request.method, key, url.searchParams),
+      key,
+      headers: request.headers,
+    };
+    this.requests.push(s3Request);
+    const fault = this.fault(s3Request);
     const parts: Buffer[] = [];
     try {
       if (fault === "cut before") return void request.socket.destroy();
@@ -113,9 +117,9 @@ export class FakeS3 implements AsyncDisposable {
       if (typeof fault === "object") throw new S3Rejection(fault.status, fault.code, fault.message);
       if (name !== bucket) throw new S3Rejection(404, "NoSuchBucket");
       const body = Buffer.concat(parts);
-      this.corrupt(asked, body);
+      this.corrupt(s3Request, body);
       verifyChecksums(request.headers, body);
-      const { status = 200, headers = {}, content = "" } = this.#perform(asked, url.searchParams, body);
+      const { status = 200, headers = {}, content = "" } = this.#perform(s3Request, url.searchParams, body);
       if (fault === "cut after") return void request.socket.destroy();
       if (fault === "silent") return;
       response.writeHead(status, { ...headers, "content-length": Buffer.byteLength(content) });

@@ -31,12 +31,12 @@ beforeEach(async () => {
 });
 
 async function uploadNewest(extraArgs: readonly string[] = [], stop = signal) {
-  const said: string[] = [];
-  const output = { print: () => {}, printError: (text: string) => said.push(text) };
+  const printed: string[] = [];
+  const output = { print: () => {}, printError: (text: string) => printed.push(text) };
   const place = ["s3://backups/demo/orders", "--endpoint", fake.endpoint, "--path-style"];
   const argv = ["upload", ...place, `--directory=${volume}`, "--keep=1", ...extraArgs];
   const code = await runStorageCommand(argv, { output, signal: stop, terminationMessagePath: undefined });
-  return { code, output: said.join("") };
+  return { code, output: printed.join("") };
 }
 
 /** Downloads and verifies the backup that a new cluster would restore, and returns its number. */

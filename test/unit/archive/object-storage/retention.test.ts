@@ -17,7 +17,9 @@ type Kind = keyof typeof contents;
 /** @param generations the kind and the age in days of each generation, newest first */
 function storedGenerations(generations: readonly (readonly [Kind, number])[]): StoredGeneration[] {
   return generations.map(([kind, days], index) => ({
-    ...{ number: generations.length - index, nonce: `00112233445566f${index}`, objects: [] },
+    number: generations.length - index,
+    nonce: `00112233445566f${index}`,
+    objects: [],
     content: contents[kind],
     createdAt: new Date(now - days * 86_400_000),
   }));

@@ -29,7 +29,7 @@ async function saveNewGeneration(): Promise<FoundGeneration> {
 /** Returns a fault injector that fails the first `times` requests of this operation. */
 function failTimes(operation: Operation, fault: Fault, times: number) {
   let left = times;
-  return (asked: S3Request) => (asked.operation === operation && left-- > 0 ? fault : undefined);
+  return (request: S3Request) => (request.operation === operation && left-- > 0 ? fault : undefined);
 }
 
 test("a downloaded generation is byte-identical to the uploaded one", async () => {
@@ -49,7 +49,7 @@ test("a downloaded generation is byte-identical to the uploaded one", async () =
 
 test("uploads the manifest after all other files", async () => {
   await upload(await connectStorage(fake), owner, await saveNewGeneration(), signal);
-  const puts = fake.asked.filter(({ operation }) => operation === "put").map(({ key }) => key);
+  const puts = fake.requests.filter(({ operation }) => operation === "put").map(({ key }) => key);
   expect(puts.at(0)).toBe("demo/orders/volume.json");
   expect(puts.at(-1)).toMatch(/^demo\/orders\/generation-1-[0-9a-f]{16}\/manifest\.json$/);
   expect(puts).toHaveLength(5);

@@ -112,7 +112,8 @@ describe("a restore", () => {
     const cluster = new FakeCluster("new");
     const mapStores = { "*": true, empty: false };
     await expect(restoreCluster(cluster, archive, { mapStores })).rejects.toMatchObject({
-      ...{ reason: "MapStoreAdded", message: naming("orders") },
+      reason: "MapStoreAdded",
+      message: naming("orders"),
     });
     expect(cluster.text()).toEqual(new FakeCluster("new").text());
     await restoreCluster(cluster, archive, { mapStores: { customers: true, empty: true } });

@@ -25,7 +25,11 @@ async function peakBatchesInMemory(largestBatch: number): Promise<number> {
   });
   using volume = temporaryVolume();
   const copied = await copyMaps({ ...maps, reader }, [{ name: "orders", kind: "snapshot", size: 5_000 }], {
-    ...{ generation: await createGeneration(volume.path), files: localFileProcessor, signal, streams: 5, firstFile: 0 },
+    generation: await createGeneration(volume.path),
+    files: localFileProcessor,
+    signal,
+    streams: 5,
+    firstFile: 0,
     meter: new ProgressMeter("copying", 150, () => {}),
     onEntries: async () => pause(1),
   });

@@ -75,7 +75,8 @@ describe("data structures other than maps", () => {
     const cluster = new FakeCluster("new");
     cluster.structures.room = 39;
     await expect(restoreCluster(cluster, archive)).rejects.toMatchObject({
-      ...{ reason: "NotAllWritten", message: naming(/\binbox\b.* 0 .* 40 /) },
+      reason: "NotAllWritten",
+      message: naming(/\binbox\b.* 0 .* 40 /),
     });
   });
 
@@ -92,7 +93,8 @@ describe("data structures other than maps", () => {
     const later = new FakeCluster("new");
     later.structures.stored.add("orders");
     await expect(restoreCluster(later, archive)).rejects.toMatchObject({
-      ...{ reason: "MapStoreAdded", message: naming("orders") },
+      reason: "MapStoreAdded",
+      message: naming("orders"),
     });
     expect(later.structures.text()).toEqual({});
   });
@@ -114,7 +116,8 @@ describe("data structures other than maps", () => {
       void (entries > 0 && cluster.structures.contents.get("queue inbox")?.items.push("late"));
     const copy = copyFrom(cluster.open(), saveRequest({ onProgress }), await createGeneration(volume.path));
     await expect(copy).rejects.toMatchObject({
-      ...{ reason: "ContentChanged", message: naming(/\binbox\b.* 5 /) },
+      reason: "ContentChanged",
+      message: naming(/\binbox\b.* 5 /),
     });
   });
 });

@@ -38,7 +38,8 @@ async function memberWithClient(closesAfter: number) {
   const at = server.address();
   if (at === null || typeof at === "string") throw new Error("no port");
   const access = {
-    ...{ clusterName: "orders", members: [{ host: "127.0.0.1", port: at.port }] },
+    clusterName: "orders",
+    members: [{ host: "127.0.0.1", port: at.port }],
     addresses: podOrLoopbackAddresses(),
   };
   return {

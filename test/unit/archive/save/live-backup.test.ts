@@ -218,17 +218,13 @@ describe("a backup of a running cluster", () => {
     using volume = temporaryVolume();
     const open = runningCluster(50).open();
     let polls = 0;
-    const look = async () => {
+    const readView = async () => {
       polls += 1;
       if (polls === 2) throw new NoAnswerError("no connection within 5000 ms");
       return await open.maps.readView();
     };
     const slow = { ...request, checkIntervalMillis: 1, bytesPerSecond: 10_000_000 };
-    await copyRunningFrom(
-      { ...open, maps: { ...open.maps, readView: look } },
-      slow,
-      await createGeneration(volume.path),
-    );
+    await copyRunningFrom({ ...open, maps: { ...open.maps, readView } }, slow, await createGeneration(volume.path));
     expect(polls).toBeGreaterThan(3);
   });
 

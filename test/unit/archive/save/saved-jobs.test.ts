@@ -85,7 +85,7 @@ describe("saved entry counts", () => {
   test.each([
     ["a user's map has grown", counts("user", 10, 10, 11)],
     ["more of a user's map was copied than was there", counts("user", 10, 11, 11)],
-    ["less of a user's map was copied than is there", counts("user", 10, 9, 10)],
+    ["fewer entries of a user's map were copied than it has", counts("user", 10, 9, 10)],
     ["a job's map has shrunk", counts("snapshot", 10, 10, 9)],
     ["less of a job's map was copied than was there", counts("snapshot", 10, 9, 9)],
   ])("are refused when %s", (_, check) => {

@@ -120,7 +120,8 @@ describe("writeVerifiedGeneration", () => {
     const volume = await freshArchiveVolume();
     const foreignVolume = { ...volume, owner: { namespace: "demo", name: "other" } };
     await expect(writeVerifiedGeneration(foreignVolume, 1, { copy: writeMaps })).rejects.toMatchObject({
-      ...{ name: "WrongFileError", found: "demo/orders" },
+      name: "WrongFileError",
+      found: "demo/orders",
     });
     expect(readdirSync(volume.directory)).toEqual(["volume.json"]);
   });
@@ -162,11 +163,14 @@ describe("openGeneration", () => {
     const volume = await freshArchiveVolume();
     const kept = await writeVerifiedGeneration(volume, 1, { copy: writeMaps });
     await expect(openGeneration(volume, { ...kept, digest: "0".repeat(64) })).rejects.toMatchObject({
-      ...{ name: "WrongFileError", expected: "0".repeat(64) },
+      name: "WrongFileError",
+      expected: "0".repeat(64),
     });
     const foreignVolume = { ...volume, owner: { ...owner, namespace: "other" } };
     await expect(openGeneration(foreignVolume, kept)).rejects.toMatchObject({
-      ...{ name: "WrongFileError", found: "demo/orders", expected: "other/orders" },
+      name: "WrongFileError",
+      found: "demo/orders",
+      expected: "other/orders",
     });
   });
 });

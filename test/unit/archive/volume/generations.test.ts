@@ -67,7 +67,9 @@ describe("generations of a volume", () => {
     expect((await findGeneration(volume, { number, nonce, digest })).manifest).toEqual(manifest);
     const other = "f".repeat(64);
     await expect(findGeneration(volume, { number, nonce, digest: other })).rejects.toMatchObject({
-      ...{ name: "WrongFileError", found: digest, expected: other },
+      name: "WrongFileError",
+      found: digest,
+      expected: other,
     });
     await expect(findGeneration(volume, { number: 2, nonce, digest })).rejects.toThrow("ENOENT");
   });

@@ -85,14 +85,14 @@ describe("verification", () => {
     await requireVerified(saved, saved.manifest);
   });
 
-  test.each(cases)("reports $name", async ({ damage, message: says }) => {
+  test.each(cases)("reports $name", async ({ damage, message: messageParts }) => {
     const volume = await freshVolume(parent);
     const [saved, other] = [await saveGeneration(volume), await saveGeneration(volume)];
     const path = filePaths(saved)[0]!;
     damage(saved, other);
     const problems = await findProblems(saved);
     expect(problems).toHaveLength(1);
-    const message = naming(...says(path, saved, other));
+    const message = naming(...messageParts(path, saved, other));
     expect(problems[0]).toEqual(message);
     await expect(requireVerified(saved, saved.manifest)).rejects.toMatchObject({ message });
     expect(await findProblems(other)).toEqual([]);

@@ -46,7 +46,8 @@ describe("a volume", () => {
     const volume = await freshVolume(parent);
     writeFileSync(join(volume, "volume.json"), '{"formatVersion": 2}');
     await expect(claimVolume(volume, owner)).rejects.toMatchObject({
-      ...{ name: "UnknownFormatError", version: 2 },
+      name: "UnknownFormatError",
+      version: 2,
     });
   });
 

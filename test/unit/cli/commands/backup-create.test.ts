@@ -11,8 +11,15 @@ beforeEach(async () => {
 afterEach(() => api.stop());
 
 const result = {
-  ...{ generation: 7, nonce: "0123456789abcdef", digest: "d7", clusterId: "cluster-id", version: "5.7.0" },
-  ...{ entries: 20, bytes: 200, jobs: 1, since: "2026-01-01T12:00:00.000Z" },
+  generation: 7,
+  nonce: "0123456789abcdef",
+  digest: "d7",
+  clusterId: "cluster-id",
+  version: "5.7.0",
+  entries: 20,
+  bytes: 200,
+  jobs: 1,
+  since: "2026-01-01T12:00:00.000Z",
 };
 const location = "s3://backups/shop/orders/generation-7-0123456789abcdef";
 const copied = terminatedState(0, JSON.stringify(result));

@@ -56,7 +56,11 @@ beforeEach(async () => {
   api.objects["secrets"] = [{ metadata: { name: "license", namespace: "shop", resourceVersion: "1" }, spec: "never" }];
   api.objects["events"] = ["orders-0", "orders", "orderly"].map((name, index) => ({
     metadata: { name: `${name}.1`, namespace: "shop", resourceVersion: "1" },
-    ...{ involvedObject: { kind: "Pod", name }, type: "Normal", reason: "Seen", message: `of ${name}`, count: 2 },
+    involvedObject: { kind: "Pod", name },
+    type: "Normal",
+    reason: "Seen",
+    message: `of ${name}`,
+    count: 2,
     lastTimestamp: `2026-01-01T11:0${9 - index}:00Z`,
   }));
   Object.assign(api.logs, {

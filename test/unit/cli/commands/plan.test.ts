@@ -21,8 +21,11 @@ afterEach(() => api.stop());
 
 const images = { platform: "hazelcast", platformEnterprise: "hazelcast", jet: "hazelcast", jetEnterprise: "hazelcast" };
 const operator = {
-  ...{ operator: { namespace: "", podLabels: {} }, metricsClients: [], images },
-  ...{ archiveImage: undefined, archiveImagePullPolicy: "IfNotPresent" as const },
+  operator: { namespace: "", podLabels: {} },
+  metricsClients: [],
+  images,
+  archiveImage: undefined,
+  archiveImagePullPolicy: "IfNotPresent" as const,
 };
 
 /** Stores the cluster `orders` in steady state, with the objects that the operator creates for it. */
@@ -47,17 +50,22 @@ function storeRunningCluster(spec: object = {}, ledgerFields: Partial<Ledger> = 
   const pods = [0, 1, 2].map((ordinal) => ({
     metadata: {
       ...ref,
-      ...{ name: `orders-${ordinal}`, uid: `pod-${ordinal}`, creationTimestamp: "2026-01-01T11:00:00Z" },
+      name: `orders-${ordinal}`,
+      uid: `pod-${ordinal}`,
+      creationTimestamp: "2026-01-01T11:00:00Z",
       annotations: { "jet-operator.io/template-hash": templateHash },
       ownerReferences: [{ uid, controller: true }],
     },
     status: {
-      ...{ phase: "Running", podIP: `10.0.0.${ordinal}`, conditions: [{ type: "Ready", status: "True" }] },
+      phase: "Running",
+      podIP: `10.0.0.${ordinal}`,
+      conditions: [{ type: "Ready", status: "True" }],
       containerStatuses: [{ name: "engine", ready: true, state: { running: { startedAt: "2026-01-01T11:00:00Z" } } }],
     },
   }));
   Object.assign(api.objects, {
-    ...{ jetclusters: [orders], pods },
+    jetclusters: [orders],
+    pods,
     statefulsets: [{ ...made, metadata: { ...made.metadata, ...ref, uid } }],
     persistentvolumeclaims: [
       { metadata: { ...ref, name: "orders-archive", labels: { [label.managedBy]: managedBy } } },
@@ -92,7 +100,9 @@ describe("plan", () => {
   test("lists the operator's steps and writes nothing", async () => {
     storeRunningCluster();
     expect(await planSteps({ replicas: 5 })).toEqual({
-      ...{ code: 0, ends: "Done", steps: ["ScalingUp orders-3 orders-4", "ScaledUp"] },
+      code: 0,
+      ends: "Done",
+      steps: ["ScalingUp orders-3 orders-4", "ScaledUp"],
     });
     expect(await planSteps({ replicas: 3, env: [{ name: "A", value: "b" }] })).toMatchObject({
       steps: [
@@ -164,7 +174,10 @@ describe("plan", () => {
     const stamp = { uid: "before", clusterName: "orders", mode: "HotRestart", version: "5.5.0", epoch: 9 };
     const pvc = (ordinal: number) => ({
       metadata: {
-        ...{ name: `data-orders-${ordinal}`, namespace: "shop", uid: `${ordinal}`, resourceVersion: "1" },
+        name: `data-orders-${ordinal}`,
+        namespace: "shop",
+        uid: `${ordinal}`,
+        resourceVersion: "1",
         labels: { [label.managedBy]: managedBy },
         annotations: { [annotation.stamp]: JSON.stringify({ v: 1, ...stamp, quorumBase: 3, formedSize: 3 }) },
       },

@@ -234,7 +234,7 @@ describe("connecting to a member", () => {
       known: false,
       reason: expect.stringMatching(/^Refused: AuthenticationException\b/),
     });
-    expect(member.asked).toEqual([0x000100]);
+    expect(member.requests).toEqual([0x000100]);
     await member.allClosed();
   });
 

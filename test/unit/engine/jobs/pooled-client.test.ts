@@ -19,7 +19,7 @@ test("reuses one connection until it is closed, and ignores stale events from an
   expect(await jobs.list(target, signal)).toMatchObject({ value: { members } });
   members = [memberUuid, clusterId];
   expect(await jobs.list(target, signal)).toMatchObject({ value: { members } });
-  expect(member.asked).toEqual([authenticate, listen, list, listen, list]);
+  expect(member.requests).toEqual([authenticate, listen, list, listen, list]);
   jobs.closeConnection(member.address);
   await member.allClosed();
 });
@@ -32,11 +32,11 @@ test("opens a new connection after a timeout and for a different cluster name", 
   expect(await listJobs("orders")).toMatchObject({ why: "NoAnswer" });
   reply = noJobs;
   expect([await listJobs("orders"), await listJobs("others")]).toMatchObject([{ known: true }, { known: true }]);
-  expect(member.asked.filter((type) => type === authenticate)).toHaveLength(3);
+  expect(member.requests.filter((type) => type === authenticate)).toHaveLength(3);
 });
 
 test("does not connect to an address that the policy refuses", async () => {
   await using member = await fakeMember({});
   const answer = await createPooledJobsClient().list({ address: member.address, clusterName: "orders" }, signal);
-  expect([answer, member.asked]).toMatchObject([{ why: "Refused" }, []]);
+  expect([answer, member.requests]).toMatchObject([{ why: "Refused" }, []]);
 });

@@ -54,8 +54,14 @@ function person(textBytes: number): GenericRecord {
       where: Fields.GENERIC_RECORD,
     },
     {
-      ...{ age: 3, tall: false, a: "a".repeat(textBytes), nobody: null, numbers: [1, 2] },
-      ...{ phones: [null, phone, phone], weight: 2, where: city },
+      age: 3,
+      tall: false,
+      a: "a".repeat(textBytes),
+      nobody: null,
+      numbers: [1, 2],
+      phones: [null, phone, phone],
+      weight: 2,
+      where: city,
     },
   );
 }

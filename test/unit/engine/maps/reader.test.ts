@@ -9,12 +9,12 @@ import { encodeFrames } from "../protocol/encode-frames.ts";
 
 /** Fakes a partition with entries of these sizes. It returns the requested number of entries and the next cursor. */
 function partitionWith(sizes: readonly number[]) {
-  const asked: number[] = [];
+  const requests: number[] = [];
   const request = async <T>(message: Message<T>) => {
     const count = message.fixed![0]!.readInt32LE(0);
     const pointers = (message.fields![1] as Buffer).readInt32LE(0);
     const from = pointers === 0x7fff_ffff ? 0 : pointers;
-    asked.push(count);
+    requests.push(count);
     const data = sizes
       .slice(from, from + count)
       .flatMap((size, index) => [longField(BigInt(from + index)), Buffer.alloc(size)]);
@@ -23,7 +23,7 @@ function partitionWith(sizes: readonly number[]) {
     return readResponse(message, buildResponse(message.type + 1, contents));
   };
   const channel = { request } as unknown as Channel;
-  return { asked, target: { name: "m", channelFor: () => channel } };
+  return { requests, target: { name: "m", channelFor: () => channel } };
 }
 
 /** Builds a response from these fields. A null marks the beginning or the end of a list. */
@@ -53,16 +53,16 @@ describe("a map reader", () => {
   });
 
   test("requests one entry first, then at most twice as many as it has read, up to the batch size", async () => {
-    const { asked, target } = partitionWith(Array(1_000).fill(80));
+    const { requests, target } = partitionWith(Array(1_000).fill(80));
     await readKeys(createMapReader(target, 20_000));
     // Each entry takes 100 bytes, including its key and frame headers.
-    expect(asked).toEqual([1, 2, 6, 18, 54, 162, 200, 200, 200, 200]);
+    expect(requests).toEqual([1, 2, 6, 18, 54, 162, 200, 200, 200, 200]);
   });
 
   test("does not fall back to single entries after one large entry", async () => {
-    const { asked, target } = partitionWith([...Array(5_000).fill(80), 100_000, ...Array(5_000).fill(80)]);
+    const { requests, target } = partitionWith([...Array(5_000).fill(80), 100_000, ...Array(5_000).fill(80)]);
     await readKeys(createMapReader(target, 20_000));
-    expect(Math.min(...asked.slice(6))).toBeGreaterThan(150);
+    expect(Math.min(...requests.slice(6))).toBeGreaterThan(150);
   });
 
   test("releases the memory of a batch on disposal", async () => {
@@ -78,7 +78,7 @@ describe("a map reader", () => {
   test("requests single entries when each exceeds the batch size, and yields nothing for an empty partition", async () => {
     const large = partitionWith([...Array(8).fill(50_000), 50_000, 50_000]);
     expect(await readKeys(createMapReader(large.target, 20_000))).toHaveLength(10);
-    expect(large.asked).toEqual(Array(10).fill(1));
+    expect(large.requests).toEqual(Array(10).fill(1));
     expect(await readKeys(createMapReader(partitionWith([]).target, 20_000))).toEqual([]);
   });
 });

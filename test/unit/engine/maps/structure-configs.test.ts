@@ -12,7 +12,9 @@ test("reads settings and indexes, and omits what is disabled", () => {
     <indexes><index name="i" type="HASH"><attributes><attribute>a</attribute><attribute>b</attribute></attributes></index></indexes>`;
   expect(parseStructureConfigs(`<hazelcast>${map("orders", body)}</hazelcast>`)).toEqual([
     {
-      ...{ section: "map", name: "orders", settings: { "backup-count": "2", "eviction@size": "5" } },
+      section: "map",
+      name: "orders",
+      settings: { "backup-count": "2", "eviction@size": "5" },
       indexes: [{ name: "i", type: "HASH", attributes: ["a", "b"] }],
     },
   ]);

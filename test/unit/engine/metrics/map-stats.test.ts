@@ -166,8 +166,8 @@ describe("distributed objects other than maps", () => {
     expect(lightJobs.map(({ name }) => name)).toEqual(["query"]);
     expect(configuredMaps).toEqual(["a&b*", "sessions"]);
     expect(others.value.stores).toEqual({ queue: { q: true }, ringbuffer: {} });
-    expect(second.asked).not.toContain(0x000800);
+    expect(second.requests).not.toContain(0x000800);
     const authenticate = 0x000100;
-    expect(first.asked.filter((type) => type === authenticate)).toHaveLength(1);
+    expect(first.requests.filter((type) => type === authenticate)).toHaveLength(1);
   });
 });

@@ -79,7 +79,7 @@ describe("a channel to a member", () => {
   test("pings an idle member instead of timing out", async () => {
     await using member = await fakeMember({ 2816: {}, 76288: { fixed: [intField(7)] } });
     const channel = await channelTo(member.address, { idleMillis: 200 });
-    while (member.asked.filter((type) => type === 0x000b00).length < 4) {
+    while (member.requests.filter((type) => type === 0x000b00).length < 4) {
       await new Promise((resolve) => setTimeout(resolve, 20));
     }
     expect(await channel.request(mapSize("m"))).toBe(7);

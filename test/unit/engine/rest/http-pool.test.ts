@@ -54,7 +54,7 @@ class KeepAliveMember implements AsyncDisposable {
   }
 
   /** Polls the member's health and returns, for each poll, the cluster size or the cause of the failure. */
-  async asked(times: number, port: number, until = signal): Promise<(number | string)[]> {
+  async requests(times: number, port: number, until = signal): Promise<(number | string)[]> {
     const heard: (number | string)[] = [];
     for (let i = 0; i < times; i++) {
       const answer = await this.rest.health({ host: "127.0.0.1", port }, until, { totalMillis: 300 });
@@ -86,10 +86,10 @@ class KeepAliveMember implements AsyncDisposable {
 test("reuses one connection while the responses change, until it is closed", async () => {
   await using member = new KeepAliveMember();
   const port = await member.start();
-  expect(await member.asked(10, port)).toEqual(Array(10).fill(3));
+  expect(await member.requests(10, port)).toEqual(Array(10).fill(3));
   expect(member.connections).toBe(1);
   member.size = 2;
-  expect(await member.asked(5, port)).toEqual(Array(5).fill(2));
+  expect(await member.requests(5, port)).toEqual(Array(5).fill(2));
   expect(member.connections).toBe(1);
   member.rest.closeConnection({ host: "127.0.0.1", port });
   await vi.waitUntil(() => member.open === 0);
@@ -98,26 +98,26 @@ test("reuses one connection while the responses change, until it is closed", asy
 test("never returns a stale response for an unresponsive member or for a new process on the same port", async () => {
   const member = new KeepAliveMember();
   const port = await member.start();
-  await member.asked(4, port);
+  await member.requests(4, port);
   member.isSilent = true;
-  expect(await member.asked(2, port)).toEqual(["NoAnswer", "NoAnswer"]);
+  expect(await member.requests(2, port)).toEqual(["NoAnswer", "NoAnswer"]);
   member.isSilent = false;
-  await member.asked(4, port);
+  await member.requests(4, port);
   await member[Symbol.asyncDispose]();
-  expect(await member.asked(1, port)).toEqual(["NoAnswer"]);
+  expect(await member.requests(1, port)).toEqual(["NoAnswer"]);
   await using next = new KeepAliveMember();
   next.size = 1;
   await next.start(port);
-  expect(await member.asked(2, port)).toEqual([1, 1]);
+  expect(await member.requests(2, port)).toEqual([1, 1]);
 });
 
 test("stops pooling for a member that closes connections or whose responses on a pooled connection are invalid", async () => {
   await using closing = new KeepAliveMember(true);
-  expect(await closing.asked(10, await closing.start())).toEqual(Array(10).fill(3));
+  expect(await closing.requests(10, await closing.start())).toEqual(Array(10).fill(3));
   expect(closing.questions).toBe(10);
   await using other = new KeepAliveMember();
   other.header = (request) => (/keep-alive/i.test(request) ? "Content-Encoding: gzip\r\n" : "");
-  expect(await other.asked(8, await other.start())).toEqual(Array(8).fill(3));
+  expect(await other.requests(8, await other.start())).toEqual(Array(8).fill(3));
   expect(other.questions).toBe(11);
 });
 
@@ -223,8 +223,8 @@ test.each([
 test("sends no request if the signal is already aborted", async () => {
   await using member = new KeepAliveMember();
   const port = await member.start();
-  await member.asked(4, port);
+  await member.requests(4, port);
   const { questions } = member;
-  expect(await member.asked(1, port, AbortSignal.abort())).toEqual(["NoAnswer"]);
+  expect(await member.requests(1, port, AbortSignal.abort())).toEqual(["NoAnswer"]);
   expect(member.questions).toBe(questions);
 });

@@ -18,7 +18,7 @@ function startPoller() {
     result: idleResult,
     answer: async (_: string) => true,
     passes: 0,
-    asked: [] as string[],
+    requests: [] as string[],
     changed: [] as string[],
     errors: [] as unknown[],
   };
@@ -31,7 +31,7 @@ function startPoller() {
     },
     observer: {
       isUnchanged({ key: clusterKey }) {
-        world.asked.push(clusterKey);
+        world.requests.push(clusterKey);
         return world.answer(clusterKey);
       },
     },
@@ -52,7 +52,7 @@ test("polls the members of an idle cluster every ten seconds, and requeues the c
   const { world, clock, pass } = startPoller();
   expect(await pass()).toEqual({ requeueAfterMillis: 3 * idlePollMillis });
   await clock.pass(3 * idlePollMillis);
-  expect(world).toMatchObject({ asked: [key, key, key], changed: [], passes: 1 });
+  expect(world).toMatchObject({ requests: [key, key, key], changed: [], passes: 1 });
 });
 
 test("reports a changed cluster once, and polls it again only after it is reconciled", async () => {
@@ -60,10 +60,10 @@ test("reports a changed cluster once, and polls it again only after it is reconc
   await pass();
   world.answer = async () => false;
   await clock.pass(3 * idlePollMillis);
-  expect(world).toMatchObject({ asked: [key], changed: [key] });
+  expect(world).toMatchObject({ requests: [key], changed: [key] });
   await pass();
   await clock.pass(idlePollMillis);
-  expect(world.asked).toHaveLength(2);
+  expect(world.requests).toHaveLength(2);
 });
 
 test("reports a failed poll as a change, and continues to poll other clusters", async () => {
@@ -71,7 +71,7 @@ test("reports a failed poll as a change, and continues to poll other clusters", 
   await Promise.all([pass("a/fails"), pass()]);
   world.answer = async (clusterKey) => clusterKey === key || Promise.reject("a defect");
   await clock.pass(2 * idlePollMillis);
-  expect(world).toMatchObject({ asked: ["a/fails", key, key], changed: ["a/fails"], errors: ["a defect"] });
+  expect(world).toMatchObject({ requests: ["a/fails", key, key], changed: ["a/fails"], errors: ["a defect"] });
 });
 
 test("an event-triggered reconcile does not postpone the scheduled resync, which lists the jobs", async () => {
@@ -94,7 +94,7 @@ test("a reconcile waits for a running poll of its cluster, and an unresponsive c
   world.passes = 0;
   const reconciled = pass();
   await settle();
-  expect(world).toMatchObject({ asked: [key, ...others], passes: 0 });
+  expect(world).toMatchObject({ requests: [key, ...others], passes: 0 });
   respond(false);
   await reconciled;
   expect(world).toMatchObject({ passes: 1, changed: [] });
@@ -106,5 +106,5 @@ test("does not poll a cluster while work is in progress", async () => {
   world.result = { requeueAfterMillis: 1_500 };
   expect(await pass()).toEqual({ requeueAfterMillis: 1_500 });
   await clock.pass(idlePollMillis);
-  expect(world.asked).toEqual([]);
+  expect(world.requests).toEqual([]);
 });

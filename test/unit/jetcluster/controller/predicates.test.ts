@@ -25,7 +25,7 @@ test.each<[string, KubeObject | undefined, KubeObject | undefined, Urgency]>([
   ["its deletion", statefulSet, object("StatefulSet", { replicas: 1 }, { deletionTimestamp: "now" }), "Now"],
   ["another one of its name", statefulSet, object("StatefulSet", { replicas: 1 }, { uid: "other" }), "Now"],
   ["a budget's count of pods", budget(1, 2), budget(1, 3), "Never"],
-  ["a budget that is taken up", budget(0, 3), budget(1, 3), "Now"],
+  ["an exhausted disruption budget", budget(0, 3), budget(1, 3), "Now"],
   ["a Job's status", object("Job", {}), object("Job", { failed: 1 }), "Now"],
   ["a new pod", undefined, object("Pod", pending), "Soon"],
   ["a pod that is set up", object("Pod", pending), object("Pod", containers({ waiting: {} })), "Soon"],

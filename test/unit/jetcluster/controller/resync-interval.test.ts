@@ -22,7 +22,7 @@ test.each([
   ["time changes nothing", withJob(now), 10],
   ["a job will soon have been without a snapshot for too long", withJob(minutesAgo(25)), 0.5],
   ["the next snapshot of a job will change status", withJob(minutesAgo(60)), 0.5],
-  ["status will say something else by time alone", withJob(now, minutesAgo(24 * 60 - 5)), 0.5],
+  ["the status will change with time alone", withJob(now, minutesAgo(24 * 60 - 5)), 0.5],
 ])("computes the time until the next resync when %s", (_, observation, minutes) => {
   const status = buildStatus(assess(observation, plan(observation)));
   expect(computeResyncInterval({ ...observation, cluster: { ...observation.cluster, status } }, status)).toBe(

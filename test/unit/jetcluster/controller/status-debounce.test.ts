@@ -54,7 +54,9 @@ test("does not defer the status for a write that is rejected or that waits for a
 });
 
 const forming: Case = {
-  ...{ size: 3, pods: [0], status: ready("False", "Forming") },
+  size: 3,
+  pods: [0],
+  status: ready("False", "Forming"),
   ledger: openLedger({ uid: clusterUid, version: "5.7.0", size: 3, at: "2026-01-01T11:59:00.000Z" }),
 };
 
@@ -76,8 +78,11 @@ test("reports the progress of the first pods within 10 s, and requests a reconci
 });
 
 test.each<[string, Case]>([
-  ["a pod's trouble", { ...forming, pod: { 0: { waitingReason: "ImagePullBackOff" } } }],
-  ["what events say", { ...forming, warningEvents: [{ object: "Pod/orders-1", message: "exceeded quota" }] }],
+  ["a pod's waiting reason", { ...forming, pod: { 0: { waitingReason: "ImagePullBackOff" } } }],
+  [
+    "the message of a warning event",
+    { ...forming, warningEvents: [{ object: "Pod/orders-1", message: "exceeded quota" }] },
+  ],
   [
     "what a cluster waits for that had formed",
     { size: 3, pod: { 0: { ready: false } }, status: ready("False", "Forming") },
@@ -96,8 +101,10 @@ test("writes the first Ready status after the children, unless their writes neve
 
 test("writes a new observedGeneration after the children, and any other change immediately", () => {
   const edited = { size: 3, metadata: { generation: 2 }, status: { ...ready("True"), observedGeneration: 1 } };
-  const timingAfterEdit = (status: "True" | "False", observedGeneration: number) =>
-    timings(edited, [0], { ...changedStatus, ...ready(status), ...{ observedGeneration } })[0]?.write;
+  const timingAfterEdit = (status: "True" | "False", observedGeneration: number) => {
+    const next = { ...changedStatus, ...ready(status), observedGeneration };
+    return timings(edited, [0], next)[0]?.write;
+  };
   expect([timingAfterEdit("True", 2), timingAfterEdit("False", 2), timingAfterEdit("True", 1)]).toEqual([
     "AfterChildren",
     "Now",

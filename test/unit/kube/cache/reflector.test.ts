@@ -20,10 +20,10 @@ const listAt = (version: number, ...items: KubeObject[]): KubeList<KubeObject> =
 async function setUp(...lists: (KubeList<KubeObject> | Error)[]) {
   stop = new AbortController();
   const clock = manualClock(0.5);
-  const asked: number[] = [];
+  const requests: number[] = [];
   const { client, opened } = scriptedWatches(async () => {
-    asked.push(clock.monotonic());
-    const next = lists[Math.min(asked.length - 1, lists.length - 1)] ?? listAt(1);
+    requests.push(clock.monotonic());
+    const next = lists[Math.min(requests.length - 1, lists.length - 1)] ?? listAt(1);
     if (next instanceof Error) throw next;
     return next;
   });
@@ -47,7 +47,7 @@ async function setUp(...lists: (KubeList<KubeObject> | Error)[]) {
     if (!found) throw new Error("no watch was opened");
     return found;
   };
-  return { clock, informer, changes, failures, idle, asked, opened, watch, run };
+  return { clock, informer, changes, failures, idle, requests, opened, watch, run };
 }
 
 describe("a reflector", () => {
@@ -89,14 +89,14 @@ describe("a reflector", () => {
 
   test("combines the pages of a paginated list", async () => {
     const first = { metadata: { resourceVersion: "10", continue: "more" }, items: [object("a", 1)] };
-    const { informer, asked, changes } = await setUp(first, listAt(10, object("b", 2)));
+    const { informer, requests, changes } = await setUp(first, listAt(10, object("b", 2)));
     expect(informer.size).toBe(2);
-    expect(asked).toHaveLength(2);
+    expect(requests).toHaveLength(2);
     expect(changes).toEqual(["added a", "added b"]);
   });
 
   test("resumes from the last event or bookmark when a watch ends, without relisting", async () => {
-    const { clock, opened, watch, asked } = await setUp(listAt(10));
+    const { clock, opened, watch, requests } = await setUp(listAt(10));
     watch().send("ADDED", object("a", 11));
     watch().send("BOOKMARK", { metadata: { resourceVersion: "25" } });
     await clock.pass(2_000);
@@ -104,16 +104,16 @@ describe("a reflector", () => {
     await settle();
     expect(opened).toHaveLength(2);
     expect(watch().query.resourceVersion).toBe("25");
-    expect(asked).toHaveLength(1);
+    expect(requests).toHaveLength(1);
   });
 
   test("reopens an idle watch immediately, and reports a failure only if that fails", async () => {
-    const { clock, opened, watch, asked, failures, idle } = await setUp(listAt(10));
+    const { clock, opened, watch, requests, failures, idle } = await setUp(listAt(10));
     await clock.pass(100_000);
     watch().end(new TransportError("GET pods", new IdleStreamError(100_000)));
     await settle();
     expect(opened.map(({ query }) => query.resourceVersion)).toEqual(["10", "10"]);
-    expect({ failures, idle, lists: asked.length }).toEqual({ failures: [], idle: ["pods"], lists: 1 });
+    expect({ failures, idle, lists: requests.length }).toEqual({ failures: [], idle: ["pods"], lists: 1 });
     watch().end(new TransportError("GET pods", new Error("ECONNREFUSED")));
     await settle();
     expect(failures).toHaveLength(1);
@@ -144,22 +144,22 @@ describe("a reflector", () => {
     ["an event without a version", (watch: Watch) => watch.send("ADDED", { metadata: {} })],
     ["an event that is null", (watch: Watch) => watch.send("ADDED", null)],
   ])("relists after %s, and detects objects that were deleted meanwhile", async (_, breakIt) => {
-    const { clock, watch, asked, changes } = await setUp(listAt(10, object("a", 1)), listAt(20, object("b", 2)));
+    const { clock, watch, requests, changes } = await setUp(listAt(10, object("a", 1)), listAt(20, object("b", 2)));
     breakIt(watch());
     await clock.pass(1_000);
-    expect(asked).toHaveLength(2);
+    expect(requests).toHaveLength(2);
     expect(changes).toEqual(["added a", "deleted a", "added b"]);
     expect(watch().query.resourceVersion).toBe("20");
   });
 
   test("relists when the API server repeatedly fails a watch at the same resource version", async () => {
-    const { clock, watch, asked } = await setUp(listAt(10), listAt(20));
+    const { clock, watch, requests } = await setUp(listAt(10), listAt(20));
     for (let times = 0; times < 5; times += 1) {
-      expect(asked).toHaveLength(1);
+      expect(requests).toHaveLength(1);
       watch().send("ERROR", { kind: "Status", code: 500, message: "cannot decode" });
       await clock.pass(12_000);
     }
-    expect(asked).toHaveLength(2);
+    expect(requests).toHaveLength(2);
     expect(watch().query.resourceVersion).toBe("20");
   });
 
@@ -170,21 +170,21 @@ describe("a reflector", () => {
     ["401", apiError("watch", 401, { reason: "Unauthorized" })],
     ["a bug", new TypeError("undefined is not a function")],
   ])("resumes the watch from the same resource version after %s, without relisting", async (_, error) => {
-    const { clock, watch, opened, asked } = await setUp(listAt(10));
+    const { clock, watch, opened, requests } = await setUp(listAt(10));
     watch().end(error);
     await settle();
     expect(opened).toHaveLength(1);
     await clock.pass(1_000);
     expect(opened).toHaveLength(2);
     expect(watch().query.resourceVersion).toBe("10");
-    expect(asked).toHaveLength(1);
+    expect(requests).toHaveLength(1);
   });
 
   test("backs off after each failure, for at most ten seconds, and never stops retrying", async () => {
-    const { clock, failures, asked } = await setUp(apiError("list", 403, { reason: "Forbidden" }));
+    const { clock, failures, requests } = await setUp(apiError("list", 403, { reason: "Forbidden" }));
     await clock.pass(3_600_000);
     expect(failures.slice(0, 7)).toEqual([600, 1_200, 2_400, 4_800, 7_500, 7_500, 7_500]);
-    expect(asked.length).toBeGreaterThan(100);
+    expect(requests.length).toBeGreaterThan(100);
   });
 
   test("treats a watch that ends immediately without an event as a failure", async () => {
@@ -298,7 +298,7 @@ describe("an informer for several namespaces", () => {
     const again = first.informer.run(stop.signal);
     expect(first.informer.hasSynced).toBe(false);
     await first.informer.synced(stop.signal);
-    expect(first.asked).toHaveLength(2);
+    expect(first.requests).toHaveLength(2);
     expect(first.changes).toEqual(["added a", "deleted a", "added b"]);
     stop.abort();
     await again;

@@ -13,7 +13,10 @@ const times = (endsAt: bigint, live: bigint, idle: bigint) =>
 
 test("decodes an entry with its times and ignores extra fields from newer engines", () => {
   expect(decodeResponse([times(1_800_000_060_123n, 60_000n, 5_000_000_000n), key, value, key])).toEqual({
-    ...{ key, value, updatedAt: 1_800_000_000_123, endsAt: 1_800_000_060_123 },
+    key,
+    value,
+    updatedAt: 1_800_000_000_123,
+    endsAt: 1_800_000_060_123,
     expiry: { ttlMillis: 60_000, maxIdleMillis: 5_000_000_000 },
   });
 });

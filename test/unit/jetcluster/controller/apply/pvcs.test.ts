@@ -102,7 +102,7 @@ test.each<[string, ClaimRecord, Case, unknown[]]>([
   ["of another cluster name stays", { ...stoppedRecord, uid: "old", clusterName: "other" }, archiving, []],
   ["of a predecessor that was stopped with it stays", { ...stoppedRecord, uid: "old" }, archiving, []],
   [
-    "is taken over where this cluster came from it",
+    "is adopted if this cluster was recreated from it",
     { ...stoppedRecord, uid: "old" },
     { ...archiving, ledger: formedLedger(3, { archive: savedArchive }) },
     [["cluster-uid", 4, 0]],

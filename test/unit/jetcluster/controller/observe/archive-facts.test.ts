@@ -107,7 +107,14 @@ test("ignores the backups of a CronJob that belongs to another cluster", () => {
 
 test("keeps the result on the volume when the upload of a backup fails, and reports the error", () => {
   const result = {
-    ...{ generation: 4, nonce: "n", digest: "d", clusterId: "c", version: "5.7.0", entries: 1, bytes: 1, jobs: 0 },
+    generation: 4,
+    nonce: "n",
+    digest: "d",
+    clusterId: "c",
+    version: "5.7.0",
+    entries: 1,
+    bytes: 1,
+    jobs: 0,
     since: "2026-01-01T00:00:00Z",
   };
   const podWith = (exitCode: number, message: string) => ({

@@ -10,8 +10,15 @@ import { naming } from "../../../../naming.ts";
 
 const { signal } = new AbortController();
 const runningJob: ArchiveJobFacts = {
-  ...{ name: "orders-archive", uid: "j1", run: "save/n", phase: "Ready", deleting: false, address: "127.0.0.1" },
-  ...{ endedAt: undefined, problem: undefined, result: undefined },
+  name: "orders-archive",
+  uid: "j1",
+  run: "save/n",
+  phase: "Ready",
+  deleting: false,
+  address: "127.0.0.1",
+  endedAt: undefined,
+  problem: undefined,
+  result: undefined,
 };
 const progress = { step: "copying", entries: 1, entriesTotal: 2, bytes: 3, bytesPerSecond: 4, millisLeft: 5 };
 
@@ -51,7 +58,8 @@ async function serveRaw(response: string | undefined) {
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const { port } = server.address() as { port: number };
   return {
-    ...{ counts, port },
+    counts,
+    port,
     async [Symbol.asyncDispose]() {
       await new Promise((resolve) => server.close(resolve));
     },

@@ -10,7 +10,8 @@ import type { JobFacts, JobsFacts } from "../../../../../src/jetcluster/core/mod
  * and must not be compared with the observation's time.
  */
 const facts = (status: JobFacts["status"]): JobsFacts => ({
-  ...{ known: true, clusterId: "c" },
+  known: true,
+  clusterId: "c",
   jobs: [{ id: "b", status } as JobFacts],
 });
 

@@ -136,7 +136,7 @@ describe("the cached state of a job", () => {
     await observeJob(source);
     Object.assign(state, { known: true, status: "SUSPENDED", snapshot: 2, suspended: true });
     await observeJob(source);
-    for (let look = 0; look < 2; look += 1) {
+    for (let round = 0; round < 2; round += 1) {
       const job = await observeJob(source);
       expect(job).toMatchObject({ status: "SUSPENDED", lastActive: { snapshot: { id: 1 } }, recordedAt: 30 });
     }
@@ -181,8 +181,14 @@ test("reuses a recent job list in the steady state, unless the members have chan
 
 describe("a job list is trusted", () => {
   const listed = (id: string, more: Partial<Job> = {}): Job => ({
-    ...{ id, name: id, status: "RUNNING", light: false, submittedAt: 0, userCancelled: false },
-    ...{ suspension: undefined, failure: undefined },
+    id,
+    name: id,
+    status: "RUNNING",
+    light: false,
+    submittedAt: 0,
+    userCancelled: false,
+    suspension: undefined,
+    failure: undefined,
     ...more,
   });
   const ended = { status: "COMPLETED" } as const;
@@ -200,9 +206,9 @@ describe("a job list is trusted", () => {
     times: readonly number[],
     masters: readonly string[] = [],
   ) {
-    let look = 0;
+    let round = 0;
     const list = async (): Promise<Answer<JobList>> => {
-      const value = { clusterId: "c", master: masters[look] ?? "m", jobs: [...(lists[look] ?? [])] };
+      const value = { clusterId: "c", master: masters[round] ?? "m", jobs: [...(lists[round] ?? [])] };
       return { known: true, value };
     };
     const details = async () => ({ known: true, value: new Map() });
@@ -212,10 +218,10 @@ describe("a job list is trusted", () => {
       () => 0,
       () => undefined,
     );
-    const source = createJobSource(jobs, snapshots, () => times[look] ?? 0);
+    const source = createJobSource(jobs, snapshots, () => times[round] ?? 0);
     states.clear();
     let known = false;
-    for (look = 0; look < lists.length; look += 1) {
+    for (round = 0; round < lists.length; round += 1) {
       known = (await source.observe(cluster(), listRequest(), signal)).known;
     }
     return known;
@@ -227,7 +233,7 @@ describe("a job list is trusted", () => {
     ["though it is empty, a second later", [[], []], newMasterMillis, true],
     ["never alone", [[listed("a")]], establishedMasterMillis, false],
     [
-      "whatever queries come and go",
+      "even if SQL queries start and end",
       [
         [listed("a"), listed("q1", query)],
         [listed("a"), listed("q2", query)],
@@ -241,16 +247,16 @@ describe("a job list is trusted", () => {
       newMasterMillis,
       true,
     ],
-    ["though a job has come", [[listed("a")], [listed("a"), listed("b")]], establishedMasterMillis, true],
+    ["even if a job was added", [[listed("a")], [listed("a"), listed("b")]], establishedMasterMillis, true],
     [
       "not so while the master may still be finding them",
       [[listed("a")], [listed("a"), listed("b")]],
       newMasterMillis,
       false,
     ],
-    ["not so after an empty one of a young master", [[], [listed("a")]], newMasterMillis, false],
-    ["not where a job at work is missing", [[listed("a"), listed("b")], [listed("a")]], establishedMasterMillis, false],
-    ["not where all are missing", [[listed("a")], []], establishedMasterMillis, false],
+    ["not after an empty list from a new master", [[], [listed("a")]], newMasterMillis, false],
+    ["not if a running job is missing", [[listed("a"), listed("b")], [listed("a")]], establishedMasterMillis, false],
+    ["not if all jobs are missing", [[listed("a")], []], establishedMasterMillis, false],
   ])("%s", async (_, lists, observedForMillis, expected) => {
     expect(await isTrusted(lists, [0, observedForMillis])).toBe(expected);
   });
@@ -302,17 +308,17 @@ describe("health polling between reconciles", () => {
     world.now += 2_000;
     await observeJob(source, cluster(), first);
     world.lists = 0;
-    const look = () => {
+    const poll = () => {
       world.now += 10_000;
       return source.isUnchanged(cluster(), signal);
     };
-    return { world, source, threeLooks: async () => [await look(), await look(), await look()] };
+    return { world, source, pollThreeTimes: async () => [await poll(), await poll(), await poll()] };
   }
 
   test("lists jobs on every third poll, and caches a newer snapshot without reporting a change", async () => {
-    const { world, source, threeLooks } = await setUpSteadyState();
+    const { world, source, pollThreeTimes } = await setUpSteadyState();
     world.snapshot = 7;
-    expect([await threeLooks(), world.lists]).toEqual([[true, true, true], 1]);
+    expect([await pollThreeTimes(), world.lists]).toEqual([[true, true, true], 1]);
     Object.assign(world, { status: "SUSPENDED", suspended: true });
     expect((await observeJob(source))?.lastActive?.snapshot?.id).toBe(7);
   });
@@ -325,23 +331,23 @@ describe("health polling between reconciles", () => {
     { known: false },
     { uuids: ["uuid-0", "uuid-1", "another"] },
   ])("reports %o as a change, and the resulting reconcile lists the jobs again", async (change) => {
-    const { world, source, threeLooks } = await setUpSteadyState();
+    const { world, source, pollThreeTimes } = await setUpSteadyState();
     Object.assign(world, change);
-    expect(await threeLooks()).toEqual([true, true, false]);
+    expect(await pollThreeTimes()).toEqual([true, true, false]);
     await observeJob(source, cluster(), listRequest({ isSteady: true }));
     expect([world.lists, world.kept]).toEqual([2, 1]);
   });
 
   test.each([
-    { when: "a whole cluster at rest", asked: listRequest({ isSteady: true }), kept: 2 },
-    { when: "a cluster with something under way", asked: listRequest(), kept: 0 },
+    { when: "a complete cluster in steady state", request: listRequest({ isSteady: true }), kept: 2 },
+    { when: "a cluster with an operation in progress", request: listRequest(), kept: 0 },
     {
       when: "a cluster that lacks a member",
-      asked: listRequest({ isSteady: true, members: members(3).slice(0, 2) }),
+      request: listRequest({ isSteady: true, members: members(3).slice(0, 2) }),
       kept: 0,
     },
-  ])("reconciles of $when send $kept requests on the pooled connection", async ({ asked, kept }) => {
-    expect((await setUpSteadyState(asked)).world.kept).toBe(kept);
+  ])("reconciles of $when send $kept requests on the pooled connection", async ({ request, kept }) => {
+    expect((await setUpSteadyState(request)).world.kept).toBe(kept);
   });
 
   test("does not try the pooled connection first after a failed list request", async () => {
@@ -361,12 +367,16 @@ describe("health polling between reconciles", () => {
 
 test("evaluates snapshots by the share of the most loaded member when zones make that share larger", async () => {
   const sharesUsed: number[] = [];
-  const look: SnapshotSource["observe"] = (_, { members: shares }) => {
+  const observeSnapshots: SnapshotSource["observe"] = (_, { members: shares }) => {
     sharesUsed.push(shares);
     return new Map();
   };
   let clock = 0;
-  const source = createJobSource(fakeEngine().jobs, { observe: look } as SnapshotSource, () => ++clock * 1_000);
+  const source = createJobSource(
+    fakeEngine().jobs,
+    { observe: observeSnapshots } as SnapshotSource,
+    () => ++clock * 1_000,
+  );
   for (const more of [{}, {}, { shares: 3 }])
     await source.observe(cluster(), listRequest({ members: members(5), ...more }), signal);
   expect(sharesUsed.slice(-2)).toEqual([5, 3]);

@@ -31,7 +31,7 @@ function createHarness() {
     replace: () => {
       uuid = "after";
     },
-    async look(forceFullQuery: boolean, running = pods) {
+    async poll(forceFullQuery: boolean, running = pods) {
       now += 10_000;
       const [member] = await source.observe(cluster, running, { ...queryOptions, forceFullQuery }, signal);
       return member?.known ? member.uuid : member?.reason;
@@ -40,18 +40,18 @@ function createHarness() {
 }
 
 test("detects a member replaced between two polls immediately when the age of the view matters", async () => {
-  const { look, replace } = createHarness();
-  expect(await look(true)).toBe("before");
+  const { poll, replace } = createHarness();
+  expect(await poll(true)).toBe("before");
   replace();
-  expect(await look(true)).toBe("after");
+  expect(await poll(true)).toBe("after");
 });
 
 test("queries a member in full after its container restarts, because the new member may report the same health", async () => {
-  const { look, replace } = createHarness();
-  expect(await look(false)).toBe("before");
+  const { poll, replace } = createHarness();
+  expect(await poll(false)).toBe("before");
   replace();
   expect(
-    await look(
+    await poll(
       false,
       pods.map((pod) => ({ ...pod, startedAt: (pod.startedAt ?? 0) + 5_000 })),
     ),
@@ -102,11 +102,11 @@ test("polls an idle member for changes between reconciles, and does not wait twi
 });
 
 test("detects a replaced member within a minute in the steady state, where most polls only check health", async () => {
-  const { look, replace } = createHarness();
-  expect(await look(false)).toBe("before");
+  const { poll, replace } = createHarness();
+  expect(await poll(false)).toBe("before");
   replace();
   const seen = [];
-  for (let i = 0; i < 6; i += 1) seen.push(await look(false));
+  for (let i = 0; i < 6; i += 1) seen.push(await poll(false));
   expect(seen).toEqual(["before", "before", "before", "before", "before", "after"]);
 });
 

@@ -26,7 +26,10 @@ function clusterWithConditions(
   observedGeneration = 1,
 ): JetCluster {
   const condition = (type: string, status: "True" | "False") => ({
-    ...{ type, status, reason: "Any", message: "" },
+    type,
+    status,
+    reason: "Any",
+    message: "",
     lastTransitionTime: "2026-01-01T11:00:00.000Z",
   });
   const conditions = [condition("Reconciling", reconciling), condition("Stalled", stalled)];
@@ -42,7 +45,7 @@ test.each<[string, JetCluster, boolean]>([
     clusterWithConditions("False", "True"),
     false,
   ],
-  ["nobody has looked yet", observe({ size: 3 }).cluster, false],
+  ["the cluster has no status yet", observe({ size: 3 }).cluster, false],
 ])("accepts a cached job list only if no operation can start: %s", (_, cluster, expected) => {
   expect(isUpToDate(cluster)).toBe(expected);
 });
@@ -106,7 +109,11 @@ function observeWithPods(
   };
   const none = { get: () => undefined, byIndex: () => [] };
   const caches = {
-    ...{ jetClusters: none, podDisruptionBudgets: none, configMaps: none, persistentVolumeClaims: none, jobs: none },
+    jetClusters: none,
+    podDisruptionBudgets: none,
+    configMaps: none,
+    persistentVolumeClaims: none,
+    jobs: none,
     statefulSets: { get: () => statefulSet },
     services: { ...none, ownedBy: () => [] },
     pods: {
@@ -125,8 +132,11 @@ function observeWithPods(
 
 const runningPod = (ordinal: number, owner: string | undefined, more: object = {}) => ({
   metadata: {
-    ...{ name: `orders-${ordinal}`, uid: `pod-${ordinal}`, labels: { [label.cluster]: "orders" } },
-    ...{ ownerReferences: owner === undefined ? [] : [{ controller: true, uid: owner }], ...more },
+    name: `orders-${ordinal}`,
+    uid: `pod-${ordinal}`,
+    labels: { [label.cluster]: "orders" },
+    ownerReferences: owner === undefined ? [] : [{ controller: true, uid: owner }],
+    ...more,
   },
   status: { phase: "Running", podIP: `10.0.0.${ordinal + 1}`, conditions: [{ type: "Ready", status: "True" }] },
 });
@@ -176,7 +186,10 @@ test("reads the events of a member that terminated during the poll, because it m
   };
   const queries: unknown[] = [];
   const observer = createObserver({
-    ...{ caches, now: () => now, elapsed: () => 0, hashes: () => ({}) },
+    caches,
+    now: () => now,
+    elapsed: () => 0,
+    hashes: () => ({}),
     members: {
       observe: async () => {
         containerStatuses = [engine];
@@ -189,7 +202,8 @@ test("reads the events of a member that terminated during the poll, because it m
         return { warningEvents: [], claimsAwaitingPod: [] };
       },
     },
-    ...{ stateSize: { observe: () => ({}) }, progress: { observe: async () => undefined } },
+    stateSize: { observe: () => ({}) },
+    progress: { observe: async () => undefined },
   } as unknown as ObserverDependencies);
   const { pods } = await observer.observe(newState(), observe({ size: 1 }).cluster, new AbortController().signal);
   expect(pods[0]?.ended).toMatchObject({ exitCode: 137 });
@@ -200,7 +214,9 @@ test("queries the members again when the job list has a different cluster ID, be
   const ledger = formedLedger(1, { clusterId: "before" });
   const statefulSet = {
     metadata: {
-      ...{ name: "orders", uid: "new", ownerReferences: [{ controller: true, uid: clusterUid }] },
+      name: "orders",
+      uid: "new",
+      ownerReferences: [{ controller: true, uid: clusterUid }],
       annotations: { [annotation.ledger]: writeLedger(ledger) },
     },
     spec: { replicas: 1 },
@@ -214,7 +230,10 @@ test("queries the members again when the job list has a different cluster ID, be
   const { members } = observe({ size: 1 });
   let queries = 0;
   const observer = createObserver({
-    ...{ caches, now: () => now, elapsed: () => 0, hashes: () => ({}) },
+    caches,
+    now: () => now,
+    elapsed: () => 0,
+    hashes: () => ({}),
     members: {
       observe: async () => members.map((member) => ({ ...member, uuid: `look ${queries}` })),
       invalidate() {
@@ -223,7 +242,8 @@ test("queries the members again when the job list has a different cluster ID, be
     },
     jobs: { observe: async () => ({ known: true, clusterId: "after", jobs: [] }) },
     warningEvents: { observe: async () => ({ warningEvents: [], claimsAwaitingPod: [] }) },
-    ...{ stateSize: { observe: () => ({}) }, progress: { observe: async () => undefined } },
+    stateSize: { observe: () => ({}) },
+    progress: { observe: async () => undefined },
   } as unknown as ObserverDependencies);
   const observation = await observer.observe(newState(), observe({ size: 1 }).cluster, new AbortController().signal);
   expect(observation.members).toMatchObject([{ uuid: "look 1" }]);
@@ -244,12 +264,14 @@ test("polls the archive pod for its progress in every observation", async () => 
     progress: { step: "copying", entries: 1, entriesTotal: 2, bytes: 3, bytesPerSecond: 4 },
   };
   const observer = createObserver({
-    ...{ caches, now: () => now, elapsed: () => 0, hashes: () => ({}) },
-    ...{
-      members: { observe: async () => [] },
-      warningEvents: { observe: async () => ({ warningEvents: [], claimsAwaitingPod: [] }) },
-      stateSize: { observe: () => ({}) },
-    },
+    caches,
+    now: () => now,
+    elapsed: () => 0,
+    hashes: () => ({}),
+
+    members: { observe: async () => [] },
+    warningEvents: { observe: async () => ({ warningEvents: [], claimsAwaitingPod: [] }) },
+    stateSize: { observe: () => ({}) },
     progress: {
       observe: async (_: string, work?: { address?: string }) => work?.address === "10.0.0.9" && reportedProgress,
     },

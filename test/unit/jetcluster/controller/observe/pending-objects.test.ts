@@ -41,14 +41,14 @@ test("takes the age of a blocker from the status, so that a restarted operator r
 });
 
 test.each<[string, Case, object]>([
-  ["nothing at rest", { size: 3 }, {}],
-  ["a pod that is not there", { size: 3, pods: [0, 1] }, { pods: ["orders-2"] }],
-  ["a pod that does not start, and does not say why", { size: 3, pod: { 0: starting } }, { unstarted: [first] }],
-  ["no pod that says why itself", { size: 3, pod: { 0: { ...starting, waitingReason: "Unschedulable" } } }, {}],
-  ["no pod that goes", { size: 3, pod: { 0: { ...starting, terminating: true } } }, {}],
+  ["nothing in steady state", { size: 3 }, {}],
+  ["a missing pod", { size: 3, pods: [0, 1] }, { pods: ["orders-2"] }],
+  ["a pod that does not start and reports no reason", { size: 3, pod: { 0: starting } }, { unstarted: [first] }],
+  ["no pod that reports its own reason", { size: 3, pod: { 0: { ...starting, waitingReason: "Unschedulable" } } }, {}],
+  ["no terminating pod", { size: 3, pod: { 0: { ...starting, terminating: true } } }, {}],
   ["a member that was killed", withTerminatedMember({}), { ended: [first] }],
   ["no member that ran again since", withTerminatedMember({ recovered: true }), {}],
-  ["no member whose pod says why it ended", withTerminatedMember({ reason: "OOMKilled", exitCode: 137 }), {}],
+  ["no member whose pod reports why it terminated", withTerminatedMember({ reason: "OOMKilled", exitCode: 137 }), {}],
   ["no member that ended by itself", withTerminatedMember({ exitCode: 1 }), {}],
   ["a claim without a volume", { size: 1, claims: [{ bound: false }] }, { claims: ["data-orders-0"] }],
   [
@@ -68,7 +68,7 @@ test.each<[string, Case, object]>([
     { claims: [claim.name], unusedClaim: claim.name, unprovisionedClaim: claim.name },
   ],
   [
-    "no archive claim that says itself what it lacks",
+    "no archive PVC that reports its own problem",
     withOldArchivePvc("ArchiveVolumeUnavailable", { withoutClass: true }),
     {},
   ],
@@ -79,7 +79,7 @@ test.each<[string, Case, object]>([
     { job: { name: "orders-archive", uid: "j1" } },
   ],
   ["not the pod that saves once it runs", withArchiveJob({}), {}],
-  ["nor one that says why itself", withArchiveJob({ address: undefined, waitingReason: "no room" }), {}],
+  ["no archive pod that reports its own reason", withArchiveJob({ address: undefined, waitingReason: "no room" }), {}],
 ])("lists as pending: %s", (_, scenario, expected) => {
   expect(pendingObjects(observe(scenario))).toEqual({
     namespace: "shop",

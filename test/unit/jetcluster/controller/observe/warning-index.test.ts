@@ -7,15 +7,17 @@ import { fakeClient } from "../../../kube/fake-client.ts";
 import { emptyStates } from "../state-fixture.ts";
 
 const failedCreateEvent = {
-  ...{ type: "Warning", reason: "FailedCreate", involvedObject: { kind: "StatefulSet", name: "b" } },
+  type: "Warning",
+  reason: "FailedCreate",
+  involvedObject: { kind: "StatefulSet", name: "b" },
   message: "create Pod b-0 in StatefulSet b failed error: exceeded quota",
 };
 
 function createHarness(metadata: object = {}) {
-  const asked: string[] = [];
+  const requests: string[] = [];
   let now = 0;
   const list = async (_: unknown, { fieldSelector = "" }) => {
-    asked.push(fieldSelector.replaceAll("involvedObject.", ""));
+    requests.push(fieldSelector.replaceAll("involvedObject.", ""));
     return { metadata, items: [failedCreateEvent] };
   };
   const client = fakeClient({ list: list as KubeClient["list"] });
@@ -36,28 +38,28 @@ function createHarness(metadata: object = {}) {
       )
     ).warningEvents;
   };
-  return { asked, warningEvents, source, states };
+  return { requests, warningEvents, source, states };
 }
 
 test("shares one list among the clusters of a namespace for 5 s, and reads events only for objects with a Warning", async () => {
-  const { asked, warningEvents } = createHarness();
+  const { requests, warningEvents } = createHarness();
   expect(await warningEvents(0, "a", { claims: ["a-archive"] })).toEqual([]);
   expect(await warningEvents(1, "b")).toEqual([{ object: "Pod/b-0", message: "FailedCreate: exceeded quota" }]);
   await warningEvents(4, "c");
   await warningEvents(5, "d");
-  expect(asked).toEqual(["type=Warning", "kind=StatefulSet,name=b", "type=Warning"]);
+  expect(requests).toEqual(["type=Warning", "kind=StatefulSet,name=b", "type=Warning"]);
 });
 
 test("reads the events of each object when the list of Warnings is truncated", async () => {
-  const { asked, warningEvents } = createHarness({ continue: "more" });
+  const { requests, warningEvents } = createHarness({ continue: "more" });
   await warningEvents(0, "a");
-  expect(asked).toEqual(["type=Warning", "kind=StatefulSet,name=a"]);
+  expect(requests).toEqual(["type=Warning", "kind=StatefulSet,name=a"]);
 });
 
 test("reads the events of a PVC that the status reports as rejected, because the event that clears it is not a Warning", async () => {
-  const { asked, warningEvents } = createHarness();
+  const { requests, warningEvents } = createHarness();
   await warningEvents(0, "a", { pods: [], claims: ["a-archive"], unprovisionedClaim: "a-archive" });
-  expect(asked).toEqual(["kind=PersistentVolumeClaim,name=a-archive"]);
+  expect(requests).toEqual(["kind=PersistentVolumeClaim,name=a-archive"]);
 });
 
 test("reports when the events of a cluster without members are read next", async () => {

@@ -43,7 +43,7 @@ describe("reading a ledger", () => {
     ["another shape", '{"v":1}', "damaged"],
     ["an epoch that is text", JSON.stringify({ ...formedLedger(3), epoch: "4" }), "damaged"],
     ["Q below one", JSON.stringify({ ...formedLedger(3), quorumBase: 0 }), "damaged"],
-    ["a newer version, whatever else it says", '{"v":3,"epoch":"x"}', "tooNew"],
+    ["a newer version, regardless of its other fields", '{"v":3,"epoch":"x"}', "tooNew"],
     ["JSON null", "null", "damaged"],
     [
       "a stop in a step of a start",
@@ -114,7 +114,7 @@ describe("transitions", () => {
     ],
     ["a withdrawal that ends sets Q to the members kept", finishOperation(revertedTo(4), 4, at), 4],
     [
-      "a cluster made again never has less than was remembered",
+      "a recreated cluster never has less than was recorded",
       reopenLedger({ size: 3, quorumBase: 7, epoch: 0, version: "5.7.0" }, { uid: "u", at }),
       7,
     ],

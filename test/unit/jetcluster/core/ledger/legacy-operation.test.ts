@@ -11,18 +11,22 @@ const changing = (facts: Omit<MembershipChange, "since" | "at">, more: Partial<L
 
 test.each<[string, Ledger, string]>([
   ["new members join", changing({ replicas: 7, to: 7 }, { quorumBase: 7 }), "Grow/Joining 5→7"],
-  ["one of them was taken back", changing({ replicas: 6, to: 6 }, { quorumBase: 7 }), "Grow/Withdrawing 5→6"],
-  ["all of them were", changing({ replicas: 5, to: 5 }, { quorumBase: 7 }), "Grow/Withdrawing 5→5"],
+  ["one new member was withdrawn", changing({ replicas: 6, to: 6 }, { quorumBase: 7 }), "Grow/Withdrawing 5→6"],
+  ["all new members were withdrawn", changing({ replicas: 5, to: 5 }, { quorumBase: 7 }), "Grow/Withdrawing 5→5"],
   ["they got another template", changing({ replicas: 7, to: 7, rollout: true }, { quorumBase: 7 }), "Grow/Joining 5→7"],
   ["jobs are suspended before members leave", changing({ replicas: 5, to: 3, suspended }), "Shrink/SuspendingJobs 5→3"],
   ["members leave", changing({ replicas: 4, to: 3, suspended, lossAccepted: 3 }), "Shrink/Leaving 5→3"],
   ["they did, and others are to be replaced", changing({ replicas: 3, to: 3, rollout: true }), "Shrink/Leaving 5→3"],
   ["members are replaced", changing({ replicas: 5, to: 5, rollout: true }), "Roll/Replacing 5→5"],
-  ["so they are once jobs rest", changing({ replicas: 5, to: 5, rollout: true, suspended }), "Roll/SuspendingJobs 5→5"],
+  [
+    "members are replaced once the jobs are suspended",
+    changing({ replicas: 5, to: 5, rollout: true, suspended }),
+    "Roll/SuspendingJobs 5→5",
+  ],
   ["only the jobs remain to be resumed", changing({ replicas: 5, to: 5, suspended }), "Roll/RefreshingQuorum 5→5"],
   // The first release would drop suspended jobs that are recorded in a Grow operation.
   [
-    "scaled up by hand while jobs are suspended",
+    "scaled up manually while jobs are suspended",
     changing({ replicas: 7, to: 7, rollout: true, suspended }, { quorumBase: 7 }),
     "Roll/SuspendingJobs 7→7",
   ],

@@ -24,7 +24,7 @@ describe("detects changes to settings that all members must share:", () => {
     ["a map's backups", {}, { map: { a: { "backup-count": 2 } } }, []],
     ["names that are keys elsewhere", {}, { map: { "enable-compression": { "partition-group": {} } } }, []],
     ["compression", {}, compressed, [[compression, false]]],
-    ["compression taken away", compressed, {}, [[compression, false]]],
+    ["compression removed", compressed, {}, [[compression, false]]],
     ["compression's default written out", {}, { serialization: { "enable-compression": false } }, []],
     ["the same as text", compressed, { serialization: { "enable-compression": "true" } }, []],
     ["a first serializer", {}, serializer("a.B"), [["hazelcast.serialization.global-serializer.class-name", true]]],

@@ -36,7 +36,7 @@ describe("the steady-state and partition safety gates", () => {
   });
 
   test.each<[string, string, Case]>([
-    ["PodsNotReady", "a pod that is not there", { size: 3, pods: [0, 1] }],
+    ["PodsNotReady", "a missing pod", { size: 3, pods: [0, 1] }],
     ["PodsNotReady", "a pod that is not ready", { size: 3, pod: { 1: { ready: false } } }],
     ["PodsNotReady", "a pod that is terminating although ready", { size: 3, pod: { 1: { terminating: true } } }],
     ["PodsLeaving", "a pod above the size", { size: 3, pods: [0, 1, 2, 3], islands: [[0, 1, 2]] }],

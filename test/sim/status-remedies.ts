@@ -1,8 +1,8 @@
 import { resources } from "../../src/kube/objects.ts";
-import { acceptArchive } from "./archive-person.ts";
+import { acceptArchive } from "./archive-user-actions.ts";
 import { changeState } from "./model/change-state.ts";
 import { specReplicas } from "./model/stateful-set-controller.ts";
-import { acceptLoss } from "./person.ts";
+import { acceptLoss } from "./user-actions.ts";
 import type { World } from "./world.ts";
 
 /**

@@ -3,7 +3,8 @@ import { byOperator, type Invariant } from "./invariant.ts";
 
 export const pvcsAreRetained: Invariant = {
   id: "I10",
-  message: "no claim with a member's data is deleted, or given an owner that takes it along, unless the policy says so",
+  message:
+    "a PVC with a member's data is deleted, or given an owner that cascades to it, only if the retention policy allows that",
   committed(world, commit) {
     if (!byOperator(commit) || commit.resource !== resources.persistentVolumeClaims) return undefined;
     const policy = world.cluster?.spec.persistentVolumeClaimRetentionPolicy;

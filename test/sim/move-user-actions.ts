@@ -1,6 +1,6 @@
 import { annotation } from "../../src/api/jetcluster/names.ts";
 import { jetClusterResource } from "../../src/api/jetcluster/resource.ts";
-import { exportedSnapshotMapName } from "./model/other-line.ts";
+import { exportedSnapshotMapName } from "./model/engine-versions.ts";
 import { clusterName } from "./stored-cluster.ts";
 import type { World } from "./world.ts";
 

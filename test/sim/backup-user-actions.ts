@@ -2,8 +2,8 @@ import { annotation, label } from "../../src/api/jetcluster/names.ts";
 import { jetClusterResource } from "../../src/api/jetcluster/resource.ts";
 import { resources } from "../../src/kube/objects.ts";
 import { startJob } from "./model/cron-job-controller.ts";
-import type { UserAction } from "./person.ts";
 import { clusterName } from "./stored-cluster.ts";
+import type { UserAction } from "./user-actions.ts";
 import type { World } from "./world.ts";
 
 type Timing = Partial<Pick<UserAction, "when" | "pause">>;

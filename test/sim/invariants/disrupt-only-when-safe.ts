@@ -1,7 +1,7 @@
 import { resources } from "../../../src/kube/objects.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";
 import type { Invariant } from "./invariant.ts";
-import { isSettledMember, podsRemovedBy } from "./taken.ts";
+import { isSettledMember, podsRemovedBy } from "./removed-pods.ts";
 
 /**
  * A member that has joined may be removed only from a complete and safe cluster. A member that never joined may be
@@ -9,7 +9,7 @@ import { isSettledMember, podsRemovedBy } from "./taken.ts";
  */
 export const disruptOnlyWhenSafe: Invariant = {
   id: "I2",
-  message: "no joined member is taken away unless the cluster was whole and safe",
+  message: "a joined member is removed only if the cluster was complete and safe",
   committed(world, commit) {
     const { truth } = world;
     const members = podsRemovedBy(world, commit)

@@ -7,10 +7,10 @@ import { acceptanceValue } from "../../src/jetcluster/core/model/spec/acceptance
 import { resources } from "../../src/kube/objects.ts";
 import type { StoredObject } from "./model/api-server.ts";
 import { changeState } from "./model/change-state.ts";
-import { healNetwork, splitNetwork } from "./model/divide.ts";
 import { beginSuspension } from "./model/engine-jobs.ts";
 import { orphan } from "./model/garbage-collector.ts";
 import { isBecomingPassive } from "./model/island.ts";
+import { healNetwork, splitNetwork } from "./model/network-split.ts";
 import { specReplicas } from "./model/stateful-set-controller.ts";
 import { clusterName } from "./stored-cluster.ts";
 import type { World } from "./world.ts";

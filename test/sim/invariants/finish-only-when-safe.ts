@@ -6,7 +6,7 @@ import { byOperator, type Invariant } from "./invariant.ts";
 
 export const finishOnlyWhenComplete: Invariant = {
   id: "I6c",
-  message: "an operation that sets the size is ended only in one whole and safe view of exactly these",
+  message: "an operation that sets the size ends only in a single complete and safe view of exactly that size",
   committed(world, commit) {
     if (!byOperator(commit) || commit.resource !== resources.statefulSets || !commit.before) return undefined;
     const [before, after] = [storedLedger(commit.before), storedLedger(commit.object)];

@@ -7,7 +7,7 @@ import { byOperator, type Invariant } from "./invariant.ts";
 /** New members may be added only while the cluster is not split. */
 export const scaleUpOnlyWhenComplete: Invariant = {
   id: "I7",
-  message: "replicas of a formed cluster grow only while it is whole and safe",
+  message: "the replicas of a formed cluster increase only while it is complete and safe",
   committed(world, commit) {
     const { truth } = world;
     if (!byOperator(commit) || commit.resource !== resources.statefulSets || !commit.before) return undefined;

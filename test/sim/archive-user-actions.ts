@@ -5,8 +5,8 @@ import { isArchivePod } from "./model/archive-pods.ts";
 import { changeState } from "./model/change-state.ts";
 import { runClientRound } from "./model/clients.ts";
 import { currentMaster, isBecomingPassive } from "./model/island.ts";
-import type { UserAction } from "./person.ts";
 import { clusterName } from "./stored-cluster.ts";
+import type { UserAction } from "./user-actions.ts";
 import type { World } from "./world.ts";
 
 type Timing = Partial<Pick<UserAction, "when" | "pause">>;

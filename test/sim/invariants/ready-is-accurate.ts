@@ -8,7 +8,7 @@ const maxCacheLagMillis = 16_000;
 
 export const readyIsAccurate: Invariant = {
   id: "I17",
-  message: "Ready=True is written only of a cluster that was whole and safe, and of the size that its spec asks for",
+  message: "Ready=True is written only for a cluster that was complete, safe and of the desired size",
   committed(world, commit) {
     if (!byOperator(commit) || commit.resource !== jetClusterResource) return undefined;
     const cluster = commit.object as unknown as JetCluster;

@@ -29,7 +29,7 @@ const versionPairs = [
  * snapshots from which the jobs resumed still exist.
  */
 describe.each(versionPairs)("an archive from %s restored into a %s cluster", (from, to) => {
-  const directory = mkdtempSync(join(tmpdir(), "jet-other-line-"));
+  const directory = mkdtempSync(join(tmpdir(), "jet-other-minor-"));
   const places = {
     volume: mkdtempSync(join(directory, "volume-")),
     terminationMessagePath: join(directory, "termination-log"),

@@ -5,14 +5,14 @@ import type { Commit } from "../model/api-server.ts";
 import { asSuspendedRecords } from "../model/archive-program.ts";
 import type { ArchiveVolume, StoredGeneration } from "../model/archive-volume.ts";
 import { ConfirmedUpdates } from "../model/clients.ts";
+import { asExportedSnapshots, haveSameMinorVersion, podEngineVersion } from "../model/engine-versions.ts";
 import type { Island } from "../model/island.ts";
 import type { Job } from "../model/jobs.ts";
 import { clientsMap, type Entries, executionRecordsMap } from "../model/maps.ts";
-import { asExportedSnapshots, haveSameMinorVersion, podEngineVersion } from "../model/other-line.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";
 import { clusterName, storedLedger } from "../stored-cluster.ts";
 import type { World } from "../world.ts";
-import { stateInBackup } from "./backup-truth.ts";
+import { stateInBackup } from "./backup-ground-truth.ts";
 import { byOperator } from "./invariant.ts";
 
 /** Everything that a cluster held when it was stopped with an archive. A start must restore all of it. */

@@ -1,5 +1,5 @@
 import { specReplicas } from "../model/stateful-set-controller.ts";
-import { isDeletedWhileEmpty } from "./archive-truth.ts";
+import { isDeletedWhileEmpty } from "./archive-ground-truth.ts";
 import type { Invariant } from "./invariant.ts";
 
 /** After the user removes members, losses are attributed to the user for this many milliseconds. */

@@ -6,7 +6,7 @@ import { specReplicas } from "../model/stateful-set-controller.ts";
 import { storedLedger } from "../stored-cluster.ts";
 import type { World } from "../world.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
-import { isSettledMember, podsRemovedBy } from "./taken.ts";
+import { isSettledMember, podsRemovedBy } from "./removed-pods.ts";
 
 /**
  * With large state, the engine silently drops snapshot entries. A job that restarts from such a snapshot loses state.

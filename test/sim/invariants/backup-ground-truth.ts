@@ -10,7 +10,7 @@ import type { Job } from "../model/jobs.ts";
 import { executionRecordsMap } from "../model/maps.ts";
 import { storedLedger } from "../stored-cluster.ts";
 import type { World } from "../world.ts";
-import type { SavedState } from "./archive-truth.ts";
+import type { SavedState } from "./archive-ground-truth.ts";
 import { byOperator } from "./invariant.ts";
 
 /** A backup that its pod has reported as successful. */
