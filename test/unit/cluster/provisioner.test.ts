@@ -52,9 +52,9 @@ describe("a volume is provisioned", () => {
   });
 
   test.each([
-    ["no pod uses the claim yet", pvc()],
-    ["the claim is bound", pvc({ node: "jet-node", volumeName: "pvc-u1" })],
-    ["the claim is of another class", pvc({ node: "jet-node", storageClassName: "fast" })],
+    ["no pod uses the PVC yet", pvc()],
+    ["the PVC is bound", pvc({ node: "jet-node", volumeName: "pvc-u1" })],
+    ["the PVC has another StorageClass", pvc({ node: "jet-node", storageClassName: "fast" })],
   ])("not when %s", (_, pendingPvc) => {
     expect(volumeFor(pendingPvc, "/volumes")).toBeUndefined();
   });
@@ -62,7 +62,7 @@ describe("a volume is provisioned", () => {
 
 describe("a volume is deleted with its PVC", () => {
   test.each([
-    ["its claim is gone", volume({ phase: "Released" }), true],
+    ["its PVC was deleted", volume({ phase: "Released" }), true],
     ["it is in use", volume(), false],
     ["it is to be retained", volume({ phase: "Released", policy: "Retain" }), false],
     ["another provisioner created it", volume({ phase: "Released", by: "other" }), false],
@@ -80,8 +80,13 @@ describe("PVC expansion", () => {
     ["the PVC requests more", pvc({ wanted: "2Gi", capacity: "1Gi" }), volume(), "2Gi"],
     ["only the volume was updated", pvc({ wanted: "2Gi", capacity: "1Gi" }), volume({ capacity: "2Gi" }), "2Gi"],
     ["both already have the requested size", pvc({ wanted: "1024Mi", capacity: "1Gi" }), volume(), undefined],
-    ["the claim is not bound", pvc({ wanted: "2Gi" }), volume(), undefined],
-    ["the volume is not ours", pvc({ wanted: "2Gi", capacity: "1Gi" }), volume({ by: "other" }), undefined],
+    ["the PVC is not bound", pvc({ wanted: "2Gi" }), volume(), undefined],
+    [
+      "the volume belongs to another provisioner",
+      pvc({ wanted: "2Gi", capacity: "1Gi" }),
+      volume({ by: "other" }),
+      undefined,
+    ],
   ])("%s", (_, requestingPvc, existingVolume, expected) => {
     expect(pendingExpansion(requestingPvc, existingVolume)).toBe(expected);
   });

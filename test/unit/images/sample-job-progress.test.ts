@@ -11,7 +11,7 @@ describe("the progress computed from the sample job's map", () => {
 
   test.each([
     {
-      case: "every key counted what it got",
+      case: "every key's count matches its events",
       values: [`40:5:ok:${began}`, `41:5:ok:${began}`, `33:4:ok:${began}`],
       output: { count: 42, bad: 0, keys: 3, origin: began },
     },

@@ -48,7 +48,7 @@ describe("which sources can connect to a pod, according to the API reference", (
       ["client", "elsewhere", "outside"],
     ],
     [
-      "an empty pod selector: the own namespace",
+      "an empty pod selector: the policy's namespace",
       [policy({ ...selectServer, ingress: [{ from: [{ podSelector: {} }] }] })],
       ["client"],
     ],

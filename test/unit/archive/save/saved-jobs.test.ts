@@ -49,10 +49,7 @@ describe("saved jobs", () => {
   test.each([
     ["its record is missing", copiedMaps({ [`__jet.snapshot.${id}.1`]: 15 }, [], [id])],
     ["its execution record is missing", copiedMaps({}, [id], [])],
-    [
-      "there is a record of a job that is not listed",
-      copiedMaps({ [`__jet.snapshot.${id}.1`]: 15 }, [id, "0000-0000-0000-0002"]),
-    ],
+    ["an unlisted job has a record", copiedMaps({ [`__jet.snapshot.${id}.1`]: 15 }, [id, "0000-0000-0000-0002"])],
   ])("are refused when %s", (_, copy) => {
     // The operator uses the job ID to recognize a repeated refusal.
     const refusal = expect.objectContaining({ reason: "JobRecordsIncomplete", job: expect.any(String) });
@@ -84,10 +81,10 @@ describe("saved entry counts", () => {
 
   test.each([
     ["a user's map has grown", counts("user", 10, 10, 11)],
-    ["more of a user's map was copied than was there", counts("user", 10, 11, 11)],
+    ["more entries of a user's map were copied than it had", counts("user", 10, 11, 11)],
     ["fewer entries of a user's map were copied than it has", counts("user", 10, 9, 10)],
     ["a job's map has shrunk", counts("snapshot", 10, 10, 9)],
-    ["less of a job's map was copied than was there", counts("snapshot", 10, 9, 9)],
+    ["fewer entries of a job's map were copied than it had", counts("snapshot", 10, 9, 9)],
   ])("are refused when %s", (_, check) => {
     expect(check).toThrow(
       expect.objectContaining({ reason: "ContentChanged", message: expect.stringMatching(/\bm\b/) }),

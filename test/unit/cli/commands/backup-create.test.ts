@@ -82,7 +82,7 @@ test("stops waiting for a pod that does not start", async () => {
 test.each([
   ["spec.backup is unset", () => install(api, {}), "has no spec.backup"],
   ["the cluster is stopped", () => install(api, { ...withBucket, suspend: true }), "kubectl jet start orders"],
-  ["an operation is under way", () => install(api, withBucket, "busy"), "cannot be backed up now"],
+  ["an operation is in progress", () => install(api, withBucket, "busy"), "cannot be backed up now"],
   [
     "state was lost",
     () => Object.assign(install(api), { status: clusterWithLostState("orders").status }),

@@ -23,7 +23,7 @@ test.each<[string, KubeObject | undefined, KubeObject | undefined, Urgency]>([
   ["its spec", statefulSet, object("StatefulSet", { replicas: 1 }, { generation: 2 }), "Now"],
   ["its ledger", statefulSet, object("StatefulSet", { replicas: 1 }, { annotations: { ledger: "{}" } }), "Now"],
   ["its deletion", statefulSet, object("StatefulSet", { replicas: 1 }, { deletionTimestamp: "now" }), "Now"],
-  ["another one of its name", statefulSet, object("StatefulSet", { replicas: 1 }, { uid: "other" }), "Now"],
+  ["another object with the same name", statefulSet, object("StatefulSet", { replicas: 1 }, { uid: "other" }), "Now"],
   ["a budget's count of pods", budget(1, 2), budget(1, 3), "Never"],
   ["an exhausted disruption budget", budget(0, 3), budget(1, 3), "Now"],
   ["a Job's status", object("Job", {}), object("Job", { failed: 1 }), "Now"],
@@ -36,13 +36,13 @@ test.each<[string, KubeObject | undefined, KubeObject | undefined, Urgency]>([
     "Now",
   ],
   [
-    "a member that ends there",
+    "a member that terminates",
     object("Pod", containers({ running: {} })),
     object("Pod", containers({ waiting: {} })),
     "Now",
   ],
   ["a pod that runs", object("Pod", pending), object("Pod", { phase: "Running" }), "Now"],
-  ["a pod that is gone", object("Pod", pending), undefined, "Now"],
+  ["a deleted pod", object("Pod", pending), undefined, "Now"],
 ])("%s", (_, previous, next, urgency) => {
   expect(classifyEvent(change(previous, next), emptyStates())).toBe(urgency);
 });

@@ -84,7 +84,7 @@ test.each<[string, Case]>([
     { ...forming, warningEvents: [{ object: "Pod/orders-1", message: "exceeded quota" }] },
   ],
   [
-    "what a cluster waits for that had formed",
+    "the blocker of a cluster that had already formed",
     { size: 3, pod: { 0: { ready: false } }, status: ready("False", "Forming") },
   ],
 ])("immediately reports %s", (_, scenario) => {

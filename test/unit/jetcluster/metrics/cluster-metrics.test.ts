@@ -170,7 +170,7 @@ describe("jetcluster metrics", () => {
       "views",
       2,
     ],
-    ["no answer from any member", { members: [{ pod: "orders-0", state: "Unknown" }] }, "views", 0],
+    ["no response from any member", { members: [{ pod: "orders-0", state: "Unknown" }] }, "views", 0],
     ["a lost quorum", { quorum: { base: 5, needed: 3, live: 2 } }, "quorum_margin", -1],
   ])("show %s", async (_, changes, name, value) => {
     const { metrics, samples } = createHarness();

@@ -27,7 +27,7 @@ describe("whether a map has a MapStore", () => {
     ["by its very name", "orders-eu-old", false],
     ["by the pattern that is nearest", "orders-eu-1", true],
     ["by the only pattern that matches", "orders-us", false],
-    ["by default where nothing names it", "customers", true],
+    ["by default, without an explicit setting", "customers", true],
     ["by its name without the key that it is kept by", "orders-eu-old@customer", false],
     ["by default, also with a name that every object has", "constructor", true],
   ])("is determined %s", (_, map, stored) => {

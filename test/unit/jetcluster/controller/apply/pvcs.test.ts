@@ -114,13 +114,13 @@ test.each<[string, ClaimRecord, Case, unknown[]]>([
     [["cluster-uid", undefined, 0]],
   ],
   [
-    "of our own is ours, also when another mode came in between",
+    "stays with this cluster, even after an interval in another mode",
     stoppedRecord,
     archiving,
     [["cluster-uid", undefined, 0]],
   ],
   [
-    "and is kept true in another mode",
+    "is kept up to date in another mode",
     stoppedRecord,
     { size: 3, spec: {}, ledger: formedLedger(3, { archive: savedArchive }) },
     [["cluster-uid", 4, 0]],

@@ -126,7 +126,7 @@ describe("the progress of the archive Job", () => {
   test.each([
     ["another status", httpResponse("{}", "404 Not Found"), /^Malformed: .*404/],
     ["garbage", "SSH-2.0-x\r\n", /^Malformed: /],
-    ["a body without end", httpResponse("x".repeat(100_000)), /^Malformed: .*4096/],
+    ["an endless response body", httpResponse("x".repeat(100_000)), /^Malformed: .*4096/],
     ["other JSON", httpResponse('{"step":1}'), /^Malformed: step$/],
   ])("is unknown when the response is %s", async (_, response, reason) => {
     await using server = await serveRaw(response);

@@ -228,8 +228,13 @@ describe("a job list is trusted", () => {
   }
 
   test.each<[string, Job[][], number, boolean]>([
-    ["when the one before had the same jobs", [[listed("a")], [listed("a")]], newMasterMillis, true],
-    ["not right after its master was first heard: the one before may be as empty", [[], []], 300, false],
+    ["if the previous list had the same jobs", [[listed("a")], [listed("a")]], newMasterMillis, true],
+    [
+      "not right after the master's first response, because the previous list may be incomplete too",
+      [[], []],
+      300,
+      false,
+    ],
     ["though it is empty, a second later", [[], []], newMasterMillis, true],
     ["never alone", [[listed("a")]], establishedMasterMillis, false],
     [
@@ -249,7 +254,7 @@ describe("a job list is trusted", () => {
     ],
     ["even if a job was added", [[listed("a")], [listed("a"), listed("b")]], establishedMasterMillis, true],
     [
-      "not so while the master may still be finding them",
+      "not while the master may still be discovering jobs",
       [[listed("a")], [listed("a"), listed("b")]],
       newMasterMillis,
       false,

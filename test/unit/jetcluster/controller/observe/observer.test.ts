@@ -37,9 +37,9 @@ function clusterWithConditions(
 }
 
 test.each<[string, JetCluster, boolean]>([
-  ["the last pass found nothing to do", clusterWithConditions("False", "False"), true],
+  ["the last reconcile found nothing to do", clusterWithConditions("False", "False"), true],
   ["the spec was edited since", clusterWithConditions("False", "False", 0), false],
-  ["something is under way", clusterWithConditions("True", "False"), false],
+  ["an operation is in progress", clusterWithConditions("True", "False"), false],
   [
     "a step is refused: an acceptance may let it begin without an edit of the spec",
     clusterWithConditions("False", "True"),

@@ -181,7 +181,7 @@ describe("snapshot checks", () => {
   });
 
   test.each<[string, Answer<SnapshotCheck>, unknown]>([
-    ["why nothing could be compared", unknown("NoAnswer", "closed"), naming("NoAnswer: closed")],
+    ["the reason why the comparison failed", unknown("NoAnswer", "closed"), naming("NoAnswer: closed")],
     ["that counts are missing when more was stored than emitted", found(90, 100), expect.any(String)],
   ])("reports %s", async (_, response, why) => {
     const snapshots = createSource();
@@ -225,8 +225,8 @@ describe("snapshot checks", () => {
   });
 
   test.each<[string, () => void]>([
-    ["a cluster that is gone", () => states.delete("shop/orders")],
-    ["an operator that ends", () => states.clear()],
+    ["a deleted cluster", () => states.delete("shop/orders")],
+    ["an operator that shuts down", () => states.clear()],
   ])("releases everything for %s", async (_, cleanUp) => {
     const snapshots = createSource();
     snapshots.observe(states.get("shop/orders"), singleMember, [checkRequest("a", 1_900)]);

@@ -78,7 +78,7 @@ test("explains a missing pod with the StatefulSet's events, and reads them at mo
 });
 
 test.each<[string, readonly CoreV1Event[] | Error]>([
-  ["a pod that was made since then", [failedCreate("01"), successfulCreate("02")]],
+  ["a pod that was created since then", [failedCreate("01"), successfulCreate("02")]],
   ["another pod's events", [failedCreate("01", "orders-1")]],
   ["events that may not be read", apiError("GET events", 403, { reason: "Forbidden" })],
 ])("reports nothing for %s", async (_, events) => {

@@ -42,7 +42,7 @@ describe("reading a ledger", () => {
     ["not JSON", "{", "damaged"],
     ["another shape", '{"v":1}', "damaged"],
     ["an epoch that is text", JSON.stringify({ ...formedLedger(3), epoch: "4" }), "damaged"],
-    ["Q below one", JSON.stringify({ ...formedLedger(3), quorumBase: 0 }), "damaged"],
+    ["a quorum base below one", JSON.stringify({ ...formedLedger(3), quorumBase: 0 }), "damaged"],
     ["a newer version, regardless of its other fields", '{"v":3,"epoch":"x"}', "tooNew"],
     ["JSON null", "null", "damaged"],
     [
@@ -96,7 +96,7 @@ describe("transitions", () => {
   });
 
   test.each([
-    ["a growth raises Q in its own write", scalingUp, 5],
+    ["a scale-up raises the quorum base in the same write", scalingUp, 5],
     ["a growth below Q leaves it", recordMembershipChange(formedLedger(3, { quorumBase: 7 }), { replicas: 5 }, at), 7],
     ["a finished growth keeps Q", finishOperation(scalingUp, 5, at), 5],
     ["taking back a pod keeps Q", revertedTo(4), 5],
@@ -108,18 +108,22 @@ describe("transitions", () => {
     ],
     ["forming more raises Q", resizeBootstrap(first, 5, at), 5],
     [
-      "the first forming that ends sets Q to the members seen",
+      "the end of the first bootstrap sets the quorum base to the observed members",
       finishOperation(resizeBootstrap(openLedger({ uid: "u", version: "v", size: 5, at }), 3, at), 3, at),
       3,
     ],
-    ["a withdrawal that ends sets Q to the members kept", finishOperation(revertedTo(4), 4, at), 4],
+    [
+      "the end of a reverted scale-up sets the quorum base to the remaining members",
+      finishOperation(revertedTo(4), 4, at),
+      4,
+    ],
     [
       "a recreated cluster never has less than was recorded",
       reopenLedger({ size: 3, quorumBase: 7, epoch: 0, version: "5.7.0" }, { uid: "u", at }),
       7,
     ],
     [
-      "nor less than its size",
+      "a recreated cluster never has less than its size",
       reopenLedger({ size: 5, quorumBase: 3, epoch: 0, version: "5.7.0" }, { uid: "u", at }),
       5,
     ],

@@ -39,7 +39,7 @@ describe("for a cluster that is saved to an archive", () => {
   const archived = installation(rendered, { spec: { losslessRestart, network: { clients } }, clientAccess: "closed" });
 
   test.each([
-    ["members are reached by who saves and restores", "member", 5701, [...members, "archive pod"]],
+    ["the archive pod can reach the members", "member", 5701, [...members, "archive pod"]],
     ["only the operator can query its progress", "archive pod", 8081, ["operator"]],
     ["no other port of its pod is reachable", "archive pod", 8080, []],
   ])("%s", (_, target, port, expected) => {
