@@ -102,7 +102,7 @@ test.each<[string, ClaimRecord, Case, unknown[]]>([
   ["of another cluster name stays", { ...stoppedRecord, uid: "old", clusterName: "other" }, archiving, []],
   ["of a predecessor that was stopped with it stays", { ...stoppedRecord, uid: "old" }, archiving, []],
   [
-    "is taken over where this cluster came from it",
+    "is adopted if this cluster was recreated from it",
     { ...stoppedRecord, uid: "old" },
     { ...archiving, ledger: formedLedger(3, { archive: savedArchive }) },
     [["cluster-uid", 4, 0]],
@@ -114,13 +114,13 @@ test.each<[string, ClaimRecord, Case, unknown[]]>([
     [["cluster-uid", undefined, 0]],
   ],
   [
-    "of our own is ours, also when another mode came in between",
+    "stays with this cluster, even after an interval in another mode",
     stoppedRecord,
     archiving,
     [["cluster-uid", undefined, 0]],
   ],
   [
-    "and is kept true in another mode",
+    "is kept up to date in another mode",
     stoppedRecord,
     { size: 3, spec: {}, ledger: formedLedger(3, { archive: savedArchive }) },
     [["cluster-uid", 4, 0]],
