@@ -103,7 +103,7 @@ const withoutUnusedModels: Plugin = {
 
 /**
  * KubeConfig imports the dependencies of its generated clients and of SOCKS proxies. Neither is used (see
- * src/kube/client/connection.ts), and they would take a quarter of the operator's heap.
+ * src/kube/client/connection-pool.ts), and they would take a quarter of the operator's heap.
  */
 const withoutUnusedTransports: Plugin = {
   name: "without unused transports",

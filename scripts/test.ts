@@ -1,6 +1,6 @@
 /**
- * `npm test` and the other test commands. The stages run in order, the cheap ones first, until one fails. Every run writes a
- * report, prints its slowest files, and ends with a line that counts the tests.
+ * `npm test` and the other test commands. The stages run in order, the cheap ones first, until one fails. Every run
+ * writes a report, prints its slowest files, and ends with a line that counts the tests.
  */
 import process from "node:process";
 import { canInstallPackages } from "../test/cluster/packages.ts";

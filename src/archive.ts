@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
-import { runCommand } from "./archive/command/command.ts";
+import { runCommand } from "./archive/command/inspect-volume.ts";
 import { isJobCommand } from "./archive/job/arguments.ts";
-import { runArchiveJob } from "./archive/job/run.ts";
+import { runArchiveJob } from "./archive/job/run-archive-job.ts";
 
 const output = {
   print: (text: string) => process.stdout.write(text),

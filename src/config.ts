@@ -6,7 +6,7 @@ import {
   type OptionValues,
   options,
   type Peer,
-} from "./config/options.ts";
+} from "./config/operator-flag-definitions.ts";
 
 /** The operator's startup configuration, validated once and then frozen. Durations are in milliseconds. */
 export interface Config {

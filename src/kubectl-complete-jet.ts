@@ -1,5 +1,5 @@
 import { runPlugin } from "./cli/main.ts";
-import { processTerminal } from "./cli/process-terminal.ts";
+import { processTerminal } from "./cli/stdio-terminal.ts";
 
 /**
  * The shell completion entry point. kubectl runs it as `kubectl_complete-jet` with the arguments after `kubectl jet`,

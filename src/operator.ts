@@ -1,4 +1,4 @@
-import { jetClusterController } from "./jetcluster/controller/definition.ts";
+import { jetClusterController } from "./jetcluster/controller/register-with-manager.ts";
 import { createManager, type Manager, type ManagerOptions } from "./runtime/manager.ts";
 
 /** Creates the manager with all controllers of the operator. */

@@ -2,7 +2,7 @@ import type { ChildProcess } from "node:child_process";
 import { join } from "node:path";
 import process from "node:process";
 import type { V1Container } from "@kubernetes/client-node";
-import type { ArchiveJobResult } from "../../src/archive/job/result.ts";
+import type { ArchiveJobResult } from "../../src/archive/job/build-job-result.ts";
 import { type ArchiveTask, archiveJob } from "../../src/jetcluster/core/desired/archive/archive-job.ts";
 import { operatorImageConfig } from "../../test/images/operator.ts";
 import { desiredContext } from "../../test/unit/jetcluster/core/desired/desired-fixture.ts";

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { streamCounts } from "../../src/archive/job/concurrency.ts";
+import { streamCounts } from "../../src/archive/job/concurrency-limits.ts";
 import { clusterName } from "../../test/integration/engine/members.ts";
 import { type JobRun, runArchiveJob } from "./archive-job.ts";
 import type { ArchiveResults, BenchTask, Round } from "./archive-results.ts";

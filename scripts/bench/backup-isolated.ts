@@ -4,7 +4,7 @@ import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
-import { streamCounts } from "../../src/archive/job/concurrency.ts";
+import { streamCounts } from "../../src/archive/job/concurrency-limits.ts";
 import { run } from "../../test/cluster/run.ts";
 import { clusterName } from "../../test/integration/engine/members.ts";
 import { type JobRun, type LiveBackupOptions, runArchiveJob } from "./archive-job.ts";

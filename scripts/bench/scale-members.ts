@@ -1,5 +1,5 @@
 import { createServer, type Socket } from "node:net";
-import { longField } from "../../src/engine/protocol/fields.ts";
+import { longField } from "../../src/engine/protocol/message-field-codec.ts";
 import { serveClient } from "../../test/fake-enterprise/client-protocol.ts";
 import { type Job, newFacts } from "../../test/fake-enterprise/facts.ts";
 import { readProtocolHeader } from "../../test/fake-enterprise/listener.ts";

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
-import { port } from "../../src/api/jetcluster/names.ts";
+import { port } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { up } from "../../test/cluster/cluster.ts";
 import { healNetwork, splitNetwork } from "../../test/cluster/network-split.ts";
 import { until } from "../../test/cluster/run.ts";

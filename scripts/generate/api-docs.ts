@@ -1,4 +1,4 @@
-import type { KindDescriptor } from "../../src/api/common/descriptor.ts";
+import type { KindDescriptor } from "../../src/api/common/kind-descriptor-types.ts";
 import { kindDescriptors } from "../../src/api/kinds.ts";
 import { objectSchema } from "./crd.ts";
 import type { Output } from "./output.ts";

@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
 import { z } from "zod";
-import type { KindDescriptor } from "../../src/api/common/descriptor.ts";
-import { group } from "../../src/api/common/kind.ts";
+import { group } from "../../src/api/common/api-group-and-kind-names.ts";
+import type { KindDescriptor } from "../../src/api/common/kind-descriptor-types.ts";
 import { kindDescriptors } from "../../src/api/kinds.ts";
 import type { Output } from "./output.ts";
 import { type JsonSchema, type Structural, structural } from "./structural.ts";

@@ -1,6 +1,6 @@
 /**
- * Some generated files need Java or Helm. To check them with Node alone, `npm run generate` records one digest over each
- * file and its inputs. An integration test generates them with the real tools and compares the content.
+ * Some generated files need Java or Helm. To check them with Node alone, `npm run generate` records one digest over
+ * each file and its inputs. An integration test generates them with the real tools and compares the content.
  */
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";

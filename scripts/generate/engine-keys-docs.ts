@@ -1,9 +1,9 @@
-import { hazelcastKeys } from "../../src/api/jetcluster/engine-keys/hazelcast.ts";
-import { hazelcastJetKeys } from "../../src/api/jetcluster/engine-keys/hazelcast-jet.ts";
-import type { FullRestartPolicy, KeyTable } from "../../src/api/jetcluster/engine-keys/key-policy.ts";
-import { listOwnedKeys } from "../../src/api/jetcluster/engine-keys/lookup.ts";
-import { acceptedText } from "../../src/api/jetcluster/engine-keys/owned-key-schema.ts";
-import { newestKnownMinorVersion } from "../../src/api/jetcluster/engine-keys/unknown-keys.ts";
+import { hazelcastJetKeys } from "../../src/api/jetcluster/engine-keys/hazelcast-jet-yaml-key-policies.ts";
+import { hazelcastKeys } from "../../src/api/jetcluster/engine-keys/hazelcast-yaml-key-policies.ts";
+import type { FullRestartPolicy, KeyTable } from "../../src/api/jetcluster/engine-keys/key-change-policy-types.ts";
+import { listOwnedKeys } from "../../src/api/jetcluster/engine-keys/look-up-key-policy.ts";
+import { acceptedText } from "../../src/api/jetcluster/engine-keys/managed-key-schema.ts";
+import { newestKnownMinorVersion } from "../../src/api/jetcluster/engine-keys/reject-unknown-keys.ts";
 import type { Output } from "./output.ts";
 
 interface Row {

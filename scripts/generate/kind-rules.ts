@@ -1,7 +1,7 @@
 /** Generates the chart's RBAC rules for the operator's own kinds. The rules for built-in kinds are in `_rules.tpl`. */
 
-import type { KindDescriptor } from "../../src/api/common/descriptor.ts";
-import { group } from "../../src/api/common/kind.ts";
+import { group } from "../../src/api/common/api-group-and-kind-names.ts";
+import type { KindDescriptor } from "../../src/api/common/kind-descriptor-types.ts";
 import { kindDescriptors } from "../../src/api/kinds.ts";
 import type { Output } from "./output.ts";
 

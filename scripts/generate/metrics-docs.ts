@@ -1,6 +1,6 @@
 import { Registry } from "prom-client";
 import { createClusterMetrics } from "../../src/jetcluster/metrics/cluster-metrics.ts";
-import { createMetrics } from "../../src/observability/metrics.ts";
+import { createMetrics } from "../../src/observability/register-shared-metrics.ts";
 import type { Output } from "./output.ts";
 
 interface Definition {

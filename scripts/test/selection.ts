@@ -22,8 +22,8 @@ export interface SelectedPart {
 }
 
 /**
- * Selects what to run from the arguments of a task. An argument is the name of a part, or the path of a test file or folder.
- * Files that are selected by path run whatever their tier. Without arguments, the whole task runs.
+ * Selects what to run from the arguments of a task. An argument is the name of a part, or the path of a test file or
+ * folder. Files that are selected by path run whatever their tier. Without arguments, the whole task runs.
  * @throws Error for an argument that selects nothing.
  */
 export function select(task: Task, argv: readonly string[]): SelectedPart[] {

@@ -51,7 +51,8 @@ async function runVitest(suite: Suite, options: SuiteOptions): Promise<SuiteRun>
     }).then(() => undefined, asStageFailure);
     const { ended, files } = readReport(report);
     if (!ended) return { files, failure: failure ?? new StageFailed(`${suite}: the tests did not run to their end`) };
-    // The caller reports failed tests. Vitest also fails for errors that belong to no test, such as an unhandled rejection.
+    // The caller reports failed tests. Vitest also fails for errors that belong to no test, such as an unhandled
+    // rejection.
     return { files, failure: countTests(files).failed === 0 ? failure : undefined };
   } finally {
     rmSync(directory, { recursive: true, force: true });

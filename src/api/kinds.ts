@@ -1,5 +1,5 @@
-import type { KindDescriptor } from "./common/descriptor.ts";
-import { jetClusterDescriptor } from "./jetcluster/descriptor.ts";
+import type { KindDescriptor } from "./common/kind-descriptor-types.ts";
+import { jetClusterDescriptor } from "./jetcluster/crd-descriptor.ts";
 
 /** Every kind that the operator serves. The generators in scripts/generate loop over this list. */
 export const kindDescriptors: readonly KindDescriptor[] = [jetClusterDescriptor];

@@ -1,8 +1,8 @@
 import { parseArgs } from "node:util";
-import { refersToKind } from "../api/common/kind.ts";
-import { maxNameLength, namePattern } from "../api/common/limits.ts";
-import { jetClusterKind } from "../api/jetcluster/names.ts";
-import type { Command, Option, Options } from "./command.ts";
+import { refersToKind } from "../api/common/api-group-and-kind-names.ts";
+import { maxNameLength, namePattern } from "../api/common/validation-limits.ts";
+import { jetClusterKind } from "../api/jetcluster/labels-annotations-and-names.ts";
+import type { Command, Option, Options } from "./command-definition.ts";
 import { UsageError } from "./errors.ts";
 
 const targetOptions = {

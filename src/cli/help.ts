@@ -1,5 +1,5 @@
 import { commandOptions } from "./arguments.ts";
-import type { Command, Option, Positional } from "./command.ts";
+import type { Command, Option, Positional } from "./command-definition.ts";
 
 /** Shown at the end of the plugin's help and of docs/kubectl-jet.md. */
 export const exitCodes = [

@@ -1,16 +1,16 @@
 import { operatorVersion } from "../config/version.ts";
 import { ApiError, TransportError } from "../kube/errors.ts";
-import { printableText } from "../terminal/printable.ts";
+import { printableText } from "../terminal/escape-control-characters.ts";
+import { openSession, type Session, type Target } from "./api-server-session.ts";
 import { checkNamespace, checkOutput, type ParsedArguments, parseArguments } from "./arguments.ts";
-import { apiErrorMessage } from "./clusters.ts";
-import type { Command } from "./command.ts";
+import type { Command } from "./command-definition.ts";
 import { commands } from "./command-list.ts";
 import { Refused, UsageError } from "./errors.ts";
+import { apiErrorMessage } from "./fetch-clusters.ts";
 import { formatCommandHelp, formatOverviewHelp } from "./help.ts";
 import { type Environment, readKubeConfig } from "./kubeconfig.ts";
-import { openSession, type Session, type Target } from "./session.ts";
-import { completeArguments, formatCompletion } from "./shell-completion.ts";
-import type { Terminal } from "./terminal.ts";
+import { completeArguments, formatCompletion } from "./shell-completion-candidates.ts";
+import type { Terminal } from "./terminal-output-formatting.ts";
 
 export interface CliContext {
   readonly terminal: Terminal;

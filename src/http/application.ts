@@ -1,7 +1,8 @@
 import express, { type ErrorRequestHandler, type Express, type RequestHandler, type Response } from "express";
 
 /**
- * Creates an Express application that serves GET and HEAD requests for exactly the given paths, in plain text by default.
+ * Creates an Express application that serves GET and HEAD requests for exactly the given paths, in plain text by
+ * default.
  * @param onError receives the errors of handlers. The client sees only status 500.
  */
 export function application(

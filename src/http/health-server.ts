@@ -1,7 +1,7 @@
 import type { RequestHandler } from "express";
 import { application } from "./application.ts";
-import type { HealthCheck, HealthChecks } from "./health.ts";
-import { type HttpListener, type ListenAddress, listen } from "./listener.ts";
+import type { HealthCheck, HealthChecks } from "./liveness-and-readiness-checks.ts";
+import { type HttpListener, type ListenAddress, listen } from "./start-http-server.ts";
 
 /**
  * Serves `/healthz` and `/readyz`. The response is 200 `ok`, or 503 with the failed checks in the API server's format

@@ -1,7 +1,7 @@
 import type { RequestHandler } from "express";
 import type { StreamingRegistry } from "../observability/high-cardinality-gauge.ts";
 import { application } from "./application.ts";
-import { type HttpListener, type ListenAddress, listen } from "./listener.ts";
+import { type HttpListener, type ListenAddress, listen } from "./start-http-server.ts";
 
 /**
  * Serves `/metrics` in the Prometheus text format. There is no authentication, because the chart's NetworkPolicy

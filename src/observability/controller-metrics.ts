@@ -1,5 +1,5 @@
 import { Counter, Gauge, Histogram, type Registry } from "prom-client";
-import type { ControllerObserver } from "../kube/queue/controller.ts";
+import type { ControllerObserver } from "../kube/queue/reconcile-workers.ts";
 import { createWorkqueueMetrics, type UnfinishedWork } from "./workqueue-metrics.ts";
 
 const results = ["success", "requeue_after", "error", "conflict"] as const;

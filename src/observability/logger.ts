@@ -1,13 +1,13 @@
 import { randomUUID } from "node:crypto";
 import { createLogger as createWinston, format, transports, type Logger as Winston } from "winston";
-import { redact, redactText } from "./redaction.ts";
+import { redact, redactText } from "./redact-log-values.ts";
 
 type Level = "error" | "warn" | "info" | "debug";
 type Fields = Readonly<Record<string, unknown>>;
 
 /**
  * Writes one line for each call and never throws. Secrets are masked and long values are truncated
- * (src/observability/redaction.ts).
+ * (src/observability/redact-log-values.ts).
  */
 export interface Logger {
   error(message: string, fields?: Fields): void;

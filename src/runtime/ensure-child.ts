@@ -1,9 +1,10 @@
 /** Creates, updates and deletes one child of a reconciled object, without ever taking over a foreign object. */
-import type { Applier } from "../kube/client/apply.ts";
+
 import type { KubeClient, ObjectRef } from "../kube/client/client.ts";
-import type { FullyOwnedPaths } from "../kube/client/owned-fields.ts";
+import type { FullyOwnedPaths } from "../kube/client/compare-owned-fields.ts";
+import type { Applier } from "../kube/client/server-side-apply.ts";
 import { ConflictError, NotFoundError } from "../kube/errors.ts";
-import type { KubeObject } from "../kube/objects.ts";
+import type { KubeObject } from "../kube/resource-types.ts";
 
 /** The reconciled object whose children are written. */
 export interface ChildOwner {

@@ -3,7 +3,7 @@
  * changing a recreated object or overwriting the change of another controller.
  */
 import type { JsonPatchOperation } from "../kube/client/client.ts";
-import type { KubeObject } from "../kube/objects.ts";
+import type { KubeObject } from "../kube/resource-types.ts";
 
 export function addFinalizerPatch({ metadata }: KubeObject, finalizer: string): JsonPatchOperation[] {
   return replaceFinalizers(metadata, [...(metadata.finalizers ?? []), finalizer]);

@@ -9,15 +9,15 @@ import type { Config } from "../config.ts";
 import type { Informer } from "../kube/cache/informer.ts";
 import type { ReflectorObserver } from "../kube/cache/reflector.ts";
 import { createKubeClient, type KubeClient } from "../kube/client/client.ts";
-import { parseWithoutManagedFields } from "../kube/client/managed-fields.ts";
-import { guardWrites } from "../kube/client/write-guard.ts";
+import { guardWrites } from "../kube/client/leader-only-writes.ts";
+import { parseWithoutManagedFields } from "../kube/client/parse-without-managed-fields.ts";
 import { createEventRecorder, type EventRecorder } from "../kube/events/recorder.ts";
 import { createLeaderElection, type LeaderElection } from "../kube/leader/leader-election.ts";
-import { resources } from "../kube/objects.ts";
-import { type Controller, createController, type Reconcile } from "../kube/queue/controller.ts";
+import { type Controller, createController, type Reconcile } from "../kube/queue/reconcile-workers.ts";
+import { resources } from "../kube/resource-types.ts";
+import { logReflectors } from "../observability/log-watch-failures.ts";
 import type { Logger } from "../observability/logger.ts";
-import { createMetrics, type Metrics } from "../observability/metrics.ts";
-import { logReflectors } from "../observability/reflector-log.ts";
+import { createMetrics, type Metrics } from "../observability/register-shared-metrics.ts";
 import { createSharedInformers, type SharedInformers } from "./shared-informers.ts";
 
 export interface ManagerOptions {

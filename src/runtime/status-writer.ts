@@ -1,8 +1,8 @@
 /** Writes the status of a custom resource, and recognizes the watch events that these writes cause. */
 import type { KubeClient } from "../kube/client/client.ts";
-import { apiVersionOf, type KubeObject, type Resource } from "../kube/objects.ts";
+import { apiVersionOf, type KubeObject, type Resource } from "../kube/resource-types.ts";
 import { sameJson } from "../lib/same-json.ts";
-import type { WriteTracker } from "./rejected-writes.ts";
+import type { WriteTracker } from "./rejected-write-backoff.ts";
 
 interface WithStatus extends KubeObject {
   readonly status?: object | undefined;

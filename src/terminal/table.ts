@@ -1,5 +1,5 @@
 import stringWidth from "string-width";
-import { wrap } from "./wrap.ts";
+import { wrap } from "./word-wrap.ts";
 
 /** Plain or colored text. Color codes do not count toward the column width. */
 export type Cell = string | { readonly text: string; paint(text: string): string };

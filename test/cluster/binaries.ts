@@ -60,10 +60,14 @@ const programs = {
 
 export type ProgramName = keyof typeof programs;
 
-/** The small programs share one conda environment, because each call of micromamba spends seconds on the package index. */
+/**
+ * The small programs share one conda environment, because each call of micromamba spends seconds on the package index.
+ */
 const toolPackages = ["etcd=3.4.16", "coredns=1.8.4", "kubernetes-helm=3.19.0"];
 
-/** Installs the programs from conda-forge, or builds them if micromamba is missing. Later runs find them in the cache. */
+/**
+ * Installs the programs from conda-forge, or builds them if micromamba is missing. Later runs find them in the cache.
+ */
 export async function ensureBinaries(
   names: readonly ProgramName[],
   progress: Progress,

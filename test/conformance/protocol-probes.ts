@@ -1,6 +1,6 @@
-import type { Answer } from "../../src/engine/answer.ts";
+import type { Answer } from "../../src/engine/known-or-unknown.ts";
+import { withSession } from "../../src/engine/protocol/authenticated-session.ts";
 import type { Message } from "../../src/engine/protocol/message.ts";
-import { withSession } from "../../src/engine/protocol/session.ts";
 import {
   type Behavior,
   findJob,

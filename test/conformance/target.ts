@@ -1,7 +1,7 @@
 import { request } from "node:http";
-import { podOrLoopbackAddresses } from "../../src/engine/addresses.ts";
-import type { Answer } from "../../src/engine/answer.ts";
+import { podOrLoopbackAddresses } from "../../src/engine/allowed-address-policy.ts";
 import { createEngineJobs, type JobStatus } from "../../src/engine/jobs/client.ts";
+import type { Answer } from "../../src/engine/known-or-unknown.ts";
 import { createEngineRest, type MemberAddress, type MemberView } from "../../src/engine/rest/client.ts";
 
 /** The running cluster under test. It must be ACTIVE and safe, and all its members must be listed. */

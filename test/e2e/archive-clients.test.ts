@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
-import { port } from "../../src/api/jetcluster/names.ts";
+import { port } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { until } from "../cluster/run.ts";
 import { archiveModeSpec, cleanCluster, nextReader } from "./archived-clusters.ts";

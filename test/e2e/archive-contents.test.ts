@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { port } from "../../src/api/jetcluster/names.ts";
+import { port } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { restartDaemons } from "../cluster/bring-up.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { until } from "../cluster/run.ts";

@@ -1,9 +1,9 @@
 import process from "node:process";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
-import { label, port } from "../../src/api/jetcluster/names.ts";
-import { listGenerations } from "../../src/archive/volume/generations.ts";
-import { verifyGeneration } from "../../src/archive/volume/verify.ts";
+import { label, port } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { listGenerations } from "../../src/archive/volume/generation-directories.ts";
+import { verifyGeneration } from "../../src/archive/volume/verify-generation-files.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { PermanentFailure, until } from "../cluster/run.ts";
 import { ensureImage } from "../images/images.ts";

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { annotation, label } from "../../src/api/jetcluster/names.ts";
+import { annotation, label } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { JetClusterStatus } from "../../src/api/jetcluster/status.ts";
-import { readLedger } from "../../src/jetcluster/core/ledger/annotation.ts";
 import type { Ledger } from "../../src/jetcluster/core/ledger/ledger.ts";
+import { readLedger } from "../../src/jetcluster/core/ledger/ledger-annotation.ts";
 import { ApiError, type KubeObject, type Watch, watch } from "../cluster/kube-watch.ts";
 import { PermanentFailure } from "../cluster/run.ts";
 import type { Victim } from "./archive-killing.ts";

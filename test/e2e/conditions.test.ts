@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, test } from "vitest";
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
-import { port } from "../../src/api/jetcluster/names.ts";
+import { port } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { healNetwork, splitNetwork } from "../cluster/network-split.ts";
 import { until } from "../cluster/run.ts";

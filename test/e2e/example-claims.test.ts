@@ -39,7 +39,9 @@ let cluster: TestedCluster;
 let client: EngineClient;
 let progress: JobProgress;
 
-/** The example's spec without what this machine cannot provide: its resources, its bucket and a node for each member. */
+/**
+ * The example's spec without what this machine cannot provide: its resources, its bucket and a node for each member.
+ */
 function exampleSpec(file: string, more: JetClusterSpecInput = {}): JetClusterSpecInput {
   const { backup: _, scheduling: __, ...spec } = parseAllDocuments(read(`examples/${file}`))[0]?.toJS().spec ?? {};
   const { replicas: ___, losslessRestart: ____, ...small } = smallSpec(newestEngine);

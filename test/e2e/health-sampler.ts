@@ -1,4 +1,4 @@
-import { port } from "../../src/api/jetcluster/names.ts";
+import { port } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { TestedCluster } from "./jet-clusters.ts";
 
 /** The health that one member reported at one point in time. */

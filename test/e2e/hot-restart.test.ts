@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { annotation } from "../../src/api/jetcluster/names.ts";
+import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { ApiError } from "../cluster/kube-watch.ts";
 import { until } from "../cluster/run.ts";

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
-import { annotation } from "../../src/api/jetcluster/names.ts";
+import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { connect, type KubeApi } from "../cluster/kube-watch.ts";
 import { deployPrometheus, type Prometheus } from "../cluster/prometheus.ts";

@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import type { V1Service } from "@kubernetes/client-node";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
-import { port } from "../../src/api/jetcluster/names.ts";
+import { port } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { clusterHost, down, up } from "../cluster/cluster.ts";
 import { type IpFamily, ipv6 } from "../cluster/ip-families.ts";
 import { until } from "../cluster/run.ts";

@@ -1,7 +1,7 @@
 import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFailed, test } from "vitest";
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
-import { annotation } from "../../src/api/jetcluster/names.ts";
+import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { nodePlans } from "../cluster/paths.ts";
 import { run, until } from "../cluster/run.ts";

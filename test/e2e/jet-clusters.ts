@@ -1,6 +1,6 @@
-import { group } from "../../src/api/common/kind.ts";
+import { group } from "../../src/api/common/api-group-and-kind-names.ts";
 import type { Condition, JetCluster, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
-import { jetClusterKind, label } from "../../src/api/jetcluster/names.ts";
+import { jetClusterKind, label } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { ApiError, connect, type KubeApi } from "../cluster/kube-watch.ts";
 import { until } from "../cluster/run.ts";

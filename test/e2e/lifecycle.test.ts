@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import type { JetCluster, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
-import { annotation, label } from "../../src/api/jetcluster/names.ts";
+import { annotation, label } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { up } from "../cluster/cluster.ts";
 import { until } from "../cluster/run.ts";
 import { readAuditedRequests } from "./api-requests.ts";

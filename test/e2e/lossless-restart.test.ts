@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
-import { annotation } from "../../src/api/jetcluster/names.ts";
-import { readLedger } from "../../src/jetcluster/core/ledger/annotation.ts";
+import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Ledger } from "../../src/jetcluster/core/ledger/ledger.ts";
+import { readLedger } from "../../src/jetcluster/core/ledger/ledger-annotation.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { restartComponent } from "../cluster/components.ts";
 import { watch } from "../cluster/kube-watch.ts";

@@ -1,6 +1,6 @@
 /**
- * The one test of `npm test` that runs on a real Kubernetes. It follows one cluster through its life, so each test depends on
- * the one before.
+ * The one test of `npm test` that runs on a real Kubernetes. It follows one cluster through its life, so each test
+ * depends on the one before.
  */
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";

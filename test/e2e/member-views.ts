@@ -1,4 +1,4 @@
-import { port } from "../../src/api/jetcluster/names.ts";
+import { port } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { KubeApi } from "../cluster/kube-watch.ts";
 
 /** One member's view of the cluster. */

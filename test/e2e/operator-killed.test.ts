@@ -1,7 +1,7 @@
 import process from "node:process";
 import { afterAll, beforeAll, expect, onTestFailed, test } from "vitest";
 import type { JetCluster, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
-import { annotation } from "../../src/api/jetcluster/names.ts";
+import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { createRandom } from "../sim/model/random.ts";
 import { type CountingJob, startCountingJob } from "./counting-job.ts";

@@ -1,7 +1,7 @@
 import type { V1Service } from "@kubernetes/client-node";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
-import { annotation, memberServiceName } from "../../src/api/jetcluster/names.ts";
+import { annotation, memberServiceName } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { up } from "../cluster/cluster.ts";
 import { provisionLoadBalancer } from "../cluster/load-balancers.ts";
 import { type OutsideHost, outsideHost } from "../cluster/outside.ts";

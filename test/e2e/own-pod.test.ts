@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
-import { annotation } from "../../src/api/jetcluster/names.ts";
+import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import * as firstRelease from "../fixtures/planners/f63df2d.mjs";
 import { naming } from "../naming.ts";
 import { nextReader } from "./archived-clusters.ts";

@@ -1,9 +1,9 @@
 import type { V1StatefulSet } from "@kubernetes/client-node";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFailed, test } from "vitest";
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
-import { memoryLimitVariable } from "../../src/jetcluster/core/desired/pod/heap.ts";
-import { passwdPart } from "../../src/jetcluster/core/desired/pod/passwd.ts";
-import { ownedFieldsDiffer } from "../../src/kube/client/owned-fields.ts";
+import { memoryLimitVariable } from "../../src/jetcluster/core/desired/pod/jvm-heap-size.ts";
+import { passwdPart } from "../../src/jetcluster/core/desired/pod/mount-etc-passwd.ts";
+import { ownedFieldsDiffer } from "../../src/kube/client/compare-owned-fields.ts";
 import { desiredContext } from "../unit/jetcluster/core/desired/desired-fixture.ts";
 import { serveJars } from "./jar-sources.ts";
 import { disposableSpec, type TestedCluster, testedCluster } from "./jet-clusters.ts";

@@ -1,5 +1,5 @@
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
-import { annotation } from "../../src/api/jetcluster/names.ts";
+import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { until } from "../cluster/run.ts";
 import { condition, type TestedCluster } from "./jet-clusters.ts";
 

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import type { V1Container, V1Pod } from "@kubernetes/client-node";
-import { label, managedBy } from "../../src/api/jetcluster/names.ts";
+import { label, managedBy } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { createCertificateAuthority } from "../cluster/authority.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { addresses, stateDirectory } from "../cluster/paths.ts";

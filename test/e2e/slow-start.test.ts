@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from "vitest";
-import { label } from "../../src/api/jetcluster/names.ts";
+import { label } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { until } from "../cluster/run.ts";
 import { testedEngines } from "./engines.ts";
 import { disposableSpec, testedCluster } from "./jet-clusters.ts";

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { JetCluster, JetClusterStatus } from "../../src/api/jetcluster/jet-cluster.ts";
-import { annotation, port } from "../../src/api/jetcluster/names.ts";
+import { annotation, port } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { restartComponent } from "../cluster/components.ts";
 import { watch } from "../cluster/kube-watch.ts";

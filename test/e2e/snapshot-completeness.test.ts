@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
-import { annotation, port } from "../../src/api/jetcluster/names.ts";
-import type { Answer } from "../../src/engine/answer.ts";
+import { annotation, port } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { createEngineJobs, type JobStatus } from "../../src/engine/jobs/client.ts";
+import type { Answer } from "../../src/engine/known-or-unknown.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { until } from "../cluster/run.ts";
 import { startClient } from "./clients.ts";

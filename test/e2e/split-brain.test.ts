@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import type { JetCluster, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
-import { annotation, port } from "../../src/api/jetcluster/names.ts";
+import { annotation, port } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { createEngineJobs } from "../../src/engine/jobs/client.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { healNetwork, splitNetwork } from "../cluster/network-split.ts";

@@ -1,9 +1,9 @@
 /** The subset of the Hazelcast client protocol that the fake member implements. */
 
 import type { Socket } from "node:net";
-import { type Field, intField, longField, uuidField } from "../../src/engine/protocol/fields.ts";
+import { partitionForKey } from "../../src/engine/protocol/hazelcast-serialization.ts";
 import type { Incoming } from "../../src/engine/protocol/message.ts";
-import { partitionForKey } from "../../src/engine/protocol/serialization.ts";
+import { type Field, intField, longField, uuidField } from "../../src/engine/protocol/message-field-codec.ts";
 import {
   membersReplyWithAddresses,
   type Reply,
@@ -60,7 +60,10 @@ const jobHandler =
   (member, request) =>
     reply(requireJob(member, request), member);
 
-/** Handlers by message type. See docs/decisions/0010 and src/engine/protocol/messages/cluster-and-jobs.ts for the message layouts. */
+/**
+ * Handlers by message type. See docs/decisions/0010 and src/engine/protocol/messages/cluster-and-jobs.ts for the
+ * message layouts.
+ */
 const handlers: ReadonlyMap<number, Handler> = new Map<number, Handler>([
   [0x000100, authenticate],
   // Ping.

@@ -1,16 +1,16 @@
-import { annotation } from "../../src/api/jetcluster/names.ts";
-import { withoutLegacyOperation } from "../../src/jetcluster/core/ledger/legacy-operation.ts";
+import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { withoutLegacyOperation } from "../../src/jetcluster/core/ledger/convert-legacy-operation.ts";
 import type { OperationRecord } from "../../src/jetcluster/core/ledger/operation.ts";
 import { enterStep } from "../../src/jetcluster/core/ledger/transitions.ts";
-import { archiveRunId } from "../../src/jetcluster/core/model/archive/archive.ts";
-import type { ArchiveJobFacts } from "../../src/jetcluster/core/model/archive/archive-facts.ts";
+import type { ArchiveJobFacts } from "../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
+import { archiveRunId } from "../../src/jetcluster/core/model/archive/build-archive-record.ts";
 import { clusterContext } from "../../src/jetcluster/core/model/cluster-context.ts";
-import { jobById } from "../../src/jetcluster/core/model/jobs/jobs.ts";
+import { jobById } from "../../src/jetcluster/core/model/jobs/job-status-queries.ts";
 import type { JobFacts, Observation } from "../../src/jetcluster/core/model/observation.ts";
-import { requiredAcceptValue, userAccepted } from "../../src/jetcluster/core/model/spec/acceptance.ts";
+import { requiredAcceptValue, userAccepted } from "../../src/jetcluster/core/model/spec/risk-acceptance-annotation.ts";
 import type { Step } from "../../src/jetcluster/core/plan/step/step.ts";
 import type { KubeClient } from "../../src/kube/client/client.ts";
-import { type KubeObject, resources } from "../../src/kube/objects.ts";
+import { type KubeObject, resources } from "../../src/kube/resource-types.ts";
 import { effectStep, type Mutant, mutateEffect, mutateLedger, mutateObservation, observedLedger } from "./mutants.ts";
 import type { Planner } from "./operator.ts";
 

@@ -1,6 +1,6 @@
-import { annotation } from "../../src/api/jetcluster/names.ts";
-import { jetClusterResource } from "../../src/api/jetcluster/resource.ts";
-import { resources } from "../../src/kube/objects.ts";
+import { jetClusterResource } from "../../src/api/jetcluster/group-version-resource.ts";
+import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { resources } from "../../src/kube/resource-types.ts";
 import { isArchivePod } from "./model/archive-pods.ts";
 import { changeState } from "./model/change-state.ts";
 import { runClientRound } from "./model/clients.ts";

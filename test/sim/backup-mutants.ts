@@ -1,4 +1,4 @@
-import type { ArchiveFacts } from "../../src/jetcluster/core/model/archive/archive-facts.ts";
+import type { ArchiveFacts } from "../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import type { Observation } from "../../src/jetcluster/core/model/observation.ts";
 import { type Mutant, mutateLedger, mutateObservation, observedLedger } from "./mutants.ts";
 

@@ -1,6 +1,6 @@
-import { annotation, label } from "../../src/api/jetcluster/names.ts";
-import { jetClusterResource } from "../../src/api/jetcluster/resource.ts";
-import { resources } from "../../src/kube/objects.ts";
+import { jetClusterResource } from "../../src/api/jetcluster/group-version-resource.ts";
+import { annotation, label } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { resources } from "../../src/kube/resource-types.ts";
 import { startJob } from "./model/cron-job-controller.ts";
 import { clusterName } from "./stored-cluster.ts";
 import type { UserAction } from "./user-actions.ts";

@@ -2,7 +2,7 @@ import type { Observation } from "../../src/jetcluster/core/model/observation.ts
 import { waitFor } from "../../src/jetcluster/core/plan/step/step.ts";
 import type { JsonPatchOperation, KubeClient } from "../../src/kube/client/client.ts";
 import { apiError, ForbiddenError } from "../../src/kube/errors.ts";
-import type { KubeObject } from "../../src/kube/objects.ts";
+import type { KubeObject } from "../../src/kube/resource-types.ts";
 import { type Mutant, mutateEffect, mutateObservation, observedLedger, withoutLastCheck } from "./mutants.ts";
 import type { Planner } from "./operator.ts";
 

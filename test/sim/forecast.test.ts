@@ -1,8 +1,11 @@
 import { describe, expect, test } from "vitest";
 import type { JetCluster, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
+import {
+  buildInitialObservation,
+  type ClusterObjects,
+} from "../../src/jetcluster/core/forecast/build-initial-observation.ts";
 import { type Forecast, forecast } from "../../src/jetcluster/core/forecast/forecast.ts";
-import { buildInitialObservation, type ClusterObjects } from "../../src/jetcluster/core/forecast/initial-state.ts";
-import { resources } from "../../src/kube/objects.ts";
+import { resources } from "../../src/kube/resource-types.ts";
 import { noFaults } from "./faults.ts";
 import { checkLiveness } from "./liveness.ts";
 import type { Commit } from "./model/api-server.ts";

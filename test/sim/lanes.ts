@@ -110,8 +110,8 @@ export async function stormLane(firstSeed: number, seeds: number): Promise<Lane>
 }
 
 /**
- * Runs the mutant's workloads until the invariant that it names detects it. The other invariants are turned off, because a
- * schedule ends at its first violation. A schedule that also fails without the mutation proves nothing.
+ * Runs the mutant's workloads until the invariant that it names detects it. The other invariants are turned off,
+ * because a schedule ends at its first violation. A schedule that also fails without the mutation proves nothing.
  * @returns the invariants that reported a violation; the liveness checks always run and may be among them.
  */
 export async function detectMutant(mutant: Mutant, rounds: number): Promise<string[]> {

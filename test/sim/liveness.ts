@@ -1,6 +1,6 @@
 import { majorityOf } from "../../src/jetcluster/core/model/membership/quorum.ts";
-import { desiredReplicas } from "../../src/jetcluster/core/model/spec/replicas.ts";
-import { resources } from "../../src/kube/objects.ts";
+import { desiredReplicas } from "../../src/jetcluster/core/model/spec/desired-and-current-replicas.ts";
+import { resources } from "../../src/kube/resource-types.ts";
 import { archiveProblem } from "./archive-liveness.ts";
 import { byOperator } from "./invariants/invariant.ts";
 import { finishedConditionType } from "./model/job-controller.ts";

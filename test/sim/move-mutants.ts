@@ -1,6 +1,6 @@
-import { annotation } from "../../src/api/jetcluster/names.ts";
-import { requiredAcceptValue } from "../../src/jetcluster/core/model/spec/acceptance.ts";
+import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { engineCapabilities } from "../../src/jetcluster/core/model/spec/engine-capabilities.ts";
+import { requiredAcceptValue } from "../../src/jetcluster/core/model/spec/risk-acceptance-annotation.ts";
 import { type Mutant, mutateEffect, mutateLedger, mutateObservation, observedLedger } from "./mutants.ts";
 
 /** Mutants for upgrades to another minor version of the engine, and for new clusters restored from a bucket. */

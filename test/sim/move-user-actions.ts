@@ -1,5 +1,5 @@
-import { annotation } from "../../src/api/jetcluster/names.ts";
-import { jetClusterResource } from "../../src/api/jetcluster/resource.ts";
+import { jetClusterResource } from "../../src/api/jetcluster/group-version-resource.ts";
+import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { exportedSnapshotMapName } from "./model/engine-versions.ts";
 import { clusterName } from "./stored-cluster.ts";
 import type { World } from "./world.ts";

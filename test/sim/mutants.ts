@@ -1,9 +1,9 @@
-import type { Ledger, WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
 import {
   currentOperation,
   withLegacyOperation,
   withoutLegacyOperation,
-} from "../../src/jetcluster/core/ledger/legacy-operation.ts";
+} from "../../src/jetcluster/core/ledger/convert-legacy-operation.ts";
+import type { Ledger, WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
 import { recordMembershipChange } from "../../src/jetcluster/core/ledger/transitions.ts";
 import { clusterContext } from "../../src/jetcluster/core/model/cluster-context.ts";
 import type { JobFacts, KnownMember, MemberFacts, Observation } from "../../src/jetcluster/core/model/observation.ts";

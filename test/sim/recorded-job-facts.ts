@@ -1,7 +1,7 @@
+import { jetClusterResource } from "../../src/api/jetcluster/group-version-resource.ts";
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
-import { jetClusterResource } from "../../src/api/jetcluster/resource.ts";
 import type { WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
-import { resources } from "../../src/kube/objects.ts";
+import { resources } from "../../src/kube/resource-types.ts";
 import type { Commit } from "./model/api-server.ts";
 
 import { storedLedger } from "./stored-cluster.ts";

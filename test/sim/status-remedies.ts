@@ -1,4 +1,4 @@
-import { resources } from "../../src/kube/objects.ts";
+import { resources } from "../../src/kube/resource-types.ts";
 import { acceptArchive } from "./archive-user-actions.ts";
 import { changeState } from "./model/change-state.ts";
 import { specReplicas } from "./model/stateful-set-controller.ts";

@@ -1,7 +1,7 @@
-import { annotation } from "../../src/api/jetcluster/names.ts";
-import { readLedger } from "../../src/jetcluster/core/ledger/annotation.ts";
+import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { withLegacyOperation } from "../../src/jetcluster/core/ledger/convert-legacy-operation.ts";
 import type { WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
-import { withLegacyOperation } from "../../src/jetcluster/core/ledger/legacy-operation.ts";
+import { readLedger } from "../../src/jetcluster/core/ledger/ledger-annotation.ts";
 import type { StoredObject } from "./model/api-server.ts";
 
 export const clusterName = "c";

@@ -3,7 +3,7 @@
  * must converge.
  */
 
-import { resources } from "../../src/kube/objects.ts";
+import { resources } from "../../src/kube/resource-types.ts";
 import type { FaultKind } from "./faults.ts";
 import { isArchivePod } from "./model/archive-pods.ts";
 import { healNetwork, splitNetwork } from "./model/network-split.ts";

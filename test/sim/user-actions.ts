@@ -1,10 +1,10 @@
 /** The actions of the simulated user, and the conditions that workloads use to time them. */
 
+import { jetClusterResource } from "../../src/api/jetcluster/group-version-resource.ts";
 import { type JetClusterSpecInput, jetClusterSpec } from "../../src/api/jetcluster/jet-cluster.ts";
-import { annotation } from "../../src/api/jetcluster/names.ts";
-import { jetClusterResource } from "../../src/api/jetcluster/resource.ts";
-import { acceptanceValue } from "../../src/jetcluster/core/model/spec/acceptance.ts";
-import { resources } from "../../src/kube/objects.ts";
+import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { acceptanceValue } from "../../src/jetcluster/core/model/spec/risk-acceptance-annotation.ts";
+import { resources } from "../../src/kube/resource-types.ts";
 import type { StoredObject } from "./model/api-server.ts";
 import { changeState } from "./model/change-state.ts";
 import { beginSuspension } from "./model/engine-jobs.ts";

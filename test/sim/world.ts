@@ -1,13 +1,13 @@
+import { jetClusterResource } from "../../src/api/jetcluster/group-version-resource.ts";
 import type { JetCluster, JetClusterSpec, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { jetClusterSpec } from "../../src/api/jetcluster/jet-cluster.ts";
-import { jetClusterResource } from "../../src/api/jetcluster/resource.ts";
+import { currentOperation } from "../../src/jetcluster/core/ledger/convert-legacy-operation.ts";
 import type { WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
-import { currentOperation } from "../../src/jetcluster/core/ledger/legacy-operation.ts";
 import { plan as realPlan } from "../../src/jetcluster/core/plan/plan.ts";
 import type { Step } from "../../src/jetcluster/core/plan/step/step.ts";
 import type { KubeClient } from "../../src/kube/client/client.ts";
-import type { EventRecord } from "../../src/kube/events/event-series.ts";
-import { resources } from "../../src/kube/objects.ts";
+import type { EventRecord } from "../../src/kube/events/deduplicate-and-throttle.ts";
+import { resources } from "../../src/kube/resource-types.ts";
 import { Counters } from "./counters.ts";
 import { type Faults, randomWriteOutcomes } from "./faults.ts";
 import { ArchiveTruth } from "./invariants/archive-ground-truth.ts";

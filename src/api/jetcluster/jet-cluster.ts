@@ -1,6 +1,6 @@
 import type { z } from "zod";
 import type { ObjectMeta } from "../common/object-meta.ts";
-import type { BlockedBy, Condition } from "../common/status.ts";
+import type { BlockedBy, Condition } from "../common/shared-status-schemas.ts";
 import { spec } from "./spec/spec.ts";
 import { type JetClusterStatus, type MemberStatus, status } from "./status.ts";
 

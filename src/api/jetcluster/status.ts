@@ -1,7 +1,7 @@
 import * as z from "zod";
-import { atomic, listMap } from "../common/fields.ts";
-import { statusLimit } from "../common/limits.ts";
-import { blockedBy, condition, longText, name, shortText, time } from "../common/status.ts";
+import { atomic, listMap } from "../common/reusable-field-schemas.ts";
+import { blockedBy, condition, longText, name, shortText, time } from "../common/shared-status-schemas.ts";
+import { statusLimit } from "../common/validation-limits.ts";
 
 const count = () => z.int().min(0).max(2_147_483_647);
 

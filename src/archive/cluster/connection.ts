@@ -1,8 +1,8 @@
-import type { AddressPolicy, MemberAddress } from "../../engine/addresses.ts";
-import type { Answer } from "../../engine/answer.ts";
+import type { AddressPolicy, MemberAddress } from "../../engine/allowed-address-policy.ts";
 import { createEngineJobs, type EngineJobs, type Job } from "../../engine/jobs/client.ts";
+import type { Answer } from "../../engine/known-or-unknown.ts";
 import { type ClusterMaps, openClusterMaps } from "../../engine/maps/client.ts";
-import type { CopyLimits } from "../../engine/maps/limits.ts";
+import type { CopyLimits } from "../../engine/maps/copy-limits.ts";
 
 /** Describes how to reach the cluster that is saved or restored. */
 export interface ClusterAccess {

@@ -1,5 +1,5 @@
 import { archivedCollections, type Manifest } from "../format/manifest.ts";
-import type { GenerationContent, GenerationName } from "../volume/generations.ts";
+import type { GenerationContent, GenerationName } from "../volume/generation-directories.ts";
 
 /** A summary of a generation (one archive or backup), used for table rows and JSON output. */
 export interface GenerationSummary {

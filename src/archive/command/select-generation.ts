@@ -3,9 +3,9 @@
  * and a nonce, which distinguishes two attempts with the same number.
  */
 
-import { UsageError } from "../command-line/command-table.ts";
+import { UsageError } from "../command-line/parse-command-line.ts";
 import { ArchiveError } from "../format/errors.ts";
-import type { GenerationContent, GenerationName } from "../volume/generations.ts";
+import type { GenerationContent, GenerationName } from "../volume/generation-directories.ts";
 
 type Found = GenerationName & { readonly content: GenerationContent };
 

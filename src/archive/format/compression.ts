@@ -1,5 +1,5 @@
 import { constants, zstdCompressSync, zstdDecompressSync } from "node:zlib";
-import { releaseMemory } from "../../engine/release-memory.ts";
+import { releaseMemory } from "../../engine/free-buffer-memory.ts";
 
 /** The zstd levels to try, fastest first. docs/performance.md compares the other levels. */
 const levels = [-50, -5, 1] as const;

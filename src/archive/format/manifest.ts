@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import * as z from "zod";
 import type { StructureKind } from "../../engine/maps/client.ts";
-import { indexDefinition, structureConfig } from "../../hazelcast/structure-config.ts";
+import { indexDefinition, structureConfig } from "../../hazelcast/data-structure-config.ts";
 import { DamagedFileError, UnknownFormatError } from "./errors.ts";
 
 /**
@@ -13,7 +13,7 @@ const versions = [1, 2, 3, 4] as const;
 const mapKinds = ["records", "executionRecords", "resources", "snapshot", "results", "sql", "user"] as const;
 /**
  * The kind for a map's entries that have a time to live or a maximum idle time. See
- * src/archive/format/expiry-format.ts.
+ * src/archive/format/expiring-entry-encoding.ts.
  */
 export const expiringKind = "expiring entries";
 const structureKinds = [

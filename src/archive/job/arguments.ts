@@ -2,17 +2,17 @@
 
 import { randomBytes } from "node:crypto";
 import * as z from "zod";
-import { type MapStores, readMapStores } from "../../api/jetcluster/maps/map-stores.ts";
-import type { MemberAddress } from "../../engine/addresses.ts";
+import { type MapStores, readMapStores } from "../../api/jetcluster/maps/detect-map-stores.ts";
+import type { MemberAddress } from "../../engine/allowed-address-policy.ts";
 import type { JobId } from "../../engine/jobs/job-id.ts";
-import { type DeclaredNames, declaredNames } from "../../hazelcast/structure-config.ts";
+import { type DeclaredNames, declaredNames } from "../../hazelcast/data-structure-config.ts";
 import {
   type CommandTable,
   defineCommand,
   type FlagValues,
   parseCommandLine,
   UsageError,
-} from "../command-line/command-table.ts";
+} from "../command-line/parse-command-line.ts";
 import {
   backupLimitFlags,
   directoryFlag,
@@ -22,10 +22,10 @@ import {
   parsedFlag,
   protectedGenerationFlags,
   textFlag,
-} from "../command-line/flags.ts";
+} from "../command-line/shared-flag-schemas.ts";
 import type { RestoredAs } from "../restore/restore.ts";
-import { defaultDrainTimeoutMillis } from "../save/write-behind.ts";
-import type { VolumeOwner } from "../volume/volume.ts";
+import { defaultDrainTimeoutMillis } from "../save/drain-write-behind-queues.ts";
+import type { VolumeOwner } from "../volume/volume-ownership.ts";
 
 export interface MemberService {
   readonly name: string;

@@ -37,8 +37,8 @@ export async function acquireLock(
 }
 
 /**
- * Replaces a stale lock, and returns false if another backup was faster. Only the waiter that creates the claim file may
- * check the lock once more and rename the claim over it. The lock file exists throughout, so backups of earlier
+ * Replaces a stale lock, and returns false if another backup was faster. Only the waiter that creates the claim file
+ * may check the lock once more and rename the claim over it. The lock file exists throughout, so backups of earlier
  * releases, which know nothing of claims, keep waiting.
  *
  * A waiter that is killed here leaves its claim behind. Deleting that claim would be the same race again, so each

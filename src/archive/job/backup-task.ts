@@ -1,11 +1,11 @@
 import { totalStoredBytes } from "../format/manifest.ts";
 import { copyRunningCluster } from "../save/live-backup.ts";
-import { openBackups } from "../volume/volume.ts";
+import { openBackups } from "../volume/volume-ownership.ts";
 import { startWorkerThread } from "../worker/worker-thread.ts";
 import type { BackupTask } from "./arguments.ts";
 import { acquireLock } from "./backup-lock.ts";
-import { prepareVolume, removeExpiredBackups, requireSpaceForStop } from "./free-space.ts";
-import type { ArchiveJobResult } from "./result.ts";
+import type { ArchiveJobResult } from "./build-job-result.ts";
+import { prepareVolume, removeExpiredBackups, requireSpaceForStop } from "./prune-and-check-free-space.ts";
 import { copyAndVerify, type TaskContext } from "./save-task.ts";
 
 /**

@@ -1,6 +1,6 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { OnProgress, Progress } from "../cluster/progress.ts";
+import type { OnProgress, Progress } from "../cluster/progress-meter.ts";
 
 /** Reports the Job's readiness and progress while it runs. */
 export interface JobHealthServer extends AsyncDisposable {

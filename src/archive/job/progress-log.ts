@@ -1,6 +1,6 @@
-import { progressLinePrefix } from "../../api/jetcluster/names.ts";
-import { formatShortSize } from "../../lib/format.ts";
-import type { OnProgress } from "../cluster/progress.ts";
+import { progressLinePrefix } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import { formatShortSize } from "../../lib/format-numbers.ts";
+import type { OnProgress } from "../cluster/progress-meter.ts";
 
 const intervalMillis = 3_000;
 

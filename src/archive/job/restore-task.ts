@@ -1,10 +1,16 @@
-import { ProgressMeter } from "../cluster/progress.ts";
+import { ProgressMeter } from "../cluster/progress-meter.ts";
 import type { Manifest } from "../format/manifest.ts";
 import { type Restored, restoreCluster } from "../restore/restore.ts";
-import { openGeneration } from "../volume/generation-lifecycle.ts";
+import { openGeneration } from "../volume/verified-generations.ts";
 import type { RestoreTask } from "./arguments.ts";
-import { streamCounts } from "./concurrency.ts";
-import { type ArchiveJobResult, buildJobResult, manifestTotal, shortList, truncateToBytes } from "./result.ts";
+import {
+  type ArchiveJobResult,
+  buildJobResult,
+  manifestTotal,
+  shortList,
+  truncateToBytes,
+} from "./build-job-result.ts";
+import { streamCounts } from "./concurrency-limits.ts";
 import type { TaskContext } from "./save-task.ts";
 
 /**

@@ -1,22 +1,22 @@
-import { clientFacingName } from "../../engine/metrics/distributed-objects.ts";
+import { clientFacingName } from "../../engine/metrics/non-map-object-sizes.ts";
 import { type ClusterAccess, openCluster } from "../cluster/connection.ts";
-import { excludedByUser } from "../cluster/contents.ts";
-import { ProgressMeter } from "../cluster/progress.ts";
-import { type AddedIndexes, addedIndexes } from "../cluster/runtime-config.ts";
+import { type AddedIndexes, addedIndexes } from "../cluster/copy-runtime-config.ts";
+import { ProgressMeter } from "../cluster/progress-meter.ts";
+import { excludedByUser } from "../cluster/select-archive-contents.ts";
 import type { Manifest } from "../format/manifest.ts";
+import type { RecordedJob } from "../save/check-suspended-jobs.ts";
+import { drainQueues, flushSlowMaps, requireAllWritten, type Unwritten } from "../save/drain-write-behind-queues.ts";
 import { type CopyRequest, copyCluster } from "../save/save.ts";
-import type { RecordedJob } from "../save/saved-jobs.ts";
-import { drainQueues, flushSlowMaps, requireAllWritten, type Unwritten } from "../save/write-behind.ts";
-import { writeVerifiedGeneration } from "../volume/generation-lifecycle.ts";
-import type { Generation } from "../volume/generations.ts";
+import type { Generation } from "../volume/generation-directories.ts";
+import { writeVerifiedGeneration } from "../volume/verified-generations.ts";
 import type { FileProcessor } from "../worker/file-processor.ts";
 import { startWorkerThread } from "../worker/worker-thread.ts";
 import type { ArchivingTask, SaveTask } from "./arguments.ts";
-import { streamCounts } from "./concurrency.ts";
-import { prepareVolume } from "./free-space.ts";
+import { type ArchiveJobResult, buildJobResult, manifestTotal, shortList } from "./build-job-result.ts";
+import { streamCounts } from "./concurrency-limits.ts";
 import type { JobHealthServer } from "./health-server.ts";
-import { recordJobs, waitUntilQuiesced } from "./recorded-jobs.ts";
-import { type ArchiveJobResult, buildJobResult, manifestTotal, shortList } from "./result.ts";
+import { prepareVolume } from "./prune-and-check-free-space.ts";
+import { recordJobs, waitUntilQuiesced } from "./record-jobs-until-quiesced.ts";
 
 export interface TaskContext {
   readonly access: ClusterAccess;

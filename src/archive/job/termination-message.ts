@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
-import { printableName } from "../../terminal/printable.ts";
+import { printableName } from "../../terminal/escape-control-characters.ts";
 import { ArchiveRefusedError } from "../cluster/refused-error.ts";
-import type { Output } from "../command/command.ts";
+import type { Output } from "../command/inspect-volume.ts";
 
 /** The kubelet limits the size of a termination message. */
 const maxTerminationMessageLength = 4_000;
@@ -22,7 +22,7 @@ export async function writeTerminationMessage(file: string, text: string, { prin
 /**
  * Formats an error as a termination message, which ends up in the JetCluster's status. The message for an
  * ArchiveRefusedError starts with its reason code, which docs/troubleshooting.md explains, and the affected job.
- * `readRefusal` in src/jetcluster/core/model/archive/archive.ts parses the code and the job.
+ * `readRefusal` in src/jetcluster/core/model/archive/build-archive-record.ts parses the code and the job.
  */
 export function formatTerminationMessage(error: unknown): string {
   const text = printableName(error instanceof Error ? error.message : String(error));

@@ -1,5 +1,10 @@
 import * as z from "zod";
-import { type CommandTable, defineCommand, type FlagValues, parseCommandLine } from "../command-line/command-table.ts";
+import {
+  type CommandTable,
+  defineCommand,
+  type FlagValues,
+  parseCommandLine,
+} from "../command-line/parse-command-line.ts";
 import {
   backupLimitFlags,
   booleanFlag,
@@ -7,10 +12,10 @@ import {
   integerFlag,
   parsedFlag,
   protectedGenerationFlags,
-} from "../command-line/flags.ts";
-import type { VolumeOwner } from "../volume/volume.ts";
-import type { StorageAccess } from "./client.ts";
-import { parseLocation, type StorageLocation } from "./location.ts";
+} from "../command-line/shared-flag-schemas.ts";
+import type { VolumeOwner } from "../volume/volume-ownership.ts";
+import type { StorageAccess } from "./create-s3-client.ts";
+import { parseLocation, type StorageLocation } from "./parse-s3-url.ts";
 import type { Retention } from "./retention.ts";
 
 interface Common {

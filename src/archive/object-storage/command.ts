@@ -2,29 +2,29 @@
  * Implements `archive upload` and `archive download`, and `archive list` and `archive inventory` for an `s3://` URL.
  */
 
-import { formatShortSize } from "../../lib/format.ts";
-import { printableName } from "../../terminal/printable.ts";
-import type { Output } from "../command/command.ts";
+import { formatShortSize } from "../../lib/format-numbers.ts";
+import { printableName } from "../../terminal/escape-control-characters.ts";
+import { backupInventory, inventoryLine } from "../command/build-archive-inventory.ts";
+import { formatGenerationList } from "../command/format-generation-list.ts";
+import { jsonText } from "../command/format-json-output.ts";
 import { summarizeGeneration } from "../command/generation-summary.ts";
-import { backupInventory, inventoryLine } from "../command/inventory.ts";
-import { jsonText } from "../command/json.ts";
-import { formatGenerationList } from "../command/list.ts";
+import type { Output } from "../command/inspect-volume.ts";
 import { newestComplete, selectGeneration } from "../command/select-generation.ts";
-import { UsageError } from "../command-line/command-table.ts";
+import { UsageError } from "../command-line/parse-command-line.ts";
 import { ArchiveError } from "../format/errors.ts";
 import type { Manifest } from "../format/manifest.ts";
-import { type ArchiveJobResult, buildJobResult } from "../job/result.ts";
+import { type ArchiveJobResult, buildJobResult } from "../job/build-job-result.ts";
 import { formatTerminationMessage, writeTerminationMessage } from "../job/termination-message.ts";
 import { createThrottle } from "../save/throttle.ts";
-import type { ArchiveName } from "../volume/generation-lifecycle.ts";
-import { generationDirectory, listGenerations } from "../volume/generations.ts";
-import { claimDirectory, ownerFileName, volumeOwner } from "../volume/volume.ts";
+import { generationDirectory, listGenerations } from "../volume/generation-directories.ts";
+import type { ArchiveName } from "../volume/verified-generations.ts";
+import { claimDirectory, ownerFileName, volumeOwner } from "../volume/volume-ownership.ts";
 import { parseStorageTask, type StorageTask, storageUsage } from "./arguments.ts";
-import { Bucket } from "./bucket.ts";
-import { openClient } from "./client.ts";
+import { listStored, type Storage, storageOwner } from "./bucket-generations-and-owner.ts";
+import { openClient } from "./create-s3-client.ts";
 import { download } from "./download.ts";
-import { withFieldNames } from "./field-names.ts";
-import { listStored, type Storage, storageOwner } from "./stored-generations.ts";
+import { Bucket } from "./s3-bucket-operations.ts";
+import { withFieldNames } from "./spec-fields-in-errors.ts";
 import { removeSuperseded, tryCleanup, upload } from "./upload.ts";
 
 /**
@@ -44,15 +44,17 @@ interface TransferResult extends ArchiveJobResult {
 }
 
 /**
- * The result of a download from an empty prefix. `reportsNoBackup` in src/jetcluster/core/model/archive/archive.ts
- * parses it.
+ * The result of a download from an empty prefix. `reportsNoBackup` in
+ * src/jetcluster/core/model/archive/build-archive-record.ts parses it.
  */
 interface NoBackup {
   readonly noBackup: true;
   readonly location: string;
 }
 
-/** The conventional exit code after SIGTERM. It must differ from 1, on which the backup Job gives up without a retry. */
+/**
+ * The conventional exit code after SIGTERM. It must differ from 1, on which the backup Job gives up without a retry.
+ */
 const interruptedExitCode = 143;
 
 export interface StorageOptions {
@@ -165,8 +167,8 @@ async function downloadTo(storage: Storage, task: StorageTask & { kind: "downloa
 }
 
 /**
- * A cluster may start empty only if the store has answered and lists nothing under the prefix. Any other object suggests
- * that the backups have expired or that the prefix is wrong, and the user must decide about that.
+ * A cluster may start empty only if the store has answered and lists nothing under the prefix. Any other object
+ * suggests that the backups have expired or that the prefix is wrong, and the user must decide about that.
  * @throws ArchiveError
  */
 async function confirmEmpty({ bucket, prefix }: Storage, signal: AbortSignal): Promise<NoBackup> {

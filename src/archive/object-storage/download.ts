@@ -11,10 +11,15 @@ import {
   type ReadManifest,
   removeGeneration,
   writeManifest,
-} from "../volume/generations.ts";
-import { requireVerified, verifyGeneration } from "../volume/verify.ts";
+} from "../volume/generation-directories.ts";
+import { requireVerified, verifyGeneration } from "../volume/verify-generation-files.ts";
+import {
+  downloadManifestText,
+  objectKey,
+  type Storage,
+  type StoredGeneration,
+} from "./bucket-generations-and-owner.ts";
 import { downloadFile } from "./download-file.ts";
-import { downloadManifestText, objectKey, type Storage, type StoredGeneration } from "./stored-generations.ts";
 import { concurrentTransfers } from "./upload.ts";
 
 /**

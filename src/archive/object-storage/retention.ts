@@ -1,4 +1,4 @@
-import type { StoredGeneration } from "./stored-generations.ts";
+import type { StoredGeneration } from "./bucket-generations-and-owner.ts";
 
 export interface Retention {
   /** The number of complete generations to keep. */

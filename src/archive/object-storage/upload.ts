@@ -8,11 +8,8 @@ import {
   manifestName,
   type ReadManifest,
   readText,
-} from "../volume/generations.ts";
-import type { VolumeOwner } from "../volume/volume.ts";
-import type { StoredObject } from "./bucket.ts";
-import { abandonedAfterMillis, type Retention, supersededGenerations } from "./retention.ts";
-import { StorageError } from "./storage-error.ts";
+} from "../volume/generation-directories.ts";
+import type { VolumeOwner } from "../volume/volume-ownership.ts";
 import {
   checkOwner,
   findMissingObject,
@@ -21,7 +18,10 @@ import {
   removeStored,
   type Storage,
   writeOwner,
-} from "./stored-generations.ts";
+} from "./bucket-generations-and-owner.ts";
+import { abandonedAfterMillis, type Retention, supersededGenerations } from "./retention.ts";
+import type { StoredObject } from "./s3-bucket-operations.ts";
+import { StorageError } from "./storage-error.ts";
 import { uploadFile } from "./upload-file.ts";
 
 /** The number of files that are transferred concurrently. Each holds one part in memory. */

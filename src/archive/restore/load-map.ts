@@ -1,14 +1,14 @@
 import { join } from "node:path";
-import { recordToRestore } from "../../engine/jobs/job-data.ts";
+import { recordToRestore } from "../../engine/jobs/job-config-and-record-codec.ts";
 import type { ClusterMaps, RawEntries } from "../../engine/maps/client.ts";
-import { createConfigLookup } from "../../hazelcast/structure-config.ts";
+import { createConfigLookup } from "../../hazelcast/data-structure-config.ts";
 import { inParallel } from "../async/parallel.ts";
-import { needsProxyOnRestore } from "../cluster/contents.ts";
 import { ArchiveRefusedError } from "../cluster/refused-error.ts";
-import { readMapFile } from "../format/block-reader.ts";
+import { needsProxyOnRestore } from "../cluster/select-archive-contents.ts";
 import { ContentChecksum } from "../format/content-checksum.ts";
 import { type ArchivedMap, expiringKind } from "../format/manifest.ts";
-import { loadExpiring } from "./load-expiring.ts";
+import { readMapFile } from "../format/read-and-verify-map-file.ts";
+import { loadExpiring } from "./load-expiring-entries.ts";
 import type { LoadOptions } from "./load-options.ts";
 
 export interface LoadTarget {

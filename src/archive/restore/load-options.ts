@@ -1,5 +1,5 @@
-import type { ProgressMeter } from "../cluster/progress.ts";
-import type { VerifiedGeneration } from "../volume/generation-lifecycle.ts";
+import type { ProgressMeter } from "../cluster/progress-meter.ts";
+import type { VerifiedGeneration } from "../volume/verified-generations.ts";
 
 export interface LoadOptions {
   readonly generation: VerifiedGeneration;

@@ -1,14 +1,14 @@
-import { hasMapStore, type MapStores } from "../../api/jetcluster/maps/map-stores.ts";
-import { matchesAnyPattern } from "../../api/jetcluster/maps/name-patterns.ts";
-import { withPlatformDates } from "../../engine/maps/java-dates.ts";
+import { hasMapStore, type MapStores } from "../../api/jetcluster/maps/detect-map-stores.ts";
+import { matchesAnyPattern } from "../../api/jetcluster/maps/match-name-patterns.ts";
+import { withPlatformDates } from "../../engine/maps/convert-4x-dates-to-5x.ts";
 import { engineMinorVersion, isPlatform } from "../../engine/server-version.ts";
-import { isCatalogCompatible, sqlCatalog } from "../../hazelcast/sql-catalog.ts";
+import { isCatalogCompatible, sqlCatalog } from "../../hazelcast/sql-catalog-compatibility.ts";
 import { type ClusterAccess, type OpenCluster, openCluster } from "../cluster/connection.ts";
-import { executionRecordsMap, recordsMap } from "../cluster/contents.ts";
-import { hasExternalStore } from "../cluster/external-stores.ts";
-import { type OnProgress, ProgressMeter } from "../cluster/progress.ts";
+import { type AddedIndexes, restoreConfigs, restoreIndexes } from "../cluster/copy-runtime-config.ts";
+import { hasExternalStore } from "../cluster/has-external-store.ts";
+import { type OnProgress, ProgressMeter } from "../cluster/progress-meter.ts";
 import { ArchiveRefusedError } from "../cluster/refused-error.ts";
-import { type AddedIndexes, restoreConfigs, restoreIndexes } from "../cluster/runtime-config.ts";
+import { executionRecordsMap, recordsMap } from "../cluster/select-archive-contents.ts";
 import {
   type ArchivedMap,
   type ArchivedStructure,
@@ -16,13 +16,13 @@ import {
   type Manifest,
   type MapKind,
 } from "../format/manifest.ts";
-import type { VerifiedGeneration } from "../volume/generation-lifecycle.ts";
-import { loadSnapshots, snapshotsToExport, summarizeExportedSnapshots } from "./exported-snapshots.ts";
-import { requireNoJobs, requireOnlyArchivedJobs, waitForRestoredJobs } from "./job-checks.ts";
+import type { VerifiedGeneration } from "../volume/verified-generations.ts";
+import { requireNoJobs, requireOnlyArchivedJobs, waitForRestoredJobs } from "./check-target-cluster-jobs.ts";
+import { requireAllRestored, tryToRestore, type Unrestorable } from "./detect-unrestorable-data.ts";
+import { loadSnapshots, snapshotsToExport, summarizeExportedSnapshots } from "./jobs-as-exported-snapshots.ts";
 import { loadMap } from "./load-map.ts";
+import { loadStructure } from "./load-non-map-structure.ts";
 import type { LoadOptions } from "./load-options.ts";
-import { loadStructure } from "./load-structure.ts";
-import { requireAllRestored, tryToRestore, type Unrestorable } from "./unrestorable.ts";
 
 const skippedCatalogName = `SQL catalog/${sqlCatalog}`;
 

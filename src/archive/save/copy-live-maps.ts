@@ -1,7 +1,7 @@
 import type { ClusterMaps } from "../../engine/maps/client.ts";
-import type { Copier, MapCopy } from "./copier.ts";
 import type { SizedMap } from "./copy-maps.ts";
-import { mayExpire, type SampleOptions } from "./expiry-sampling.ts";
+import type { Copier, MapCopy } from "./map-and-structure-copier.ts";
+import { mayExpire, type SampleOptions } from "./sample-for-expiring-entries.ts";
 
 /**
  * Copies maps while clients write to them. A client may set a time to live on an entry of a large map after the sample

@@ -1,13 +1,13 @@
-import { hasMapStore as isConfigured } from "../../api/jetcluster/maps/map-stores.ts";
+import { hasMapStore as isConfigured } from "../../api/jetcluster/maps/detect-map-stores.ts";
 import type { ClusterMaps } from "../../engine/maps/client.ts";
 import { createSemaphore, type Semaphore } from "../../lib/semaphore.ts";
 import { inParallel, type Task } from "../async/parallel.ts";
 import { prefetchInOrder } from "../async/prefetch.ts";
-import type { SelectedMap } from "../cluster/contents.ts";
+import type { SelectedMap } from "../cluster/select-archive-contents.ts";
 import type { ArchivedFile } from "../format/manifest.ts";
-import { copyByExpiry } from "./copy-expiring.ts";
-import { type CopyOptions, copyStream } from "./copy-stream.ts";
-import { mayExpire } from "./expiry-sampling.ts";
+import { type CopyOptions, copyStream } from "./copy-batches-to-file.ts";
+import { copyByExpiry } from "./copy-expiring-entries.ts";
+import { mayExpire } from "./sample-for-expiring-entries.ts";
 
 export type SizedMap = SelectedMap & { readonly size: number };
 

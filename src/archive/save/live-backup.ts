@@ -1,9 +1,13 @@
 import { formatJobId, type JobId } from "../../engine/jobs/job-id.ts";
 import type { ClusterMaps, ClusterView } from "../../engine/maps/client.ts";
 import { NoAnswerError } from "../../engine/protocol/errors.ts";
-import { readLong } from "../../engine/protocol/serialization.ts";
-import { withWatchdog } from "../async/watchdog.ts";
+import { readLong } from "../../engine/protocol/hazelcast-serialization.ts";
+import { withWatchdog } from "../async/run-with-periodic-check.ts";
 import { liveJobs, type OpenCluster, openCluster } from "../cluster/connection.ts";
+import { addedIndexes, saveRunTimeConfig } from "../cluster/copy-runtime-config.ts";
+import { decodeJobIds } from "../cluster/decode-job-records.ts";
+import { ProgressMeter } from "../cluster/progress-meter.ts";
+import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 import {
   type ContentSelection,
   executionRecordsMap,
@@ -13,20 +17,16 @@ import {
   resultsMap,
   type SelectedMap,
   selectContents,
-} from "../cluster/contents.ts";
-import { decodeJobIds } from "../cluster/job-records.ts";
-import { ProgressMeter } from "../cluster/progress.ts";
-import { ArchiveRefusedError } from "../cluster/refused-error.ts";
-import { addedIndexes, saveRunTimeConfig } from "../cluster/runtime-config.ts";
+} from "../cluster/select-archive-contents.ts";
 import { type ArchivedMap, type ArchivedStructure, type Manifest, versionedFields } from "../format/manifest.ts";
-import type { Generation } from "../volume/generations.ts";
-import { Copier } from "./copier.ts";
+import type { Generation } from "../volume/generation-directories.ts";
+import { lightJobs } from "./check-suspended-jobs.ts";
 import { copyLiveMaps } from "./copy-live-maps.ts";
-import { nonEmptyStructures } from "./copy-structures.ts";
-import type { SampleOptions } from "./expiry-sampling.ts";
-import { type CopiedJob, type CopiedJobs, copyJobs, type SnapshotTimings } from "./running-jobs.ts";
+import { nonEmptyStructures } from "./copy-non-map-structures.ts";
+import { type CopiedJob, type CopiedJobs, copyJobs, type SnapshotTimings } from "./copy-running-job-snapshots.ts";
+import { Copier } from "./map-and-structure-copier.ts";
+import type { SampleOptions } from "./sample-for-expiring-entries.ts";
 import { type CopyRequest, checkClusterUnchanged, manifestHeader, withMapSizes } from "./save.ts";
-import { lightJobs } from "./saved-jobs.ts";
 import { createThrottle } from "./throttle.ts";
 
 export interface LiveBackupRequest extends CopyRequest {

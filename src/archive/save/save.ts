@@ -1,28 +1,23 @@
-import { mapInBatches } from "../../engine/batches.ts";
 import type { JobId } from "../../engine/jobs/job-id.ts";
 import type { ClusterMaps, ClusterView } from "../../engine/maps/client.ts";
 import type { ClusterState } from "../../engine/rest/client.ts";
+import { mapInBatches } from "../../engine/send-requests-in-batches.ts";
 import { engineMinorVersion } from "../../engine/server-version.ts";
 import { type ClusterAccess, type OpenCluster, openCluster } from "../cluster/connection.ts";
+import { type AddedIndexes, saveRunTimeConfig } from "../cluster/copy-runtime-config.ts";
+import { decodeJobIds } from "../cluster/decode-job-records.ts";
+import { type OnProgress, ProgressMeter } from "../cluster/progress-meter.ts";
+import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 import {
   type ContentSelection,
   executionRecordsMap,
   recordsMap,
   type SelectedMap,
   selectContents,
-} from "../cluster/contents.ts";
-import { decodeJobIds } from "../cluster/job-records.ts";
-import { type OnProgress, ProgressMeter } from "../cluster/progress.ts";
-import { ArchiveRefusedError } from "../cluster/refused-error.ts";
-import { type AddedIndexes, saveRunTimeConfig } from "../cluster/runtime-config.ts";
+} from "../cluster/select-archive-contents.ts";
 import { type ArchivedMap, type ArchivedStructure, type Manifest, versionedFields } from "../format/manifest.ts";
-import type { Generation } from "../volume/generations.ts";
+import type { Generation } from "../volume/generation-directories.ts";
 import type { FileProcessor } from "../worker/file-processor.ts";
-import { Copier } from "./copier.ts";
-import type { SizedMap } from "./copy-maps.ts";
-import { checkStructureSizes, nonEmptyStructures, type SizedStructure } from "./copy-structures.ts";
-import { disconnectClients, requireNoClients } from "./disconnect-clients.ts";
-import { type CountedMap, checkEntryCounts } from "./entry-counts.ts";
 import {
   type CopiedMaps,
   checkJobRecords,
@@ -30,13 +25,18 @@ import {
   lightJobs,
   type RecordedJob,
   readJobsToSave,
-} from "./saved-jobs.ts";
+} from "./check-suspended-jobs.ts";
+import type { SizedMap } from "./copy-maps.ts";
+import { checkStructureSizes, nonEmptyStructures, type SizedStructure } from "./copy-non-map-structures.ts";
+import { disconnectClients, requireNoClients } from "./disconnect-clients.ts";
+import { Copier } from "./map-and-structure-copier.ts";
 import {
   checkSnapshotsUnchanged,
   markRecordsSuspended,
   stuckJobNotes,
   withoutUnfinishedSnapshots,
 } from "./stuck-jobs.ts";
+import { type CountedMap, checkEntryCounts } from "./verify-entry-counts.ts";
 
 /** The options that are common to copying a quiesced cluster and a running one. */
 export interface CopyRequest {

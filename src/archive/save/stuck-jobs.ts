@@ -1,9 +1,14 @@
-import { type ExecutionRecord, suspendedRecord } from "../../engine/jobs/job-data.ts";
+import { type ExecutionRecord, suspendedRecord } from "../../engine/jobs/job-config-and-record-codec.ts";
 import type { RawEntries } from "../../engine/maps/client.ts";
 import type { OpenCluster } from "../cluster/connection.ts";
-import { executionRecordsMap, type OmittedItem, type SelectedMap, snapshotMap } from "../cluster/contents.ts";
 import { ArchiveRefusedError } from "../cluster/refused-error.ts";
-import { fetchExecutionRecords, type SavedJob } from "./saved-jobs.ts";
+import {
+  executionRecordsMap,
+  type OmittedItem,
+  type SelectedMap,
+  snapshotMap,
+} from "../cluster/select-archive-contents.ts";
+import { fetchExecutionRecords, type SavedJob } from "./check-suspended-jobs.ts";
 
 /**
  * A stuck job (`busy` in arguments and fields) could not be suspended, because one of its processors blocks or because

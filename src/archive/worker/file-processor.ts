@@ -1,7 +1,7 @@
-import { type BlockFile, createBlockFile } from "../format/block-file.ts";
-import { type BlockCounts, checkMapFile } from "../format/block-reader.ts";
 import type { FileDigests } from "../format/file-digests.ts";
-import type { FileTotals, MapFileHeader } from "../format/map-file.ts";
+import type { FileTotals, MapFileHeader } from "../format/map-file-binary-layout.ts";
+import { type BlockCounts, checkMapFile } from "../format/read-and-verify-map-file.ts";
+import { type BlockFile, createBlockFile } from "../format/write-compressed-blocks.ts";
 
 export type ExpectedFile = MapFileHeader & FileTotals;
 

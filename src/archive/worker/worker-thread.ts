@@ -1,10 +1,10 @@
 import { rm } from "node:fs/promises";
 import { Worker } from "node:worker_threads";
 import { createSemaphore, type Semaphore } from "../../lib/semaphore.ts";
-import { type BlockFile, encodeSingleEntryBlock } from "../format/block-file.ts";
-import type { BlockCounts } from "../format/block-reader.ts";
 import type { FileDigests } from "../format/file-digests.ts";
-import type { Entry, MapFileHeader } from "../format/map-file.ts";
+import type { Entry, MapFileHeader } from "../format/map-file-binary-layout.ts";
+import type { BlockCounts } from "../format/read-and-verify-map-file.ts";
+import { type BlockFile, encodeSingleEntryBlock } from "../format/write-compressed-blocks.ts";
 import { type FileProcessor, localFileProcessor } from "./file-processor.ts";
 import { deserializeError, type WorkerMessage, type WorkerRequest, type WorkerResponse } from "./messages.ts";
 

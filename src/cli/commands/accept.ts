@@ -1,12 +1,17 @@
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import { annotation } from "../../api/jetcluster/names.ts";
-import { actionDescriptions, isAction, type OfferedAcceptance, offeredAcceptances } from "../../views/acceptances.ts";
-import { namespacedName, readCluster } from "../clusters.ts";
-import { defineCommand } from "../command.ts";
-import { annotationPatch, editCluster, pausedNotice } from "../edit-cluster.ts";
-import { printEditResult } from "../edit-result.ts";
+import { annotation } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import {
+  actionDescriptions,
+  isAction,
+  type OfferedAcceptance,
+  offeredAcceptances,
+} from "../../views/acceptance-prompts.ts";
+import { defineCommand } from "../command-definition.ts";
 import { Refused, UsageError } from "../errors.ts";
-import { formatJson, formatTable } from "../terminal.ts";
+import { namespacedName, readCluster } from "../fetch-clusters.ts";
+import { annotationPatch, editCluster, pausedNotice } from "../patch-cluster.ts";
+import { printEditResult } from "../print-patch-result.ts";
+import { formatJson, formatTable } from "../terminal-output-formatting.ts";
 
 const actions = Object.entries(actionDescriptions);
 

@@ -1,11 +1,14 @@
-import { fullBackupId, type RestoreSourceKind } from "../../jetcluster/core/model/archive/restore-request.ts";
-import { formatSize } from "../../lib/format.ts";
-import { printableText } from "../../terminal/printable.ts";
-import { buildCatalog, type CatalogEntry, fromOption, parsePlace } from "../backup/catalog.ts";
-import { findCopies } from "../backup/inventory-job.ts";
-import { namespacedName, readCluster } from "../clusters.ts";
-import { defineCommand } from "../command.ts";
-import { formatJson, formatTable } from "../terminal.ts";
+import {
+  fullBackupId,
+  type RestoreSourceKind,
+} from "../../jetcluster/core/model/archive/restore-request-annotation.ts";
+import { formatSize } from "../../lib/format-numbers.ts";
+import { printableText } from "../../terminal/escape-control-characters.ts";
+import { buildCatalog, type CatalogEntry, fromOption, parsePlace } from "../backup/backup-catalog-and-ids.ts";
+import { findCopies } from "../backup/run-backup-listing-job.ts";
+import { defineCommand } from "../command-definition.ts";
+import { namespacedName, readCluster } from "../fetch-clusters.ts";
+import { formatJson, formatTable } from "../terminal-output-formatting.ts";
 
 const columns = ["ID", "TIME", "WHERE", "ENGINE", "JOBS", "ENTRIES", "SIZE"];
 

@@ -1,4 +1,4 @@
-import { defineCommand } from "../command.ts";
+import { defineCommand } from "../command-definition.ts";
 
 export const completion = defineCommand({
   name: "completion",

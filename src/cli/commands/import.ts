@@ -1,11 +1,11 @@
-import { versionPattern } from "../../api/common/limits.ts";
+import { versionPattern } from "../../api/common/validation-limits.ts";
 import { newestVersion } from "../../jetcluster/core/model/spec/engine-capabilities.ts";
-import { printableText } from "../../terminal/printable.ts";
+import { printableText } from "../../terminal/escape-control-characters.ts";
 import { parseClusterName } from "../arguments.ts";
-import { defineCommand } from "../command.ts";
+import { defineCommand } from "../command-definition.ts";
 import { Refused, UsageError } from "../errors.ts";
-import type { Note } from "../import/draft.ts";
-import { readInput } from "../input.ts";
+import type { Note } from "../import/draft-spec-with-notes.ts";
+import { readInput } from "../read-file-or-stdin.ts";
 
 const defaultName = "hazelcast";
 const maxMebibytes = 1;
@@ -44,7 +44,7 @@ FILE can have up to ${maxMebibytes} MiB; - reads standard input.`,
     const input = await readInput(file, terminal, maxMebibytes);
     // Load the converter lazily, because the schemas and their validator would slow down the start of every other
     // command.
-    const { convert } = await import("../import/convert.ts");
+    const { convert } = await import("../import/convert-to-jetcluster.ts");
     const { manifest, notes } = convert(input, options);
     terminal.printError(notes.map(formatNote).join(""));
     if (manifest === undefined) throw new Refused(`${input.source} was not converted; correct the errors above`);

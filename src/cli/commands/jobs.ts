@@ -1,8 +1,8 @@
-import { printableName, printableText } from "../../terminal/printable.ts";
-import { type JobSummary, summarizeJobs } from "../../views/summaries.ts";
-import { selectClusters } from "../clusters.ts";
-import { defineCommand } from "../command.ts";
-import { formatJson, formatTable } from "../terminal.ts";
+import { printableName, printableText } from "../../terminal/escape-control-characters.ts";
+import { type JobSummary, summarizeJobs } from "../../views/health-and-job-summaries.ts";
+import { defineCommand } from "../command-definition.ts";
+import { selectClusters } from "../fetch-clusters.ts";
+import { formatJson, formatTable } from "../terminal-output-formatting.ts";
 
 export const jobs = defineCommand({
   name: "jobs",

@@ -1,14 +1,14 @@
 import type { LogQuery } from "../../kube/client/pod-logs.ts";
 import { ApiError, TransportError } from "../../kube/errors.ts";
-import { withoutColorCodes } from "../../lib/color-codes.ts";
-import { printableLine, printableText } from "../../terminal/printable.ts";
+import { withoutColorCodes } from "../../lib/strip-ansi-colors.ts";
+import { printableLine, printableText } from "../../terminal/escape-control-characters.ts";
+import type { Session } from "../api-server-session.ts";
 import { parseIntegerFlag } from "../arguments.ts";
-import { namespacedName, readCluster } from "../clusters.ts";
-import { defineCommand } from "../command.ts";
+import { defineCommand } from "../command-definition.ts";
 import { Refused, UsageError } from "../errors.ts";
-import { listClusterPods, mainContainer, type Pod } from "../pods.ts";
-import type { Session } from "../session.ts";
-import { colorize, type Terminal } from "../terminal.ts";
+import { namespacedName, readCluster } from "../fetch-clusters.ts";
+import { listClusterPods, mainContainer, type Pod } from "../list-cluster-pods.ts";
+import { colorize, type Terminal } from "../terminal-output-formatting.ts";
 
 const defaultTail = 100;
 

@@ -1,19 +1,19 @@
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import { annotation } from "../../api/jetcluster/names.ts";
+import { annotation } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import { buildInitialObservation } from "../../jetcluster/core/forecast/build-initial-observation.ts";
 import { type Forecast, forecast } from "../../jetcluster/core/forecast/forecast.ts";
-import { buildInitialObservation } from "../../jetcluster/core/forecast/initial-state.ts";
-import { printableText } from "../../terminal/printable.ts";
-import { findObstacles, type Obstacle } from "../../views/obstacles.ts";
-import { namespacedName } from "../clusters.ts";
-import { defineCommand } from "../command.ts";
+import { printableText } from "../../terminal/escape-control-characters.ts";
+import { findObstacles, type Obstacle } from "../../views/blockers-and-risks.ts";
+import type { Session } from "../api-server-session.ts";
+import { defineCommand } from "../command-definition.ts";
 import { Refused, UsageError } from "../errors.ts";
-import { formatObstacle, withConnectionFlags } from "../obstacle-text.ts";
-import { dryRunApply } from "../plan/dry-run.ts";
+import { namespacedName } from "../fetch-clusters.ts";
+import { formatObstacle, withConnectionFlags } from "../format-obstacles.ts";
+import { dryRunApply } from "../plan/dry-run-kubectl-apply.ts";
+import { inferOperatorSettings, readClusterObjects } from "../plan/fetch-child-objects.ts";
 import { formatSteps } from "../plan/format-steps.ts";
-import { type Manifest, readManifest } from "../plan/manifest.ts";
-import { inferOperatorSettings, readClusterObjects } from "../plan/objects.ts";
-import type { Session } from "../session.ts";
-import { colorize, formatJson, type Terminal } from "../terminal.ts";
+import { type Manifest, readManifest } from "../plan/read-manifest-file.ts";
+import { colorize, formatJson, type Terminal } from "../terminal-output-formatting.ts";
 
 export const plan = defineCommand({
   name: "plan",

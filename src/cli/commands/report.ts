@@ -1,15 +1,15 @@
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import { operatorVersion } from "../../config/version.ts";
-import { printableName, printableText } from "../../terminal/printable.ts";
+import { printableName, printableText } from "../../terminal/escape-control-characters.ts";
 import { checkNamespace, parseIntegerFlag } from "../arguments.ts";
-import { namespacedName, readCluster } from "../clusters.ts";
-import { defineCommand } from "../command.ts";
+import { defineCommand } from "../command-definition.ts";
 import { Refused, UsageError } from "../errors.ts";
-import { collect } from "../report/collect.ts";
-import { createMask } from "../report/mask.ts";
+import { namespacedName, readCluster } from "../fetch-clusters.ts";
+import { collect } from "../report/collect-objects-and-logs.ts";
+import { createMask } from "../report/mask-secrets.ts";
 import { createTar } from "../report/tar.ts";
-import { formatJson } from "../terminal.ts";
+import { formatJson } from "../terminal-output-formatting.ts";
 
 const directory = "jet-report";
 const defaultTail = 5_000;

@@ -1,9 +1,9 @@
-import { annotation } from "../../api/jetcluster/names.ts";
-import { namespacedName } from "../clusters.ts";
-import { defineCommand } from "../command.ts";
-import { annotationPatch, editCluster, pausedNotice } from "../edit-cluster.ts";
-import { printEditResult } from "../edit-result.ts";
+import { annotation } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import { defineCommand } from "../command-definition.ts";
 import { Refused } from "../errors.ts";
+import { namespacedName } from "../fetch-clusters.ts";
+import { annotationPatch, editCluster, pausedNotice } from "../patch-cluster.ts";
+import { printEditResult } from "../print-patch-result.ts";
 
 export const restart = defineCommand({
   name: "restart",

@@ -1,13 +1,13 @@
-import { maxReplicas } from "../../api/common/limits.ts";
+import { maxReplicas } from "../../api/common/validation-limits.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import type { JsonPatchOperation } from "../../kube/client/client.ts";
+import type { Session } from "../api-server-session.ts";
 import { parseIntegerFlag } from "../arguments.ts";
-import { namespacedName } from "../clusters.ts";
-import { defineCommand } from "../command.ts";
-import { editCluster, pausedNotice } from "../edit-cluster.ts";
-import { printEditResult } from "../edit-result.ts";
+import { defineCommand } from "../command-definition.ts";
 import { Refused } from "../errors.ts";
-import type { Session } from "../session.ts";
+import { namespacedName } from "../fetch-clusters.ts";
+import { editCluster, pausedNotice } from "../patch-cluster.ts";
+import { printEditResult } from "../print-patch-result.ts";
 import { waitNote } from "./stop.ts";
 
 export const start = defineCommand({

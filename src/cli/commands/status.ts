@@ -1,11 +1,11 @@
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import { printableText } from "../../terminal/printable.ts";
-import { findObstacles } from "../../views/obstacles.ts";
-import { summarizeCluster } from "../../views/summaries.ts";
-import { selectClusters } from "../clusters.ts";
-import { defineCommand } from "../command.ts";
-import { formatStatusScreen, statusCell } from "../status-screen.ts";
-import { formatJson, formatTable, type Terminal } from "../terminal.ts";
+import { printableText } from "../../terminal/escape-control-characters.ts";
+import { findObstacles } from "../../views/blockers-and-risks.ts";
+import { summarizeCluster } from "../../views/health-and-job-summaries.ts";
+import { defineCommand } from "../command-definition.ts";
+import { selectClusters } from "../fetch-clusters.ts";
+import { formatStatusScreen, statusCell } from "../format-cluster-status.ts";
+import { formatJson, formatTable, type Terminal } from "../terminal-output-formatting.ts";
 
 export const status = defineCommand({
   name: "status",

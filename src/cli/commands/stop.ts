@@ -1,9 +1,9 @@
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import { findCondition } from "../../views/summaries.ts";
-import { defineCommand } from "../command.ts";
-import { editCluster, pausedNotice } from "../edit-cluster.ts";
-import { printEditResult } from "../edit-result.ts";
-import type { Session } from "../session.ts";
+import { findCondition } from "../../views/health-and-job-summaries.ts";
+import type { Session } from "../api-server-session.ts";
+import { defineCommand } from "../command-definition.ts";
+import { editCluster, pausedNotice } from "../patch-cluster.ts";
+import { printEditResult } from "../print-patch-result.ts";
 
 export const stop = defineCommand({
   name: "stop",

@@ -1,15 +1,15 @@
 import type { Condition, JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import { findObstacles, findRisks, type Obstacle } from "../../views/obstacles.ts";
-import { namespacedName, selectClusters } from "../clusters.ts";
-import { defineCommand } from "../command.ts";
+import { findObstacles, findRisks, type Obstacle } from "../../views/blockers-and-risks.ts";
+import { defineCommand } from "../command-definition.ts";
+import { namespacedName, selectClusters } from "../fetch-clusters.ts";
 import {
   createCommandRewriter,
   formatObstacle,
   paragraph,
   withAcceptCommands,
   withConnectionFlags,
-} from "../obstacle-text.ts";
-import { colorize, formatJson, type Terminal } from "../terminal.ts";
+} from "../format-obstacles.ts";
+import { colorize, formatJson, type Terminal } from "../terminal-output-formatting.ts";
 
 export const why = defineCommand({
   name: "why",

@@ -1,7 +1,7 @@
 import type { ForecastStep } from "../../jetcluster/core/forecast/describe-step.ts";
 import type { Forecast } from "../../jetcluster/core/forecast/forecast.ts";
-import { paragraph } from "../obstacle-text.ts";
-import type { Terminal } from "../terminal.ts";
+import { paragraph } from "../format-obstacles.ts";
+import type { Terminal } from "../terminal-output-formatting.ts";
 
 type Reason = ForecastStep["reason"];
 

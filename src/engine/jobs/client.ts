@@ -1,9 +1,10 @@
-import { type AddressPolicy, type MemberAddress, podAddressPolicy } from "../addresses.ts";
-import { type Answer, excerpt, known, unknown } from "../answer.ts";
-import { mapInBatches } from "../batches.ts";
-import { clusterStateFromOrdinal } from "../cluster-state.ts";
-import { readJobMetrics } from "../metrics/job-metrics.ts";
+import { type AddressPolicy, type MemberAddress, podAddressPolicy } from "../allowed-address-policy.ts";
+import { clusterStateFromOrdinal } from "../cluster-state-from-ordinal.ts";
+import { type Answer, excerpt, known, unknown } from "../known-or-unknown.ts";
+import { readJobMetrics } from "../metrics/parse-job-metrics.ts";
+import { type ProtocolSession, type SessionLimits, withSession } from "../protocol/authenticated-session.ts";
 import { EngineError, MalformedError, NoAnswerError } from "../protocol/errors.ts";
+import { objectReader, partitionForKey, serializeLong } from "../protocol/hazelcast-serialization.ts";
 import {
   clusterMetadata,
   jobConfig,
@@ -14,23 +15,22 @@ import {
   updateJobConfig,
 } from "../protocol/messages/cluster-and-jobs.ts";
 import { mapKeys, mapSize } from "../protocol/messages/maps.ts";
-import { objectReader, partitionForKey, serializeLong } from "../protocol/serialization.ts";
-import { type ProtocolSession, type SessionLimits, withSession } from "../protocol/session.ts";
 import { createSessionPool } from "../protocol/session-pool.ts";
 import type { ClusterState } from "../rest/client.ts";
+import { mapInBatches } from "../send-requests-in-batches.ts";
 import { isPlatform } from "../server-version.ts";
+import { comparedSnapshotCount, type SnapshotCheck, SnapshotWatch } from "./detect-lost-snapshot-entries.ts";
 import {
   type ExecutionRecord,
   type JobConfig,
   protectionChange,
   readExecutionRecord,
   readJobConfig,
-} from "./job-data.ts";
+} from "./job-config-and-record-codec.ts";
 import { type JobId, parseJobId } from "./job-id.ts";
-import { type JobList, type JobsAndMembers, listJobs, listJobsAndMembers } from "./job-list.ts";
-import { comparedSnapshotCount, type SnapshotCheck, SnapshotWatch } from "./snapshot-check.ts";
+import { type JobList, type JobsAndMembers, listJobs, listJobsAndMembers } from "./list-jobs.ts";
 
-export type { Job, JobList, JobStatus } from "./job-list.ts";
+export type { Job, JobList, JobStatus } from "./list-jobs.ts";
 
 /**
  * The member to query, and the name of the cluster that it must belong to. A member of another cluster rejects the

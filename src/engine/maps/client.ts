@@ -1,11 +1,13 @@
-import type { IndexDefinition, RestorableConfig, StructureConfig } from "../../hazelcast/structure-config.ts";
-import { type AddressPolicy, type MemberAddress, podAddressPolicy } from "../addresses.ts";
-import { isNotTrusted, readClusterMetadata } from "../cluster-metadata.ts";
+import type { IndexDefinition, RestorableConfig, StructureConfig } from "../../hazelcast/data-structure-config.ts";
+import { type AddressPolicy, type MemberAddress, podAddressPolicy } from "../allowed-address-policy.ts";
 import { type JobId, parseJobId } from "../jobs/job-id.ts";
-import { type Channel, openChannel } from "../protocol/channel.ts";
+import { type SessionRequest, withSession } from "../protocol/authenticated-session.ts";
 import { NoAnswerError } from "../protocol/errors.ts";
+import { partitionForKey } from "../protocol/hazelcast-serialization.ts";
+import { type Channel, openChannel } from "../protocol/long-lived-member-connection.ts";
+import { addConfig, addIndex, mapIndexes } from "../protocol/messages/add-config-and-indexes.ts";
 import { clusterMetadata, joinJob, ping } from "../protocol/messages/cluster-and-jobs.ts";
-import { addConfig, addIndex, mapIndexes } from "../protocol/messages/config.ts";
+import { type CompactSchema, fetchSchema, sendSchema } from "../protocol/messages/compact-schemas.ts";
 import {
   createProxy,
   type DistributedObject,
@@ -16,30 +18,28 @@ import {
   mapService,
   mapSize,
 } from "../protocol/messages/maps.ts";
-import { type CompactSchema, fetchSchema, sendSchema } from "../protocol/messages/schemas.ts";
-import { destroyProxy, memberConfig } from "../protocol/messages/structures.ts";
-import { partitionForKey } from "../protocol/serialization.ts";
-import { type SessionRequest, withSession } from "../protocol/session.ts";
+import { destroyProxy, memberConfig } from "../protocol/messages/non-map-structures.ts";
+import { isNotTrusted, readClusterMetadata } from "../read-cluster-state-and-version.ts";
 import type { ClusterState } from "../rest/client.ts";
 import { isPlatform } from "../server-version.ts";
-import { type ClusterView, readClusterView } from "./cluster-view.ts";
-import { type DirtyEntries, dirtyEntries } from "./dirty-entries.ts";
-import { type ExpiryOptions, type MapExpiry, mapExpiry } from "./expiry.ts";
-import { type CopyLimits, defaultCopyLimits } from "./limits.ts";
-import { findExpiringMapConfigs } from "./member-config.ts";
+import { type CopyLimits, defaultCopyLimits } from "./copy-limits.ts";
+import { type DirtyEntries, dirtyEntries } from "./count-write-behind-entries.ts";
+import { type ExpiryOptions, type MapExpiry, mapExpiry } from "./expiring-entries.ts";
+import { findExpiringMapConfigs } from "./find-store-and-expiry-configs.ts";
+import { type ClusterStructures, clusterStructures } from "./non-map-structures.ts";
+import { parseStructureConfigs } from "./parse-structure-config-xml.ts";
+import { type ClusterView, readClusterView } from "./read-agreed-cluster-view.ts";
 import { createMapReader, type MapReader } from "./reader.ts";
-import { parseStructureConfigs } from "./structure-configs.ts";
-import { type ClusterStructures, clusterStructures } from "./structures.ts";
 import { createMapWriter, type MapWriter } from "./writer.ts";
 
+export type { CompactSchema } from "../protocol/messages/compact-schemas.ts";
 export { type DistributedObject, mapService } from "../protocol/messages/maps.ts";
-export type { CompactSchema } from "../protocol/messages/schemas.ts";
-export { isStructureKind, type StructureKind } from "../protocol/messages/structures.ts";
-export type { EntryCursor, OwnedEntries, RawEntries, RawEntry } from "../protocol/raw-entries.ts";
-export type { ClusterView } from "./cluster-view.ts";
-export { ClusterNotWholeError } from "./cluster-view.ts";
-export type { EntriesByExpiry, ExpiringEntry } from "./expiry.ts";
-export type { ClusterStructures, NamedStructure } from "./structures.ts";
+export { isStructureKind, type StructureKind } from "../protocol/messages/non-map-structures.ts";
+export type { EntryCursor, OwnedEntries, RawEntries, RawEntry } from "../protocol/serialized-entries.ts";
+export type { EntriesByExpiry, ExpiringEntry } from "./expiring-entries.ts";
+export type { ClusterStructures, NamedStructure } from "./non-map-structures.ts";
+export type { ClusterView } from "./read-agreed-cluster-view.ts";
+export { ClusterNotWholeError } from "./read-agreed-cluster-view.ts";
 
 export interface ClusterMapsOptions {
   readonly clusterName: string;

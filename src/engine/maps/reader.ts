@@ -1,7 +1,7 @@
-import type { Channel } from "../protocol/channel.ts";
 import { withLocation } from "../protocol/errors.ts";
+import type { Channel } from "../protocol/long-lived-member-connection.ts";
 import { type Batch, fetchEntries, firstPointers, type IterationPointers } from "../protocol/messages/maps.ts";
-import type { OwnedEntries } from "../protocol/raw-entries.ts";
+import type { OwnedEntries } from "../protocol/serialized-entries.ts";
 
 /** Reads one map, partition by partition. Several partitions may be read at once. */
 export interface MapReader {

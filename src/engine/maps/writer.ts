@@ -1,9 +1,9 @@
 import { createSemaphore, type Semaphore } from "../../lib/semaphore.ts";
-import type { Channel } from "../protocol/channel.ts";
 import { withLocation } from "../protocol/errors.ts";
+import { partitionForKey } from "../protocol/hazelcast-serialization.ts";
+import type { Channel } from "../protocol/long-lived-member-connection.ts";
 import { EntryList, putAll } from "../protocol/messages/maps.ts";
-import type { RawEntries, RawEntry } from "../protocol/raw-entries.ts";
-import { partitionForKey } from "../protocol/serialization.ts";
+import type { RawEntries, RawEntry } from "../protocol/serialized-entries.ts";
 
 export interface WriterLimits {
   /** A request is sent when it reaches this size. A single larger entry makes the request larger. */

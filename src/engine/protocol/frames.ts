@@ -1,5 +1,5 @@
+import { MessageBuffer } from "./assemble-message-from-chunks.ts";
 import { MalformedError } from "./errors.ts";
-import { MessageBuffer } from "./message-buffer.ts";
 
 /** The flags and content of one frame, without the six-byte header. */
 export interface Frame {

@@ -1,8 +1,8 @@
 /** Encodes the requests and decodes the responses and events of Hazelcast's binary client protocol. */
 
 import { EngineError, MalformedError } from "./errors.ts";
-import { type Field, optionalTextAt, parseFields, structListAt, textAt } from "./fields.ts";
 import { flag, headerBytes, offset, splitFrames } from "./frames.ts";
+import { type Field, optionalTextAt, parseFields, structListAt, textAt } from "./message-field-codec.ts";
 
 /** A request to a member, and the function that parses its response. */
 export type Message<T> = RequestMessage & (ReadsFields<T> | ReadsFrames<T>);

@@ -1,7 +1,7 @@
-import type { MemberAddress } from "../addresses.ts";
-import { connectionPoolSizes } from "../connection-limits.ts";
+import type { MemberAddress } from "../allowed-address-policy.ts";
+import { connectionPoolSizes } from "../connection-pool-sizes.ts";
+import { authenticateSession, openSocket, type ProtocolSession, type SessionRequest } from "./authenticated-session.ts";
 import { NoAnswerError } from "./errors.ts";
-import { authenticateSession, openSocket, type ProtocolSession, type SessionRequest } from "./session.ts";
 import type { ProtocolSocket } from "./socket.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { connect, type Socket } from "node:net";
-import type { MemberAddress } from "../addresses.ts";
+import type { MemberAddress } from "../allowed-address-policy.ts";
 import { MalformedError, NoAnswerError } from "./errors.ts";
 import type { MessageReader } from "./frames.ts";
 import { encodeMessage, encodeMessages, type Incoming, type Message, readIncoming, readResponse } from "./message.ts";

@@ -1,12 +1,12 @@
 import * as z from "zod";
-import { type AddressPolicy, type MemberAddress, podAddressPolicy } from "../addresses.ts";
-import { type Answer, excerpt, known, unknown } from "../answer.ts";
-import { exchange, type HttpLimits, type HttpReply, type HttpRequest } from "./http-exchange.ts";
+import { type AddressPolicy, type MemberAddress, podAddressPolicy } from "../allowed-address-policy.ts";
+import { type Answer, excerpt, known, unknown } from "../known-or-unknown.ts";
 import { createHttpPool, type HttpPoolLimits } from "./http-pool.ts";
+import { exchange, type HttpLimits, type HttpReply, type HttpRequest } from "./send-one-http-request.ts";
 import { parseStrictJson } from "./strict-json.ts";
 
-export type { MemberAddress } from "../addresses.ts";
-export type { Answer } from "../answer.ts";
+export type { MemberAddress } from "../allowed-address-policy.ts";
+export type { Answer } from "../known-or-unknown.ts";
 
 export type ClusterState = z.infer<typeof clusterStates>;
 export type MemberHealth = z.infer<typeof healthSchema>;

@@ -1,8 +1,8 @@
 import { Agent, type RequestOptions, request } from "node:http";
 import { connect, type Socket } from "node:net";
-import type { AddressPolicy, MemberAddress } from "../addresses.ts";
-import { connectionPoolSizes } from "../connection-limits.ts";
-import { type HttpLimits, type HttpReply, handleResponse, requestHeaders } from "./http-exchange.ts";
+import type { AddressPolicy, MemberAddress } from "../allowed-address-policy.ts";
+import { connectionPoolSizes } from "../connection-pool-sizes.ts";
+import { type HttpLimits, type HttpReply, handleResponse, requestHeaders } from "./send-one-http-request.ts";
 
 /**
  * A member in steady state is polled every ten seconds. One that has not been polled for this long is assumed to be
@@ -118,7 +118,8 @@ interface PendingRequest {
 }
 
 /**
- * A connection that sends requests one at a time. It stays open as long as each request gets one valid response in time.
+ * A connection that sends requests one at a time. It stays open as long as each request gets one valid response in
+ * time.
  */
 class PooledConnection {
   replies = 0;

@@ -1,8 +1,8 @@
 import { setMaxListeners } from "node:events";
 import { type Clock, sleep } from "../../kube/clock.ts";
-import type { Reconcile, ReconcileResult } from "../../kube/queue/controller.ts";
-import type { ClusterStates, PerClusterState } from "./cluster-state.ts";
+import type { Reconcile, ReconcileResult } from "../../kube/queue/reconcile-workers.ts";
 import type { Observer } from "./observe/observer.ts";
+import type { ClusterStates, PerClusterState } from "./per-cluster-state.ts";
 
 /** How often members are polled in steady state. */
 export const idlePollMillis = 10_000;

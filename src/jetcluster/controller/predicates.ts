@@ -3,13 +3,13 @@
  */
 
 import type { V1Pod, V1PodDisruptionBudget } from "@kubernetes/client-node";
+import { jetClusterResource } from "../../api/jetcluster/group-version-resource.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import { jetClusterResource } from "../../api/jetcluster/resource.ts";
 import type { StoreChange } from "../../kube/cache/store.ts";
-import { type KubeObject, keyOf, resources } from "../../kube/objects.ts";
 import { type AddOptions, backgroundPriority, livePriority } from "../../kube/queue/workqueue.ts";
+import { type KubeObject, keyOf, resources } from "../../kube/resource-types.ts";
 import { sameJson } from "../../lib/same-json.ts";
-import type { ClusterStates } from "./cluster-state.ts";
+import type { ClusterStates } from "./per-cluster-state.ts";
 
 /**
  * How urgently a change needs a reconcile. `Soon` waits briefly, because similar changes will follow and one reconcile

@@ -16,7 +16,9 @@ interface Summary {
   readonly postponed?: string | undefined;
 }
 
-/** Ends every reconcile with one debug line that has its step, its blockers and when the cluster is reconciled again. */
+/**
+ * Ends every reconcile with one debug line that has its step, its blockers and when the cluster is reconciled again.
+ */
 export function withReconcileLog(
   parent: Logger | undefined,
   reconcile: (key: string, signal: AbortSignal, log: ReconcileLog) => Promise<ClusterReconcileResult>,

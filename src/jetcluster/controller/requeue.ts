@@ -1,11 +1,11 @@
 import type { JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
 import type { Observation } from "../core/model/observation.ts";
 import { observedLedger } from "../core/model/observed-ledger.ts";
-import { withRejectedWrites } from "../core/plan/step/rejected-writes.ts";
+import { withRejectedWrites } from "../core/plan/step/block-on-rejected-writes.ts";
 import type { Step } from "../core/plan/step/step.ts";
-import type { PerClusterState } from "./cluster-state.ts";
 import { type ClusterReconcileResult, idlePollMillis } from "./health-poller.ts";
 import type { Observer } from "./observe/observer.ts";
+import type { PerClusterState } from "./per-cluster-state.ts";
 import { computeResyncInterval } from "./resync-interval.ts";
 
 /** The requeue delay while an operation is in progress. */

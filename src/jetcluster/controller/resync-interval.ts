@@ -1,11 +1,11 @@
 import type { JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
 import { sameJson } from "../../lib/same-json.ts";
-import { snapshotsStalledSince, unfinishedJobs } from "../core/model/jobs/jobs.ts";
+import { snapshotsStalledSince, unfinishedJobs } from "../core/model/jobs/job-status-queries.ts";
 import type { Observation } from "../core/model/observation.ts";
 import { plan } from "../core/plan/plan.ts";
 import { assess } from "../core/status/assessment.ts";
 import { buildStatus } from "../core/status/status.ts";
-import { isAnyPending, pendingObjects } from "./observe/pending-objects.ts";
+import { isAnyPending, pendingObjects } from "./observe/find-pending-pods-and-pvcs.ts";
 
 const shortResyncMillis = 30_000;
 const longResyncMillis = 600_000;

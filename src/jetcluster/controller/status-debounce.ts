@@ -3,7 +3,7 @@ import { sameJson } from "../../lib/same-json.ts";
 import type { Millis } from "../core/model/millis.ts";
 import type { Observation } from "../core/model/observation.ts";
 import { observedLedger } from "../core/model/observed-ledger.ts";
-import { withRejectedWrites } from "../core/plan/step/rejected-writes.ts";
+import { withRejectedWrites } from "../core/plan/step/block-on-rejected-writes.ts";
 import type { Step } from "../core/plan/step/step.ts";
 
 /**

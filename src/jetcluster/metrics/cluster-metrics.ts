@@ -1,6 +1,6 @@
 import type { Registry } from "prom-client";
 import { HighCardinalityGauge, type Sample } from "../../observability/high-cardinality-gauge.ts";
-import type { ClusterFacts } from "./cluster-facts.ts";
+import type { ClusterFacts } from "./metric-values-from-status.ts";
 
 export interface ClusterMetrics {
   /** Replaces the exported metrics of this cluster. */

@@ -1,4 +1,4 @@
-import type { KubeObject } from "../objects.ts";
+import type { KubeObject } from "../resource-types.ts";
 
 /** The cache for objects of one kind, such as an informer. */
 export interface ExpectationCache {

@@ -1,7 +1,7 @@
 import type { KubeClient } from "../client/client.ts";
 import type { Clock } from "../clock.ts";
 import { ForbiddenError } from "../errors.ts";
-import type { KubeObject, Resource } from "../objects.ts";
+import type { KubeObject, Resource } from "../resource-types.ts";
 import type { ExpectationCache } from "./expectations.ts";
 import { type DropFields, type ReflectorObserver, type ReflectorSink, reflect } from "./reflector.ts";
 import { createStore, type Lister, type StoreChange, sameVersion } from "./store.ts";

@@ -3,7 +3,7 @@ import type { WatchEvent } from "../client/watch.ts";
 import { type Clock, sleep, systemClock } from "../clock.ts";
 import { createDeadline } from "../deadline.ts";
 import { ApiError, apiError, GoneError, IdleStreamError, type Status, TransportError } from "../errors.ts";
-import { apiVersionOf, type KubeObject, type Resource } from "../objects.ts";
+import { apiVersionOf, type KubeObject, type Resource } from "../resource-types.ts";
 import { createBackoff } from "./backoff.ts";
 import { isVersionAtLeast } from "./expectations.ts";
 import { shareEqualParts } from "./structure-sharing.ts";

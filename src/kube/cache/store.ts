@@ -1,4 +1,4 @@
-import { controllerOf, type KubeObject, keyOf, objectKey } from "../objects.ts";
+import { controllerOf, type KubeObject, keyOf, objectKey } from "../resource-types.ts";
 
 /** A change to a store. After a relist, several intermediate changes may appear as one. */
 export type StoreChange<T> =

@@ -1,14 +1,14 @@
 import type { KubeConfig } from "@kubernetes/client-node";
 import { createSemaphore } from "../../lib/semaphore.ts";
 import { type Clock, systemClock } from "../clock.ts";
-import { type KubeList, type Resource, resourcePath } from "../objects.ts";
-import { createConnection } from "./connection.ts";
+import { type KubeList, type Resource, resourcePath } from "../resource-types.ts";
+import { createConnection } from "./connection-pool.ts";
 import { buildQueryString, type Query } from "./query.ts";
-import { serializeRequestBody } from "./request-body.ts";
 import type { CallOptions, RequestObserver } from "./transport.ts";
 import { sendJson, type TransportDependencies } from "./transport.ts";
 import type { WatchEvent, WatchOptions, WatchQuery } from "./watch.ts";
 import { watchEvents } from "./watch.ts";
+import { serializeRequestBody } from "./yaml-safe-json-body.ts";
 
 /** Identifies one object. */
 export interface ObjectRef {

@@ -5,7 +5,7 @@ import { type Clock, sleep } from "../clock.ts";
 import { createDeadline, type Deadline } from "../deadline.ts";
 import { ApiError, apiError, IdleStreamError, NotLeaderError, type Status, TransportError } from "../errors.ts";
 
-import type { Connection } from "./connection.ts";
+import type { Connection } from "./connection-pool.ts";
 import { readText, sendRequest } from "./http-request.ts";
 
 export interface HttpRequest {

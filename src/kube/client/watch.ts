@@ -1,7 +1,7 @@
 import type { Readable } from "node:stream";
 import { createDeadline } from "../deadline.ts";
 import { TransportError } from "../errors.ts";
-import { type Resource, resourcePath } from "../objects.ts";
+import { type Resource, resourcePath } from "../resource-types.ts";
 
 import { buildQueryString } from "./query.ts";
 import { splitStreamLines } from "./split-lines.ts";

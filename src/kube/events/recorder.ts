@@ -1,9 +1,9 @@
 import type { KubeClient } from "../client/client.ts";
 import { type Clock, sleep, systemClock } from "../clock.ts";
 import { NotFoundError, TransportError } from "../errors.ts";
-import { type KubeObject, resources } from "../objects.ts";
-import type { EventRecord } from "./event-series.ts";
-import { createEventSeries, type SeriesDecision } from "./event-series.ts";
+import { type KubeObject, resources } from "../resource-types.ts";
+import type { EventRecord } from "./deduplicate-and-throttle.ts";
+import { createEventSeries, type SeriesDecision } from "./deduplicate-and-throttle.ts";
 
 /** Records Kubernetes events for an object. Events are best effort, so recording never blocks and never throws. */
 export interface EventRecorder {

@@ -1,6 +1,6 @@
 import type { KubeClient } from "../client/client.ts";
 import { type Clock, sleep, systemClock } from "../clock.ts";
-import { createLeaseHolder, type LeaseHolder } from "./lease-holder.ts";
+import { createLeaseHolder, type LeaseHolder } from "./acquire-renew-release-lease.ts";
 
 export interface LeaderElectionOptions {
   readonly namespace: string;

@@ -1,5 +1,5 @@
 import type { Clock } from "../clock.ts";
-import { apiVersionOf, type KubeObject, resources } from "../objects.ts";
+import { apiVersionOf, type KubeObject, resources } from "../resource-types.ts";
 
 export interface LeaseSpec {
   holderIdentity?: string;

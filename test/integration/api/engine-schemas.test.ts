@@ -1,14 +1,14 @@
 import { beforeAll, describe, expect, test } from "vitest";
-import { hazelcastKeys } from "../../../src/api/jetcluster/engine-keys/hazelcast.ts";
-import { hazelcastJetKeys } from "../../../src/api/jetcluster/engine-keys/hazelcast-jet.ts";
-import type { KeyTable } from "../../../src/api/jetcluster/engine-keys/key-policy.ts";
-import { newestKnownMinorVersion } from "../../../src/api/jetcluster/engine-keys/unknown-keys.ts";
+import { hazelcastJetKeys } from "../../../src/api/jetcluster/engine-keys/hazelcast-jet-yaml-key-policies.ts";
+import { hazelcastKeys } from "../../../src/api/jetcluster/engine-keys/hazelcast-yaml-key-policies.ts";
+import type { KeyTable } from "../../../src/api/jetcluster/engine-keys/key-change-policy-types.ts";
+import { newestKnownMinorVersion } from "../../../src/api/jetcluster/engine-keys/reject-unknown-keys.ts";
 import { newestVersion } from "../../../src/jetcluster/core/model/spec/engine-capabilities.ts";
 import { parseJsonSchemaKeys, parseXmlSchemaKeys, readEngineJarFile, type SchemaKeys } from "./engine-schemas.ts";
 
 /**
- * Every key that an engine has by the schema in its own jar has a decision in `src/api/jetcluster/engine-keys`. A new engine: add its jar here,
- * decide on the keys that this names, and raise `newestKnownMinorVersion`.
+ * Every key that an engine has by the schema in its own jar has a decision in `src/api/jetcluster/engine-keys`. A new
+ * engine: add its jar here, decide on the keys that this names, and raise `newestKnownMinorVersion`.
  */
 const platform = (version: string, minorVersions: readonly string[]) =>
   minorVersions.map((line) => ({

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parseAllDocuments, stringify } from "yaml";
-import { group } from "../../../src/api/common/kind.ts";
-import { jetClusterKind } from "../../../src/api/jetcluster/names.ts";
+import { group } from "../../../src/api/common/api-group-and-kind-names.ts";
+import { jetClusterKind } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { codeBlocks, exampleManifests, read, repositoryRoot, userPages } from "../../unit/docs/pages.ts";
 import { type JetClusterServer, jetCluster, startJetClusterServer } from "./jet-cluster-server.ts";
 

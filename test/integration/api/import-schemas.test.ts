@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { newestKnownMinorVersion } from "../../../src/api/jetcluster/engine-keys/unknown-keys.ts";
+import { newestKnownMinorVersion } from "../../../src/api/jetcluster/engine-keys/reject-unknown-keys.ts";
 import { newestVersion } from "../../../src/jetcluster/core/model/spec/engine-capabilities.ts";
 import { readEngineJarFile } from "./engine-schemas.ts";
 

@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Agent, request } from "undici";
 import { parse } from "yaml";
-import { group } from "../../../src/api/common/kind.ts";
-import { jetClusterKind } from "../../../src/api/jetcluster/names.ts";
+import { group } from "../../../src/api/common/api-group-and-kind-names.ts";
+import { jetClusterKind } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { until } from "../../cluster/run.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 

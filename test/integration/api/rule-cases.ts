@@ -1,7 +1,7 @@
 /** Specs that the CRD's validation rules must reject or accept when a JetCluster is created. */
 
-import { hazelcastKeys } from "../../../src/api/jetcluster/engine-keys/hazelcast.ts";
-import { hazelcastJetKeys } from "../../../src/api/jetcluster/engine-keys/hazelcast-jet.ts";
+import { hazelcastJetKeys } from "../../../src/api/jetcluster/engine-keys/hazelcast-jet-yaml-key-policies.ts";
+import { hazelcastKeys } from "../../../src/api/jetcluster/engine-keys/hazelcast-yaml-key-policies.ts";
 import {
   agreeingProperties,
   type OwnedKey,
@@ -10,7 +10,7 @@ import {
   ownedHazelcastKeys,
   ownedJvmOptions,
   ownedProperties,
-} from "../../../src/api/jetcluster/owned-settings.ts";
+} from "../../../src/api/jetcluster/operator-managed-settings.ts";
 import { agreeingSpecs } from "../../unit/api/jetcluster/agreeing-specs.ts";
 import type { Json } from "./jet-cluster-server.ts";
 import { acceptedPodSpecs, rejectedPodCases } from "./pod-rule-cases.ts";

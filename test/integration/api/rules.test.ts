@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { objectSchema } from "../../../scripts/generate/crd.ts";
 import type { Structural } from "../../../scripts/generate/structural.ts";
-import { jetClusterDescriptor } from "../../../src/api/jetcluster/descriptor.ts";
+import { jetClusterDescriptor } from "../../../src/api/jetcluster/crd-descriptor.ts";
 import { crdFile, type JetClusterServer, startJetClusterServer } from "./jet-cluster-server.ts";
 import { acceptedSpecs, rejectedCases } from "./rule-cases.ts";
 import { rejectedTransitions } from "./transition-cases.ts";

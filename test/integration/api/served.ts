@@ -1,4 +1,4 @@
-import { jetClusterKind } from "../../../src/api/jetcluster/names.ts";
+import { jetClusterKind } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { until } from "../../cluster/run.ts";
 
 /**

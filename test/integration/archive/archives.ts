@@ -6,14 +6,14 @@ import { join } from "node:path";
 import { ArchiveRefusedError } from "../../../src/archive/cluster/refused-error.ts";
 import { restoreCluster } from "../../../src/archive/restore/restore.ts";
 import { copyCluster, type SaveRequest } from "../../../src/archive/save/save.ts";
-import type { VerifiedGeneration } from "../../../src/archive/volume/generation-lifecycle.ts";
-import { completeGeneration, createGeneration } from "../../../src/archive/volume/generations.ts";
-import { requireVerified } from "../../../src/archive/volume/verify.ts";
+import { completeGeneration, createGeneration } from "../../../src/archive/volume/generation-directories.ts";
+import type { VerifiedGeneration } from "../../../src/archive/volume/verified-generations.ts";
+import { requireVerified } from "../../../src/archive/volume/verify-generation-files.ts";
 import { localFileProcessor } from "../../../src/archive/worker/file-processor.ts";
-import type { MemberAddress } from "../../../src/engine/addresses.ts";
-import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
+import type { MemberAddress } from "../../../src/engine/allowed-address-policy.ts";
+import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import { openClusterMaps } from "../../../src/engine/maps/client.ts";
-import type { CopyLimits } from "../../../src/engine/maps/limits.ts";
+import type { CopyLimits } from "../../../src/engine/maps/copy-limits.ts";
 import { clusterName, type TestCluster } from "../engine/members.ts";
 
 /** Provides temporary directories that stand in for archive volumes. Disposing of the result removes them. */

@@ -1,6 +1,6 @@
 import { Client, Fields, GenericRecords } from "hazelcast-client";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { VerifiedGeneration } from "../../../src/archive/volume/generation-lifecycle.ts";
+import type { VerifiedGeneration } from "../../../src/archive/volume/verified-generations.ts";
 import { clusterName, startCluster, type TestCluster } from "../engine/members.ts";
 import { archiveVolumes, memberAddresses, restoreAll, saveAll } from "./archives.ts";
 import { createJobControl } from "./jobs.ts";

@@ -1,8 +1,7 @@
-import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
-import { createMapStatsSource } from "../../../src/engine/metrics/map-stats.ts";
-
-import type { UnsavedItem } from "../../../src/jetcluster/core/model/archive/state-size-facts.ts";
-import { unsavedStructures } from "../../../src/jetcluster/core/model/archive/unsaved-state.ts";
+import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
+import { createMapStatsSource } from "../../../src/engine/metrics/read-map-and-object-stats.ts";
+import { unsavedStructures } from "../../../src/jetcluster/core/model/archive/list-state-lost-by-stop.ts";
+import type { UnsavedItem } from "../../../src/jetcluster/core/model/archive/state-size-types.ts";
 import { plan } from "../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../src/jetcluster/core/status/assessment.ts";
 import { buildStatus } from "../../../src/jetcluster/core/status/status.ts";

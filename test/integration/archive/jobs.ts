@@ -1,6 +1,6 @@
-import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
-import type { Answer } from "../../../src/engine/answer.ts";
+import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import { createEngineJobs, type Job, type JobStatus } from "../../../src/engine/jobs/client.ts";
+import type { Answer } from "../../../src/engine/known-or-unknown.ts";
 import { createEngineRest } from "../../../src/engine/rest/client.ts";
 import { eventually } from "../engine/eventually.ts";
 import type { TestCluster } from "../engine/members.ts";

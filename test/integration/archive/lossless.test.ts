@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { VerifiedGeneration } from "../../../src/archive/volume/generation-lifecycle.ts";
-import { listGenerations } from "../../../src/archive/volume/generations.ts";
+import { listGenerations } from "../../../src/archive/volume/generation-directories.ts";
+import type { VerifiedGeneration } from "../../../src/archive/volume/verified-generations.ts";
 import { eventually } from "../engine/eventually.ts";
 import { clusterName, enginesToTest, startCluster, type TestCluster } from "../engine/members.ts";
 import {

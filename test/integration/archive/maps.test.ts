@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { hasMapStore } from "../../../src/api/jetcluster/maps/map-stores.ts";
-import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
+import { hasMapStore } from "../../../src/api/jetcluster/maps/detect-map-stores.ts";
+import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import {
   type ClusterMaps,
   ClusterNotWholeError,

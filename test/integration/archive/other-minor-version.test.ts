@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
+import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import { createEngineJobs } from "../../../src/engine/jobs/client.ts";
 import { naming } from "../../naming.ts";
 import { enginesToTest, startCluster, type TestCluster } from "../engine/members.ts";

@@ -1,5 +1,5 @@
-import { runArchiveJob } from "../../../src/archive/job/run.ts";
-import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
+import { runArchiveJob } from "../../../src/archive/job/run-archive-job.ts";
+import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import type { TestCluster } from "../engine/members.ts";
 import { freePort } from "../free-port.ts";
 import { memberAddresses } from "./archives.ts";

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { listGenerations } from "../../../src/archive/volume/generations.ts";
+import { listGenerations } from "../../../src/archive/volume/generation-directories.ts";
 import { naming } from "../../naming.ts";
 import { eventually } from "../engine/eventually.ts";
 import { startCluster, type TestCluster } from "../engine/members.ts";

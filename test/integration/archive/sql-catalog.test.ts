@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { catalogUpgrades } from "../../../src/hazelcast/sql-catalog.ts";
-import { withInitialSnapshot } from "../../../src/jetcluster/core/model/jobs/sql-statement.ts";
+import { catalogUpgrades } from "../../../src/hazelcast/sql-catalog-compatibility.ts";
+import { withInitialSnapshot } from "../../../src/jetcluster/core/model/jobs/create-job-sql-statements.ts";
 import { eventually } from "../engine/eventually.ts";
 import { createJobControl } from "./jobs.ts";
 import { shopJar, sqlJar } from "./shop-classes.ts";

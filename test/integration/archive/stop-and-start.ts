@@ -2,14 +2,17 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type JetCluster, type JetClusterSpecInput, jetClusterSpec } from "../../../src/api/jetcluster/jet-cluster.ts";
-import { mapStoresFromSpec } from "../../../src/api/jetcluster/maps/map-stores.ts";
-import type { ArchiveJobResult } from "../../../src/archive/job/result.ts";
-import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
-import { createMapStatsSource } from "../../../src/engine/metrics/map-stats.ts";
-import { parseEngineFiles } from "../../../src/jetcluster/core/desired/engine-config/config-changes.ts";
-import { configFacts } from "../../../src/jetcluster/core/desired/engine-config/config-facts.ts";
-import { sqlObjectCount, unsavedStructures } from "../../../src/jetcluster/core/model/archive/unsaved-state.ts";
-import { underReplicatedStructures } from "../../../src/jetcluster/core/model/membership/under-replicated.ts";
+import { mapStoresFromSpec } from "../../../src/api/jetcluster/maps/detect-map-stores.ts";
+import type { ArchiveJobResult } from "../../../src/archive/job/build-job-result.ts";
+import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
+import { createMapStatsSource } from "../../../src/engine/metrics/read-map-and-object-stats.ts";
+import { parseEngineFiles } from "../../../src/jetcluster/core/desired/engine-config/detect-full-restart-changes.ts";
+import { configFacts } from "../../../src/jetcluster/core/desired/engine-config/extract-safety-settings.ts";
+import {
+  sqlObjectCount,
+  unsavedStructures,
+} from "../../../src/jetcluster/core/model/archive/list-state-lost-by-stop.ts";
+import { underReplicatedStructures } from "../../../src/jetcluster/core/model/membership/under-replicated-structures.ts";
 import { engineCapabilities } from "../../../src/jetcluster/core/model/spec/engine-capabilities.ts";
 import { eventually } from "../engine/eventually.ts";
 import { startCluster, type TestCluster } from "../engine/members.ts";
@@ -30,7 +33,10 @@ export interface MemberSettings {
 /** The archive program's result, or its message if it failed. */
 type Outcome = ArchiveJobResult | string;
 
-/** One real member that is stopped and started with the archive program, using the arguments that the operator would give it. */
+/**
+ * One real member that is stopped and started with the archive program, using the arguments that the operator would
+ * give it.
+ */
 export class RestartedMember implements AsyncDisposable {
   readonly #directory = mkdtempSync(join(tmpdir(), "jet-restarted-"));
   readonly places = {

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { listGenerations } from "../../../src/archive/volume/generations.ts";
+import { listGenerations } from "../../../src/archive/volume/generation-directories.ts";
 import { enginesToTest, startCluster } from "../engine/members.ts";
 import { memberAddresses, restoreAll } from "./archives.ts";
 import { createJobControl } from "./jobs.ts";

@@ -1,6 +1,6 @@
 import { afterAll, describe, expect, test } from "vitest";
-import type { VerifiedGeneration } from "../../../src/archive/volume/generation-lifecycle.ts";
-import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
+import type { VerifiedGeneration } from "../../../src/archive/volume/verified-generations.ts";
+import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import { eventually } from "../engine/eventually.ts";
 import { clusterName, enginesToTest, startCluster, type TestCluster } from "../engine/members.ts";
 import { archiveVolumes, memberAddresses, restoreAll, saveAll } from "./archives.ts";

@@ -1,6 +1,6 @@
 import { connect, createServer, type Socket } from "node:net";
 import { Transform } from "node:stream";
-import type { MemberAddress } from "../../../src/engine/addresses.ts";
+import type { MemberAddress } from "../../../src/engine/allowed-address-policy.ts";
 
 /** Limits the throughput of one stream to the given number of bytes per second. */
 class Throttle extends Transform {

@@ -2,8 +2,8 @@ import { execFileSync } from "node:child_process";
 import { randomFillSync } from "node:crypto";
 import { closeSync, openSync, readdirSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
-import { runCommand } from "../../../src/archive/command/command.ts";
-import { readMapFile } from "../../../src/archive/format/block-reader.ts";
+import { runCommand } from "../../../src/archive/command/inspect-volume.ts";
+import { readMapFile } from "../../../src/archive/format/read-and-verify-map-file.ts";
 import {
   completeGeneration,
   createGeneration,
@@ -11,9 +11,9 @@ import {
   listGenerations,
   markVerified,
   removeInterrupted,
-} from "../../../src/archive/volume/generations.ts";
-import { requireVerified } from "../../../src/archive/volume/verify.ts";
-import { claimVolume } from "../../../src/archive/volume/volume.ts";
+} from "../../../src/archive/volume/generation-directories.ts";
+import { requireVerified } from "../../../src/archive/volume/verify-generation-files.ts";
+import { claimVolume } from "../../../src/archive/volume/volume-ownership.ts";
 import { sampleManifest } from "../../unit/archive/format/manifest-fixture.ts";
 import { createMapFileWriter } from "../../unit/archive/format/map-file-writer.ts";
 import { attemptRestore, attemptSave } from "../../unit/archive/job/attempt-task.ts";

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { finalizer } from "../../../src/api/jetcluster/names.ts";
+import { finalizer } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { chart, helm } from "../../cluster/helm.ts";
 import { CommandFailed, until } from "../../cluster/run.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";

@@ -5,7 +5,7 @@ import { Registry } from "prom-client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { createClusterMetrics } from "../../../src/jetcluster/metrics/cluster-metrics.ts";
-import { createMetrics } from "../../../src/observability/metrics.ts";
+import { createMetrics } from "../../../src/observability/register-shared-metrics.ts";
 import { chart, helm } from "../../cluster/helm.ts";
 import { type PrometheusPrograms, prometheusPrograms } from "../../cluster/prometheus-package.ts";
 import { run } from "../../cluster/run.ts";

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
-import { annotation } from "../../../src/api/jetcluster/names.ts";
-import { annotationPatch, editCluster } from "../../../src/cli/edit-cluster.ts";
-import { openSession, type Session } from "../../../src/cli/session.ts";
-import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
+import { annotation } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { openSession, type Session } from "../../../src/cli/api-server-session.ts";
+import { annotationPatch, editCluster } from "../../../src/cli/patch-cluster.ts";
+import { loadKubeConfig } from "../../../src/kube/client/load-kubeconfig.ts";
 import { type JetClusterServer, startJetClusterServer } from "../api/jet-cluster-server.ts";
 
 let api: JetClusterServer;

@@ -2,7 +2,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join, resolve } from "node:path";
 import process from "node:process";
-import type { Obstacle } from "../../../src/views/obstacles.ts";
+import type { Obstacle } from "../../../src/views/blockers-and-risks.ts";
 import { binary } from "../../cluster/control-plane.ts";
 import { CommandFailed, run, until } from "../../cluster/run.ts";
 

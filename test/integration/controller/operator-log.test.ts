@@ -4,7 +4,10 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { until } from "../../cluster/run.ts";
 import { type JetClusterServer, startJetClusterServer } from "../api/jet-cluster-server.ts";
 
-/** Tests the log of the operator process while an admission policy, whose message it does not control, rejects its writes. */
+/**
+ * Tests the log of the operator process while an admission policy, whose message it does not control, rejects its
+ * writes.
+ */
 
 const controlCharacters = ["\u007f", "\u009b", "\u2028"];
 const message = `the audit failed with password=hunter2 and ${controlCharacters.join("|")}!`;

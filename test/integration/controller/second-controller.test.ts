@@ -2,12 +2,12 @@
 import { PassThrough } from "node:stream";
 import { Registry } from "prom-client";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { jetClusterResource } from "../../../src/api/jetcluster/resource.ts";
+import { jetClusterResource } from "../../../src/api/jetcluster/group-version-resource.ts";
 import { loadConfig } from "../../../src/config.ts";
-import { jetClusterController } from "../../../src/jetcluster/controller/definition.ts";
+import { jetClusterController } from "../../../src/jetcluster/controller/register-with-manager.ts";
 import type { StoreChange } from "../../../src/kube/cache/store.ts";
-import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
-import { type KubeObject, keyOf } from "../../../src/kube/objects.ts";
+import { loadKubeConfig } from "../../../src/kube/client/load-kubeconfig.ts";
+import { type KubeObject, keyOf } from "../../../src/kube/resource-types.ts";
 import { createLogger } from "../../../src/observability/logger.ts";
 import { type ControllerDefinition, createManager } from "../../../src/runtime/manager.ts";
 import { until } from "../../cluster/run.ts";

@@ -1,22 +1,22 @@
 import type { V1Service, V1StatefulSet } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { annotation, fieldManager } from "../../../src/api/jetcluster/names.ts";
+import { annotation, fieldManager } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import {
   desiredStatefulSet,
   detectStatefulSetDrift,
-} from "../../../src/jetcluster/controller/apply/stateful-set-drift.ts";
-import { type Child, nonDisruptiveChildren } from "../../../src/jetcluster/core/desired/children.ts";
-import type { DesiredContext } from "../../../src/jetcluster/core/desired/context.ts";
+} from "../../../src/jetcluster/controller/apply/detect-stateful-set-drift.ts";
+import type { DesiredContext } from "../../../src/jetcluster/core/desired/desired-state-inputs.ts";
+import { type Child, nonDisruptiveChildren } from "../../../src/jetcluster/core/desired/list-child-objects.ts";
 import { podTemplate } from "../../../src/jetcluster/core/desired/pod/pod-template.ts";
 import { clientService, headlessService, withLiveIpFamilies } from "../../../src/jetcluster/core/desired/services.ts";
 import { statefulSet } from "../../../src/jetcluster/core/desired/stateful-set.ts";
-import { annotationPath } from "../../../src/kube/client/annotation-path.ts";
-import { createApplier } from "../../../src/kube/client/apply.ts";
+import { annotationPath } from "../../../src/kube/client/annotation-json-pointer.ts";
 import { createKubeClient, type KubeClient, type ObjectRef } from "../../../src/kube/client/client.ts";
-import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
-import { ownedFieldsDiffer } from "../../../src/kube/client/owned-fields.ts";
+import { ownedFieldsDiffer } from "../../../src/kube/client/compare-owned-fields.ts";
+import { loadKubeConfig } from "../../../src/kube/client/load-kubeconfig.ts";
+import { createApplier } from "../../../src/kube/client/server-side-apply.ts";
 import { InvalidError } from "../../../src/kube/errors.ts";
-import { type KubeObject, resources } from "../../../src/kube/objects.ts";
+import { type KubeObject, resources } from "../../../src/kube/resource-types.ts";
 import { desiredContext, hotRestart, podVariants } from "../../unit/jetcluster/core/desired/desired-fixture.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 

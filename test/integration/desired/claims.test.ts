@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { nonDisruptiveChildren } from "../../../src/jetcluster/core/desired/children.ts";
+import { nonDisruptiveChildren } from "../../../src/jetcluster/core/desired/list-child-objects.ts";
 import { statefulSet } from "../../../src/jetcluster/core/desired/stateful-set.ts";
 import { until } from "../../cluster/run.ts";
 import { desiredContext, hotRestart } from "../../unit/jetcluster/core/desired/desired-fixture.ts";

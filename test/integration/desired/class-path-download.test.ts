@@ -8,10 +8,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { classPathParts } from "../../../src/jetcluster/core/desired/pod/class-path.ts";
+import { classPathParts } from "../../../src/jetcluster/core/desired/pod/mount-user-class-path.ts";
 import { desiredContext } from "../../unit/jetcluster/core/desired/desired-fixture.ts";
 
-/** Runs the init container's command with a PATH that has neither curl nor wget, against servers on the loopback address. */
+/**
+ * Runs the init container's command with a PATH that has neither curl nor wget, against servers on the loopback
+ * address.
+ */
 
 const directory = mkdtempSync(join(tmpdir(), "jet-download-"));
 const jar = "the content of a jar";

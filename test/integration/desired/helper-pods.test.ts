@@ -1,14 +1,14 @@
 import type { V1CronJob, V1Job, V1Pod, V1PodTemplateSpec } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
-import { fieldManager } from "../../../src/api/jetcluster/names.ts";
+import { fieldManager } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { backupCronJob } from "../../../src/jetcluster/core/desired/archive/backup-cron-job.ts";
 import { podTemplate } from "../../../src/jetcluster/core/desired/pod/pod-template.ts";
-import { createApplier } from "../../../src/kube/client/apply.ts";
 import { createKubeClient, type KubeClient } from "../../../src/kube/client/client.ts";
-import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
-import { ownedFieldsDiffer } from "../../../src/kube/client/owned-fields.ts";
-import { type KubeObject, resources } from "../../../src/kube/objects.ts";
+import { ownedFieldsDiffer } from "../../../src/kube/client/compare-owned-fields.ts";
+import { loadKubeConfig } from "../../../src/kube/client/load-kubeconfig.ts";
+import { createApplier } from "../../../src/kube/client/server-side-apply.ts";
+import { type KubeObject, resources } from "../../../src/kube/resource-types.ts";
 import { until } from "../../cluster/run.ts";
 import { desiredContext } from "../../unit/jetcluster/core/desired/desired-fixture.ts";
 import {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { hazelcastKeys } from "../../../src/api/jetcluster/engine-keys/hazelcast.ts";
+import { hazelcastKeys } from "../../../src/api/jetcluster/engine-keys/hazelcast-yaml-key-policies.ts";
 import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
 import { desiredContext, hotRestart } from "../../unit/jetcluster/core/desired/desired-fixture.ts";
 import { startRenderedMember } from "./rendered-member.ts";

@@ -6,8 +6,8 @@ import { join } from "node:path";
 import process from "node:process";
 import { text } from "node:stream/consumers";
 import { afterAll, expect, test } from "vitest";
-import { startCommand, terminationLog } from "../../../src/jetcluster/core/desired/pod/start-command.ts";
-import { extractTerminationCause } from "../../../src/jetcluster/core/messages/termination-message.ts";
+import { startCommand, terminationLog } from "../../../src/jetcluster/core/desired/pod/member-start-script.ts";
+import { extractTerminationCause } from "../../../src/jetcluster/core/messages/extract-termination-cause.ts";
 import { desiredContext, hotRestart } from "../../unit/jetcluster/core/desired/desired-fixture.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "jet-start-"));

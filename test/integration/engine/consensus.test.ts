@@ -3,8 +3,9 @@ import { createJobControl } from "../archive/jobs.ts";
 import { startCluster, type TestCluster } from "./members.ts";
 
 /**
- * What `usesCpSubsystem` (src/jetcluster/core/model/spec/spec-diff.ts) rests on: members that are replaced one by one take the CP subsystem along, and only
- * members that start together make a new one. From 5.5 on it needs a licence.
+ * What `usesCpSubsystem` (src/jetcluster/core/model/spec/stop-or-restart-needed.ts) rests on: members that are replaced
+ * one by one take the CP subsystem along, and only members that start together make a new one. From 5.5 on it needs a
+ * licence.
  */
 const options = { version: "4.5.4", size: 3, partitions: 31, sections: { "cp-subsystem": { "cp-member-count": 3 } } };
 let cluster: TestCluster;

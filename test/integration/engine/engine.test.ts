@@ -1,9 +1,8 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
-import type { Answer } from "../../../src/engine/answer.ts";
-import { createEngineClients } from "../../../src/engine/clients.ts";
+import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
+import { createEngineClients } from "../../../src/engine/connected-clients.ts";
 import {
   createEngineJobs,
   createPooledJobsClient,
@@ -11,6 +10,7 @@ import {
   type JobDetails,
   type JobStatus,
 } from "../../../src/engine/jobs/client.ts";
+import type { Answer } from "../../../src/engine/known-or-unknown.ts";
 import { createEngineRest, createPooledRestClient, defaultLimits } from "../../../src/engine/rest/client.ts";
 import { createHttpPool } from "../../../src/engine/rest/http-pool.ts";
 import { eventually } from "./eventually.ts";

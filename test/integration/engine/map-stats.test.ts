@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { structures } from "../../../src/api/jetcluster/data-structures.ts";
-import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
-import { createMapStatsSource, type MapStats } from "../../../src/engine/metrics/map-stats.ts";
+import { structures } from "../../../src/api/jetcluster/archivable-data-structures.ts";
+import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
+import { createMapStatsSource, type MapStats } from "../../../src/engine/metrics/read-map-and-object-stats.ts";
 import { eventually } from "./eventually.ts";
 import { clusterName, enginesToTest, startCluster, type TestCluster } from "./members.ts";
 
@@ -97,7 +97,10 @@ describe.each(enginesToTest())("the statistics of two real %s members", (version
     const services = (await cluster.members[0]!.command("services")).split(" ");
     expect(services).toContain("hz:impl:queueService");
     const unclassified = services.filter((service) => !structures[service] && !servicesWithoutData.includes(service));
-    expect(unclassified, "add it to src/api/jetcluster/data-structures.ts, or here where it holds nothing").toEqual([]);
+    expect(
+      unclassified,
+      "add it to src/api/jetcluster/archivable-data-structures.ts, or here where it holds nothing",
+    ).toEqual([]);
   });
 
   test("include the size of job state", async () => {

@@ -8,7 +8,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import type { MemberAddress } from "../../../src/engine/addresses.ts";
+import type { MemberAddress } from "../../../src/engine/allowed-address-policy.ts";
 import { run } from "../../cluster/run.ts";
 import { cachedPath } from "../../images/image-cache.ts";
 import { contentKey } from "../../images/image-writer.ts";

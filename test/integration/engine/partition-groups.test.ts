@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
-import { currentBackupCount } from "../../../src/jetcluster/core/model/membership/partition-replicas.ts";
+import { currentBackupCount } from "../../../src/jetcluster/core/model/membership/effective-backup-count.ts";
 import { plan } from "../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../src/jetcluster/core/status/assessment.ts";
 import { partitionsSafe } from "../../../src/jetcluster/core/status/conditions/partitions-safe.ts";

@@ -4,16 +4,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { expect, test } from "vitest";
-import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
+import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import { createEngineRest } from "../../../src/engine/rest/client.ts";
-import { startCommand } from "../../../src/jetcluster/core/desired/pod/start-command.ts";
+import { startCommand } from "../../../src/jetcluster/core/desired/pod/member-start-script.ts";
 import { desiredContext } from "../../unit/jetcluster/core/desired/desired-fixture.ts";
 import { eventually } from "./eventually.ts";
 import { clusterName, startCluster, type TestMember } from "./members.ts";
 
 /**
- * Why a member that comes back while a cluster is PASSIVE counts as a loss (src/jetcluster/core/plan/loss/partial-loss.ts), and why a cluster whose
- * member ended in that state is made ACTIVE at once.
+ * Why a member that comes back while a cluster is PASSIVE counts as a loss
+ * (src/jetcluster/core/plan/loss/detect-partial-loss.ts), and why a cluster whose member ended in that state is made
+ * ACTIVE at once.
  */
 const rest = createEngineRest({ addresses: podOrLoopbackAddresses() });
 const signal = new AbortController().signal;

@@ -1,8 +1,8 @@
-import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
+import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import { createEngineJobs } from "../../../src/engine/jobs/client.ts";
 import { createEngineRest } from "../../../src/engine/rest/client.ts";
-import { createJobSource } from "../../../src/jetcluster/controller/observe/jobs.ts";
-import { createSnapshotSource } from "../../../src/jetcluster/controller/observe/snapshots.ts";
+import { createSnapshotSource } from "../../../src/jetcluster/controller/observe/check-snapshot-completeness.ts";
+import { createJobSource } from "../../../src/jetcluster/controller/observe/list-and-cache-jet-jobs.ts";
 import type { JobsFacts, KnownMember } from "../../../src/jetcluster/core/model/observation.ts";
 import { clusterName, type TestMember } from "./members.ts";
 

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
+import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import { createEngineJobs } from "../../../src/engine/jobs/client.ts";
 import type { JobId } from "../../../src/engine/jobs/job-id.ts";
 import { createJobControl, readSampleCounts, type SampleCount, waitForHigherCounts } from "../archive/jobs.ts";
@@ -8,8 +8,9 @@ import { eventually } from "./eventually.ts";
 import { type ClusterOptions, clusterName, startCluster, type TestCluster } from "./members.ts";
 
 /**
- * What `revertsSerializationChange` (src/jetcluster/core/model/spec/spec-diff.ts) rests on. Members that get another serialization one by one cannot read what was
- * written before, and no list of jobs can be had; nothing is lost by it, and the way back is the same.
+ * What `revertsSerializationChange` (src/jetcluster/core/model/spec/stop-or-restart-needed.ts) rests on. Members that
+ * get another serialization one by one cannot read what was written before, and no list of jobs can be had; nothing is
+ * lost by it, and the way back is the same.
  */
 const version = "5.7.0";
 const compressed = { serialization: { "enable-compression": true } };

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
+import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import { createEngineJobs } from "../../../src/engine/jobs/client.ts";
 import { eventually } from "./eventually.ts";
 import { clusterName, enginesToTest, startCluster } from "./members.ts";

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { podOrLoopbackAddresses } from "../../../src/engine/addresses.ts";
+import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import { createEngineJobs } from "../../../src/engine/jobs/client.ts";
-import { hasDamagedSnapshot } from "../../../src/jetcluster/core/model/jobs/jobs.ts";
-import { wasSuspendedByMemberLoss } from "../../../src/jetcluster/core/model/jobs/suspension.ts";
+import { wasSuspendedByMemberLoss } from "../../../src/jetcluster/core/model/jobs/infer-suspension-cause.ts";
+import { hasDamagedSnapshot } from "../../../src/jetcluster/core/model/jobs/job-status-queries.ts";
 import type { JobFacts } from "../../../src/jetcluster/core/model/observation.ts";
 import { eventually } from "./eventually.ts";
 import { clusterName, enginesToTest, startCluster, type TestCluster, type TestMember } from "./members.ts";

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createApplier } from "../../../src/kube/client/apply.ts";
 import { createKubeClient, type KubeClient } from "../../../src/kube/client/client.ts";
-import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
-import { type FullyOwnedPaths, ownedFieldsDiffer } from "../../../src/kube/client/owned-fields.ts";
+import { type FullyOwnedPaths, ownedFieldsDiffer } from "../../../src/kube/client/compare-owned-fields.ts";
+import { loadKubeConfig } from "../../../src/kube/client/load-kubeconfig.ts";
+import { createApplier } from "../../../src/kube/client/server-side-apply.ts";
 import { ConflictError } from "../../../src/kube/errors.ts";
-import { apiVersionOf, type KubeObject, type Resource, resources } from "../../../src/kube/objects.ts";
+import { apiVersionOf, type KubeObject, type Resource, resources } from "../../../src/kube/resource-types.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 
 let server: TestApiServer;

@@ -3,10 +3,10 @@
  * IDENTITY`.
  */
 import { createKubeClient } from "../../../src/kube/client/client.ts";
-import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
-import { guardWrites } from "../../../src/kube/client/write-guard.ts";
+import { guardWrites } from "../../../src/kube/client/leader-only-writes.ts";
+import { loadKubeConfig } from "../../../src/kube/client/load-kubeconfig.ts";
 import { createLeaderElection } from "../../../src/kube/leader/leader-election.ts";
-import { resources } from "../../../src/kube/objects.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 
 const [kubeconfig = "", identity = ""] = process.argv.slice(2);
 const client = createKubeClient({ config: loadKubeConfig(kubeconfig), userAgent: identity });

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createKubeClient, type KubeClient } from "../../../src/kube/client/client.ts";
-import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
+import { loadKubeConfig } from "../../../src/kube/client/load-kubeconfig.ts";
 import {
   AlreadyExistsError,
   ConflictError,
@@ -10,7 +10,7 @@ import {
   isWriteRejection,
   NotFoundError,
 } from "../../../src/kube/errors.ts";
-import { type KubeObject, resources } from "../../../src/kube/objects.ts";
+import { type KubeObject, resources } from "../../../src/kube/resource-types.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 import { runDryRunWrites, runDryRunWritesInSimulation } from "./dry-run.ts";
 

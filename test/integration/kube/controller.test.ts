@@ -1,13 +1,13 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { createExpectations, type Expectations } from "../../../src/kube/cache/expectations.ts";
 import { createInformer } from "../../../src/kube/cache/informer.ts";
-import { createApplier } from "../../../src/kube/client/apply.ts";
 import { createKubeClient, type KubeClient } from "../../../src/kube/client/client.ts";
-import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
+import { loadKubeConfig } from "../../../src/kube/client/load-kubeconfig.ts";
+import { createApplier } from "../../../src/kube/client/server-side-apply.ts";
 import { createEventRecorder } from "../../../src/kube/events/recorder.ts";
-import { type KubeObject, keyOf, resources } from "../../../src/kube/objects.ts";
-import { createController } from "../../../src/kube/queue/controller.ts";
+import { createController } from "../../../src/kube/queue/reconcile-workers.ts";
 import { backgroundPriority, livePriority } from "../../../src/kube/queue/workqueue.ts";
+import { type KubeObject, keyOf, resources } from "../../../src/kube/resource-types.ts";
 import { until } from "../../cluster/run.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 

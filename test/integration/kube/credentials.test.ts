@@ -5,7 +5,7 @@ import { KubeConfig } from "@kubernetes/client-node";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { createKubeClient, type KubeClient } from "../../../src/kube/client/client.ts";
 import { TransportError, UnauthorizedError } from "../../../src/kube/errors.ts";
-import { resources } from "../../../src/kube/objects.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 import { until } from "../../cluster/run.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 

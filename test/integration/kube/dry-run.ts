@@ -1,6 +1,6 @@
 import type { KubeClient } from "../../../src/kube/client/client.ts";
 import { ApiError } from "../../../src/kube/errors.ts";
-import { type KubeObject, resources } from "../../../src/kube/objects.ts";
+import { type KubeObject, resources } from "../../../src/kube/resource-types.ts";
 import { ApiServer } from "../../sim/model/api-server.ts";
 import { createSimClient } from "../../sim/model/client.ts";
 import { Timeline } from "../../sim/model/timeline.ts";

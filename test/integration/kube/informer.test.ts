@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { createInformer, type Informer } from "../../../src/kube/cache/informer.ts";
 import { createKubeClient, type KubeClient } from "../../../src/kube/client/client.ts";
-import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
-import { type KubeObject, resources } from "../../../src/kube/objects.ts";
+import { loadKubeConfig } from "../../../src/kube/client/load-kubeconfig.ts";
+import { type KubeObject, resources } from "../../../src/kube/resource-types.ts";
 import { until } from "../../cluster/run.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 

@@ -2,9 +2,9 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createKubeClient, type KubeClient } from "../../../src/kube/client/client.ts";
-import { loadKubeConfig } from "../../../src/kube/client/kube-config.ts";
+import { loadKubeConfig } from "../../../src/kube/client/load-kubeconfig.ts";
 import type { Lease } from "../../../src/kube/leader/lease.ts";
-import { type KubeObject, resources } from "../../../src/kube/objects.ts";
+import { type KubeObject, resources } from "../../../src/kube/resource-types.ts";
 import { until } from "../../cluster/run.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 

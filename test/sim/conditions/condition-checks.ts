@@ -1,4 +1,4 @@
-import { resources } from "../../../src/kube/objects.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 import type { PartitionLoss } from "../model/engine.ts";
 import type { Island } from "../model/island.ts";
 import type { Job } from "../model/jobs.ts";

@@ -1,5 +1,5 @@
 import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
-import { resources } from "../../../src/kube/objects.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 import { splitNetwork } from "../model/network-split.ts";
 import type { Random } from "../model/random.ts";
 import { clusterName } from "../stored-cluster.ts";

@@ -1,6 +1,6 @@
-import { annotation } from "../../../src/api/jetcluster/names.ts";
-import type { Archive } from "../../../src/jetcluster/core/ledger/archive-schema.ts";
-import { resources } from "../../../src/kube/objects.ts";
+import { annotation } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import type { Archive } from "../../../src/jetcluster/core/ledger/archive-record-schema.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 import type { Commit } from "../model/api-server.ts";
 import { asSuspendedRecords } from "../model/archive-program.ts";
 import type { ArchiveVolume, StoredGeneration } from "../model/archive-volume.ts";

@@ -1,4 +1,4 @@
-import { resources } from "../../../src/kube/objects.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 import { executionRecordsIn } from "../model/archive-program.ts";
 import { executionRecordsMap } from "../model/maps.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";

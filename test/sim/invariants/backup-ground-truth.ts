@@ -1,8 +1,8 @@
-import { label } from "../../../src/api/jetcluster/names.ts";
+import { label } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { WrittenLedger } from "../../../src/jetcluster/core/ledger/ledger.ts";
 
-import { readArchiveResult } from "../../../src/jetcluster/core/model/archive/archive-result.ts";
-import { resources } from "../../../src/kube/objects.ts";
+import { readArchiveResult } from "../../../src/jetcluster/core/model/archive/parse-archive-job-result.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 import type { Commit, StoredObject } from "../model/api-server.ts";
 import { executionRecordsIn } from "../model/archive-program.ts";
 import type { StoredGeneration } from "../model/archive-volume.ts";

@@ -1,5 +1,5 @@
 import type { WrittenLedger } from "../../../src/jetcluster/core/ledger/ledger.ts";
-import { resources } from "../../../src/kube/objects.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 import type { Commit, StoredObject } from "../model/api-server.ts";
 import { isArchivePod } from "../model/archive-pods.ts";
 import { isBecomingPassive } from "../model/island.ts";

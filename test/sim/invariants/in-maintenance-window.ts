@@ -1,5 +1,5 @@
 import { operationStartTime } from "../../../src/jetcluster/core/ledger/transition-helpers.ts";
-import { resources } from "../../../src/kube/objects.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 import type { Commit } from "../model/api-server.ts";
 import { storedLedger } from "../stored-cluster.ts";
 import type { World } from "../world.ts";

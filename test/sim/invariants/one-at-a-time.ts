@@ -1,4 +1,4 @@
-import { resources } from "../../../src/kube/objects.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";
 import type { Invariant } from "./invariant.ts";
 import { isSettledMember, podsRemovedBy } from "./removed-pods.ts";

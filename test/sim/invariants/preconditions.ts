@@ -1,5 +1,5 @@
 import type { DeleteOptions, JsonPatchOperation } from "../../../src/kube/client/client.ts";
-import { resources } from "../../../src/kube/objects.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 import type { Invariant } from "./invariant.ts";
 
 /** A write that was decided on stale data must fail instead of doing harm. */

@@ -1,4 +1,4 @@
-import { resources } from "../../../src/kube/objects.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 
 export const pvcsAreRetained: Invariant = {

@@ -1,6 +1,6 @@
+import { jetClusterResource } from "../../../src/api/jetcluster/group-version-resource.ts";
 import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
-import { jetClusterResource } from "../../../src/api/jetcluster/resource.ts";
-import { desiredReplicas } from "../../../src/jetcluster/core/model/spec/replicas.ts";
+import { desiredReplicas } from "../../../src/jetcluster/core/model/spec/desired-and-current-replicas.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 
 /** The maximum cache lag. The status cannot be more current than the caches. */

@@ -1,5 +1,5 @@
+import { jetClusterResource } from "../../../src/api/jetcluster/group-version-resource.ts";
 import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
-import { jetClusterResource } from "../../../src/api/jetcluster/resource.ts";
 import type { Commit } from "../model/api-server.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 

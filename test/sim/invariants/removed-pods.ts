@@ -1,4 +1,4 @@
-import { resources } from "../../../src/kube/objects.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 import type { Commit, StoredObject } from "../model/api-server.ts";
 import { podOrdinal, specReplicas } from "../model/stateful-set-controller.ts";
 import { storedLedger } from "../stored-cluster.ts";

@@ -1,5 +1,5 @@
 import type { WrittenLedger } from "../../../src/jetcluster/core/ledger/ledger.ts";
-import { resources } from "../../../src/kube/objects.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 import type { Commit } from "../model/api-server.ts";
 import { losesEntries } from "../model/jobs.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";

@@ -1,6 +1,6 @@
-import { jetClusterResource } from "../../../src/api/jetcluster/resource.ts";
+import { jetClusterResource } from "../../../src/api/jetcluster/group-version-resource.ts";
 import type { JsonPatchOperation } from "../../../src/kube/client/client.ts";
-import { apiVersionOf, type KubeObject, type Resource, resources } from "../../../src/kube/objects.ts";
+import { apiVersionOf, type KubeObject, type Resource, resources } from "../../../src/kube/resource-types.ts";
 import { applyJsonPatch, PatchRefused } from "./json-patch.ts";
 import type { Timeline } from "./timeline.ts";
 

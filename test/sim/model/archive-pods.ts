@@ -1,8 +1,8 @@
-import { archiveContainerName, label } from "../../../src/api/jetcluster/names.ts";
-import { UsageError } from "../../../src/archive/command-line/command-table.ts";
+import { archiveContainerName, label } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { UsageError } from "../../../src/archive/command-line/parse-command-line.ts";
 import { parseTask, type Task } from "../../../src/archive/job/arguments.ts";
 import { parseStorageTask } from "../../../src/archive/object-storage/arguments.ts";
-import { resources } from "../../../src/kube/objects.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 import type { ApiServer, StoredObject } from "./api-server.ts";
 import type { ArchiveProgram } from "./archive-program.ts";
 import type { ArchiveVolume } from "./archive-volume.ts";

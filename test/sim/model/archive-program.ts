@@ -40,8 +40,8 @@ const statePollMillis = 1_000;
 const takeoverTimeoutMillis = 60_000;
 
 /**
- * What the operator's Job runs, in the order of src/archive/job and src/archive: each read and write is a step of its own, before which
- * anything may happen. A `kill` ends it where it is.
+ * What the operator's Job runs, in the order of src/archive/job and src/archive: each read and write is a step of its
+ * own, before which anything may happen. A `kill` ends it where it is.
  */
 export class ArchiveProgram {
   readonly task: Task | DownloadTask;

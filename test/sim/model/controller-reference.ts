@@ -1,4 +1,4 @@
-import { apiVersionOf, type Resource } from "../../../src/kube/objects.ts";
+import { apiVersionOf, type Resource } from "../../../src/kube/resource-types.ts";
 import type { StoredObject } from "./api-server.ts";
 
 /** Returns the owner reference that a controller sets on the objects it creates for the given owner. */

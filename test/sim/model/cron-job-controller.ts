@@ -1,4 +1,4 @@
-import { resources } from "../../../src/kube/objects.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 import type { ApiServer, Author, StoredObject } from "./api-server.ts";
 import { controllerReference } from "./controller-reference.ts";
 import { finishedConditionType } from "./job-controller.ts";

@@ -1,6 +1,6 @@
-import { type Answer, unknown } from "../../../src/engine/answer.ts";
 import type { EngineJobs, JobDetails, MemberTarget } from "../../../src/engine/jobs/client.ts";
-import type { SnapshotCheck } from "../../../src/engine/jobs/snapshot-check.ts";
+import type { SnapshotCheck } from "../../../src/engine/jobs/detect-lost-snapshot-entries.ts";
+import { type Answer, unknown } from "../../../src/engine/known-or-unknown.ts";
 import type { Engine } from "./engine.ts";
 import type { RestFaults } from "./engine-rest.ts";
 import { currentMaster, type Island, isClosedToNewMembers } from "./island.ts";

@@ -1,4 +1,4 @@
-import { unknown } from "../../../src/engine/answer.ts";
+import { unknown } from "../../../src/engine/known-or-unknown.ts";
 import type { Answer, EngineRest, MemberAddress } from "../../../src/engine/rest/client.ts";
 import type { ClusterState } from "../../../src/jetcluster/core/model/observation.ts";
 import { changeState, type SnapshotTime } from "./change-state.ts";

@@ -1,5 +1,5 @@
-import { jetClusterResource } from "../../../src/api/jetcluster/resource.ts";
-import { type Resource, resources } from "../../../src/kube/objects.ts";
+import { jetClusterResource } from "../../../src/api/jetcluster/group-version-resource.ts";
+import { type Resource, resources } from "../../../src/kube/resource-types.ts";
 import { type ApiServer, foregroundDeletion, type StoredObject } from "./api-server.ts";
 import type { Random } from "./random.ts";
 import type { Timeline } from "./timeline.ts";

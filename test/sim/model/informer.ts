@@ -1,6 +1,6 @@
 import type { Informer } from "../../../src/kube/cache/informer.ts";
 import { createStore, type StoreChange } from "../../../src/kube/cache/store.ts";
-import type { KubeObject, Resource } from "../../../src/kube/objects.ts";
+import type { KubeObject, Resource } from "../../../src/kube/resource-types.ts";
 import type { ApiServer, Commit } from "./api-server.ts";
 import type { Timeline } from "./timeline.ts";
 

@@ -1,4 +1,4 @@
-import { resources } from "../../../src/kube/objects.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 import type { ApiServer, StoredObject } from "./api-server.ts";
 import { controllerReference } from "./controller-reference.ts";
 import type { Random } from "./random.ts";

@@ -1,5 +1,5 @@
-import { engineContainerName } from "../../../src/api/jetcluster/names.ts";
-import { resources } from "../../../src/kube/objects.ts";
+import { engineContainerName } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 import { type ApiServer, podGraceMillis, type StoredObject } from "./api-server.ts";
 import { isArchivePod } from "./archive-pods.ts";
 import type { Engine } from "./engine.ts";

@@ -22,7 +22,10 @@ export interface CopyParts {
   readonly write: (map: string, entries: Entries) => void;
 }
 
-/** In the order of src/archive/save/live-backup.ts: each job as of its last whole snapshot, then what clients wrote, records last. */
+/**
+ * In the order of src/archive/save/live-backup.ts: each job as of its last whole snapshot, then what clients wrote,
+ * records last.
+ */
 export async function copyRunning(
   { clusterId, snapshots }: BackupTask,
   parts: CopyParts,

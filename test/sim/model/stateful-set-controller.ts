@@ -1,5 +1,5 @@
-import { label } from "../../../src/api/jetcluster/names.ts";
-import { resources } from "../../../src/kube/objects.ts";
+import { label } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 import type { ApiServer, StoredObject } from "./api-server.ts";
 import { controllerReference } from "./controller-reference.ts";
 import { podImage } from "./engine-versions.ts";

@@ -1,4 +1,4 @@
-import { resources } from "../../../src/kube/objects.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 import type { ApiServer } from "./api-server.ts";
 import type { Random } from "./random.ts";
 import type { Timeline } from "./timeline.ts";

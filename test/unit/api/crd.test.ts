@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { crdOutputs, customResourceDefinition, objectSchema } from "../../../scripts/generate/crd.ts";
 import type { Structural } from "../../../scripts/generate/structural.ts";
-import { jetClusterDescriptor } from "../../../src/api/jetcluster/descriptor.ts";
+import { jetClusterDescriptor } from "../../../src/api/jetcluster/crd-descriptor.ts";
 
 interface SchemaNode {
   readonly path: string;
@@ -157,7 +157,8 @@ describe("the CustomResourceDefinition", () => {
   });
 
   test("fits into the 256 KiB of annotations, where a client-side apply stores a copy of it", () => {
-    // kubectl encodes JSON with Go, which writes each of these characters as a six-byte escape. CEL rules have many of them.
+    // kubectl encodes JSON with Go, which writes each of these characters as a six-byte escape. CEL rules have many of
+    // them.
     const applied = `${JSON.stringify(customResourceDefinition(jetClusterDescriptor))}\n`.replace(/[<>&]/g, "\\u0000");
     const annotations = { ...metadata.annotations, "kubectl.kubernetes.io/last-applied-configuration": applied };
     expect(Buffer.byteLength(Object.entries(annotations).flat().join(""))).toBeLessThanOrEqual(256 * 1_024);

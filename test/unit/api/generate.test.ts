@@ -12,7 +12,7 @@ import { staleFiles, writeGeneratedFile } from "../../../scripts/generate/files.
 import { kindRulesOutputs } from "../../../scripts/generate/kind-rules.ts";
 import { metricsDocsOutputs } from "../../../scripts/generate/metrics-docs.ts";
 import type { Structural } from "../../../scripts/generate/structural.ts";
-import { jetClusterDescriptor } from "../../../src/api/jetcluster/descriptor.ts";
+import { jetClusterDescriptor } from "../../../src/api/jetcluster/crd-descriptor.ts";
 
 const repositoryRoot = join(import.meta.dirname, "../../..");
 

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import * as z from "zod";
 import { customResourceDefinition } from "../../../scripts/generate/crd.ts";
 import { kindRulesTemplate } from "../../../scripts/generate/kind-rules.ts";
-import type { KindDescriptor } from "../../../src/api/common/descriptor.ts";
-import { kindNames } from "../../../src/api/common/kind.ts";
+import { kindNames } from "../../../src/api/common/api-group-and-kind-names.ts";
+import type { KindDescriptor } from "../../../src/api/common/kind-descriptor-types.ts";
 import { kindDescriptors } from "../../../src/api/kinds.ts";
 
 const widget: KindDescriptor = {

@@ -1,8 +1,8 @@
 import type { OpenCluster } from "../../../src/archive/cluster/connection.ts";
-import { type UnknownCause, unknown } from "../../../src/engine/answer.ts";
 import type { EngineJobs, Job, JobStatus } from "../../../src/engine/jobs/client.ts";
-import { readExecutionRecord } from "../../../src/engine/jobs/job-data.ts";
+import { readExecutionRecord } from "../../../src/engine/jobs/job-config-and-record-codec.ts";
 import { formatJobId, type JobId, parseJobId } from "../../../src/engine/jobs/job-id.ts";
+import { type UnknownCause, unknown } from "../../../src/engine/known-or-unknown.ts";
 import type {
   ClusterMaps,
   ClusterView,
@@ -12,9 +12,9 @@ import type {
   OwnedEntries,
   RawEntry,
 } from "../../../src/engine/maps/client.ts";
-import { structureServiceName } from "../../../src/engine/protocol/messages/structures.ts";
-import { partitionForKey, readLong, serializeLong } from "../../../src/engine/protocol/serialization.ts";
-import type { StructureConfig } from "../../../src/hazelcast/structure-config.ts";
+import { partitionForKey, readLong, serializeLong } from "../../../src/engine/protocol/hazelcast-serialization.ts";
+import { structureServiceName } from "../../../src/engine/protocol/messages/non-map-structures.ts";
+import type { StructureConfig } from "../../../src/hazelcast/data-structure-config.ts";
 import { FakeStructures } from "./fake-structures.ts";
 
 const partitionCount = 5;

@@ -3,11 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Restored, type RestoreRequest, restoreInto } from "../../../src/archive/restore/restore.ts";
 import { copyFrom, type SaveRequest } from "../../../src/archive/save/save.ts";
-import type { VerifiedGeneration } from "../../../src/archive/volume/generation-lifecycle.ts";
-import { completeGeneration, createGeneration } from "../../../src/archive/volume/generations.ts";
+import { completeGeneration, createGeneration } from "../../../src/archive/volume/generation-directories.ts";
+import type { VerifiedGeneration } from "../../../src/archive/volume/verified-generations.ts";
 import { localFileProcessor } from "../../../src/archive/worker/file-processor.ts";
 import { type JobId, parseJobId } from "../../../src/engine/jobs/job-id.ts";
-import { serializeLong } from "../../../src/engine/protocol/serialization.ts";
+import { serializeLong } from "../../../src/engine/protocol/hazelcast-serialization.ts";
 import { executionRecord, FakeCluster } from "./fake-cluster.ts";
 
 export const runningJobId = "0000-0000-0000-0001";

@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { jetClusterSpec } from "../../../src/api/jetcluster/jet-cluster.ts";
-import { annotation, childNames } from "../../../src/api/jetcluster/names.ts";
+import { annotation, childNames } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { parseArguments } from "../../../src/cli/arguments.ts";
 import { commands } from "../../../src/cli/command-list.ts";
 import { exitCodes } from "../../../src/cli/help.ts";
-import { actionDescriptions } from "../../../src/views/acceptances.ts";
+import { actionDescriptions } from "../../../src/views/acceptance-prompts.ts";
 import { codeBlocks, inlineCode, read, repositoryRoot, tableRows, userPages } from "./pages.ts";
 
 /**

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { jetClusterSpec } from "../../../src/api/jetcluster/jet-cluster.ts";
-import { minMapBackupCount } from "../../../src/api/jetcluster/maps/partition-backups.ts";
-import { jetClusterKind } from "../../../src/api/jetcluster/names.ts";
+import { jetClusterKind } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { minMapBackupCount } from "../../../src/api/jetcluster/maps/min-partition-backup-count.ts";
 import { exampleManifests, read } from "./pages.ts";
 
 const clusters = exampleManifests().flatMap((file) =>

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { blockReasons } from "../../../src/jetcluster/core/plan/step/block-reasons.ts";
-import { eventReasons } from "../../../src/jetcluster/core/status/effect-events.ts";
+import { eventReasons } from "../../../src/jetcluster/core/status/events-for-effects.ts";
 import { read, repositoryRoot, tableRows } from "./pages.ts";
 
 const core = join(repositoryRoot, "src/jetcluster/core");

@@ -1,9 +1,9 @@
 import type { Socket } from "node:net";
 import { type AddressInfo, createServer } from "node:net";
-import type { MemberAddress } from "../../../src/engine/addresses.ts";
-import { type Field, intField, longField, uuidField } from "../../../src/engine/protocol/fields.ts";
+import type { MemberAddress } from "../../../src/engine/allowed-address-policy.ts";
 import { type Frame, flag, MessageReader } from "../../../src/engine/protocol/frames.ts";
 import { type Incoming, readIncoming } from "../../../src/engine/protocol/message.ts";
+import { type Field, intField, longField, uuidField } from "../../../src/engine/protocol/message-field-codec.ts";
 import { encodeFrames } from "./protocol/encode-frames.ts";
 
 export const memberUuid = "a1b2c3d4-0000-4000-8000-00000000000a";

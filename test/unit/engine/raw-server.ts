@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { join } from "node:path";
-import type { MemberAddress } from "../../../src/engine/addresses.ts";
+import type { MemberAddress } from "../../../src/engine/allowed-address-policy.ts";
 
 /** A loopback server that sends whatever raw bytes a test specifies. */
 export interface RawServer extends AsyncDisposable {

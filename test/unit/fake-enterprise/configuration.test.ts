@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { engineFiles } from "../../../src/jetcluster/core/desired/engine-config/engine-config.ts";
+import { engineFiles } from "../../../src/jetcluster/core/desired/engine-config/render-config-files.ts";
 import { readConfiguration } from "../../fake-enterprise/configuration.ts";
 import { desiredContext, hotRestart } from "../jetcluster/core/desired/desired-fixture.ts";
 

@@ -1,8 +1,12 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { readExecutionRecord, readJobConfig, readSuspensionCause } from "../../../src/engine/jobs/job-data.ts";
-import { readJobMetrics } from "../../../src/engine/metrics/job-metrics.ts";
+import {
+  readExecutionRecord,
+  readJobConfig,
+  readSuspensionCause,
+} from "../../../src/engine/jobs/job-config-and-record-codec.ts";
+import { readJobMetrics } from "../../../src/engine/metrics/parse-job-metrics.ts";
 import type { Job } from "../../fake-enterprise/facts.ts";
 import { configData, metricsData, recordData, suspensionData } from "../../fake-enterprise/job-bytes.ts";
 

@@ -2,10 +2,10 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
-import { healthChecks } from "../../../src/http/health.ts";
 import { startHealthServer } from "../../../src/http/health-server.ts";
-import type { HttpListener } from "../../../src/http/listener.ts";
+import { healthChecks } from "../../../src/http/liveness-and-readiness-checks.ts";
 import { startMetricsServer } from "../../../src/http/metrics-server.ts";
+import type { HttpListener } from "../../../src/http/start-http-server.ts";
 import { StreamingRegistry } from "../../../src/observability/high-cardinality-gauge.ts";
 import { exchange, get, openIdleConnection, statusLine } from "./sockets.ts";
 

@@ -1,7 +1,7 @@
 import { Counter } from "prom-client";
 import { afterEach, describe, expect, test } from "vitest";
-import type { HttpListener } from "../../../src/http/listener.ts";
 import { startMetricsServer } from "../../../src/http/metrics-server.ts";
+import type { HttpListener } from "../../../src/http/start-http-server.ts";
 import { StreamingRegistry } from "../../../src/observability/high-cardinality-gauge.ts";
 import { exchange, get, openIdleConnection, statusLine } from "./sockets.ts";
 

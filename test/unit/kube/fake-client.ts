@@ -1,6 +1,6 @@
 import type { KubeClient } from "../../../src/kube/client/client.ts";
 import type { WatchEvent, WatchQuery } from "../../../src/kube/client/watch.ts";
-import type { KubeList, KubeObject } from "../../../src/kube/objects.ts";
+import type { KubeList, KubeObject } from "../../../src/kube/resource-types.ts";
 
 const unused = () => Promise.reject(new Error("not expected in this test"));
 

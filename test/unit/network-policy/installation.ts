@@ -1,8 +1,8 @@
 import type { V1Deployment, V1PodSpec } from "@kubernetes/client-node";
 import { loadConfig } from "../../../src/config.ts";
 import { archiveJob } from "../../../src/jetcluster/core/desired/archive/archive-job.ts";
-import { nonDisruptiveChildren } from "../../../src/jetcluster/core/desired/children.ts";
-import type { DesiredContext } from "../../../src/jetcluster/core/desired/context.ts";
+import type { DesiredContext } from "../../../src/jetcluster/core/desired/desired-state-inputs.ts";
+import { nonDisruptiveChildren } from "../../../src/jetcluster/core/desired/list-child-objects.ts";
 import { podTemplate } from "../../../src/jetcluster/core/desired/pod/pod-template.ts";
 import type { NetworkPolicy, Pod } from "../../cluster/network-policy-rules.ts";
 import type { Labels } from "../../cluster/selectors.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { KubeClient } from "../../../src/kube/client/client.ts";
 import { apiError } from "../../../src/kube/errors.ts";
-import type { KubeObject } from "../../../src/kube/objects.ts";
-import { createRejectedWrites } from "../../../src/runtime/rejected-writes.ts";
+import type { KubeObject } from "../../../src/kube/resource-types.ts";
+import { createRejectedWrites } from "../../../src/runtime/rejected-write-backoff.ts";
 import { createStatusCache, writeStatus } from "../../../src/runtime/status-writer.ts";
 import { fakeClient } from "../kube/fake-client.ts";
 

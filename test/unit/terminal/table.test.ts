@@ -1,8 +1,8 @@
 import stringWidth from "string-width";
 import { expect, test } from "vitest";
-import { printableJson, printableName, printableText } from "../../../src/terminal/printable.ts";
+import { printableJson, printableName, printableText } from "../../../src/terminal/escape-control-characters.ts";
 import { table } from "../../../src/terminal/table.ts";
-import { wrap } from "../../../src/terminal/wrap.ts";
+import { wrap } from "../../../src/terminal/word-wrap.ts";
 
 test("sizes columns to their content, and leaves no trailing spaces", () => {
   expect(

@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { quantity, rules } from "../../common/fields.ts";
-import { cronJobSchedule, timeZone } from "../../common/schedule.ts";
+import { cronJobSchedule, timeZone } from "../../common/cron-schedule-schema.ts";
+import { quantity, rules } from "../../common/reusable-field-schemas.ts";
 import { backupTarget } from "./object-storage.ts";
 
 /** Backups of the running cluster. Changing these fields does not restart members. */

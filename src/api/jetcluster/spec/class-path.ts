@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { listMap, objectName, rules, shortName, text } from "../../common/fields.ts";
+import { listMap, objectName, rules, shortName, text } from "../../common/reusable-field-schemas.ts";
 
 /** Matches a relative path without `..` segments. */
 const relativePathPattern = "[-+\\w][-+.\\w]*(/[-+\\w][-+.\\w]*)*/?";

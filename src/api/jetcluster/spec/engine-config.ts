@@ -1,13 +1,13 @@
 import * as z from "zod";
-import { dataKey, keysMatch, listMap, objectName, rules, shortName } from "../../common/fields.ts";
-import { hazelcastKeys } from "../engine-keys/hazelcast.ts";
-import { hazelcastJetKeys } from "../engine-keys/hazelcast-jet.ts";
-import type { KeyTable } from "../engine-keys/key-policy.ts";
-import { listMisspellings } from "../engine-keys/misspellings.ts";
-import { openObject, type SchemaNode, specAgreementRules } from "../engine-keys/owned-key-schema.ts";
-import { misspelledProperties, schemaProperties } from "../engine-keys/schema.ts";
-import { unknownKeyRules } from "../engine-keys/unknown-keys.ts";
-import { typedKeySchemas, unsupportedSettingRules } from "../engine-keys/unsupported-settings.ts";
+import { dataKey, keysMatch, listMap, objectName, rules, shortName } from "../../common/reusable-field-schemas.ts";
+import { misspelledProperties, schemaProperties } from "../engine-keys/build-crd-schema.ts";
+import { hazelcastJetKeys } from "../engine-keys/hazelcast-jet-yaml-key-policies.ts";
+import { hazelcastKeys } from "../engine-keys/hazelcast-yaml-key-policies.ts";
+import type { KeyTable } from "../engine-keys/key-change-policy-types.ts";
+import { listMisspellings } from "../engine-keys/list-likely-misspellings.ts";
+import { openObject, type SchemaNode, specAgreementRules } from "../engine-keys/managed-key-schema.ts";
+import { unknownKeyRules } from "../engine-keys/reject-unknown-keys.ts";
+import { typedKeySchemas, unsupportedSettingRules } from "../engine-keys/reject-unsupported-settings.ts";
 import {
   agreeingProperties,
   engineMapNames,
@@ -15,7 +15,7 @@ import {
   minOverridingPatternLength,
   ownedProperties,
   ownedPropertyMessage,
-} from "../owned-settings.ts";
+} from "../operator-managed-settings.ts";
 
 interface ConfigFileOptions {
   readonly file: string;

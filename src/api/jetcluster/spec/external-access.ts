@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { annotationMap, labelKey, rules } from "../../common/fields.ts";
+import { annotationMap, labelKey, rules } from "../../common/reusable-field-schemas.ts";
 
 export const externalAccess = z
   .object({

@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { dataKey, objectName, rules, text } from "../../common/fields.ts";
-import { versionPattern } from "../../common/limits.ts";
+import { dataKey, objectName, rules, text } from "../../common/reusable-field-schemas.ts";
+import { versionPattern } from "../../common/validation-limits.ts";
 
 export const engineVersion = text(16, versionPattern).meta({
   description:

@@ -1,6 +1,13 @@
 import * as z from "zod";
-import { listSet, objectName, positiveQuantity, resourceList, rules, text } from "../../common/fields.ts";
-import { lossPattern } from "../loss-kinds.ts";
+import {
+  listSet,
+  objectName,
+  positiveQuantity,
+  resourceList,
+  rules,
+  text,
+} from "../../common/reusable-field-schemas.ts";
+import { lossPattern } from "../may-lose-kinds.ts";
 
 const size = (description: string) => positiveQuantity(`${description} It can be increased but not decreased.`);
 

@@ -1,7 +1,7 @@
 import * as z from "zod";
-import { addressRange, exceptSameFamilyRule, exceptWithinCidrRule } from "../../common/address-range.ts";
-import { annotationMap, atomic, labelSelector, rules } from "../../common/fields.ts";
-import { port } from "../names.ts";
+import { addressRange, exceptSameFamilyRule, exceptWithinCidrRule } from "../../common/cidr-range-schema.ts";
+import { annotationMap, atomic, labelSelector, rules } from "../../common/reusable-field-schemas.ts";
+import { port } from "../labels-annotations-and-names.ts";
 
 const addresses = z
   .object({

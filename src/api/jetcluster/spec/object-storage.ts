@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { dataKey, listMap, objectName, type Rule, rules, text } from "../../common/fields.ts";
+import { dataKey, listMap, objectName, type Rule, rules, text } from "../../common/reusable-field-schemas.ts";
 
 const endpointRule = {
   rule: "isURL(self) && url(self).getScheme() in ['http', 'https'] && url(self).getHost() != '' && !self.contains('@')",

@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { annotationMap, atomic, listMap, type Rule, rules, text } from "../../common/fields.ts";
-import { engineContainerName, operatorNamePrefix, port } from "../names.ts";
+import { annotationMap, atomic, listMap, type Rule, rules, text } from "../../common/reusable-field-schemas.ts";
+import { engineContainerName, operatorNamePrefix, port } from "../labels-annotations-and-names.ts";
 import { podMetadataSchema } from "./pod.ts";
 
 /**

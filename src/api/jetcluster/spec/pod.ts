@@ -15,7 +15,7 @@ import {
   resourceList,
   rules,
   text,
-} from "../../common/fields.ts";
+} from "../../common/reusable-field-schemas.ts";
 import {
   agreeingProperties,
   ownedEnvironment,
@@ -23,7 +23,7 @@ import {
   ownedJvmOptions,
   ownedProperties,
   ownedPropertyMessage,
-} from "../owned-settings.ts";
+} from "../operator-managed-settings.ts";
 
 /**
  * The spec fields that each set one aspect of the member pods, such as resources, JVM options or scheduling. None of

@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { rules, text } from "../../common/fields.ts";
-import { maxBackupCount, maxReplicas } from "../../common/limits.ts";
+import { rules, text } from "../../common/reusable-field-schemas.ts";
+import { maxBackupCount, maxReplicas } from "../../common/validation-limits.ts";
 import { backup } from "./backup.ts";
 import { classPath } from "./class-path.ts";
 import { engineConfig, engineKeyRules, hotRestartImmutableRules } from "./engine-config.ts";
@@ -13,7 +13,13 @@ import {
   licenseKeySecretRef,
   majorVersionChangeRule,
 } from "./image.ts";
-import { deletion, jobs, maintenanceWindows, persistentVolumeClaimRetentionPolicy, splitBrain } from "./lifecycle.ts";
+import {
+  deletion,
+  jobs,
+  maintenanceWindows,
+  persistentVolumeClaimRetentionPolicy,
+  splitBrain,
+} from "./lifecycle-policies.ts";
 import { losslessRestart } from "./lossless-restart.ts";
 import { monitoring, network, service } from "./network.ts";
 import { restoreFrom } from "./object-storage.ts";
@@ -28,7 +34,7 @@ import {
   scheduling,
 } from "./pod.ts";
 import { podTemplate, serviceAccount } from "./pod-template.ts";
-import { zoneAware, zoneAwareExcludesPartitionGroup } from "./zones.ts";
+import { zoneAware, zoneAwareExcludesPartitionGroup } from "./zone-awareness.ts";
 
 const oddReplicas = {
   rule: "self.replicas == 0 || self.replicas % 2 == 1 || self.evenReplicas == 'RoundUp'",

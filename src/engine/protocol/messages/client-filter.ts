@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
-import { intField } from "../fields.ts";
 import type { Message } from "../message.ts";
+import { intField } from "../message-field-codec.ts";
 
 const modes = { everybody: 0, named: 1 } as const;
 const byClientName = 1;

@@ -5,6 +5,8 @@
 
 import { randomUUID } from "node:crypto";
 import { EngineError, MalformedError } from "../errors.ts";
+import { offset } from "../frames.ts";
+import type { Incoming, Message } from "../message.ts";
 import {
   bytesAt,
   type Field,
@@ -15,9 +17,7 @@ import {
   textAt,
   uuidAt,
   uuidField,
-} from "../fields.ts";
-import { offset } from "../frames.ts";
-import type { Incoming, Message } from "../message.ts";
+} from "../message-field-codec.ts";
 
 /** What a member reports about itself when a client authenticates. */
 export interface Authenticated {

@@ -3,12 +3,12 @@
  * proxy is the handle under which members register a distributed object. Only objects with a proxy are listed.
  */
 
-import { releaseMemory } from "../../release-memory.ts";
+import { releaseMemory } from "../../free-buffer-memory.ts";
 import { MalformedError } from "../errors.ts";
-import { allBytesAt, bytesAt, intField, structListAt, textAt, uuidAt, uuidBytes } from "../fields.ts";
 import { flag, headerBytes, offset, writeFrame } from "../frames.ts";
 import type { Incoming, Message } from "../message.ts";
-import { FramedEntries, type RawEntry } from "../raw-entries.ts";
+import { allBytesAt, bytesAt, intField, structListAt, textAt, uuidAt, uuidBytes } from "../message-field-codec.ts";
+import { FramedEntries, type RawEntry } from "../serialized-entries.ts";
 
 /** A distributed object that the queried member knows, such as a map or a queue. */
 export interface DistributedObject {

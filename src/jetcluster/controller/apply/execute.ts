@@ -5,25 +5,25 @@
  */
 
 import type { V1Job, V1StatefulSet } from "@kubernetes/client-node";
-import { annotation, fieldManager, finalizer } from "../../../api/jetcluster/names.ts";
-import { jetClusterResource } from "../../../api/jetcluster/resource.ts";
-import { annotationPath } from "../../../kube/client/annotation-path.ts";
+import { jetClusterResource } from "../../../api/jetcluster/group-version-resource.ts";
+import { annotation, fieldManager, finalizer } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { annotationPath } from "../../../kube/client/annotation-json-pointer.ts";
 import type { JsonPatchOperation, KubeClient, ObjectRef } from "../../../kube/client/client.ts";
 import { ApiError, NotFoundError } from "../../../kube/errors.ts";
-import { type KubeObject, type Resource, resources } from "../../../kube/objects.ts";
+import { type KubeObject, type Resource, resources } from "../../../kube/resource-types.ts";
 import { getUncached } from "../../../runtime/ensure-child.ts";
 import { addFinalizerPatch, removeFinalizerPatch } from "../../../runtime/finalizers.ts";
 import type { ArchiveTask } from "../../core/desired/archive/archive-job.ts";
-import { usesFieldsAfterFirstReleases } from "../../core/desired/spec-hash.ts";
-import { writeLedger } from "../../core/ledger/annotation.ts";
+import { usesFieldsAfterFirstReleases } from "../../core/desired/spec-and-restart-hashes.ts";
 import { type Ledger, ledgerVersion, rollbackGuardVersion } from "../../core/ledger/ledger.ts";
+import { writeLedger } from "../../core/ledger/ledger-annotation.ts";
 import { clusterContext } from "../../core/model/cluster-context.ts";
 import type { ClusterState, Observation } from "../../core/model/observation.ts";
-import { belongsTo } from "../../core/model/pods/ownership.ts";
+import { belongsTo } from "../../core/model/pods/belongs-to-jetcluster.ts";
 import { capturePreconditions } from "../../core/plan/step/effect.ts";
 import type { Effect, Preconditions } from "../../core/plan/step/step.ts";
-import type { EngineCommands } from "./engine-commands.ts";
-import { restoreManagedByLabel } from "./managed-by-label.ts";
+import { restoreManagedByLabel } from "./restore-managed-by-label.ts";
+import type { EngineCommands } from "./send-engine-commands.ts";
 
 /**
  * The cluster has changed since the observation that the effect was planned from. The effect was not executed, and the
@@ -58,8 +58,9 @@ export interface ExecutionResult {
 /**
  * Executes one effect if its preconditions still hold. Every write also has preconditions on content, so that a stale
  * cache, a second operator or a concurrent user edit makes it fail instead of doing harm.
- * @throws `StaleObservationError`, the errors of engine-commands.ts if the engine rejects a command or does
- * not respond, or the errors of src/kube/errors.ts. A failed `test` in a patch is an InvalidError.
+ * @throws `StaleObservationError`, the errors of src/jetcluster/controller/apply/send-engine-commands.ts if the engine
+ * rejects a command or does not respond, or the errors of src/kube/errors.ts. A failed `test` in a patch is an
+ * InvalidError.
  */
 export async function execute(
   effect: Effect,

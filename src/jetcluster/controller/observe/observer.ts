@@ -3,22 +3,22 @@
  */
 
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
-import { port } from "../../../api/jetcluster/names.ts";
+import { port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { isLedgerIdle } from "../../core/ledger/ledger.ts";
-import { membershipViews, undividedView } from "../../core/model/membership/views.ts";
+import { membershipViews, undividedView } from "../../core/model/membership/group-members-by-view.ts";
 import type { KnownMember, Observation } from "../../core/model/observation.ts";
 import { observedLedger, runningEngine } from "../../core/model/observed-ledger.ts";
-import { runningClusterName } from "../../core/model/spec/spec-diff.ts";
-import { unreadableKinds } from "../caches.ts";
-import type { PerClusterState } from "../cluster-state.ts";
-import type { ProgressSource } from "./archive-progress.ts";
-import { type CachedObservation, type CacheReaderDependencies, readCaches } from "./cached-observation.ts";
-import { mayResume, observeJobs, observeMinoritySides } from "./job-queries.ts";
-import type { JobSource } from "./jobs.ts";
-import type { MemberSource } from "./members.ts";
-import { isAnyPending, pendingObjects } from "./pending-objects.ts";
-import type { StateSizeSource } from "./state-size.ts";
-import type { WarningEventSource } from "./warning-events.ts";
+import { runningClusterName } from "../../core/model/spec/stop-or-restart-needed.ts";
+import { unreadableKinds } from "../informer-caches.ts";
+import type { PerClusterState } from "../per-cluster-state.ts";
+import { mayResume, observeJobs, observeMinoritySides } from "./decide-when-to-list-jobs.ts";
+import { isAnyPending, pendingObjects } from "./find-pending-pods-and-pvcs.ts";
+import type { JobSource } from "./list-and-cache-jet-jobs.ts";
+import type { StateSizeSource } from "./measure-state-size.ts";
+import { type CachedObservation, type CacheReaderDependencies, readCaches } from "./observe-from-informer-caches.ts";
+import type { ProgressSource } from "./poll-archive-job-progress.ts";
+import type { MemberSource } from "./query-member-health-and-views.ts";
+import type { WarningEventSource } from "./read-warning-events.ts";
 
 export interface Observer {
   /** Returns the cached JetCluster. */

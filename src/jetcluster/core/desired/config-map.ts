@@ -1,9 +1,9 @@
 import type { V1ConfigMap } from "@kubernetes/client-node";
-import { childNames } from "../../../api/jetcluster/names.ts";
-import type { DesiredContext } from "./context.ts";
-import { engineFiles } from "./engine-config/engine-config.ts";
-import { childMetadata } from "./metadata.ts";
-import { memberClassData } from "./pod/member-classes.ts";
+import { childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { DesiredContext } from "./desired-state-inputs.ts";
+import { engineFiles } from "./engine-config/render-config-files.ts";
+import { childMetadata } from "./labels-annotations-and-owner.ts";
+import { memberClassData } from "./pod/mount-operator-java-classes.ts";
 
 /**
  * Builds the ConfigMap with the engine's configuration. It contains no secrets, because the kubelet supplies the

@@ -1,7 +1,7 @@
 import type { V1NetworkPolicy, V1NetworkPolicyPeer, V1NetworkPolicyPort } from "@kubernetes/client-node";
-import { childNames, label, port } from "../../../api/jetcluster/names.ts";
-import { type DesiredContext, needsArchiveVolume } from "./context.ts";
-import { childMetadata, selectorLabels } from "./metadata.ts";
+import { childNames, label, port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { type DesiredContext, needsArchiveVolume } from "./desired-state-inputs.ts";
+import { childMetadata, selectorLabels } from "./labels-annotations-and-owner.ts";
 
 /**
  * Replaces the client library's type, which names the `from` field `_from`. Only the library's serializer reverses

@@ -1,8 +1,8 @@
 import type { V1PodDisruptionBudget } from "@kubernetes/client-node";
-import { childNames } from "../../../api/jetcluster/names.ts";
-import type { DesiredContext } from "./context.ts";
-import { childMetadata, selectorLabels } from "./metadata.ts";
-import { podOverrides, userContainers } from "./pod/pod-overrides.ts";
+import { childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { DesiredContext } from "./desired-state-inputs.ts";
+import { childMetadata, selectorLabels } from "./labels-annotations-and-owner.ts";
+import { podOverrides, userContainers } from "./pod/user-pod-template-overrides.ts";
 
 /**
  * Builds the PodDisruptionBudget. It allows as many evictions as the cluster can currently tolerate, and none during an

@@ -1,9 +1,9 @@
 import type { V1Service, V1ServiceSpec } from "@kubernetes/client-node";
-import { group } from "../../../api/common/kind.ts";
-import { annotation, childNames, port } from "../../../api/jetcluster/names.ts";
-import type { DesiredContext } from "./context.ts";
+import { group } from "../../../api/common/api-group-and-kind-names.ts";
+import { annotation, childNames, port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { DesiredContext } from "./desired-state-inputs.ts";
 import { contentHash } from "./hash.ts";
-import { childMetadata, selectorLabels } from "./metadata.ts";
+import { childMetadata, selectorLabels } from "./labels-annotations-and-owner.ts";
 
 /** No pod can have this label, because `podMetadata` cannot set labels in the operator's API group. */
 const matchNoPod = { [`${group}/gate`]: "closed" };

@@ -1,11 +1,11 @@
 import type { V1PodTemplateSpec, V1StatefulSet } from "@kubernetes/client-node";
-import { mapStoresFromSpec } from "../../../api/jetcluster/maps/map-stores.ts";
-import { annotation, childNames } from "../../../api/jetcluster/names.ts";
-import { type DesiredContext, desiredClusterName } from "./context.ts";
-import { childMetadata, selectorLabels } from "./metadata.ts";
+import { annotation, childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { mapStoresFromSpec } from "../../../api/jetcluster/maps/detect-map-stores.ts";
+import { type DesiredContext, desiredClusterName } from "./desired-state-inputs.ts";
+import { childMetadata, selectorLabels } from "./labels-annotations-and-owner.ts";
 import { podTemplate } from "./pod/pod-template.ts";
 import { pvcTemplates } from "./pod/volumes.ts";
-import { restartHash, specHash } from "./spec-hash.ts";
+import { restartHash, specHash } from "./spec-and-restart-hashes.ts";
 
 /** The initial values of a new StatefulSet, which the planner decides. */
 export interface StatefulSetInitialState {

@@ -1,12 +1,12 @@
 /** Describes a simulated step for the user: which members, jobs and clients it affects. */
 
-import { unfinishedJobs } from "../model/jobs/jobs.ts";
-import { clientAccess } from "../model/membership/client-access.ts";
+import { unfinishedJobs } from "../model/jobs/job-status-queries.ts";
+import { clientAccess } from "../model/membership/when-clients-may-connect.ts";
 import type { JobFacts, Observation, PodFacts } from "../model/observation.ts";
 import { observedLedger } from "../model/observed-ledger.ts";
 import type { NextWindow } from "../model/spec/maintenance-windows.ts";
 import type { Effect, Step, Warning } from "../plan/step/step.ts";
-import { type EventReason, eventForEffect } from "../status/effect-events.ts";
+import { type EventReason, eventForEffect } from "../status/events-for-effects.ts";
 
 export type OpenWindow = Extract<NextWindow, { readonly name: string }>;
 

@@ -1,5 +1,5 @@
 import type { BlockedBy } from "../../../api/jetcluster/jet-cluster.ts";
-import { clientAccess } from "../model/membership/client-access.ts";
+import { clientAccess } from "../model/membership/when-clients-may-connect.ts";
 import type { Millis } from "../model/millis.ts";
 import type { Observation } from "../model/observation.ts";
 import { observedLedger } from "../model/observed-ledger.ts";
@@ -8,8 +8,8 @@ import type { Postponed, Step } from "../plan/step/step.ts";
 import { assess } from "../status/assessment.ts";
 import { buildStatus } from "../status/status.ts";
 import { describeStep, type ForecastStep, type OpenWindow } from "./describe-step.ts";
-import { afterWaiting, applyEffect } from "./simulate.ts";
-import { listUncertainties } from "./uncertainties.ts";
+import { listUncertainties } from "./list-uncertainties.ts";
+import { afterWaiting, applyEffect } from "./simulate-effects.ts";
 
 export interface Forecast {
   readonly steps: readonly ForecastStep[];

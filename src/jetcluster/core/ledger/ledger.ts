@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { archiveSchema } from "./archive-schema.ts";
-import { jobRecordsSchema, type SuspendedJob, suspendedJobSchema, waitingJobSchema } from "./job-schemas.ts";
+import { archiveSchema } from "./archive-record-schema.ts";
+import { jobRecordsSchema, type SuspendedJob, suspendedJobSchema, waitingJobSchema } from "./job-record-schemas.ts";
 import { finishedOperationSchema, type LedgerOperation, operationSchema } from "./operation.ts";
 
 /**

@@ -4,7 +4,7 @@
  */
 
 import * as z from "zod";
-import { archivedJobSchema, busyJobSchema, suspendedJobSchema } from "./job-schemas.ts";
+import { archivedJobSchema, busyJobSchema, suspendedJobSchema } from "./job-record-schemas.ts";
 
 const operationKindSchema = z.enum(["Form", "Grow", "Shrink", "Roll", "Stop", "Start"]);
 
@@ -26,7 +26,8 @@ const stepsByKind = {
 } as const;
 
 /**
- * The steps that only Grow, Shrink and Roll have. They are described in src/jetcluster/core/ledger/legacy-operation.ts.
+ * The steps that only Grow, Shrink and Roll have. They are described in
+ * src/jetcluster/core/ledger/convert-legacy-operation.ts.
  */
 const legacySteps = ["Withdrawing", "Leaving", "Replacing", "RefreshingQuorum"] as const;
 

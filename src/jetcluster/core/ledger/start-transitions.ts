@@ -1,7 +1,7 @@
 /** The ledger transitions that start a stopped cluster and restore its archive. */
 
-import type { Archive } from "./archive-schema.ts";
-import type { SuspendedJob } from "./job-schemas.ts";
+import type { Archive } from "./archive-record-schema.ts";
+import type { SuspendedJob } from "./job-record-schemas.ts";
 import type { Ledger } from "./ledger.ts";
 import type { StartOperation } from "./operation.ts";
 import { joiningOperation, requireOperation, usedAcceptance, withNextEpoch } from "./transition-helpers.ts";

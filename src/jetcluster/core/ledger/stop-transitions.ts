@@ -1,5 +1,5 @@
-import type { Archive } from "./archive-schema.ts";
-import type { BusyJob, LedgerJobRecords, SuspendedJob } from "./job-schemas.ts";
+import type { Archive } from "./archive-record-schema.ts";
+import type { BusyJob, LedgerJobRecords, SuspendedJob } from "./job-record-schemas.ts";
 import type { Ledger } from "./ledger.ts";
 import type { StopReason } from "./operation.ts";
 import {

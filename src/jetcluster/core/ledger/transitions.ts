@@ -1,7 +1,7 @@
-import type { Archive } from "./archive-schema.ts";
-import type { LedgerJobRecords, SuspendedJob, WaitingJob } from "./job-schemas.ts";
+import type { Archive } from "./archive-record-schema.ts";
+import { currentOperation } from "./convert-legacy-operation.ts";
+import type { LedgerJobRecords, SuspendedJob, WaitingJob } from "./job-record-schemas.ts";
 import { expectedReplicas, type Ledger, ledgerVersion, type MembershipChange, suspendedJobs } from "./ledger.ts";
-import { currentOperation } from "./legacy-operation.ts";
 import { isOperation, type LedgerOperation } from "./operation.ts";
 import { joiningOperation, usedAcceptance, withNextEpoch, withStepStartedAt } from "./transition-helpers.ts";
 

@@ -1,6 +1,6 @@
 /** Builds the kubectl commands that status messages suggest to the user. */
 
-import { annotation, childNames, engineContainerName } from "../../../api/jetcluster/names.ts";
+import { annotation, childNames, engineContainerName } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 
 interface Ref {
   readonly namespace: string;

@@ -4,10 +4,10 @@
  */
 
 import type { Ledger } from "../ledger/ledger.ts";
-import { membershipViews, type Views } from "./membership/views.ts";
+import { membershipViews, type Views } from "./membership/group-members-by-view.ts";
 import type { JobFacts, MemberFacts, Observation } from "./observation.ts";
 import { observedLedger } from "./observed-ledger.ts";
-import { computePodSlots, type PodSlot } from "./pods/pod-slots.ts";
+import { computePodSlots, type PodSlot } from "./pods/pod-state-per-ordinal.ts";
 
 /**
  * A spread does not copy private members, so `{ ...context, pods }` does not compile as a context. Its derived values

@@ -1,13 +1,13 @@
-import type { SerializationSettings } from "../../../api/jetcluster/engine-keys/state-compatibility.ts";
+import type { SerializationSettings } from "../../../api/jetcluster/engine-keys/saved-state-compatibility.ts";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
-import type { MapStores } from "../../../api/jetcluster/maps/map-stores.ts";
+import type { MapStores } from "../../../api/jetcluster/maps/detect-map-stores.ts";
 import type { IpFamily } from "../../../api/jetcluster/spec/network.ts";
-import type { DeclaredNames } from "../../../hazelcast/structure-config.ts";
-import type { LedgerReading } from "../ledger/annotation.ts";
-import type { ClaimRecord } from "../ledger/claim-record.ts";
-import type { ArchiveFacts } from "./archive/archive-facts.ts";
-import type { ProgressFacts } from "./archive/progress.ts";
-import type { StateSizeFacts } from "./archive/state-size-facts.ts";
+import type { DeclaredNames } from "../../../hazelcast/data-structure-config.ts";
+import type { LedgerReading } from "../ledger/ledger-annotation.ts";
+import type { ClaimRecord } from "../ledger/pvc-recovery-annotation.ts";
+import type { ProgressFacts } from "./archive/archive-job-progress.ts";
+import type { ArchiveFacts } from "./archive/archive-pvc-and-job-types.ts";
+import type { StateSizeFacts } from "./archive/state-size-types.ts";
 import type { Millis } from "./millis.ts";
 import type { Engine } from "./spec/engine-capabilities.ts";
 
@@ -316,7 +316,7 @@ export interface JobFacts {
   /**
    * The engine's reason for the suspension. It is empty both after a user's request and after a job without
    * auto-scaling lost a member, because the engine does not distinguish the two (observed on real engines). See
-   * src/jetcluster/core/model/jobs/suspension.ts.
+   * src/jetcluster/core/model/jobs/infer-suspension-cause.ts.
    */
   readonly suspension: string | undefined;
   /**

@@ -1,17 +1,17 @@
 import { keepsStateWhenStopped } from "../../../api/jetcluster/spec/lossless-restart.ts";
 import { isLedgerIdle } from "../ledger/ledger.ts";
 import type { LedgerContext } from "../model/cluster-context.ts";
-import { userAccepted } from "../model/spec/acceptance.ts";
-import { isStopRequested } from "../model/spec/spec-diff.ts";
-import { stopPolicy } from "../model/spec/stop-policy.ts";
-import { recordVerifiedArchive } from "./archive/archive-save.ts";
+import { stopPolicy } from "../model/spec/deletion-waivers.ts";
+import { userAccepted } from "../model/spec/risk-acceptance-annotation.ts";
+import { isStopRequested } from "../model/spec/stop-or-restart-needed.ts";
+import { recordVerifiedArchive } from "./archive/await-and-record-archive.ts";
 import { restoreAfterPartialLoss } from "./archive/restore-after-partial-loss.ts";
 import { continueBootstrap } from "./lifecycle/bootstrap.ts";
-import { undoLatePassive } from "./lifecycle/reactivate.ts";
+import { undoLatePassive } from "./lifecycle/reactivate-after-aborted-stop.ts";
 import { continueStart } from "./lifecycle/start.ts";
 import { continueStop, hasNothingToLose, stop } from "./lifecycle/stop.ts";
-import { recordMembersDuringChange } from "./loss/member-records.ts";
-import { continueMembershipChange } from "./scaling/membership-change.ts";
+import { recordMembersDuringChange } from "./loss/record-current-members.ts";
+import { continueMembershipChange } from "./scaling/continue-membership-change.ts";
 import type { Step } from "./step/step.ts";
 
 /** Continues the operation in progress, whatever the spec says by now. Each operation handles its own rollback. */

@@ -6,18 +6,23 @@ import {
 import type { StartOperation, StopOperation } from "../ledger/operation.ts";
 import type { ClusterContext, LedgerContext } from "../model/cluster-context.ts";
 import type { PodFacts } from "../model/observation.ts";
-import { anyCannotJoin, anyPodStuck, noPodRuns, replaceablePods } from "../model/pods/slot-queries.ts";
+import {
+  anyCannotJoin,
+  anyPodStuck,
+  noPodRuns,
+  replaceablePods,
+} from "../model/pods/find-stuck-and-non-member-pods.ts";
 import { nextWindow } from "../model/spec/maintenance-windows.ts";
-import { isStopRequested, needsFullRestart, podSpecChanged } from "../model/spec/spec-diff.ts";
-import { deleteArchiveJob } from "./archive/archive-job.ts";
-import { readyToSave } from "./checks/archive/absent-pods.ts";
+import { isStopRequested, needsFullRestart, podSpecChanged } from "../model/spec/stop-or-restart-needed.ts";
+import { deleteArchiveJob } from "./archive/manage-archive-job.ts";
+import { readyToSave } from "./checks/archive/save-with-absent-pods.ts";
+import { outdatedPods } from "./checks/choose-next-outdated-pod.ts";
+import { checkMajorityActive } from "./checks/cluster-health.ts";
 import { firstBlocker } from "./checks/gates.ts";
-import { checkMajorityActive } from "./checks/health.ts";
-import { jobsKnown, noPassivePending } from "./checks/jobs.ts";
-import { remainingMembersSafe } from "./checks/members.ts";
-import { outdatedPods } from "./checks/outdated-pods.ts";
-import { allNodesReachable, evictionsBlocked, noRestartBehindStuckPods } from "./checks/pods.ts";
-import { replacesOnlyWorkingMembers } from "./lifecycle/pod-changes.ts";
+import { jobsKnown, noPassivePending } from "./checks/job-status-and-quorum.ts";
+import { remainingMembersSafe } from "./checks/members-connected-and-safe.ts";
+import { allNodesReachable, evictionsBlocked, noRestartBehindStuckPods } from "./checks/pods-ready-or-terminated.ts";
+import { replacesOnlyWorkingMembers } from "./lifecycle/choose-restart-or-rolling-update.ts";
 import { beginRollingUpdate } from "./scaling/rolling-update.ts";
 import { scaleDown, sizeToKeep } from "./scaling/scale-down.ts";
 import { planEffect } from "./step/effect.ts";

@@ -1,15 +1,15 @@
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
+import { currentOperation } from "../ledger/convert-legacy-operation.ts";
 import type { Ledger } from "../ledger/ledger.ts";
-import { currentOperation } from "../ledger/legacy-operation.ts";
 import type { OperationRecord } from "../ledger/operation.ts";
 import { type ClusterContext, clusterContext } from "../model/cluster-context.ts";
-import type { View, Views } from "../model/membership/views.ts";
+import type { View, Views } from "../model/membership/group-members-by-view.ts";
 import type { Observation } from "../model/observation.ts";
-import { withRejectedWrites } from "../plan/step/rejected-writes.ts";
+import { withRejectedWrites } from "../plan/step/block-on-rejected-writes.ts";
 import type { Blocker, Step } from "../plan/step/step.ts";
+import { jobsMatchPreviousStatus, withPreviousCompleteness } from "./carry-over-previous-status.ts";
 import type { ConditionResult } from "./condition-result.ts";
-import { observedWithOperation } from "./held-operation.ts";
-import { jobsMatchPreviousStatus, withPreviousCompleteness } from "./previous-status.ts";
+import { observedWithOperation } from "./describe-blocked-operation.ts";
 import { type Quorum, requiredQuorum } from "./required-quorum.ts";
 
 /**

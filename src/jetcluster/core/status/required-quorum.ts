@@ -1,6 +1,6 @@
 import type { ClusterContext } from "../model/cluster-context.ts";
-import { nameAndId, unfinishedJobs } from "../model/jobs/jobs.ts";
-import { vanishedStatus } from "../model/loss/lost-jobs.ts";
+import { nameAndId, unfinishedJobs } from "../model/jobs/job-status-queries.ts";
+import { vanishedStatus } from "../model/loss/detect-vanished-jobs.ts";
 import { majorityOf } from "../model/membership/quorum.ts";
 
 export interface Quorum {

@@ -1,5 +1,5 @@
 import type { JetClusterSpecInput } from "../../../../src/api/jetcluster/jet-cluster.ts";
-import { agreeingProperties } from "../../../../src/api/jetcluster/owned-settings.ts";
+import { agreeingProperties } from "../../../../src/api/jetcluster/operator-managed-settings.ts";
 
 /**
  * Specs for a JetCluster named orders that set operator-managed settings to the values that the operator would use

@@ -1,5 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { maxReplicas, quantityPattern, statusLimit, versionPattern } from "../../../../src/api/common/limits.ts";
+import {
+  maxReplicas,
+  quantityPattern,
+  statusLimit,
+  versionPattern,
+} from "../../../../src/api/common/validation-limits.ts";
 import { jetClusterSpec, jetClusterStatus } from "../../../../src/api/jetcluster/jet-cluster.ts";
 
 describe("defaults", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { inParallel } from "../../../../src/archive/async/parallel.ts";
-import { type Progress, ProgressMeter } from "../../../../src/archive/cluster/progress.ts";
+import { type Progress, ProgressMeter } from "../../../../src/archive/cluster/progress-meter.ts";
 import { ContentChecksum } from "../../../../src/archive/format/content-checksum.ts";
 
 const neverAborted = new AbortController().signal;

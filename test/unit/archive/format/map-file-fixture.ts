@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll } from "vitest";
-import type { BlockFileOptions } from "../../../../src/archive/format/block-file.ts";
-import { checkMapFile, readMapFile } from "../../../../src/archive/format/block-reader.ts";
-import type { Entry, FileTotals, MapFileHeader } from "../../../../src/archive/format/map-file.ts";
+import type { Entry, FileTotals, MapFileHeader } from "../../../../src/archive/format/map-file-binary-layout.ts";
+import { checkMapFile, readMapFile } from "../../../../src/archive/format/read-and-verify-map-file.ts";
+import type { BlockFileOptions } from "../../../../src/archive/format/write-compressed-blocks.ts";
 import { createMapFileWriter } from "./map-file-writer.ts";
 
 export const header: MapFileHeader = { nonce: "00112233445566ff", map: "__jet.snapshot.0000-0000-0000-0001.0" };

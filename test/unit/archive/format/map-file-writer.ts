@@ -1,6 +1,6 @@
-import { type BlockFileOptions, createBlockFile } from "../../../../src/archive/format/block-file.ts";
-import { createBlockWriter, type MapFileWriter } from "../../../../src/archive/format/block-writer.ts";
-import type { MapFileHeader } from "../../../../src/archive/format/map-file.ts";
+import type { MapFileHeader } from "../../../../src/archive/format/map-file-binary-layout.ts";
+import { createBlockWriter, type MapFileWriter } from "../../../../src/archive/format/pack-entries-into-blocks.ts";
+import { type BlockFileOptions, createBlockFile } from "../../../../src/archive/format/write-compressed-blocks.ts";
 
 /** Creates a map file that is written on the calling thread, without the archive program's worker. */
 export async function createMapFileWriter(

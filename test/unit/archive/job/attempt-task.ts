@@ -1,9 +1,9 @@
 import type { RestoreTask, SaveTask } from "../../../../src/archive/job/arguments.ts";
 import { runRestoreTask } from "../../../../src/archive/job/restore-task.ts";
 import { runSaveTask, type TaskContext } from "../../../../src/archive/job/save-task.ts";
-import type { ArchiveName } from "../../../../src/archive/volume/generation-lifecycle.ts";
-import { podOrLoopbackAddresses } from "../../../../src/engine/addresses.ts";
-import { intField, longField } from "../../../../src/engine/protocol/fields.ts";
+import type { ArchiveName } from "../../../../src/archive/volume/verified-generations.ts";
+import { podOrLoopbackAddresses } from "../../../../src/engine/allowed-address-policy.ts";
+import { intField, longField } from "../../../../src/engine/protocol/message-field-codec.ts";
 import { authenticationReply, fakeMember, memberUuid, viewReply } from "../../engine/fake-member.ts";
 
 /** The outcome of running a save or restore task until it becomes ready or fails. */

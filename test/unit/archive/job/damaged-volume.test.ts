@@ -1,7 +1,7 @@
 import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { claimVolume } from "../../../../src/archive/volume/volume.ts";
+import { claimVolume } from "../../../../src/archive/volume/volume-ownership.ts";
 import { temporaryDirectory } from "../format/map-file-fixture.ts";
 import { freshVolume, type SavedGeneration, saveGeneration } from "../volume/volume-fixture.ts";
 import { attemptRestore, attemptSave } from "./attempt-task.ts";

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { ArchiveRefusedError } from "../../../../src/archive/cluster/refused-error.ts";
 import { DamagedFileError } from "../../../../src/archive/format/errors.ts";
+import { buildJobResult } from "../../../../src/archive/job/build-job-result.ts";
 import { summarizeRestoredJobs } from "../../../../src/archive/job/restore-task.ts";
-import { buildJobResult } from "../../../../src/archive/job/result.ts";
 import { formatTerminationMessage } from "../../../../src/archive/job/termination-message.ts";
-import { readRefusal } from "../../../../src/jetcluster/core/model/archive/archive.ts";
+import { readRefusal } from "../../../../src/jetcluster/core/model/archive/build-archive-record.ts";
 import { sampleManifest } from "../format/manifest-fixture.ts";
 
 test("a refusal starts with its reason, followed by the observation and the remedy", () => {

@@ -3,13 +3,13 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import type { Output } from "../../../../src/archive/command/command.ts";
+import type { Output } from "../../../../src/archive/command/inspect-volume.ts";
 import { runStorageCommand } from "../../../../src/archive/object-storage/command.ts";
-import { openGeneration } from "../../../../src/archive/volume/generation-lifecycle.ts";
-import { listGenerations } from "../../../../src/archive/volume/generations.ts";
-import { volumeOwner } from "../../../../src/archive/volume/volume.ts";
+import { listGenerations } from "../../../../src/archive/volume/generation-directories.ts";
+import { openGeneration } from "../../../../src/archive/volume/verified-generations.ts";
+import { volumeOwner } from "../../../../src/archive/volume/volume-ownership.ts";
 
-import { readArchiveResult } from "../../../../src/jetcluster/core/model/archive/archive-result.ts";
+import { readArchiveResult } from "../../../../src/jetcluster/core/model/archive/parse-archive-job-result.ts";
 import { naming } from "../../../naming.ts";
 import { temporaryDirectory } from "../format/map-file-fixture.ts";
 import { freshVolume, saveGeneration } from "../volume/volume-fixture.ts";

@@ -1,7 +1,7 @@
 import { createServer } from "node:http";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { runStorageCommand } from "../../../../src/archive/object-storage/command.ts";
-import { reportsNoBackup } from "../../../../src/jetcluster/core/model/archive/archive.ts";
+import { reportsNoBackup } from "../../../../src/jetcluster/core/model/archive/build-archive-record.ts";
 import { naming } from "../../../naming.ts";
 import { sampleManifest } from "../format/manifest-fixture.ts";
 import { temporaryDirectory } from "../format/map-file-fixture.ts";

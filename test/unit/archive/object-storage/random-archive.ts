@@ -6,7 +6,7 @@ import {
   createGeneration,
   type Generation,
   markVerified,
-} from "../../../../src/archive/volume/generations.ts";
+} from "../../../../src/archive/volume/generation-directories.ts";
 import { sampleManifest } from "../format/manifest-fixture.ts";
 import { createMapFileWriter } from "../format/map-file-writer.ts";
 

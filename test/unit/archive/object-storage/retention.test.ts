@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { ArchiveError } from "../../../../src/archive/format/errors.ts";
+import type { StoredGeneration } from "../../../../src/archive/object-storage/bucket-generations-and-owner.ts";
 import { type Retention, supersededGenerations } from "../../../../src/archive/object-storage/retention.ts";
-import type { StoredGeneration } from "../../../../src/archive/object-storage/stored-generations.ts";
-import type { GenerationContent } from "../../../../src/archive/volume/generations.ts";
+import type { GenerationContent } from "../../../../src/archive/volume/generation-directories.ts";
 import { sampleManifest } from "../format/manifest-fixture.ts";
 
 const now = Date.parse("2026-12-23T12:00:00Z");

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { listStored } from "../../../../src/archive/object-storage/bucket-generations-and-owner.ts";
 import { download } from "../../../../src/archive/object-storage/download.ts";
-import { listStored } from "../../../../src/archive/object-storage/stored-generations.ts";
 import { removeSuperseded, upload } from "../../../../src/archive/object-storage/upload.ts";
-import { type FoundGeneration, listGenerations } from "../../../../src/archive/volume/generations.ts";
+import { type FoundGeneration, listGenerations } from "../../../../src/archive/volume/generation-directories.ts";
 import { naming } from "../../../naming.ts";
 import { temporaryDirectory } from "../format/map-file-fixture.ts";
 import { freshVolume, owner, saveGeneration } from "../volume/volume-fixture.ts";

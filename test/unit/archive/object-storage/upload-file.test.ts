@@ -2,7 +2,7 @@ import { createHash, randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import { encodeFooter } from "../../../../src/archive/format/map-file.ts";
+import { encodeFooter } from "../../../../src/archive/format/map-file-binary-layout.ts";
 import { downloadFile } from "../../../../src/archive/object-storage/download-file.ts";
 import { uploadFile } from "../../../../src/archive/object-storage/upload-file.ts";
 import { temporaryDirectory } from "../format/map-file-fixture.ts";

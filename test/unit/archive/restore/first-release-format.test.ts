@@ -2,8 +2,8 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { encodeManifest, manifestDigest } from "../../../../src/archive/format/manifest.ts";
-import { openGeneration } from "../../../../src/archive/volume/generation-lifecycle.ts";
-import { listGenerations } from "../../../../src/archive/volume/generations.ts";
+import { listGenerations } from "../../../../src/archive/volume/generation-directories.ts";
+import { openGeneration } from "../../../../src/archive/volume/verified-generations.ts";
 import { FakeCluster } from "../fake-cluster.ts";
 import { restoreCluster } from "../save-restore-fixture.ts";
 

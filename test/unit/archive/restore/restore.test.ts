@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { RefusalReason } from "../../../../src/archive/cluster/refused-error.ts";
-import type { VerifiedGeneration } from "../../../../src/archive/volume/generation-lifecycle.ts";
-import { readExecutionRecord, recordToRestore } from "../../../../src/engine/jobs/job-data.ts";
+import type { VerifiedGeneration } from "../../../../src/archive/volume/verified-generations.ts";
+import { readExecutionRecord, recordToRestore } from "../../../../src/engine/jobs/job-config-and-record-codec.ts";
 import { naming } from "../../../naming.ts";
 import { executionRecord, FakeCluster } from "../fake-cluster.ts";
 import {

@@ -1,8 +1,8 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { ProgressMeter } from "../../../../src/archive/cluster/progress.ts";
+import { ProgressMeter } from "../../../../src/archive/cluster/progress-meter.ts";
 import { copyMaps } from "../../../../src/archive/save/copy-maps.ts";
-import { createGeneration } from "../../../../src/archive/volume/generations.ts";
+import { createGeneration } from "../../../../src/archive/volume/generation-directories.ts";
 import { localFileProcessor } from "../../../../src/archive/worker/file-processor.ts";
 import { FakeCluster } from "../fake-cluster.ts";
 import { sampleEntries, temporaryVolume } from "../save-restore-fixture.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { copyFrom } from "../../../../src/archive/save/save.ts";
-import { createGeneration } from "../../../../src/archive/volume/generations.ts";
+import { createGeneration } from "../../../../src/archive/volume/generation-directories.ts";
 import type { NamedStructure } from "../../../../src/engine/maps/client.ts";
 import { naming } from "../../../naming.ts";
 import { FakeCluster } from "../fake-cluster.ts";

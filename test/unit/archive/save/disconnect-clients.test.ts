@@ -1,7 +1,7 @@
 import { createServer, type Socket } from "node:net";
 import { expect, test } from "vitest";
 import { disconnectClients } from "../../../../src/archive/save/disconnect-clients.ts";
-import { podOrLoopbackAddresses } from "../../../../src/engine/addresses.ts";
+import { podOrLoopbackAddresses } from "../../../../src/engine/allowed-address-policy.ts";
 import { authenticationReply, sendReply, serveProtocol } from "../../engine/fake-member.ts";
 import { httpReply } from "../../engine/raw-server.ts";
 import { FakeCluster } from "../fake-cluster.ts";

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { DamagedFileError } from "../../../../src/archive/format/errors.ts";
-import { decodeExpiring, encodeExpiring } from "../../../../src/archive/format/expiry-format.ts";
-import { mayExpire } from "../../../../src/archive/save/expiry-sampling.ts";
+import { decodeExpiring, encodeExpiring } from "../../../../src/archive/format/expiring-entry-encoding.ts";
+import { mayExpire } from "../../../../src/archive/save/sample-for-expiring-entries.ts";
 import { FakeCluster } from "../fake-cluster.ts";
 import { archiveCluster, restoreCluster, sampleEntries, temporaryVolume } from "../save-restore-fixture.ts";
 

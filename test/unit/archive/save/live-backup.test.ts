@@ -2,12 +2,12 @@ import { readdirSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { decodeManifest, encodeManifest } from "../../../../src/archive/format/manifest.ts";
 import { copyRunningFrom, type LiveBackupRequest } from "../../../../src/archive/save/live-backup.ts";
-import { completeGeneration, createGeneration } from "../../../../src/archive/volume/generations.ts";
-import { requireVerified } from "../../../../src/archive/volume/verify.ts";
-import { readExecutionRecord } from "../../../../src/engine/jobs/job-data.ts";
+import { completeGeneration, createGeneration } from "../../../../src/archive/volume/generation-directories.ts";
+import { requireVerified } from "../../../../src/archive/volume/verify-generation-files.ts";
+import { readExecutionRecord } from "../../../../src/engine/jobs/job-config-and-record-codec.ts";
 import type { JobId } from "../../../../src/engine/jobs/job-id.ts";
 import { NoAnswerError } from "../../../../src/engine/protocol/errors.ts";
-import { serializeLong } from "../../../../src/engine/protocol/serialization.ts";
+import { serializeLong } from "../../../../src/engine/protocol/hazelcast-serialization.ts";
 import { naming } from "../../../naming.ts";
 import { executionRecord, FakeCluster } from "../fake-cluster.ts";
 import {

@@ -1,10 +1,10 @@
 import { readdirSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import type { Progress } from "../../../../src/archive/cluster/progress.ts";
+import type { Progress } from "../../../../src/archive/cluster/progress-meter.ts";
 import type { RefusalReason } from "../../../../src/archive/cluster/refused-error.ts";
 import { copyFrom } from "../../../../src/archive/save/save.ts";
-import { createGeneration, listGenerations } from "../../../../src/archive/volume/generations.ts";
-import { verifyGeneration } from "../../../../src/archive/volume/verify.ts";
+import { createGeneration, listGenerations } from "../../../../src/archive/volume/generation-directories.ts";
+import { verifyGeneration } from "../../../../src/archive/volume/verify-generation-files.ts";
 import type { FakeCluster } from "../fake-cluster.ts";
 import {
   otherJobId,

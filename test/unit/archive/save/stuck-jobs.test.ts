@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { copyFrom } from "../../../../src/archive/save/save.ts";
-import { createGeneration } from "../../../../src/archive/volume/generations.ts";
+import { createGeneration } from "../../../../src/archive/volume/generation-directories.ts";
 import { executionRecord, type FakeCluster } from "../fake-cluster.ts";
 import {
   runningJobId,

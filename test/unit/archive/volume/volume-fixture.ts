@@ -6,8 +6,8 @@ import {
   createGeneration,
   type Generation,
   markVerified,
-} from "../../../../src/archive/volume/generations.ts";
-import { claimVolume } from "../../../../src/archive/volume/volume.ts";
+} from "../../../../src/archive/volume/generation-directories.ts";
+import { claimVolume } from "../../../../src/archive/volume/volume-ownership.ts";
 import { sampleManifest } from "../format/manifest-fixture.ts";
 import { entry, writeMapFile } from "../format/map-file-fixture.ts";
 

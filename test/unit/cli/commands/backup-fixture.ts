@@ -1,5 +1,5 @@
 import type { V1Job } from "@kubernetes/client-node";
-import type { InventoryItem } from "../../../../src/api/jetcluster/archive-inventory.ts";
+import type { InventoryItem } from "../../../../src/api/jetcluster/archive-inventory-schema.ts";
 import type { JetCluster } from "../../../../src/api/jetcluster/jet-cluster.ts";
 import { backupCronJob } from "../../../../src/jetcluster/core/desired/archive/backup-cron-job.ts";
 import { desiredContext } from "../../jetcluster/core/desired/desired-fixture.ts";

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { JetCluster } from "../../../../src/api/jetcluster/jet-cluster.ts";
-import { annotation } from "../../../../src/api/jetcluster/names.ts";
+import { annotation } from "../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { naming } from "../../../naming.ts";
 import { cluster, clusterWithLostState } from "../cluster-fixture.ts";
 import { type ApiServer, apiServer, bumpVersion, now } from "../fake-api-server.ts";

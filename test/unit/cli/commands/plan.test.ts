@@ -2,11 +2,16 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { JetCluster } from "../../../../src/api/jetcluster/jet-cluster.ts";
-import { annotation, finalizer, label, managedBy } from "../../../../src/api/jetcluster/names.ts";
-import { desiredHashes } from "../../../../src/jetcluster/core/desired/desired-hashes.ts";
+import {
+  annotation,
+  finalizer,
+  label,
+  managedBy,
+} from "../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { desiredHashes } from "../../../../src/jetcluster/core/desired/hashes-and-config-changes.ts";
 import { statefulSet } from "../../../../src/jetcluster/core/desired/stateful-set.ts";
-import { writeLedger } from "../../../../src/jetcluster/core/ledger/annotation.ts";
 import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import { writeLedger } from "../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
 import { engineCapabilities } from "../../../../src/jetcluster/core/model/spec/engine-capabilities.ts";
 import { withOperationRecord } from "../../jetcluster/core/legacy-ledger-fixture.ts";
 import { formedLedger } from "../../jetcluster/core/observation-fixture.ts";

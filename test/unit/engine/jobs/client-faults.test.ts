@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { podOrLoopbackAddresses } from "../../../../src/engine/addresses.ts";
+import { podOrLoopbackAddresses } from "../../../../src/engine/allowed-address-policy.ts";
 import { createEngineJobs } from "../../../../src/engine/jobs/client.ts";
 import { fakeMember, membersReply, memberUuid, type Reply, replyFrames, summary } from "../fake-member.ts";
 import { encodeFrames } from "../protocol/encode-frames.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { podOrLoopbackAddresses } from "../../../../src/engine/addresses.ts";
+import { podOrLoopbackAddresses } from "../../../../src/engine/allowed-address-policy.ts";
 import { createEngineJobs } from "../../../../src/engine/jobs/client.ts";
-import { intField, longField } from "../../../../src/engine/protocol/fields.ts";
+import { intField, longField } from "../../../../src/engine/protocol/message-field-codec.ts";
 import { clusterId, fakeMember, membersReply, memberUuid, type Reply, replyFrames, summary } from "../fake-member.ts";
 import { encodeFrames } from "../protocol/encode-frames.ts";
 

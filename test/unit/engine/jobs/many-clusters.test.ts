@@ -1,7 +1,7 @@
 import process from "node:process";
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { podOrLoopbackAddresses } from "../../../../src/engine/addresses.ts";
+import { podOrLoopbackAddresses } from "../../../../src/engine/allowed-address-policy.ts";
 import { createEngineJobs } from "../../../../src/engine/jobs/client.ts";
 import { type FakeMember, fakeMember, membersReply, memberUuid, type Reply } from "../fake-member.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { podOrLoopbackAddresses } from "../../../../src/engine/addresses.ts";
+import { podOrLoopbackAddresses } from "../../../../src/engine/allowed-address-policy.ts";
 import { createPooledJobsClient } from "../../../../src/engine/jobs/client.ts";
 import { clusterId, fakeMember, membersReply, memberUuid, type Reply } from "../fake-member.ts";
 

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import type { OwnedEntries } from "../../../../src/engine/maps/client.ts";
 import { createMapReader } from "../../../../src/engine/maps/reader.ts";
-import type { Channel } from "../../../../src/engine/protocol/channel.ts";
-import { intField, longField } from "../../../../src/engine/protocol/fields.ts";
 import { flag } from "../../../../src/engine/protocol/frames.ts";
+import type { Channel } from "../../../../src/engine/protocol/long-lived-member-connection.ts";
 import { type Incoming, type Message, readIncoming, readResponse } from "../../../../src/engine/protocol/message.ts";
+import { intField, longField } from "../../../../src/engine/protocol/message-field-codec.ts";
 import { encodeFrames } from "../protocol/encode-frames.ts";
 
 /** Fakes a partition with entries of these sizes. It returns the requested number of entries and the next cursor. */

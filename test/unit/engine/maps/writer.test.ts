@@ -1,13 +1,13 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { createMapWriter, type WriterLimits } from "../../../../src/engine/maps/writer.ts";
-import type { Channel } from "../../../../src/engine/protocol/channel.ts";
 import { EngineError } from "../../../../src/engine/protocol/errors.ts";
-import { parseFields } from "../../../../src/engine/protocol/fields.ts";
 import { MessageReader, splitFrames } from "../../../../src/engine/protocol/frames.ts";
+import { partitionForKey, serializeLong } from "../../../../src/engine/protocol/hazelcast-serialization.ts";
+import type { Channel } from "../../../../src/engine/protocol/long-lived-member-connection.ts";
 import { encodeMessage, type Message } from "../../../../src/engine/protocol/message.ts";
-import type { RawEntry } from "../../../../src/engine/protocol/raw-entries.ts";
-import { partitionForKey, serializeLong } from "../../../../src/engine/protocol/serialization.ts";
+import { parseFields } from "../../../../src/engine/protocol/message-field-codec.ts";
+import type { RawEntry } from "../../../../src/engine/protocol/serialized-entries.ts";
 
 const partitionCount = 7;
 const generousLimits: WriterLimits = { requestBytes: 256, requestsInFlight: 4, bufferBytes: 1 << 20 };

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { MalformedError } from "../../../../src/engine/protocol/errors.ts";
-import { parseFields } from "../../../../src/engine/protocol/fields.ts";
 import { type Frame, flag, MessageReader, splitFrames } from "../../../../src/engine/protocol/frames.ts";
+import { parseFields } from "../../../../src/engine/protocol/message-field-codec.ts";
 import { encodeFrames } from "./encode-frames.ts";
 
 const content = (text: string) => Buffer.from(text);

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { gzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
-import { podOrLoopbackAddresses } from "../../../../src/engine/addresses.ts";
+import { podOrLoopbackAddresses } from "../../../../src/engine/allowed-address-policy.ts";
 import { createEngineRest } from "../../../../src/engine/rest/client.ts";
 import { httpReply, type RawServer, serveRaw } from "../raw-server.ts";
 

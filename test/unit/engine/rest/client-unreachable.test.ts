@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { Worker } from "node:worker_threads";
 import { describe, expect, test } from "vitest";
-import { podAddressPolicy, podOrLoopbackAddresses } from "../../../../src/engine/addresses.ts";
+import { podAddressPolicy, podOrLoopbackAddresses } from "../../../../src/engine/allowed-address-policy.ts";
 import { createEngineRest } from "../../../../src/engine/rest/client.ts";
 import { serveRaw } from "../raw-server.ts";
 

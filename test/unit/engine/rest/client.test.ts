@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { podOrLoopbackAddresses } from "../../../../src/engine/addresses.ts";
+import { podOrLoopbackAddresses } from "../../../../src/engine/allowed-address-policy.ts";
 import { createEngineRest, defaultLimits } from "../../../../src/engine/rest/client.ts";
 import { serveRecorded } from "../raw-server.ts";
 

@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { afterEach, expect, test, vi } from "vitest";
-import { podOrLoopbackAddresses } from "../../../../src/engine/addresses.ts";
-import { connectionPoolSizes } from "../../../../src/engine/connection-limits.ts";
+import { podOrLoopbackAddresses } from "../../../../src/engine/allowed-address-policy.ts";
+import { connectionPoolSizes } from "../../../../src/engine/connection-pool-sizes.ts";
 import { createPooledRestClient, defaultLimits } from "../../../../src/engine/rest/client.ts";
 import { createHttpPool } from "../../../../src/engine/rest/http-pool.ts";
 

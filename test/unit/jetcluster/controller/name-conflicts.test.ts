@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { JetClusterStatus } from "../../../../src/api/jetcluster/jet-cluster.ts";
-import { createChildren } from "../../../../src/jetcluster/controller/apply/children.ts";
-import type { Caches } from "../../../../src/jetcluster/controller/caches.ts";
+import { createChildren } from "../../../../src/jetcluster/controller/apply/apply-child-objects.ts";
+import type { Caches } from "../../../../src/jetcluster/controller/informer-caches.ts";
 import type { ReconcilerDependencies } from "../../../../src/jetcluster/controller/reconcile-context.ts";
 import { createReconciler } from "../../../../src/jetcluster/controller/reconciler.ts";
 import type { Observation } from "../../../../src/jetcluster/core/model/observation.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { classifyEvent, type Urgency } from "../../../../src/jetcluster/controller/predicates.ts";
 import type { StoreChange } from "../../../../src/kube/cache/store.ts";
-import type { KubeObject } from "../../../../src/kube/objects.ts";
+import type { KubeObject } from "../../../../src/kube/resource-types.ts";
 import { emptyStates } from "./state-fixture.ts";
 
 const metadata = { name: "orders", namespace: "shop", uid: "u", generation: 1 };

@@ -1,13 +1,13 @@
 import { Writable } from "node:stream";
 import { describe, expect, test } from "vitest";
 import type { JetCluster, JetClusterStatus } from "../../../../src/api/jetcluster/jet-cluster.ts";
-import { finalizer } from "../../../../src/api/jetcluster/names.ts";
-import type { PerClusterState } from "../../../../src/jetcluster/controller/cluster-state.ts";
-import { rejectionFacts } from "../../../../src/jetcluster/controller/observe/cached-observation.ts";
+import { finalizer } from "../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { rejectionFacts } from "../../../../src/jetcluster/controller/observe/observe-from-informer-caches.ts";
+import type { PerClusterState } from "../../../../src/jetcluster/controller/per-cluster-state.ts";
 import type { ReconcilerDependencies } from "../../../../src/jetcluster/controller/reconcile-context.ts";
 import { createReconciler } from "../../../../src/jetcluster/controller/reconciler.ts";
 
-import type { ArchiveFacts } from "../../../../src/jetcluster/core/model/archive/archive-facts.ts";
+import type { ArchiveFacts } from "../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import { clusterContext } from "../../../../src/jetcluster/core/model/cluster-context.ts";
 import type { Observation } from "../../../../src/jetcluster/core/model/observation.ts";
 import { capturePreconditions } from "../../../../src/jetcluster/core/plan/step/effect.ts";
@@ -15,7 +15,7 @@ import type { Step } from "../../../../src/jetcluster/core/plan/step/step.ts";
 import type { JsonPatchOperation, KubeClient } from "../../../../src/kube/client/client.ts";
 import { apiError } from "../../../../src/kube/errors.ts";
 import { createLogger } from "../../../../src/observability/logger.ts";
-import { createRejectedWrites, type WriteTracker } from "../../../../src/runtime/rejected-writes.ts";
+import { createRejectedWrites, type WriteTracker } from "../../../../src/runtime/rejected-write-backoff.ts";
 import { createStatusCache } from "../../../../src/runtime/status-writer.ts";
 import { now, observe } from "../core/observation-fixture.ts";
 import { statesWith } from "./state-fixture.ts";

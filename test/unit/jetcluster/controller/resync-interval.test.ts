@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { computeResyncInterval } from "../../../../src/jetcluster/controller/resync-interval.ts";
-import { jobFacts } from "../../../../src/jetcluster/core/forecast/jobs.ts";
+import { jobFacts } from "../../../../src/jetcluster/core/forecast/simulate-jobs.ts";
 import type { Observation } from "../../../../src/jetcluster/core/model/observation.ts";
 import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";

@@ -2,7 +2,7 @@ import {
   type ClusterStates,
   createClusterStates,
   type PerClusterState,
-} from "../../../../src/jetcluster/controller/cluster-state.ts";
+} from "../../../../src/jetcluster/controller/per-cluster-state.ts";
 
 /** Returns a store without clusters. Its informer caches never see a write. */
 export function emptyStates(): ClusterStates {

@@ -1,10 +1,12 @@
-import type { Archive } from "../../../../src/jetcluster/core/ledger/archive-schema.ts";
+import type { Archive } from "../../../../src/jetcluster/core/ledger/archive-record-schema.ts";
 import { beginRestore, enterLoading } from "../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { beginArchiveStop, enterHalting, finishStop } from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { enterStep } from "../../../../src/jetcluster/core/ledger/transitions.ts";
-
-import type { ArchiveFacts, ArchiveJobFacts } from "../../../../src/jetcluster/core/model/archive/archive-facts.ts";
-import type { ArchiveProgress } from "../../../../src/jetcluster/core/model/archive/progress.ts";
+import type { ArchiveProgress } from "../../../../src/jetcluster/core/model/archive/archive-job-progress.ts";
+import type {
+  ArchiveFacts,
+  ArchiveJobFacts,
+} from "../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import { type Case, formedLedger, uuidAt } from "./observation-fixture.ts";
 
 /** Fixtures for clusters in Archive mode during a save or a restore. */

@@ -1,9 +1,9 @@
-import type { SuspendedJob } from "../../../../src/jetcluster/core/ledger/job-schemas.ts";
-import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import {
   withLegacyOperation,
   withoutLegacyOperation,
-} from "../../../../src/jetcluster/core/ledger/legacy-operation.ts";
+} from "../../../../src/jetcluster/core/ledger/convert-legacy-operation.ts";
+import type { SuspendedJob } from "../../../../src/jetcluster/core/ledger/job-record-schemas.ts";
+import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import type { LedgerOperation, OperationRecord } from "../../../../src/jetcluster/core/ledger/operation.ts";
 import { withNextEpoch } from "../../../../src/jetcluster/core/ledger/transition-helpers.ts";
 import { enterStep as enterStepOf } from "../../../../src/jetcluster/core/ledger/transitions.ts";

@@ -4,11 +4,11 @@ import {
   type JetClusterStatus,
   jetClusterSpec,
 } from "../../../../src/api/jetcluster/jet-cluster.ts";
-import { jetClusterKind } from "../../../../src/api/jetcluster/names.ts";
-import { type LedgerReading, writeLedger } from "../../../../src/jetcluster/core/ledger/annotation.ts";
+import { jetClusterKind } from "../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import { type LedgerReading, writeLedger } from "../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
 
-import type { ArchiveFacts } from "../../../../src/jetcluster/core/model/archive/archive-facts.ts";
+import type { ArchiveFacts } from "../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import type {
   BudgetFacts,
   ClaimFacts,

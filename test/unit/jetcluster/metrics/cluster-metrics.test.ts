@@ -1,8 +1,8 @@
 import { Counter, Registry } from "prom-client";
 import { describe, expect, test } from "vitest";
 import type { JetCluster, JetClusterStatus } from "../../../../src/api/jetcluster/jet-cluster.ts";
-import { type ClusterFacts, clusterFacts } from "../../../../src/jetcluster/metrics/cluster-facts.ts";
 import { createClusterMetrics } from "../../../../src/jetcluster/metrics/cluster-metrics.ts";
+import { type ClusterFacts, clusterFacts } from "../../../../src/jetcluster/metrics/metric-values-from-status.ts";
 import { StreamingRegistry } from "../../../../src/observability/high-cardinality-gauge.ts";
 
 const startedAt = "2026-11-25T03:00:00Z";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { createExpectations, type ExpectationCache } from "../../../../src/kube/cache/expectations.ts";
-import type { KubeObject } from "../../../../src/kube/objects.ts";
+import type { KubeObject } from "../../../../src/kube/resource-types.ts";
 
 function setUp() {
   const objects = new Map<string, KubeObject>();

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { createInformer } from "../../../../src/kube/cache/informer.ts";
 import { apiError, IdleStreamError, TransportError } from "../../../../src/kube/errors.ts";
-import { type KubeList, type KubeObject, resources } from "../../../../src/kube/objects.ts";
+import { type KubeList, type KubeObject, resources } from "../../../../src/kube/resource-types.ts";
 import { scriptedWatches } from "../fake-client.ts";
 import { manualClock, settle } from "../manual-clock.ts";
 

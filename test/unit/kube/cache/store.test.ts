@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { createStore, type IndexFunction } from "../../../../src/kube/cache/store.ts";
-import type { KubeObject } from "../../../../src/kube/objects.ts";
+import type { KubeObject } from "../../../../src/kube/resource-types.ts";
 
 function object(name: string, version: string, owner?: string, namespace = "ns"): KubeObject {
   return {

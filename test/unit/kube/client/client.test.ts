@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { createKubeClient, type KubeClientOptions } from "../../../../src/kube/client/client.ts";
-import { guardWrites } from "../../../../src/kube/client/write-guard.ts";
+import { guardWrites } from "../../../../src/kube/client/leader-only-writes.ts";
 import {
   ApiError,
   DeadlineError,
@@ -8,7 +8,7 @@ import {
   TooManyRequestsError,
   TransportError,
 } from "../../../../src/kube/errors.ts";
-import { resources } from "../../../../src/kube/objects.ts";
+import { resources } from "../../../../src/kube/resource-types.ts";
 import { freePort } from "../../../integration/free-port.ts";
 import { configFor, json, type StubHandler, type StubServer, stubServer } from "./stub-server.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { JsonPatchOperation, KubeClient } from "../../../../src/kube/client/client.ts";
 import { apiError, TransportError } from "../../../../src/kube/errors.ts";
-import type { EventRecord } from "../../../../src/kube/events/event-series.ts";
+import type { EventRecord } from "../../../../src/kube/events/deduplicate-and-throttle.ts";
 import { createEventRecorder } from "../../../../src/kube/events/recorder.ts";
 import { fakeClient } from "../fake-client.ts";
 import { manualClock } from "../manual-clock.ts";

@@ -1,16 +1,21 @@
 import type { V1Job } from "@kubernetes/client-node";
-import type { MapStores } from "../../../../api/jetcluster/maps/map-stores.ts";
-import { annotation, archiveContainerName, childNames, port } from "../../../../api/jetcluster/names.ts";
-import type { DeclaredNames } from "../../../../hazelcast/structure-config.ts";
-import { archiveRunId } from "../../model/archive/archive.ts";
-import type { ArchiveJobKind } from "../../model/archive/archive-facts.ts";
-import type { RestoreRequest } from "../../model/archive/restore-request.ts";
-import type { DesiredContext } from "../context.ts";
-import { childMetadata } from "../metadata.ts";
-import { podAdmission, podAdmissionHash } from "../pod/pod-admission.ts";
+import {
+  annotation,
+  archiveContainerName,
+  childNames,
+  port,
+} from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { MapStores } from "../../../../api/jetcluster/maps/detect-map-stores.ts";
+import type { DeclaredNames } from "../../../../hazelcast/data-structure-config.ts";
+import type { ArchiveJobKind } from "../../model/archive/archive-pvc-and-job-types.ts";
+import { archiveRunId } from "../../model/archive/build-archive-record.ts";
+import type { RestoreRequest } from "../../model/archive/restore-request-annotation.ts";
+import type { DesiredContext } from "../desired-state-inputs.ts";
+import { childMetadata } from "../labels-annotations-and-owner.ts";
+import { podAdmission, podAdmissionHash } from "../pod/shared-scheduling-and-security.ts";
 import { type ArchiveStep, archiveDirectory, archivePod, backupDirectory } from "./archive-pod.ts";
-import { storageArguments } from "./object-storage.ts";
-import { downloadStep, pinArguments } from "./requested-restore.ts";
+import { downloadStep, pinArguments } from "./requested-restore-arguments.ts";
+import { storageArguments } from "./s3-arguments-and-mounts.ts";
 
 export interface ArchiveTask {
   readonly kind: ArchiveJobKind;

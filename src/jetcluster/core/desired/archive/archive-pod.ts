@@ -1,13 +1,16 @@
 import type { V1Container, V1PodSpec, V1PodTemplateSpec } from "@kubernetes/client-node";
-import { childNames, label, managedBy, port } from "../../../../api/jetcluster/names.ts";
+import { childNames, label, managedBy, port } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { ObjectStorage } from "../../../../api/jetcluster/spec/object-storage.ts";
-import type { DesiredContext } from "../context.ts";
-import { type PodIdentity, podAdmission } from "../pod/pod-admission.ts";
-import { storageFiles, withStorageEnv } from "./object-storage.ts";
+import type { DesiredContext } from "../desired-state-inputs.ts";
+import { type PodIdentity, podAdmission } from "../pod/shared-scheduling-and-security.ts";
+import { storageFiles, withStorageEnv } from "./s3-arguments-and-mounts.ts";
 
 /** The mount path of the archive volume. */
 export const archiveDirectory = "/archive";
-/** Holds the backups that are uploaded to or downloaded from a bucket. See `openBackups` in src/archive/volume/volume.ts. */
+/**
+ * Holds the backups that are uploaded to or downloaded from a bucket. See `openBackups` in
+ * src/archive/volume/volume-ownership.ts.
+ */
 export const backupDirectory = `${archiveDirectory}/backups`;
 /**
  * The malloc mmap and trim threshold, which is larger than any buffer. With the image's small defaults, each buffer is
@@ -80,7 +83,10 @@ function archivePodIdentity({ cluster: { spec }, archiveHasLegacyOwner }: Desire
   return { podSecurityContext: { ...spec.podSecurityContext }, containerSecurityContext: {} };
 }
 
-/** Without a credentials Secret, the ServiceAccount is the bucket's credential, even if that is the namespace's default one. */
+/**
+ * Without a credentials Secret, the ServiceAccount is the bucket's credential, even if that is the namespace's default
+ * one.
+ */
 function chooseServiceAccount(identity: PodIdentity, storage: ObjectStorage | undefined): string | undefined {
   if (storage && !storage.credentialsSecretRef) return storage.serviceAccountName;
   return storage?.serviceAccountName ?? identity.serviceAccountName;
@@ -121,7 +127,9 @@ function podSpec(context: DesiredContext, steps: readonly ArchiveStep[]): V1PodS
   };
 }
 
-/** Uploads and downloads do not listen on the health port, and Kubernetes warns if two containers of a pod declare it. */
+/**
+ * Uploads and downloads do not listen on the health port, and Kubernetes warns if two containers of a pod declare it.
+ */
 const readiness = {
   ports: [{ name: "health", containerPort: port.archiveHealth, protocol: "TCP" }],
   readinessProbe: {

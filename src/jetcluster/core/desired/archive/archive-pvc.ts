@@ -1,8 +1,8 @@
 import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
-import { childNames } from "../../../../api/jetcluster/names.ts";
+import { childNames } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import type { DesiredContext } from "../context.ts";
-import { pvcLabels } from "../metadata.ts";
+import type { DesiredContext } from "../desired-state-inputs.ts";
+import { pvcLabels } from "../labels-annotations-and-owner.ts";
 
 /**
  * Builds the PVC that stores archives, or returns undefined if the lossless restart mode does not need one. The PVC has

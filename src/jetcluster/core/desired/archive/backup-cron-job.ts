@@ -5,17 +5,17 @@ import {
   childNames,
   port,
   uploadContainerName,
-} from "../../../../api/jetcluster/names.ts";
+} from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { kubernetesSchedule } from "../../../../lib/cron.ts";
 import { parseQuantity } from "../../../../lib/quantity.ts";
-import type { BackupSource, DesiredContext } from "../context.ts";
-import { discoveryDnsName } from "../engine-config/join.ts";
+import type { BackupSource, DesiredContext } from "../desired-state-inputs.ts";
+import { discoveryDnsName } from "../engine-config/member-discovery-config.ts";
 import { contentHash } from "../hash.ts";
-import { childMetadata } from "../metadata.ts";
-import { podAdmission } from "../pod/pod-admission.ts";
+import { childMetadata } from "../labels-annotations-and-owner.ts";
+import { podAdmission } from "../pod/shared-scheduling-and-security.ts";
 import { type ArchiveStep, archiveDirectory, archivePod, backupDirectory } from "./archive-pod.ts";
-import { storageArguments } from "./object-storage.ts";
-import { pinArguments } from "./requested-restore.ts";
+import { pinArguments } from "./requested-restore-arguments.ts";
+import { storageArguments } from "./s3-arguments-and-mounts.ts";
 
 /** February 30, which never occurs. Kubernetes requires a schedule even for a CronJob that is only started manually. */
 const neverSchedule = "0 0 30 2 *";

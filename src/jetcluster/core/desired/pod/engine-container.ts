@@ -1,14 +1,14 @@
 import type { V1Container, V1EnvVar, V1Probe, V1ResourceRequirements } from "@kubernetes/client-node";
-import { engineContainerName, port } from "../../../../api/jetcluster/names.ts";
+import { engineContainerName, port } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { parseQuantity } from "../../../../lib/quantity.ts";
-import type { DesiredContext } from "../context.ts";
-import { ipFamilyJvmOptions } from "../engine-config/ip-family.ts";
-import { isOwnedEnv, isOwnedJvmOption } from "../engine-config/owned-config.ts";
-import { memberTimeouts } from "../timeouts.ts";
-import { heapPercentOption, memoryLimitVariable } from "./heap.ts";
-import type { PodPart } from "./pod-part.ts";
-import { startCommand } from "./start-command.ts";
+import type { DesiredContext } from "../desired-state-inputs.ts";
+import { ipFamilyJvmOptions } from "../engine-config/ip-family-settings.ts";
+import { isOwnedEnv, isOwnedJvmOption } from "../engine-config/operator-managed-settings.ts";
+import { memberTimeouts } from "../member-timeouts.ts";
+import { heapPercentOption, memoryLimitVariable } from "./jvm-heap-size.ts";
+import { startCommand } from "./member-start-script.ts";
+import type { PodPart } from "./pod-template-fragment.ts";
 import { configDirectory, volumeMounts } from "./volumes.ts";
 
 export function engineContainer(context: DesiredContext, parts: readonly PodPart[]): V1Container {

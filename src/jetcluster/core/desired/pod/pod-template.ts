@@ -1,22 +1,22 @@
 import type { V1Affinity, V1PodSpec, V1PodTemplateSpec, V1TopologySpreadConstraint } from "@kubernetes/client-node";
-import { annotation, childNames, label } from "../../../../api/jetcluster/names.ts";
-import type { DesiredContext } from "../context.ts";
-import { secretsPart } from "../engine-config/config-secrets.ts";
-import { engineFiles } from "../engine-config/engine-config.ts";
-import { ipFamilyAnnotations } from "../engine-config/ip-family.ts";
+import { annotation, childNames, label } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { DesiredContext } from "../desired-state-inputs.ts";
+import { secretsPart } from "../engine-config/inject-config-secrets.ts";
+import { ipFamilyAnnotations } from "../engine-config/ip-family-settings.ts";
+import { engineFiles } from "../engine-config/render-config-files.ts";
 import { contentHash } from "../hash.ts";
-import { podAnnotations, podLabels, selectorLabels } from "../metadata.ts";
+import { podAnnotations, podLabels, selectorLabels } from "../labels-annotations-and-owner.ts";
+import { terminationGraceSeconds } from "../member-timeouts.ts";
 import { identityPart } from "../service-account.ts";
-import { terminationGraceSeconds } from "../timeouts.ts";
-import { classPathParts } from "./class-path.ts";
 import { engineContainer } from "./engine-container.ts";
-import { memberClassesPart } from "./member-classes.ts";
-import { defaultMemberId, passwdPart } from "./passwd.ts";
-import { placementPart } from "./placement.ts";
-import { podAdmission } from "./pod-admission.ts";
-import { podOverrides, userContainers, withEngineOverrides } from "./pod-overrides.ts";
-import type { PodPart } from "./pod-part.ts";
+import { defaultMemberId, passwdPart } from "./mount-etc-passwd.ts";
+import { memberClassesPart } from "./mount-operator-java-classes.ts";
+import { classPathParts } from "./mount-user-class-path.ts";
+import type { PodPart } from "./pod-template-fragment.ts";
+import { podAdmission } from "./shared-scheduling-and-security.ts";
+import { podOverrides, userContainers, withEngineOverrides } from "./user-pod-template-overrides.ts";
 import { volumes } from "./volumes.ts";
+import { placementPart } from "./wait-for-zone-and-address.ts";
 
 /**
  * Builds the template of the member pods. It is annotated with its own hash, so that each pod shows which template it

@@ -1,8 +1,8 @@
 import type { V1PersistentVolumeClaim, V1Volume, V1VolumeMount } from "@kubernetes/client-node";
-import { childNames } from "../../../../api/jetcluster/names.ts";
+import { childNames } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import type { DesiredContext } from "../context.ts";
-import { pvcLabels } from "../metadata.ts";
+import type { DesiredContext } from "../desired-state-inputs.ts";
+import { pvcLabels } from "../labels-annotations-and-owner.ts";
 
 /** Where the engine's configuration files are mounted. */
 export const configDirectory = "/etc/hazelcast";

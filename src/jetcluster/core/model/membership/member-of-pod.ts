@@ -1,6 +1,6 @@
 import type { ClusterContext } from "../cluster-context.ts";
 import type { MemberFacts, PodFacts } from "../observation.ts";
-import { memberIp, undividedView } from "./views.ts";
+import { memberIp, undividedView } from "./group-members-by-view.ts";
 
 /**
  * Returns the response of the pod's member, or the reason why there was none. Returns undefined if the member was not

@@ -1,5 +1,5 @@
 import type { V1ObjectMeta, V1Pod, V1Service } from "@kubernetes/client-node";
-import { annotation } from "../../../../api/jetcluster/names.ts";
+import { annotation } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { IpFamily } from "../../../../api/jetcluster/spec/network.ts";
 import type { Observation } from "../observation.ts";
 

@@ -5,10 +5,10 @@
 
 import { keepsStateOnMemberVolumes, usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 
-import type { ArchiveFacts } from "../archive/archive-facts.ts";
-import { isStampedByThisCluster } from "../membership/recovered-state.ts";
+import type { ArchiveFacts } from "../archive/archive-pvc-and-job-types.ts";
 import type { ClaimFacts, Observation } from "../observation.ts";
 import { observedLedger } from "../observed-ledger.ts";
+import { isStampedByThisCluster } from "../reconstruct-lost-ledger.ts";
 
 export type AnyPvc = ClaimFacts | NonNullable<ArchiveFacts["claim"]>;
 

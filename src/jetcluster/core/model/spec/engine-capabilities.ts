@@ -1,4 +1,4 @@
-import { versionPattern } from "../../../../api/common/limits.ts";
+import { versionPattern } from "../../../../api/common/validation-limits.ts";
 
 /** The capabilities of an engine version and edition. Other code checks these flags instead of comparing versions. */
 export interface Engine {

@@ -4,17 +4,17 @@ import type { StopOperation } from "../../ledger/operation.ts";
 import { beginStopAbort } from "../../ledger/stop-transitions.ts";
 import { enterStep, finishOperation } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
-import { isJobStuck } from "../../model/jobs/stuck-jobs.ts";
+import { isJobStuck } from "../../model/jobs/detect-stuck-jobs.ts";
 import { observationTime } from "../../model/observation.ts";
-import { stopPolicy } from "../../model/spec/stop-policy.ts";
-import { checkMajorityActive } from "../checks/health.ts";
-import { lostBySuspension } from "../checks/snapshots.ts";
-import { recordSnapshotLossAcceptance } from "../jobs/snapshot-loss.ts";
-import { resumeNextJob } from "../jobs/suspend-jobs.ts";
+import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
+import { checkMajorityActive } from "../checks/cluster-health.ts";
+import { lostBySuspension } from "../checks/job-snapshots-complete.ts";
+import { recordSnapshotLossAcceptance } from "../jobs/block-or-accept-snapshot-loss.ts";
+import { resumeNextJob } from "../jobs/suspend-and-resume-for-operation.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
-import { deleteArchiveJob } from "./archive-job.ts";
-import { recordPendingSuspensions } from "./stuck-jobs.ts";
+import { deleteArchiveJob } from "./manage-archive-job.ts";
+import { recordPendingSuspensions } from "./skip-stuck-jobs-in-save.ts";
 
 /** Aborts a stop during which the cluster has stayed ACTIVE. Its jobs are resumed and clients are admitted. */
 export function abortStop(context: LedgerContext, failure: string): Step {

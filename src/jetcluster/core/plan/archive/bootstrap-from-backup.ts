@@ -1,13 +1,13 @@
-import { childNames } from "../../../../api/jetcluster/names.ts";
-import { bucketName } from "../../desired/archive/object-storage.ts";
-import type { Archive } from "../../ledger/archive-schema.ts";
+import { childNames } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { bucketName } from "../../desired/archive/s3-arguments-and-mounts.ts";
+import type { Archive } from "../../ledger/archive-record-schema.ts";
 import { type ReopenOptions, reopenStopped } from "../../ledger/transitions.ts";
-import { toArchiveRecord } from "../../model/archive/archive.ts";
-import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/attempts.ts";
+import { toArchiveRecord } from "../../model/archive/build-archive-record.ts";
+import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/find-archive-job.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import type { Observation } from "../../model/observation.ts";
-import { desiredReplicas } from "../../model/spec/replicas.ts";
-import { archiveImageKnown } from "../checks/archive/archive-volume.ts";
+import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
+import { archiveImageKnown } from "../checks/archive/archive-volume-usable.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Blocker, blocked, type Step, waitFor } from "../step/step.ts";
 import {
@@ -17,7 +17,7 @@ import {
   deleteOutdatedArchiveJob,
   mayRetry,
   startArchiveJob,
-} from "./archive-job.ts";
+} from "./manage-archive-job.ts";
 
 /**
  * Creates a new cluster from the backup of another one. The backup is first downloaded to the volume, and the cluster

@@ -1,21 +1,21 @@
-import { formatAllMembers } from "../../../../lib/format.ts";
-import type { Archive } from "../../ledger/archive-schema.ts";
+import { formatAllMembers } from "../../../../lib/format-numbers.ts";
+import type { Archive } from "../../ledger/archive-record-schema.ts";
 import { returnToArchive } from "../../ledger/stop-transitions.ts";
 import { markAcceptanceUsed } from "../../ledger/transitions.ts";
-import { type ArchiveAttempt, findArchiveJob, isArchiveBeingChecked } from "../../model/archive/attempts.ts";
+import { type ArchiveAttempt, findArchiveJob, isArchiveBeingChecked } from "../../model/archive/find-archive-job.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
-import { hasLoss } from "../../model/loss/losses.ts";
-import { partialLossSinceArchive } from "../../model/loss/partial-loss.ts";
+import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
+import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
 import { observationTime } from "../../model/observation.ts";
-import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
-import { stopPolicy } from "../../model/spec/stop-policy.ts";
-import { archiveVolumeExists } from "../checks/archive/archive-volume.ts";
+import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
+import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
+import { archiveVolumeExists } from "../checks/archive/archive-volume-usable.ts";
 import { firstBlocker } from "../checks/gates.ts";
-import { evictionsBlocked } from "../checks/pods.ts";
-import { archiveVersionMatches } from "../checks/upgrade/minor-version.ts";
+import { evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
+import { archiveVersionMatches } from "../checks/upgrade/minor-version-compatible.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
-import { archiveJobNotReady, deleteArchiveJob, mayRetry, startArchiveJob } from "./archive-job.ts";
+import { archiveJobNotReady, deleteArchiveJob, mayRetry, startArchiveJob } from "./manage-archive-job.ts";
 
 /**
  * Restores the newest archive after a partial loss, if the user has accepted it in place of the remaining state. An

@@ -1,21 +1,21 @@
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import { formatAllMembers } from "../../../../lib/format.ts";
+import { formatAllMembers } from "../../../../lib/format-numbers.ts";
 import { returnToArchive } from "../../ledger/stop-transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
-import { hasLoss } from "../../model/loss/losses.ts";
+import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { observationTime } from "../../model/observation.ts";
-import { requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
-import { desiredReplicas } from "../../model/spec/replicas.ts";
-import { stopPolicy } from "../../model/spec/stop-policy.ts";
-import { enoughMembersForArchive, loweredQuorum } from "../checks/archive/archive-quorum.ts";
-import { archiveVolumeExists, volumeFree } from "../checks/archive/archive-volume.ts";
+import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
+import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
+import { requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
+import { archiveVolumeExists, volumeFree } from "../checks/archive/archive-volume-usable.ts";
+import { enoughMembersForArchive, loweredQuorum } from "../checks/archive/enough-members-for-archived-jobs.ts";
+import { healthy } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
-import { healthy } from "../checks/health.ts";
-import { jobsKnown, noJobs } from "../checks/jobs.ts";
-import { archiveVersionMatches } from "../checks/upgrade/minor-version.ts";
+import { jobsKnown, noJobs } from "../checks/job-status-and-quorum.ts";
+import { archiveVersionMatches } from "../checks/upgrade/minor-version-compatible.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
-import { deleteArchiveJob } from "./archive-job.ts";
+import { deleteArchiveJob } from "./manage-archive-job.ts";
 
 /**
  * Restores the newest archive after all members have lost their state. Jobs then repeat the work that they have done

@@ -1,4 +1,4 @@
-import { annotation } from "../../../../api/jetcluster/names.ts";
+import { annotation } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import type { Blocker } from "../step/step.ts";
 import type { Gate } from "./gates.ts";

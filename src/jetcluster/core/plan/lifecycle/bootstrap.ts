@@ -1,5 +1,5 @@
 import { keepsStateOnMemberVolumes, usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import { formatCount } from "../../../../lib/format.ts";
+import { formatCount } from "../../../../lib/format-numbers.ts";
 import { expectedReplicas, type Ledger } from "../../ledger/ledger.ts";
 import type { FormOperation } from "../../ledger/operation.ts";
 import { recordTemplateVersion } from "../../ledger/start-transitions.ts";
@@ -15,21 +15,21 @@ import {
   withIdentity,
 } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
-import { hasLoss } from "../../model/loss/losses.ts";
-import { currentIdentity } from "../../model/membership/identity.ts";
-import { type RecoveredState, recoverState } from "../../model/membership/recovered-state.ts";
+import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
+import { currentIdentity } from "../../model/membership/current-cluster-identity.ts";
 import { observationTime } from "../../model/observation.ts";
-import { consumeExistingAcceptance, userAccepted } from "../../model/spec/acceptance.ts";
-import { desiredReplicas } from "../../model/spec/replicas.ts";
-import { isStopRequested, podSpecChanged } from "../../model/spec/spec-diff.ts";
+import { type RecoveredState, recoverState } from "../../model/reconstruct-lost-ledger.ts";
+import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
+import { consumeExistingAcceptance, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
+import { isStopRequested, podSpecChanged } from "../../model/spec/stop-or-restart-needed.ts";
 import { bootstrapFromBackup, startsWithoutBackup } from "../archive/bootstrap-from-backup.ts";
-import { archiveVolumeExists, noForeignArchive } from "../checks/archive/archive-volume.ts";
+import { archiveVolumeExists, noForeignArchive } from "../checks/archive/archive-volume-usable.ts";
+import { outdatedPods } from "../checks/choose-next-outdated-pod.ts";
+import { healthy } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
-import { healthy } from "../checks/health.ts";
-import { jobsKnown } from "../checks/jobs.ts";
-import { outdatedPods } from "../checks/outdated-pods.ts";
-import { checkVolumesVersion } from "../checks/upgrade/minor-version.ts";
-import { checkForeignVolumes, memberVolumesExist } from "../checks/volumes.ts";
+import { jobsKnown } from "../checks/job-status-and-quorum.ts";
+import { checkForeignVolumes, memberVolumesExist } from "../checks/member-pvcs-exist-and-owned.ts";
+import { checkVolumesVersion } from "../checks/upgrade/minor-version-compatible.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Blocker, blocked, done, type Step, waitOrBlocked } from "../step/step.ts";
 

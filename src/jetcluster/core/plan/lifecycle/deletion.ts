@@ -1,12 +1,12 @@
-import { finalizer } from "../../../../api/jetcluster/names.ts";
+import { finalizer } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { keepsStateWhenStopped, usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import { toClaimRecord } from "../../ledger/claim-record.ts";
+import { toClaimRecord } from "../../ledger/pvc-recovery-annotation.ts";
 import { recordUnsaved } from "../../ledger/transitions.ts";
 import { type ClusterContext, hasLedger, type LedgerContext } from "../../model/cluster-context.ts";
-import { nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
-import { findLoss, hasLoss } from "../../model/loss/losses.ts";
+import { nameAndId, unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
+import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { observationTime } from "../../model/observation.ts";
-import { claimsReady } from "../checks/retention.ts";
+import { claimsReady } from "../checks/pvc-retention-before-deletion.ts";
 import { planEffect } from "../step/effect.ts";
 import { done, type Step, waitFor } from "../step/step.ts";
 

@@ -8,11 +8,11 @@ import {
   reopenStopped,
 } from "../../ledger/transitions.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
-import { type RecoveredState, recoverState } from "../../model/membership/recovered-state.ts";
 import { observationTime } from "../../model/observation.ts";
-import { consumeExistingAcceptance } from "../../model/spec/acceptance.ts";
-import { desiredReplicas } from "../../model/spec/replicas.ts";
-import { isStopRequested } from "../../model/spec/spec-diff.ts";
+import { type RecoveredState, recoverState } from "../../model/reconstruct-lost-ledger.ts";
+import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
+import { consumeExistingAcceptance } from "../../model/spec/risk-acceptance-annotation.ts";
+import { isStopRequested } from "../../model/spec/stop-or-restart-needed.ts";
 import { planEffect } from "../step/effect.ts";
 import { done, type Step } from "../step/step.ts";
 

@@ -1,14 +1,14 @@
-import { formatCount } from "../../../../lib/format.ts";
+import { formatCount } from "../../../../lib/format-numbers.ts";
 import { expectedReplicas, isLedgerIdle, type Ledger } from "../../ledger/ledger.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";
 import { adoptReplicas, recordMembershipChange } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { observationTime } from "../../model/observation.ts";
+import { healthy, membershipCompleteGates } from "../checks/cluster-health.ts";
 import { firstBlocker, type Gate } from "../checks/gates.ts";
-import { healthy, membershipCompleteGates } from "../checks/health.ts";
-import { allPartitionsSafe } from "../checks/members.ts";
-import { allPodsGone } from "../checks/pods.ts";
-import { memberVolumesExist } from "../checks/volumes.ts";
+import { memberVolumesExist } from "../checks/member-pvcs-exist-and-owned.ts";
+import { allPartitionsSafe } from "../checks/members-connected-and-safe.ts";
+import { allPodsGone } from "../checks/pods-ready-or-terminated.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 

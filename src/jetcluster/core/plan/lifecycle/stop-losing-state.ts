@@ -1,15 +1,15 @@
-import { formatAllMembers } from "../../../../lib/format.ts";
+import { formatAllMembers } from "../../../../lib/format-numbers.ts";
 import type { StopReason } from "../../ledger/operation.ts";
 import { enterHalting } from "../../ledger/stop-transitions.ts";
 import { patchCommand } from "../../messages/kubectl-commands.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { observationTime } from "../../model/observation.ts";
-import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/acceptance.ts";
+import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { canReadVersion } from "../../model/spec/engine-capabilities.ts";
-import { stopPolicy } from "../../model/spec/stop-policy.ts";
+import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
 import { firstBlocker } from "../checks/gates.ts";
-import { evictionsBlocked } from "../checks/pods.ts";
-import { snapshotsComplete } from "../checks/snapshots.ts";
+import { snapshotsComplete } from "../checks/job-snapshots-complete.ts";
+import { evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Blocker, blocked, type Step, waitOrBlocked } from "../step/step.ts";
 

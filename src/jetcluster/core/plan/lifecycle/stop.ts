@@ -3,30 +3,30 @@ import {
   keepsStateWhenStopped,
   usesArchive,
 } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import { terminationGraceSeconds } from "../../desired/timeouts.ts";
+import { terminationGraceSeconds } from "../../desired/member-timeouts.ts";
 import type { StopOperation, StopReason } from "../../ledger/operation.ts";
 import { beginStop, finishStop } from "../../ledger/stop-transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
-import { hasLoss } from "../../model/loss/losses.ts";
+import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { observationTime } from "../../model/observation.ts";
-import { noPodRuns } from "../../model/pods/slot-queries.ts";
-import { isStopRequested, isStopWithdrawn } from "../../model/spec/spec-diff.ts";
-import { stopPolicy } from "../../model/spec/stop-policy.ts";
+import { noPodRuns } from "../../model/pods/find-stuck-and-non-member-pods.ts";
+import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
+import { isStopRequested, isStopWithdrawn } from "../../model/spec/stop-or-restart-needed.ts";
 import { finishAbortedStop, resumeAfterAbort, undoArchive } from "../archive/abort-save.ts";
-import { prepareArchive, stopToArchive } from "../archive/archive-stop.ts";
-import { suspendJobsForSave } from "../archive/archive-suspend.ts";
-import { describeSkippedJobs } from "../archive/stuck-jobs.ts";
+import { prepareArchive, stopToArchive } from "../archive/begin-stop-with-archive.ts";
+import { describeSkippedJobs } from "../archive/skip-stuck-jobs-in-save.ts";
+import { suspendJobsForSave } from "../archive/suspend-jobs-for-save.ts";
+import { healthy } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
-import { healthy } from "../checks/health.ts";
-import { allPodsGone, evictionsBlocked } from "../checks/pods.ts";
-import { noUnacceptedSnapshotLoss, snapshotLossAcceptance } from "../checks/snapshots.ts";
-import { memberVolumesExist } from "../checks/volumes.ts";
-import { resumeNextWaitingJob } from "../jobs/resume-jobs.ts";
+import { noUnacceptedSnapshotLoss, snapshotLossAcceptance } from "../checks/job-snapshots-complete.ts";
+import { memberVolumesExist } from "../checks/member-pvcs-exist-and-owned.ts";
+import { allPodsGone, evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
+import { resumeNextWaitingJob } from "../jobs/resume-jobs-after-member-loss.ts";
 import { planEffect } from "../step/effect.ts";
-import { isRefusedEdit } from "../step/refused-edit.ts";
+import { isRefusedEdit } from "../step/is-refused-spec-edit.ts";
 import { type Blocker, type Step, waitOrBlocked } from "../step/step.ts";
-import { quiesce } from "./quiesce.ts";
-import { ensureActive, reactivate, undoLatePassive } from "./reactivate.ts";
+import { quiesce } from "./quiesce-before-stop.ts";
+import { ensureActive, reactivate, undoLatePassive } from "./reactivate-after-aborted-stop.ts";
 import { stopLosingState } from "./stop-losing-state.ts";
 
 export function stopIfRequested(context: LedgerContext): Step | undefined {

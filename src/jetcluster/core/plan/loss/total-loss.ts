@@ -6,19 +6,19 @@ import {
   recordTotalLoss,
 } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
-import { nameAndId } from "../../model/jobs/jobs.ts";
-import { hasLoss } from "../../model/loss/losses.ts";
-import { currentIdentity } from "../../model/membership/identity.ts";
+import { nameAndId } from "../../model/jobs/job-status-queries.ts";
+import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
+import { currentIdentity } from "../../model/membership/current-cluster-identity.ts";
 import { observationTime } from "../../model/observation.ts";
-import { lossAcknowledgement } from "../../model/spec/acceptance.ts";
-import { isStopRequested } from "../../model/spec/spec-diff.ts";
-import { stopPolicy } from "../../model/spec/stop-policy.ts";
+import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
+import { lossAcknowledgement } from "../../model/spec/risk-acceptance-annotation.ts";
+import { isStopRequested } from "../../model/spec/stop-or-restart-needed.ts";
 import { firstBlocker } from "../checks/gates.ts";
-import { jobsKnown } from "../checks/jobs.ts";
-import { noTotalLoss } from "../checks/losses.ts";
+import { jobsKnown } from "../checks/job-status-and-quorum.ts";
+import { noTotalLoss } from "../checks/unacknowledged-data-loss.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
-import { consumeEarlierAcceptance } from "./partial-loss.ts";
+import { consumeEarlierAcceptance } from "./detect-partial-loss.ts";
 
 /**
  * Records the identity of the cluster and detects a total loss. The caller has checked that the cluster is settled and
@@ -37,8 +37,8 @@ export function detectTotalLoss(context: LedgerContext): Step | undefined {
   const sameGroups = now.groups === undefined || now.groups.join() === ledger.groups?.join();
   if (sameMembers && sameGroups && (clusterId === undefined || clusterId === ledger.clusterId)) return undefined;
   const survivors = now.members.some((uuid) => ledger.members?.includes(uuid));
-  // The missing members identify the jobs that their loss suspended (src/jetcluster/core/plan/jobs/job-records.ts), so read the jobs
-  // first.
+  // The missing members identify the jobs that their loss suspended
+  // (src/jetcluster/core/plan/jobs/sync-ledger-job-records.ts), so read the jobs first.
   if (survivors && !context.jobs?.known && stopPolicy(context).waitsForJobFacts) return undefined;
   // If the cluster ID was never read, its jobs were never read either, so nothing is known to be lost. If the ledger
   // was lost, the members are unknown, but the status has kept the ID.

@@ -2,26 +2,30 @@ import { isSizeRecorded, type MembershipChange } from "../../ledger/ledger.ts";
 import { recordMembershipChange } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { observationTime, type PodFacts } from "../../model/observation.ts";
-import { anyCannotJoin, nonMembers, noPodRuns } from "../../model/pods/slot-queries.ts";
+import { anyCannotJoin, nonMembers, noPodRuns } from "../../model/pods/find-stuck-and-non-member-pods.ts";
+import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { nextWindow } from "../../model/spec/maintenance-windows.ts";
 import {
   isStopRequested,
   needsFullRestart,
   podSpecChanged,
   revertsSerializationChange,
-} from "../../model/spec/spec-diff.ts";
-import { stopPolicy } from "../../model/spec/stop-policy.ts";
+} from "../../model/spec/stop-or-restart-needed.ts";
+import { nextToReplace, outdatedPods } from "../checks/choose-next-outdated-pod.ts";
+import { healthy, isHealthy, remainingMembersHealthy } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
-import { healthy, isHealthy, remainingMembersHealthy } from "../checks/health.ts";
-import { jobsKnown, jobsStarted } from "../checks/jobs.ts";
-import { remainingMembersSafe } from "../checks/members.ts";
-import { nextToReplace, outdatedPods } from "../checks/outdated-pods.ts";
-import { placementKnown } from "../checks/placement.ts";
-import { allNodesReachable, evictionsBlocked } from "../checks/pods.ts";
-import { membershipChangeReliance, noUnacceptedSnapshotLoss, snapshotLossAcceptance } from "../checks/snapshots.ts";
-import { protectionNotRaisedAbove } from "../checks/split-brain-protection.ts";
-import { holdForSnapshots } from "../jobs/snapshot-loss.ts";
-import { jobsToSuspend, suspendBeforeMemberLeaves } from "../jobs/suspend-jobs.ts";
+import {
+  membershipChangeReliance,
+  noUnacceptedSnapshotLoss,
+  snapshotLossAcceptance,
+} from "../checks/job-snapshots-complete.ts";
+import { jobsKnown, jobsStarted } from "../checks/job-status-and-quorum.ts";
+import { remainingMembersSafe } from "../checks/members-connected-and-safe.ts";
+import { allNodesReachable, evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
+import { protectionNotRaisedAbove } from "../checks/split-brain-minimum-size.ts";
+import { placementKnown } from "../checks/zone-and-address-assigned.ts";
+import { holdForSnapshots } from "../jobs/block-or-accept-snapshot-loss.ts";
+import { jobsToSuspend, suspendBeforeMemberLeaves } from "../jobs/suspend-and-resume-for-operation.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 

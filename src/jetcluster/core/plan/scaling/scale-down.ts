@@ -1,19 +1,23 @@
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import { formatCount } from "../../../../lib/format.ts";
+import { formatCount } from "../../../../lib/format-numbers.ts";
 import { suspendedJobs } from "../../ledger/ledger.ts";
 import { recordMembershipChange } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { observationTime } from "../../model/observation.ts";
-import { countLastThatCannotJoin, firstThatCannotJoin } from "../../model/pods/slot-queries.ts";
-import { desiredReplicas } from "../../model/spec/replicas.ts";
-import { isStopRequested } from "../../model/spec/spec-diff.ts";
+import { countLastThatCannotJoin, firstThatCannotJoin } from "../../model/pods/find-stuck-and-non-member-pods.ts";
+import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
+import { isStopRequested } from "../../model/spec/stop-or-restart-needed.ts";
+import { isHealthy, remainingMembersHealthy, scaleDownGates } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
-import { isHealthy, remainingMembersHealthy, scaleDownGates } from "../checks/health.ts";
-import { jobsKnown, jobsStarted, jobsWouldStrand } from "../checks/jobs.ts";
-import { evictionsBlocked } from "../checks/pods.ts";
-import { membershipChangeReliance, noUnacceptedSnapshotLoss, snapshotLossAcceptance } from "../checks/snapshots.ts";
-import { runningProtectionMet } from "../checks/split-brain-protection.ts";
-import { jobsToSuspend, suspendBeforeMemberLeaves } from "../jobs/suspend-jobs.ts";
+import {
+  membershipChangeReliance,
+  noUnacceptedSnapshotLoss,
+  snapshotLossAcceptance,
+} from "../checks/job-snapshots-complete.ts";
+import { jobsKnown, jobsStarted, jobsWouldStrand } from "../checks/job-status-and-quorum.ts";
+import { evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
+import { runningProtectionMet } from "../checks/split-brain-minimum-size.ts";
+import { jobsToSuspend, suspendBeforeMemberLeaves } from "../jobs/suspend-and-resume-for-operation.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 

@@ -1,17 +1,17 @@
-import { formatCount } from "../../../../lib/format.ts";
+import { formatCount } from "../../../../lib/format-numbers.ts";
 import { suspendedJobs } from "../../ledger/ledger.ts";
 import { recordMembershipChange } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import { memberIp, splitSides } from "../../model/membership/group-members-by-view.ts";
 import { memberOfPod } from "../../model/membership/member-of-pod.ts";
-import { memberIp, splitSides } from "../../model/membership/views.ts";
 import { observationTime } from "../../model/observation.ts";
-import { desiredReplicas } from "../../model/spec/replicas.ts";
-import { isStopRequested } from "../../model/spec/spec-diff.ts";
+import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
+import { isStopRequested } from "../../model/spec/stop-or-restart-needed.ts";
+import { healthy } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
-import { healthy } from "../checks/health.ts";
-import { jobsKnown, jobsWouldStrand } from "../checks/jobs.ts";
-import { placementKnown } from "../checks/placement.ts";
-import { allNodesReachable } from "../checks/pods.ts";
+import { jobsKnown, jobsWouldStrand } from "../checks/job-status-and-quorum.ts";
+import { allNodesReachable } from "../checks/pods-ready-or-terminated.ts";
+import { placementKnown } from "../checks/zone-and-address-assigned.ts";
 import { planEffect } from "../step/effect.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 

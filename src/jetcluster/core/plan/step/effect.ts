@@ -1,5 +1,5 @@
 import type { ClusterContext } from "../../model/cluster-context.ts";
-import { undividedView } from "../../model/membership/views.ts";
+import { undividedView } from "../../model/membership/group-members-by-view.ts";
 import type { Effect, Preconditions, Step, Warning } from "./step.ts";
 
 /**

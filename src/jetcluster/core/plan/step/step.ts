@@ -3,8 +3,8 @@
 import type { ArchiveTask } from "../../desired/archive/archive-job.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import type { ClusterState } from "../../model/observation.ts";
-import type { AcceptedAction } from "../../model/spec/acceptance.ts";
 import type { NextWindow } from "../../model/spec/maintenance-windows.ts";
+import type { AcceptedAction } from "../../model/spec/risk-acceptance-annotation.ts";
 import { type BlockReason, blockReasons } from "./block-reasons.ts";
 
 /**
@@ -29,8 +29,8 @@ export type RequestedClusterState = Extract<ClusterState, "ACTIVE" | "NO_MIGRATI
 export type Effect =
   | { readonly kind: "CreateStatefulSet"; readonly replicas: number; readonly ledger: Ledger }
   /**
-   * Writes replicas and ledger in one patch, conditional on the UID, the old ledger and the old replicas. `requiredState` is
-   * the cluster state that every member must still report when it is queried right before the write.
+   * Writes replicas and ledger in one patch, conditional on the UID, the old ledger and the old replicas.
+   * `requiredState` is the cluster state that every member must still report when it is queried right before the write.
    */
   | {
       readonly kind: "Scale";

@@ -1,21 +1,21 @@
-import { statusLimit } from "../../../../api/common/limits.ts";
+import { statusLimit } from "../../../../api/common/validation-limits.ts";
 import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts";
-import { matchesAnyPattern } from "../../../../api/jetcluster/maps/name-patterns.ts";
+import { matchesAnyPattern } from "../../../../api/jetcluster/maps/match-name-patterns.ts";
 import { keepsStateOnMemberVolumes, keepsStateWhenStopped } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import { isCatalogCompatible, sqlCatalog } from "../../../../hazelcast/sql-catalog.ts";
+import { isCatalogCompatible, sqlCatalog } from "../../../../hazelcast/sql-catalog-compatibility.ts";
 import { groupBy } from "../../../../lib/group-by.ts";
-import type { UnsavedItem } from "../../model/archive/state-size-facts.ts";
 import {
   jobsPossiblyWithoutSnapshots,
   jobsWithoutSnapshots,
   unsavedJournals,
-} from "../../model/archive/unsaved-state.ts";
+} from "../../model/archive/list-state-lost-by-stop.ts";
+import type { UnsavedItem } from "../../model/archive/state-size-types.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import type { Observation } from "../../model/observation.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
 import type { Assessment } from "../assessment.ts";
 import type { ConditionResult } from "../condition-result.ts";
-import { truncateText } from "../text.ts";
+import { truncateText } from "../truncate-text-and-format-time.ts";
 
 const type = "AllStateKept";
 

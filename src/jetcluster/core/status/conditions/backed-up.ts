@@ -1,16 +1,16 @@
-import { statusLimit } from "../../../../api/common/limits.ts";
+import { statusLimit } from "../../../../api/common/validation-limits.ts";
 import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts";
-import type { Archive } from "../../ledger/archive-schema.ts";
+import type { Archive } from "../../ledger/archive-record-schema.ts";
 import { describeCommand, logCommand } from "../../messages/kubectl-commands.ts";
 
-import type { ArchiveJobFacts } from "../../model/archive/archive-facts.ts";
-import { hasLoss } from "../../model/loss/losses.ts";
-import { partialLossSinceArchive } from "../../model/loss/partial-loss.ts";
-import { backupBlocker } from "../../plan/checks/archive/archive-volume.ts";
+import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
+import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
+import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
+import { backupBlocker } from "../../plan/checks/archive/archive-volume-usable.ts";
 import { backupNameFree } from "../../plan/checks/preconditions.ts";
 import type { Assessment } from "../assessment.ts";
 import type { ConditionResult } from "../condition-result.ts";
-import { toApiTimestamp, truncateText } from "../text.ts";
+import { toApiTimestamp, truncateText } from "../truncate-text-and-format-time.ts";
 
 const type = "BackedUp";
 
@@ -40,9 +40,7 @@ export function backedUp(assessment: Assessment): ConditionResult {
   }
   if (archive) return { type, status: "True", reason: "BackupKept", message: newestBackupText };
   const isScheduled = cluster.spec.backup?.schedule !== undefined;
-  const message = isScheduled
-    ? "The first backup will run on schedule."
-    : "Backups run only on request.";
+  const message = isScheduled ? "The first backup will run on schedule." : "Backups run only on request.";
   return { type, status: "Unknown", reason: "NoBackupYet", message };
 }
 

@@ -1,9 +1,9 @@
 import { restartCommand } from "../../messages/kubectl-commands.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import type { PodFacts } from "../../model/observation.ts";
-import { formatAddress, placementInUse, reachedAt } from "../../model/pods/placement.ts";
-import { desiredReplicas } from "../../model/spec/replicas.ts";
-import { externalAddressesAssigned } from "../../plan/checks/placement.ts";
+import { formatAddress, placementInUse, reachedAt } from "../../model/pods/pod-zone-and-public-address.ts";
+import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
+import { externalAddressesAssigned } from "../../plan/checks/zone-and-address-assigned.ts";
 import { type Assessment, explainCheck, unknownIfStopped } from "../assessment.ts";
 import type { ConditionResult } from "../condition-result.ts";
 

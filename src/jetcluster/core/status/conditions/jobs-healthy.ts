@@ -1,4 +1,4 @@
-import { withoutSecrets } from "../../../../lib/secrets.ts";
+import { withoutSecrets } from "../../../../lib/mask-secrets.ts";
 import { type ClusterContext, hasLedger } from "../../model/cluster-context.ts";
 import {
   hasDamagedSnapshot,
@@ -7,21 +7,21 @@ import {
   nameAndId,
   snapshotsStalledSince,
   unfinishedJobs,
-} from "../../model/jobs/jobs.ts";
+} from "../../model/jobs/job-status-queries.ts";
 import { isLongUnchecked } from "../../model/jobs/snapshot-completeness.ts";
-import { findLoss } from "../../model/loss/losses.ts";
-import { partialLossSinceArchive } from "../../model/loss/partial-loss.ts";
+import { findLoss } from "../../model/loss/list-unresolved-losses.ts";
+import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
 import { findMasterPod } from "../../model/membership/member-of-pod.ts";
 import type { JobFacts } from "../../model/observation.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
-import { acceptCommand } from "../../model/spec/acceptance.ts";
-import { resumeBlocker } from "../../plan/checks/resume.ts";
-import { describeSnapshotLoss, incompleteSnapshotRemedy } from "../../plan/checks/snapshots.ts";
+import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
+import { resumeBlocker } from "../../plan/checks/job-may-resume.ts";
+import { describeSnapshotLoss, incompleteSnapshotRemedy } from "../../plan/checks/job-snapshots-complete.ts";
 import { type Assessment, capitalizeSentence, explainCheck } from "../assessment.ts";
+import { previousCondition } from "../carry-over-previous-status.ts";
 import type { ConditionResult } from "../condition-result.ts";
-import { unlistedJobs } from "../jobs.ts";
-import { describeJobsToSubmit } from "../jobs-to-submit.ts";
-import { previousCondition } from "../previous-status.ts";
+import { unlistedJobs } from "../job-list-status.ts";
+import { describeJobsToSubmit } from "../jobs-to-resubmit.ts";
 import { whyLossUnknown } from "./state-lost.ts";
 
 const type = "JobsHealthy";

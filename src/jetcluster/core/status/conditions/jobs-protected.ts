@@ -1,8 +1,8 @@
-import { nameAndId, unfinishedJobs } from "../../model/jobs/jobs.ts";
+import { nameAndId, unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
 import type { Assessment } from "../assessment.ts";
+import { previousCondition } from "../carry-over-previous-status.ts";
 import type { ConditionResult } from "../condition-result.ts";
-import { unlistedJobs } from "../jobs.ts";
-import { previousCondition } from "../previous-status.ts";
+import { unlistedJobs } from "../job-list-status.ts";
 
 /**
  * False if any job lacks split-brain protection, because the engine would run it on both sides of a split. The message

@@ -1,9 +1,9 @@
 import { keepsStateWhenStopped, usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import { formatCount } from "../../../../lib/format.ts";
+import { formatCount } from "../../../../lib/format-numbers.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
 import type { Assessment } from "../assessment.ts";
 import type { ConditionResult } from "../condition-result.ts";
-import { archiveReady } from "./archive-ready.ts";
+import { archiveReady } from "./lossless-ready-in-archive-mode.ts";
 
 const notTrusted = {
   status: "False",
@@ -18,7 +18,7 @@ const disabledMessage =
 /**
  * Returns whether the setting `management-center.trusted-interfaces` prevents the save Job from reading the version of
  * Jet 4.x members. Members of 5.x report their version to every client that they admit
- * (src/engine/cluster-metadata.ts).
+ * (src/engine/read-cluster-state-and-version.ts).
  */
 function isSaveJobUntrusted({ cluster, context }: Assessment): boolean {
   const { "management-center": center }: Readonly<Record<string, unknown>> = { ...cluster.spec.config?.hazelcast };

@@ -1,13 +1,13 @@
-import { maxBackupCount } from "../../../../api/common/limits.ts";
-import { annotation } from "../../../../api/jetcluster/names.ts";
+import { maxBackupCount } from "../../../../api/common/validation-limits.ts";
+import { annotation } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { keepsStateWhenStopped } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import { formatCount } from "../../../../lib/format.ts";
+import { formatCount } from "../../../../lib/format-numbers.ts";
 import { groupBy } from "../../../../lib/group-by.ts";
-import { currentBackupCount, formatFewBackups } from "../../model/membership/partition-replicas.ts";
+import { currentBackupCount, formatFewBackups } from "../../model/membership/effective-backup-count.ts";
+import { membersByZone } from "../../model/membership/group-members-by-zone.ts";
 import { backupsForMinorityLoss } from "../../model/membership/quorum.ts";
-import { membersByZone } from "../../model/membership/zones.ts";
 import type { PodFacts } from "../../model/observation.ts";
-import { desiredReplicas } from "../../model/spec/replicas.ts";
+import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { type Assessment, unknownIfStopped } from "../assessment.ts";
 import type { ConditionResult } from "../condition-result.ts";
 

@@ -1,8 +1,8 @@
-import { hasUnresolvablePartitionGroups } from "../../../../api/jetcluster/engine-keys/unsupported-settings.ts";
-import { formatCount } from "../../../../lib/format.ts";
-import { currentBackupCount } from "../../model/membership/partition-replicas.ts";
-import { membersByZone } from "../../model/membership/zones.ts";
-import { currentClusterSize } from "../../model/spec/replicas.ts";
+import { hasUnresolvablePartitionGroups } from "../../../../api/jetcluster/engine-keys/reject-unsupported-settings.ts";
+import { formatCount } from "../../../../lib/format-numbers.ts";
+import { currentBackupCount } from "../../model/membership/effective-backup-count.ts";
+import { membersByZone } from "../../model/membership/group-members-by-zone.ts";
+import { currentClusterSize } from "../../model/spec/desired-and-current-replicas.ts";
 import type { Assessment } from "../assessment.ts";
 import type { ConditionResult } from "../condition-result.ts";
 

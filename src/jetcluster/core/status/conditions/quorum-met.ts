@@ -1,4 +1,4 @@
-import { formatCount } from "../../../../lib/format.ts";
+import { formatCount } from "../../../../lib/format-numbers.ts";
 import { majorityOf, roundUpToOdd } from "../../model/membership/quorum.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
 import { type Assessment, unknownIfStopped } from "../assessment.ts";

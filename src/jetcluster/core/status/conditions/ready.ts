@@ -1,8 +1,8 @@
 import { isLedgerIdle } from "../../ledger/ledger.ts";
 import type { OperationKind } from "../../ledger/operation.ts";
-import { hasLoss } from "../../model/loss/losses.ts";
-import { currentClusterSize, desiredReplicas } from "../../model/spec/replicas.ts";
-import { healthy } from "../../plan/checks/health.ts";
+import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
+import { currentClusterSize, desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
+import { healthy } from "../../plan/checks/cluster-health.ts";
 import type { Step } from "../../plan/step/step.ts";
 import { type Assessment, capitalizeSentence, explainCheck, explainCheckWithOperation } from "../assessment.ts";
 import type { ConditionResult } from "../condition-result.ts";

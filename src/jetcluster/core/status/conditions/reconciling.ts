@@ -1,6 +1,6 @@
 import { type Assessment, capitalizeSentence, explainCheckWithOperation } from "../assessment.ts";
 import type { ConditionResult } from "../condition-result.ts";
-import { explainPostponed } from "../pending-template.ts";
+import { explainPostponed } from "../pending-pod-template.ts";
 
 /**
  * The Reconciling condition, which follows the kstatus convention that True is the abnormal state. It is True while the

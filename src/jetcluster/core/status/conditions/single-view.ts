@@ -1,6 +1,6 @@
-import { formatCount } from "../../../../lib/format.ts";
-import { formatViews } from "../../model/membership/views.ts";
-import { currentClusterSize } from "../../model/spec/replicas.ts";
+import { formatCount } from "../../../../lib/format-numbers.ts";
+import { formatViews } from "../../model/membership/group-members-by-view.ts";
+import { currentClusterSize } from "../../model/spec/desired-and-current-replicas.ts";
 import { type Assessment, largestView, unknownIfStopped } from "../assessment.ts";
 import type { ConditionResult } from "../condition-result.ts";
 

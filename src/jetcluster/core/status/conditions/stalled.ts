@@ -1,6 +1,6 @@
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import { isArchiveBeingChecked } from "../../model/archive/attempts.ts";
-import { isStopRequested, needsFullRestart } from "../../model/spec/spec-diff.ts";
+import { isArchiveBeingChecked } from "../../model/archive/find-archive-job.ts";
+import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
 import { type Assessment, explainCheckWithOperation } from "../assessment.ts";
 import type { ConditionResult } from "../condition-result.ts";
 

@@ -1,8 +1,12 @@
-import { copiesLostWith } from "../../model/loss/missing-members.ts";
-import { partialLossSinceArchive } from "../../model/loss/partial-loss.ts";
-import { currentBackupCount, formatFewBackups } from "../../model/membership/partition-replicas.ts";
-import { membersMissingFrom } from "../../model/membership/views.ts";
-import { noLossSinceArchive, noTotalLoss, unacknowledgedPartialLoss } from "../../plan/checks/losses.ts";
+import { copiesLostWith } from "../../model/loss/detect-simultaneous-member-loss.ts";
+import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
+import { currentBackupCount, formatFewBackups } from "../../model/membership/effective-backup-count.ts";
+import { membersMissingFrom } from "../../model/membership/group-members-by-view.ts";
+import {
+  noLossSinceArchive,
+  noTotalLoss,
+  unacknowledgedPartialLoss,
+} from "../../plan/checks/unacknowledged-data-loss.ts";
 import type { Blocker } from "../../plan/step/step.ts";
 import { type Assessment, explainCheck, largestView } from "../assessment.ts";
 import type { ConditionResult } from "../condition-result.ts";

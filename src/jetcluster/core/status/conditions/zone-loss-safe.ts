@@ -1,8 +1,8 @@
 import { restartCommand } from "../../messages/kubectl-commands.ts";
+import { membersByZone } from "../../model/membership/group-members-by-zone.ts";
 import { majorityOf } from "../../model/membership/quorum.ts";
-import { membersByZone } from "../../model/membership/zones.ts";
-import { currentClusterSize } from "../../model/spec/replicas.ts";
-import { healthy } from "../../plan/checks/health.ts";
+import { currentClusterSize } from "../../model/spec/desired-and-current-replicas.ts";
+import { healthy } from "../../plan/checks/cluster-health.ts";
 import { type Assessment, unknownIfStopped } from "../assessment.ts";
 import type { ConditionResult } from "../condition-result.ts";
 

@@ -1,19 +1,22 @@
 import { expect, test } from "vitest";
 import type { JetCluster } from "../../../../../src/api/jetcluster/jet-cluster.ts";
-import { annotation, label } from "../../../../../src/api/jetcluster/names.ts";
-import type { Caches } from "../../../../../src/jetcluster/controller/caches.ts";
-import { expectedMemberCount, isUpToDate } from "../../../../../src/jetcluster/controller/observe/job-queries.ts";
+import { annotation, label } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import type { Caches } from "../../../../../src/jetcluster/controller/informer-caches.ts";
+import {
+  expectedMemberCount,
+  isUpToDate,
+} from "../../../../../src/jetcluster/controller/observe/decide-when-to-list-jobs.ts";
 import {
   createObserver,
   type ObserverDependencies,
 } from "../../../../../src/jetcluster/controller/observe/observer.ts";
 
-import { writeLedger } from "../../../../../src/jetcluster/core/ledger/annotation.ts";
+import { writeLedger } from "../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
 import { clusterContext } from "../../../../../src/jetcluster/core/model/cluster-context.ts";
+import { steadyStateGates } from "../../../../../src/jetcluster/core/plan/checks/cluster-health.ts";
 import { firstBlocker } from "../../../../../src/jetcluster/core/plan/checks/gates.ts";
-import { steadyStateGates } from "../../../../../src/jetcluster/core/plan/checks/health.ts";
 import type { IndexFunction } from "../../../../../src/kube/cache/store.ts";
-import { resources } from "../../../../../src/kube/objects.ts";
+import { resources } from "../../../../../src/kube/resource-types.ts";
 import { clusterUid, formedLedger, now, observe } from "../../core/observation-fixture.ts";
 import { newState } from "../state-fixture.ts";
 

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import type { PendingObjects } from "../../../../../src/jetcluster/controller/observe/pending-objects.ts";
-import { createWarningEventSource } from "../../../../../src/jetcluster/controller/observe/warning-events.ts";
+import type { PendingObjects } from "../../../../../src/jetcluster/controller/observe/find-pending-pods-and-pvcs.ts";
+import { createWarningEventSource } from "../../../../../src/jetcluster/controller/observe/read-warning-events.ts";
 import type { KubeClient } from "../../../../../src/kube/client/client.ts";
-import { createWarningIndex } from "../../../../../src/runtime/warning-index.ts";
+import { createWarningIndex } from "../../../../../src/runtime/objects-with-warnings-cache.ts";
 import { fakeClient } from "../../../kube/fake-client.ts";
 import { emptyStates } from "../state-fixture.ts";
 

@@ -1,7 +1,7 @@
 import { type JetClusterSpecInput, jetClusterSpec } from "../../../../../src/api/jetcluster/jet-cluster.ts";
-import { jetClusterKind } from "../../../../../src/api/jetcluster/names.ts";
-import { nonDisruptiveChildren } from "../../../../../src/jetcluster/core/desired/children.ts";
-import type { DesiredContext } from "../../../../../src/jetcluster/core/desired/context.ts";
+import { jetClusterKind } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import type { DesiredContext } from "../../../../../src/jetcluster/core/desired/desired-state-inputs.ts";
+import { nonDisruptiveChildren } from "../../../../../src/jetcluster/core/desired/list-child-objects.ts";
 import { statefulSet } from "../../../../../src/jetcluster/core/desired/stateful-set.ts";
 import { engineCapabilities } from "../../../../../src/jetcluster/core/model/spec/engine-capabilities.ts";
 

@@ -1,7 +1,7 @@
 import type { V1PodTemplateSpec } from "@kubernetes/client-node";
 import { archiveJob } from "../../../../../src/jetcluster/core/desired/archive/archive-job.ts";
 import { backupCronJob } from "../../../../../src/jetcluster/core/desired/archive/backup-cron-job.ts";
-import type { DesiredContext } from "../../../../../src/jetcluster/core/desired/context.ts";
+import type { DesiredContext } from "../../../../../src/jetcluster/core/desired/desired-state-inputs.ts";
 
 export const backupSource = { clusterName: "orders", mapStores: {}, clusterId: "id-1", retainedNonce: undefined };
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { port } from "../../../../../src/api/jetcluster/names.ts";
-import type { DesiredContext } from "../../../../../src/jetcluster/core/desired/context.ts";
+import { port } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import type { DesiredContext } from "../../../../../src/jetcluster/core/desired/desired-state-inputs.ts";
 import {
   archivePolicy,
   type NetworkPolicy,

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { JetClusterSpecInput } from "../../../../../src/api/jetcluster/jet-cluster.ts";
-import { finalizer } from "../../../../../src/api/jetcluster/names.ts";
+import { finalizer } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { ForecastStep } from "../../../../../src/jetcluster/core/forecast/describe-step.ts";
 import { forecast } from "../../../../../src/jetcluster/core/forecast/forecast.ts";
 import { naming } from "../../../../naming.ts";

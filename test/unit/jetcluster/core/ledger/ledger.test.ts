@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { readLedger, writeLedger } from "../../../../../src/jetcluster/core/ledger/annotation.ts";
-import { parseClaimRecord, toClaimRecord } from "../../../../../src/jetcluster/core/ledger/claim-record.ts";
 import type { Ledger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { readLedger, writeLedger } from "../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
+import { parseClaimRecord, toClaimRecord } from "../../../../../src/jetcluster/core/ledger/pvc-recovery-annotation.ts";
 import { abandonRestoreAsLost, beginStart } from "../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { enterHalting, finishStop } from "../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import {

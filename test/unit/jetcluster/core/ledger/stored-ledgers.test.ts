@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { finalizer } from "../../../../../src/api/jetcluster/names.ts";
+import { finalizer } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { forecast } from "../../../../../src/jetcluster/core/forecast/forecast.ts";
-import { readLedger, writeLedger } from "../../../../../src/jetcluster/core/ledger/annotation.ts";
+import { withoutLegacyOperation } from "../../../../../src/jetcluster/core/ledger/convert-legacy-operation.ts";
 import { type Ledger, suspendedJobs, type WrittenLedger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
-import { withoutLegacyOperation } from "../../../../../src/jetcluster/core/ledger/legacy-operation.ts";
+import { readLedger, writeLedger } from "../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
 import { archiveMode, claim } from "../archive-fixture.ts";
 import { observe, uuidAt } from "../observation-fixture.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { finalizer } from "../../../../../src/api/jetcluster/names.ts";
-import { toClaimRecord } from "../../../../../src/jetcluster/core/ledger/claim-record.ts";
+import { finalizer } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Ledger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { toClaimRecord } from "../../../../../src/jetcluster/core/ledger/pvc-recovery-annotation.ts";
 import { beginStart } from "../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import {
   beginArchiveStop,

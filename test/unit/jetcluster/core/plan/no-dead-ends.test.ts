@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../../src/api/jetcluster/names.ts";
-import { toClaimRecord } from "../../../../../src/jetcluster/core/ledger/claim-record.ts";
+import { annotation, finalizer } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { currentOperation } from "../../../../../src/jetcluster/core/ledger/convert-legacy-operation.ts";
 import type { Ledger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
-import { currentOperation } from "../../../../../src/jetcluster/core/ledger/legacy-operation.ts";
+import { toClaimRecord } from "../../../../../src/jetcluster/core/ledger/pvc-recovery-annotation.ts";
 import {
   beginArchiveStop,
   beginStopAbort,
@@ -10,7 +10,7 @@ import {
 } from "../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { openLedger, reopenFromVolumes, reopenLedger } from "../../../../../src/jetcluster/core/ledger/transitions.ts";
 import type { PodFacts } from "../../../../../src/jetcluster/core/model/observation.ts";
-import { acceptanceValue } from "../../../../../src/jetcluster/core/model/spec/acceptance.ts";
+import { acceptanceValue } from "../../../../../src/jetcluster/core/model/spec/risk-acceptance-annotation.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, savedArchive, savingCase } from "../archive-fixture.ts";
 import {

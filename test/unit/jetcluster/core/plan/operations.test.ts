@@ -1,7 +1,7 @@
 /** Table tests of the planner for scale-down, rolling update, stop, start and deletion. */
 
 import { describe, expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../../src/api/jetcluster/names.ts";
+import { annotation, finalizer } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Ledger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { beginStart } from "../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { annotation } from "../../../../../src/api/jetcluster/names.ts";
-import { currentOperation } from "../../../../../src/jetcluster/core/ledger/legacy-operation.ts";
+import { annotation } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { currentOperation } from "../../../../../src/jetcluster/core/ledger/convert-legacy-operation.ts";
 import { openLedger, reopenLedger, resizeBootstrap } from "../../../../../src/jetcluster/core/ledger/transitions.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
 import type { Step } from "../../../../../src/jetcluster/core/plan/step/step.ts";

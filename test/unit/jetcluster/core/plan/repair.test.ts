@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../../src/api/jetcluster/names.ts";
+import { annotation, finalizer } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import {
   beginReleasing,
   beginRestore,

@@ -1,5 +1,5 @@
+import { currentOperation } from "../../../../../src/jetcluster/core/ledger/convert-legacy-operation.ts";
 import type { Ledger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
-import { currentOperation } from "../../../../../src/jetcluster/core/ledger/legacy-operation.ts";
 import type { Step } from "../../../../../src/jetcluster/core/plan/step/step.ts";
 
 /**

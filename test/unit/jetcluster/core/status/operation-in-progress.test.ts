@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { JetClusterStatus } from "../../../../../src/api/jetcluster/jet-cluster.ts";
-import { finalizer } from "../../../../../src/api/jetcluster/names.ts";
+import { finalizer } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { beginStart } from "../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import {
   beginStop,

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { JetClusterStatus } from "../../../../../src/api/jetcluster/jet-cluster.ts";
-import { annotation, finalizer } from "../../../../../src/api/jetcluster/names.ts";
+import { annotation, finalizer } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../src/jetcluster/core/status/assessment.ts";
 import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts";

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import type { JetClusterStatus } from "../../../../../src/api/jetcluster/jet-cluster.ts";
-import { annotation } from "../../../../../src/api/jetcluster/names.ts";
+import { annotation } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { enterHalting, finishStop } from "../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../src/jetcluster/core/status/assessment.ts";
+import { eventsForStatusChange } from "../../../../../src/jetcluster/core/status/events-for-status-changes.ts";
 import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts";
-import { eventsForStatusChange } from "../../../../../src/jetcluster/core/status/status-events.ts";
-import { clusterFacts } from "../../../../../src/jetcluster/metrics/cluster-facts.ts";
+import { clusterFacts } from "../../../../../src/jetcluster/metrics/metric-values-from-status.ts";
 import { naming } from "../../../../naming.ts";
 import { at, backedUpCase, ledgerAfter, succeededBackups } from "../backup-fixture.ts";
 import { type Case, clusterUid, formedLedger, now, observe } from "../observation-fixture.ts";

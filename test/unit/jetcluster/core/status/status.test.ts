@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { JetClusterStatus } from "../../../../../src/api/jetcluster/jet-cluster.ts";
-import { annotation, finalizer } from "../../../../../src/api/jetcluster/names.ts";
-import { toClaimRecord } from "../../../../../src/jetcluster/core/ledger/claim-record.ts";
+import { annotation, finalizer } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Ledger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { toClaimRecord } from "../../../../../src/jetcluster/core/ledger/pvc-recovery-annotation.ts";
 import {
   beginArchiveStop,
   beginStop,
@@ -126,12 +126,7 @@ describe("conditions", () => {
     ["Ready", "False Forming", "the pass that records the first whole view", { size: 3, ledger: forming }],
     ["Ready", "False Growing", "a growth under way", { size: 5, ledger: scalingUp, pods: [0, 1, 2] }],
     ["Ready", "False Growing", "the pass that records a growth", { size: 5, ledger: scalingUp }],
-    [
-      "Ready",
-      "False Reconciling",
-      "a requested scale-up that is about to start",
-      { size: 3, spec: { replicas: 5 } },
-    ],
+    ["Ready", "False Reconciling", "a requested scale-up that is about to start", { size: 3, spec: { replicas: 5 } }],
     ["Ready", "False ViewsDiffer", "a split", split],
     ["Ready", "Unknown MembersUnknown", "a member that does not answer", silent],
     [

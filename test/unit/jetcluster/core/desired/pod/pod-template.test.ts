@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import type { JetClusterSpecInput } from "../../../../../../src/api/jetcluster/jet-cluster.ts";
 import { archiveJob } from "../../../../../../src/jetcluster/core/desired/archive/archive-job.ts";
-import { engineFiles } from "../../../../../../src/jetcluster/core/desired/engine-config/engine-config.ts";
+import { engineFiles } from "../../../../../../src/jetcluster/core/desired/engine-config/render-config-files.ts";
 import { podTemplate, templateHash } from "../../../../../../src/jetcluster/core/desired/pod/pod-template.ts";
 import { desiredContext, hotRestart, podVariants } from "../desired-fixture.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { recordTotalLoss, withPartialLoss } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
-import { partialLossSinceArchive } from "../../../../../../src/jetcluster/core/model/loss/partial-loss.ts";
+import { partialLossSinceArchive } from "../../../../../../src/jetcluster/core/model/loss/partial-loss-since-archive.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";

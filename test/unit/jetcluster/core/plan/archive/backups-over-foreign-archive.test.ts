@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { toClaimRecord } from "../../../../../../src/jetcluster/core/ledger/claim-record.ts";
+import { toClaimRecord } from "../../../../../../src/jetcluster/core/ledger/pvc-recovery-annotation.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
-import { backupSource } from "../../../../../../src/jetcluster/core/plan/archive/scheduled-backups.ts";
+import { backupSource } from "../../../../../../src/jetcluster/core/plan/archive/configure-and-record-backups.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
 import { backedUp } from "../../../../../../src/jetcluster/core/status/conditions/backed-up.ts";

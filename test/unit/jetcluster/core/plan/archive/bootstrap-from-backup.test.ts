@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
-import { finalizer } from "../../../../../../src/api/jetcluster/names.ts";
-import { toClaimRecord } from "../../../../../../src/jetcluster/core/ledger/claim-record.ts";
+import { finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { toClaimRecord } from "../../../../../../src/jetcluster/core/ledger/pvc-recovery-annotation.ts";
 
 import type {
   ArchiveFacts,
   ArchiveJobFacts,
-} from "../../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
-import { archiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/kubernetes-objects.ts";
-import { attemptNonce } from "../../../../../../src/jetcluster/core/plan/archive/archive-job.ts";
+} from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
+import { archiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
+import { attemptNonce } from "../../../../../../src/jetcluster/core/plan/archive/manage-archive-job.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
 import { type Case, clusterUid, formedLedger, now, observe } from "../../observation-fixture.ts";

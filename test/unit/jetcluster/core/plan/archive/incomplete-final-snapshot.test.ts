@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../../../src/api/jetcluster/names.ts";
+import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
 import {
   beginArchiveStop,
@@ -9,7 +9,7 @@ import {
 } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { finishOperation } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 
-import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
+import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import type { JobFacts } from "../../../../../../src/jetcluster/core/model/observation.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { annotation } from "../../../../../../src/api/jetcluster/names.ts";
-import type { Archive } from "../../../../../../src/jetcluster/core/ledger/archive-schema.ts";
+import { annotation } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import type { Archive } from "../../../../../../src/jetcluster/core/ledger/archive-record-schema.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
 import type { StopOperation } from "../../../../../../src/jetcluster/core/ledger/operation.ts";
 import {
@@ -12,7 +12,7 @@ import {
 import { requireOperation } from "../../../../../../src/jetcluster/core/ledger/transition-helpers.ts";
 import { enterStep } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 
-import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
+import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";

@@ -1,17 +1,17 @@
 import { expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../../../src/api/jetcluster/names.ts";
+import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { forecast } from "../../../../../../src/jetcluster/core/forecast/forecast.ts";
-import type { Archive } from "../../../../../../src/jetcluster/core/ledger/archive-schema.ts";
+import type { Archive } from "../../../../../../src/jetcluster/core/ledger/archive-record-schema.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { beginRestore, enterLoading } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { beginArchiveStop, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { recordTotalLoss } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 
-import type { ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
-import type { ArchiveResult } from "../../../../../../src/jetcluster/core/model/archive/archive-result.ts";
+import type { ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
+import type { ArchiveResult } from "../../../../../../src/jetcluster/core/model/archive/parse-archive-job-result.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
-import { backupSource } from "../../../../../../src/jetcluster/core/plan/archive/scheduled-backups.ts";
-import { enoughMembersForArchive } from "../../../../../../src/jetcluster/core/plan/checks/archive/archive-quorum.ts";
+import { backupSource } from "../../../../../../src/jetcluster/core/plan/archive/configure-and-record-backups.ts";
+import { enoughMembersForArchive } from "../../../../../../src/jetcluster/core/plan/checks/archive/enough-members-for-archived-jobs.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { claim, savedArchive } from "../../archive-fixture.ts";
 import { at, backedUpCase, ledgerAfter, result, runningLedger, succeededBackups } from "../../backup-fixture.ts";

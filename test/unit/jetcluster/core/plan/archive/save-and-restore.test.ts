@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../../../src/api/jetcluster/names.ts";
-import { writeLedger } from "../../../../../../src/jetcluster/core/ledger/annotation.ts";
-import type { Archive } from "../../../../../../src/jetcluster/core/ledger/archive-schema.ts";
+import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import type { Archive } from "../../../../../../src/jetcluster/core/ledger/archive-record-schema.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { writeLedger } from "../../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
 import { beginRestore, enterLoading } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import {
   beginArchiveStop,
@@ -17,9 +17,9 @@ import { finishOperation } from "../../../../../../src/jetcluster/core/ledger/tr
 import type {
   ArchiveFacts,
   ArchiveJobFacts,
-} from "../../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
+} from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
-import { ledgerFitsAnnotation } from "../../../../../../src/jetcluster/core/plan/checks/archive/ledger-size.ts";
+import { ledgerFitsAnnotation } from "../../../../../../src/jetcluster/core/plan/checks/archive/ledger-fits-annotation.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { naming } from "../../../../../naming.ts";
 import { beginLegacyRollout, beginLegacyScaleUp, enterStep } from "../../legacy-ledger-fixture.ts";

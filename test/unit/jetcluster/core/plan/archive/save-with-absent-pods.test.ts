@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { finalizer } from "../../../../../../src/api/jetcluster/names.ts";
+import { finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
 import {
   beginArchiveStop,
@@ -8,7 +8,7 @@ import {
 } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { enterStep } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 
-import type { ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
+import type { ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
 import { type Case, formedLedger, now, observe, uuidAt } from "../../observation-fixture.ts";

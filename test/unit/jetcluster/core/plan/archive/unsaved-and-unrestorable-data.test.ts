@@ -1,13 +1,16 @@
 import { describe, expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../../../src/api/jetcluster/names.ts";
+import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { beginRestore } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { enterHalting, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { finishOperation } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
-import { archivedJobs, archiveRunId } from "../../../../../../src/jetcluster/core/model/archive/archive.ts";
+import {
+  archivedJobs,
+  archiveRunId,
+} from "../../../../../../src/jetcluster/core/model/archive/build-archive-record.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
-import { eventForEffect } from "../../../../../../src/jetcluster/core/status/effect-events.ts";
+import { eventForEffect } from "../../../../../../src/jetcluster/core/status/events-for-effects.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../../../naming.ts";
 import { archiveMode, claim, loadingCase, savedArchive, savingCase } from "../../archive-fixture.ts";

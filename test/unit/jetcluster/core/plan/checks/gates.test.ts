@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
+import { steadyStateGates } from "../../../../../../src/jetcluster/core/plan/checks/cluster-health.ts";
 import { firstBlocker } from "../../../../../../src/jetcluster/core/plan/checks/gates.ts";
-import { steadyStateGates } from "../../../../../../src/jetcluster/core/plan/checks/health.ts";
-import { allPartitionsSafe } from "../../../../../../src/jetcluster/core/plan/checks/members.ts";
+import { allPartitionsSafe } from "../../../../../../src/jetcluster/core/plan/checks/members-connected-and-safe.ts";
 import { naming } from "../../../../../naming.ts";
 import { addressAt, type Case, formedLedger, now, observe, uuidAt, viewWith } from "../../observation-fixture.ts";
 

@@ -1,7 +1,10 @@
 import { expect, test } from "vitest";
-import { finalizer } from "../../../../../../src/api/jetcluster/names.ts";
-import { parseClaimRecord, toClaimRecord } from "../../../../../../src/jetcluster/core/ledger/claim-record.ts";
+import { finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import {
+  parseClaimRecord,
+  toClaimRecord,
+} from "../../../../../../src/jetcluster/core/ledger/pvc-recovery-annotation.ts";
 import { finishOperation } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";

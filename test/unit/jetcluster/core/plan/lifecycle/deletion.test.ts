@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { finalizer } from "../../../../../../src/api/jetcluster/names.ts";
-import { toClaimRecord } from "../../../../../../src/jetcluster/core/ledger/claim-record.ts";
+import { finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { toClaimRecord } from "../../../../../../src/jetcluster/core/ledger/pvc-recovery-annotation.ts";
 import { enterHalting, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../../../src/api/jetcluster/names.ts";
+import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { forecast } from "../../../../../../src/jetcluster/core/forecast/forecast.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
 import {
@@ -15,7 +15,7 @@ import {
 } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { runningEngine } from "../../../../../../src/jetcluster/core/model/observed-ledger.ts";
-import { ledgerFitsAnnotation } from "../../../../../../src/jetcluster/core/plan/checks/archive/ledger-size.ts";
+import { ledgerFitsAnnotation } from "../../../../../../src/jetcluster/core/plan/checks/archive/ledger-fits-annotation.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";

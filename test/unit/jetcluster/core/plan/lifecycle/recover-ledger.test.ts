@@ -1,7 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { finalizer } from "../../../../../../src/api/jetcluster/names.ts";
-import { type ClaimRecord, toClaimRecord } from "../../../../../../src/jetcluster/core/ledger/claim-record.ts";
+import { finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import {
+  type ClaimRecord,
+  toClaimRecord,
+} from "../../../../../../src/jetcluster/core/ledger/pvc-recovery-annotation.ts";
 import {
   beginReleasing,
   beginRestore,
@@ -16,7 +19,7 @@ import {
 } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { reopenFromVolumes } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 
-import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
+import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
 import { type Case, clusterUid, formedLedger, observe } from "../../observation-fixture.ts";

@@ -1,11 +1,14 @@
 import { describe, expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../../../src/api/jetcluster/names.ts";
-import { type ClaimRecord, toClaimRecord } from "../../../../../../src/jetcluster/core/ledger/claim-record.ts";
+import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import {
+  type ClaimRecord,
+  toClaimRecord,
+} from "../../../../../../src/jetcluster/core/ledger/pvc-recovery-annotation.ts";
 import { enterHalting, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { recordTotalLoss } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 
-import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-facts.ts";
+import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import { ownedPvcs } from "../../../../../../src/jetcluster/core/model/pods/owned-pvcs.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { naming } from "../../../../../naming.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { annotation } from "../../../../../../src/api/jetcluster/names.ts";
+import { annotation } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { clusterUid, formedLedger, now, observe } from "../../observation-fixture.ts";
 import { summarizeStep } from "../summarize-step.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../../../src/api/jetcluster/names.ts";
+import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { beginStart } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { enterHalting, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";

@@ -1,10 +1,10 @@
 import type { V1Job, V1Pod } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
-import { backupFacts } from "../../../../../../src/jetcluster/core/model/archive/kubernetes-objects.ts";
+import { backupFacts } from "../../../../../../src/jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
+import { eventsForStatusChange } from "../../../../../../src/jetcluster/core/status/events-for-status-changes.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
-import { eventsForStatusChange } from "../../../../../../src/jetcluster/core/status/status-events.ts";
 import { naming } from "../../../../../naming.ts";
 import { archiveMode } from "../../archive-fixture.ts";
 import { at, backedUpCase, ledgerAfter, succeededBackups } from "../../backup-fixture.ts";

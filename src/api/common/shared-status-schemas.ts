@@ -1,0 +1,49 @@
+/** The parts of a status that are the same for every kind. */
+
+import * as z from "zod";
+import { statusLimit } from "./validation-limits.ts";
+
+export const name = () => z.string().max(statusLimit.name);
+export const longText = () => z.string().max(statusLimit.text);
+export const shortText = () => z.string().max(128);
+export const time = () => z.string().max(64).meta({ format: "date-time" });
+
+export const condition = z.object({
+  type: z
+    .string()
+    .max(316)
+    .regex(
+      /^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*\/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$/,
+    )
+    .describe("Type of the condition, for example Ready."),
+  status: z.enum(["True", "False", "Unknown"]).describe("Status of the condition."),
+  observedGeneration: z
+    .int()
+    .min(0)
+    .describe("The metadata.generation that the condition is based on.")
+    .exactOptional(),
+  lastTransitionTime: time().describe("When `status` last changed."),
+  reason: z
+    .string()
+    .min(1)
+    .max(1_024)
+    .regex(/^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$/)
+    .describe("Machine-readable reason for the status, in CamelCase."),
+  message: z.string().max(statusLimit.message).describe("Human-readable explanation of the status."),
+});
+
+export const blockedBy = z.object({
+  check: shortText().describe("Name of the check that failed."),
+  observed: longText().describe("What the operator observed."),
+  needed: longText().describe("What the check requires."),
+  remedy: longText().describe("What you can do to resolve it."),
+  command: longText()
+    .describe(
+      "Complete command for the remedy. Read the remedy first: it explains when to run the command and what may be lost.",
+    )
+    .exactOptional(),
+  since: time().describe("When the check first failed."),
+});
+
+export type Condition = z.output<typeof condition>;
+export type BlockedBy = z.output<typeof blockedBy>;

@@ -1,0 +1,89 @@
+import { groupBy } from "../../../lib/group-by.ts";
+import type { Rule } from "../../common/reusable-field-schemas.ts";
+import { celHasKey, celHasPath, celIdentifier, celKeyValue, celSelect, fieldPath } from "./cel-expressions.ts";
+import type { KeyTable } from "./key-change-policy-types.ts";
+import { listMisspellings, type Misspelling } from "./list-likely-misspellings.ts";
+
+/** The newest minor version of the engine whose keys are all in the table. A later version may have more keys. */
+export const newestKnownMinorVersion = "5.7";
+const [major, minor] = newestKnownMinorVersion.split(".").map(Number) as [number, number];
+const isNewer = `has(self.version) && !self.version.matches('^(4|${major}[.][0-${minor}])[.]')`;
+
+/** Standalone Jet ignores unknown keys anywhere in `hazelcast.yaml` and at the root of `hazelcast-jet.yaml`. */
+const isStandaloneJet = "has(self.version) && self.version.startsWith('4.')";
+const jetIgnoresUnknownKeys = ([, file, section]: readonly string[]) => file === "hazelcast" || section === undefined;
+
+/** This JVM option can turn off schema validation, so that the engine starts despite unknown keys. */
+const schemaValidationOption = "-Dhazelcast.config.schema.validation.enabled=";
+const overridesSchemaValidation = `has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('${schemaValidationOption}'))`;
+
+/**
+ * Builds the spec rules that reject unknown engine keys, one rule for each section. Where the engine ignores unknown
+ * keys, only misspellings of known keys are rejected. A JetCluster may keep the unknown keys that it already has. CEL
+ * cannot see undeclared keys, so the rules count them instead.
+ */
+export function unknownKeyRules(filePath: readonly string[], keys: KeyTable): Rule[] {
+  const sections = Object.entries(keys).flatMap(([key, policy]) =>
+    policy.kind === "Section" && policy.otherKeys === "Refused" ? [sectionRule([...filePath, key], policy.keys)] : [],
+  );
+  return [sectionRule(filePath, keys), ...sections];
+}
+
+/**
+ * Returns a CEL expression for the advice about a misspelled key. It evaluates to `otherwise` if no key is misspelled.
+ */
+function misspellingMessage(path: readonly string[], misspellings: readonly Misspelling[], otherwise: string): string {
+  if (misspellings.length === 0) return otherwise;
+  const texts = [...groupBy(misspellings, ({ correction }) => correction)].map(([advice, spellings]) => {
+    const found = spellings.map(({ name }) => `has(s.${celIdentifier(name)})`).join(" || ");
+    return `${found} ? '${path.join(".")}: ${advice.replaceAll("'", "\\'")}' : `;
+  });
+  return `[dyn(${celSelect("self", path)})].map(s, ${texts.join("")}${otherwise})[0]`;
+}
+
+/**
+ * Returns a CEL expression for the message that names the unknown keys. CEL hides undeclared keys, except in a value
+ * that was selected from an optional. The API server only accepts the cost of iterating over that value if it is bound
+ * with `map`; `maxProperties` limits the real cost. If the expression fails, the API server uses the rule's static
+ * message.
+ */
+function unknownKeysMessage(path: readonly string[], names: readonly string[]): string {
+  const [config, file, section] = path;
+  const given = `dyn(optional.of(self).${config}.${file}.value())${section === undefined ? "" : `['${section}']`}`;
+  const known = `[${names.map((name) => `'${name}'`).join(",")}]`;
+  const text = `${path.join(".")} has unknown keys %s; the known keys are %s`;
+  return `[${known}].map(n, [${given}].map(o, '${text}'.format([o.filter(k, !(k in n)), n]))[0])[0]`;
+}
+
+function sectionRule(path: readonly string[], keys: KeyTable): Rule {
+  const names = Object.keys(keys);
+  const misspellings = listMisspellings(keys);
+  // Count in the new spec and, if there is one, in the old spec. Both are optionals, so that CEL exposes their keys in
+  // the same way.
+  const specs = "(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)])";
+  const unknown = `size(o) - ${countTrue(names.map((key) => celHasKey("o", key)))}`;
+  const misspelled = countTrue(misspellings.map(({ name }) => celHasKey("o", name)));
+  const rejectedCount = jetIgnoresUnknownKeys(path) ? `(${isStandaloneJet} ? ${misspelled} : ${unknown})` : unknown;
+  const counts = `${specs}.map(spec, ${countInSection("spec.value()", path, rejectedCount)})`;
+  return {
+    rule: `${isNewer} || ${overridesSchemaValidation} || [${counts}].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))`,
+    message: `${path.join(".")} has an unknown key`,
+    messageExpression: misspellingMessage(path, path.length === 2 ? misspellings : [], unknownKeysMessage(path, names)),
+    reason: "FieldValueInvalid",
+    fieldPath: fieldPath(path),
+    optionalOldSelf: true,
+  };
+}
+
+const countTrue = (conditions: readonly string[]) =>
+  conditions.length === 0 ? "0" : `[${conditions.join(", ")}].filter(known, known).size()`;
+
+/**
+ * Returns a CEL expression that evaluates `count` with the section at `path` bound to `o`. It yields 0 if the section
+ * is absent.
+ */
+function countInSection(object: string, [config = "", file = "", section]: readonly string[], count: string) {
+  const top = `[dyn(${object}.${config}.${file})]`;
+  const keys = section === undefined ? top : `${top}.map(o, ${celKeyValue("o", section)})`;
+  return `(${celHasPath(object, [config, file])} ? ${keys}.map(o, o == null ? 0 : ${count})[0] : 0)`;
+}

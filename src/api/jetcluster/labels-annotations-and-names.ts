@@ -1,0 +1,119 @@
+/**
+ * Names that users and other programs depend on: the kind, labels, annotations, ports and derived object names.
+ * Never rename or remove one.
+ */
+
+import { group, kindNames } from "../common/api-group-and-kind-names.ts";
+
+export const jetClusterKind = kindNames({
+  kind: "JetCluster",
+  version: "v1beta1",
+  plural: "jetclusters",
+  shortNames: ["jet"],
+});
+
+/** Field managers of server-side apply. */
+export const fieldManager = "jet-operator";
+export const statusFieldManager = "jet-operator-status";
+
+export const label = {
+  /** The cluster's name. This is the only label that selectors use. */
+  cluster: `${group}/cluster`,
+  managedBy: "app.kubernetes.io/managed-by",
+  name: "app.kubernetes.io/name",
+  instance: "app.kubernetes.io/instance",
+  component: "app.kubernetes.io/component",
+  version: "app.kubernetes.io/version",
+  /** On archive pods. They must not have the `cluster` label, which selects members. */
+  archiveOf: `${group}/archive-of`,
+  /** On nodes. Kubernetes 1.35 and later copies it to pods; on earlier versions the operator does. */
+  zone: "topology.kubernetes.io/zone",
+} as const;
+
+/** The value of `app.kubernetes.io/managed-by` on every child object. The operator's watches select by it. */
+export const managedBy = "jet-operator";
+
+export const annotation = {
+  /** On the StatefulSet: the ledger (the operator's persistent state for the cluster) as JSON. */
+  ledger: `${group}/ledger`,
+  /** On the StatefulSet's pod template and on pods: hash of the desired template. */
+  templateHash: `${group}/template-hash`,
+  /** On the StatefulSet: hash of the spec fields that the template was built from. */
+  specHash: `${group}/spec-hash`,
+  /** On the StatefulSet: hash of the spec fields that must be the same on all members. */
+  restartHash: `${group}/restart-hash`,
+  /** On pods whose member has an IPv6 address. */
+  ipFamily: `${group}/ip-family`,
+  /** On the StatefulSet: the cluster name that the members use. It differs from the spec until a change is applied. */
+  clusterName: `${group}/cluster-name`,
+  /** On the StatefulSet: the maps that have a MapStore in the running members' configuration, as JSON. */
+  mapStores: `${group}/map-stores`,
+  /**
+   * On pods: a comma-separated list of the details, such as its zone or public address, that the member needs before it
+   * starts.
+   */
+  waitsFor: `${group}/waits-for`,
+  /** On pods: the `host:port` for clients outside Kubernetes, and the source of that address. */
+  publicAddress: `${group}/public-address`,
+  addressSource: `${group}/address-source`,
+  /** On pods: hashes of the Java classes that the operator injects and of the ServiceAccount's annotations. */
+  classesHash: `${group}/classes-hash`,
+  identityHash: `${group}/identity-hash`,
+  /** On PVCs: the parts of the ledger that a later JetCluster with the same name needs, as JSON. */
+  stamp: `${group}/stamp`,
+  /** On the archive Job: identifies the attempt to save or restore that the Job was created for. */
+  archiveRun: `${group}/archive-run`,
+  /** On the Job that saves or restores: hash of the admission and scheduling settings that it was created with. */
+  admissionHash: `${group}/admission-hash`,
+  /** On the backup CronJob: hash of its spec, so that a field removed from the JetCluster is detected as a change. */
+  backupHash: `${group}/backup-hash`,
+  /** On the archive PVC: records that the pods that write to it run with the same identity as the members. */
+  sharedIdentity: `${group}/shared-identity`,
+  /** On Services and the ServiceAccount: hash of the annotations from the spec, used to detect that one was removed. */
+  givenAnnotations: `${group}/given-annotations`,
+  /** Set by users on the JetCluster. */
+  paused: `${group}/paused`,
+  restartAt: `${group}/restart-at`,
+  accept: `${group}/accept`,
+  /** Set by `kubectl jet backup restore` on the JetCluster: the backup or archive that the next start uses. */
+  restore: `${group}/restore`,
+} as const;
+
+export const finalizer = `${group}/graceful-stop`;
+
+/** The Hazelcast container of a member pod. The pod may have other containers, including injected ones. */
+export const engineContainerName = "engine";
+/** Name prefix of the operator's other containers in a member pod, and of their volumes. */
+export const operatorNamePrefix = "jet-operator-";
+export const classesPrefix = `${operatorNamePrefix}classes-`;
+export const secretsContainerName = `${operatorNamePrefix}secrets`;
+/** The container of the archive pod that saves and restores. */
+export const archiveContainerName = "archive";
+/** The container of the archive pod that uploads a backup to object storage. */
+export const uploadContainerName = "upload";
+
+/** Marks the progress lines in the log of a backup pod. */
+export const progressLinePrefix = "progress: ";
+
+export const port = { member: 5701, metrics: 8080, archiveHealth: 8081 } as const;
+
+/** Names of the objects that the operator creates for the cluster `name`. They are listed in docs/api.md. */
+export const childNames = (name: string) => ({
+  statefulSet: name,
+  clientService: name,
+  headlessService: `${name}-members`,
+  config: `${name}-config`,
+  serviceAccount: name,
+  podDisruptionBudget: name,
+  networkPolicy: name,
+  /** The StatefulSet names its PVCs `<template>-<pod>`. */
+  dataClaimTemplate: "data",
+  archiveClaim: `${name}-archive`,
+  archivePolicy: `${name}-archive`,
+  /** The fixed name acts as a lock, so that only one Job saves or restores at a time. */
+  archiveJob: `${name}-archive`,
+  backupCronJob: `${name}-backup`,
+});
+
+/** A member's Service for `externalAccess`. The pod name alone could collide with the name of another JetCluster. */
+export const memberServiceName = (name: string, ordinal: number) => `${name}-${ordinal}-external`;

@@ -1,0 +1,37 @@
+import type { ReferencePage } from "../common/kind-descriptor-types.ts";
+import { childNames, memberServiceName, port } from "./labels-annotations-and-names.ts";
+
+const names = childNames("<name>");
+
+export const referencePage: ReferencePage = {
+  file: "docs/api.md",
+  introduction:
+    "This page lists every field with its default and its validation rules. `kubectl explain jet.spec --recursive` shows the same fields. Fields are optional unless they are marked as required, and an empty `spec` creates three members. The API server rejects an invalid object immediately, with the messages listed here. For complete manifests, see the [examples](../examples/README.md).",
+  example: `metadata:
+  name: orders
+spec:
+  replicas: 3
+  resources:
+    requests: {cpu: 500m, memory: 2Gi}
+    limits: {cpu: "2", memory: 2Gi}`,
+  children: {
+    title: "Objects of a cluster",
+    introduction:
+      "The operator creates these objects, and their names never change. They are deleted with the JetCluster, except for the PVCs, which are kept unless `persistentVolumeClaimRetentionPolicy.whenDeleted` is `Delete`. If an object with one of these names already exists and does not belong to this JetCluster, the operator leaves it alone and reports the conflict in status. An object that has no owner but has the operator's labels for this cluster is adopted.",
+    objects: [
+      ["StatefulSet", names.statefulSet],
+      [`Service for clients (port ${port.member})`, names.clientService],
+      ["Headless Service for member discovery", names.headlessService],
+      ["Service for each member (with `externalAccess`)", memberServiceName("<name>", 0).replace("0", "<ordinal>")],
+      ["ConfigMap with the Hazelcast configuration", names.config],
+      ["ServiceAccount of the members", names.serviceAccount],
+      ["PodDisruptionBudget", names.podDisruptionBudget],
+      ["NetworkPolicy for the members", names.networkPolicy],
+      ["NetworkPolicy for the archive pods (Archive mode)", names.archivePolicy],
+      ["Job that saves or restores an archive (Archive mode, while it runs)", names.archiveJob],
+      ["CronJob for scheduled backups (with `backup`)", names.backupCronJob],
+      ["PVC for archives and backups (Archive mode)", names.archiveClaim],
+      ["PVC for each member (HotRestart mode)", `${names.dataClaimTemplate}-<name>-<ordinal>`],
+    ],
+  },
+};

@@ -1,0 +1,101 @@
+import { sqlCatalog } from "../../hazelcast/sql-catalog-compatibility.ts";
+import { archivedCollections, type Manifest, totalStoredBytes } from "../format/manifest.ts";
+import type { ArchiveName } from "../volume/verified-generations.ts";
+
+/**
+ * The result of a Job, which the operator reads from the pod's termination message. That is limited to 4 kB, so it has
+ * no complete list of jobs or maps.
+ */
+export interface ArchiveJobResult {
+  readonly generation: number;
+  readonly nonce: string;
+  readonly digest: string;
+  readonly clusterId: string;
+  readonly version: string;
+  readonly entries: number;
+  readonly bytes: number;
+  readonly jobs: number;
+  /** For a live backup, the number of omitted jobs. The manifest names them and gives the reasons. */
+  readonly jobsLeftOut?: number;
+  /** ISO 8601. */
+  readonly savedAt: string;
+  /** For a live backup, the time at which the copy began. */
+  readonly since?: string;
+  /** The largest quorum of any job. */
+  readonly quorum: number;
+  /** The names of as many Jet jobs as fit into the termination message. A job without a name is listed by its ID. */
+  readonly names: readonly string[];
+  /**
+   * After a restore, `ran` lists the jobs that were running or `rested` lists the suspended ones, whichever list is
+   * shorter. Both are absent if both lists are too long.
+   */
+  readonly ran?: readonly string[];
+  readonly rested?: readonly string[];
+  /**
+   * After a restore into another minor version, the number of jobs whose state was exported.
+   * `EngineJobs.exportedSnapshots` reads their names from the cluster.
+   */
+  readonly exportedSnapshots?: number;
+  /** After a restore into another minor version, the jobs that have no saved state, truncated to fit the message. */
+  readonly withoutState?: readonly string[];
+  /** The number of objects in the SQL catalog. Absent if there are none. */
+  readonly sqlObjects?: number;
+  /** What a stop did not save, or what a restore skipped, as `kind/name`. See `shortList`. */
+  readonly dropped?: readonly string[];
+  /** The size of the files on the volume. */
+  readonly storedBytes: number;
+  /** After a save, the size of each older archive that `keep` retains, newest first. */
+  readonly olderStoredBytes?: readonly number[];
+  /** The time from the first copied or restored entry until completion. */
+  readonly millis: number;
+}
+
+/**
+ * Builds the result that is reported to the operator.
+ * @param startedAt the value of `performance.now()` when the work began
+ */
+export function buildJobResult(
+  { number, nonce, digest, manifest }: ArchiveName & { readonly manifest: Manifest },
+  startedAt: number,
+): ArchiveJobResult {
+  const catalog = archivedCollections(manifest).find(({ name }) => name === sqlCatalog);
+  return {
+    ...{ generation: number, nonce, digest },
+    clusterId: manifest.cluster.id,
+    version: manifest.engine.version,
+    entries: manifestTotal(manifest, "entries"),
+    bytes: manifestTotal(manifest, "bytes"),
+    jobs: manifest.jobs.length,
+    ...(manifest.live && { jobsLeftOut: manifest.notArchived.filter(({ kind }) => kind === "job").length }),
+    savedAt: manifest.createdAt,
+    ...(manifest.live && { since: manifest.live.since }),
+    quorum: Math.max(0, ...manifest.jobs.map((job) => job.quorum)),
+    names: truncateToBytes(manifest.jobs.map(({ id, name = id }) => name)),
+    ...(catalog && { sqlObjects: catalog.entries }),
+    storedBytes: totalStoredBytes(manifest),
+    millis: Math.round(performance.now() - startedAt),
+  };
+}
+
+/** Returns as many leading names as fit into `bytes`, which defaults to half of a termination message. */
+export function truncateToBytes(names: readonly string[], bytes = 2_000): string[] {
+  let bytesLeft = bytes;
+  return names.filter((name) => {
+    bytesLeft -= Buffer.byteLength(JSON.stringify(name)) + 1;
+    return bytesLeft >= 0;
+  });
+}
+
+/**
+ * Shortens a list to the space that the job names leave in the termination message. If items are cut, a final item says
+ * how many.
+ */
+export function shortList(items: readonly string[]): string[] {
+  const shown = truncateToBytes(items, 600);
+  return shown.length < items.length ? [...shown, `and ${items.length - shown.length} more`] : shown;
+}
+
+/** Sums a count over all maps and data structures. */
+export function manifestTotal(manifest: Manifest, count: "entries" | "bytes"): number {
+  return archivedCollections(manifest).reduce((all, each) => all + each[count], 0);
+}

@@ -1,0 +1,95 @@
+import { statfs } from "node:fs/promises";
+import { requiredFreeBytes } from "../../api/jetcluster/required-archive-free-space.ts";
+import { ArchiveError, ioError } from "../format/errors.ts";
+import { totalStoredBytes } from "../format/manifest.ts";
+import { listGenerations, removeInterrupted, removeUnverified } from "../volume/generation-directories.ts";
+import { tryPrune } from "../volume/verified-generations.ts";
+import { claimVolume, findBackupDirectories, requireWritable } from "../volume/volume-ownership.ts";
+import type { ArchivingTask, BackupTask } from "./arguments.ts";
+
+/**
+ * Checks, before anything is stopped, that the volume belongs to this cluster, is writable and has space for another
+ * archive. It first removes the leftovers of interrupted saves and the archives beyond `keep`, so that lowering `keep`
+ * frees space immediately. The newest verified archive and those that `noted` and `pinned` name are
+ * always kept.
+ * @returns the size in bytes of each verified archive, newest first
+ * @throws ArchiveError that names the volume and a remedy
+ */
+export async function prepareVolume({ directory, owner, keep, noted, pinned }: ArchivingTask): Promise<number[]> {
+  await claimVolume(directory, owner);
+  for (const each of [directory, ...(await findBackupDirectories(directory))]) {
+    await removeInterrupted(each);
+    await removeUnverified(each, noted);
+  }
+  // An archive that cannot be removed reduces the free space, which is checked below.
+  await tryPrune(directory, keep, [noted, pinned]);
+  await requireWritable(directory);
+  const sizes = await verifiedSizes(directory);
+  const needed = requiredFreeBytes(sizes[0] ?? 0);
+  await requireFreeSpace(directory, needed, "for an archive 1.5 times the size of the newest one");
+  return sizes;
+}
+
+/**
+ * Checks that a backup leaves enough space for the next stop, which would otherwise be refused. The check runs after
+ * the backup is written, because the size of the first backup is not known in advance.
+ * @throws ArchiveError
+ */
+export async function requireSpaceForStop(volume: string, backupBytes: number): Promise<void> {
+  const [newest = 0] = await verifiedSizes(volume);
+  const needed = requiredFreeBytes(Math.max(newest, backupBytes));
+  await requireFreeSpace(volume, needed, "for the archive of the next stop, in addition to this backup");
+}
+
+const dayMillis = 24 * 60 * 60 * 1_000;
+
+/**
+ * Removes backups that are older than `keepDays`. It runs after a successful backup, so that age alone never leaves a
+ * cluster without one.
+ * @throws ArchiveError
+ */
+export async function removeExpiredBackups(
+  {
+    directory,
+    keepDays,
+    nonce,
+    noted,
+    pinned,
+  }: Pick<BackupTask, "directory" | "keepDays" | "nonce" | "noted" | "pinned">,
+  now: number,
+): Promise<void> {
+  if (keepDays === undefined) return;
+  const recent = (await listGenerations(directory)).filter(
+    ({ content }) =>
+      content.kind === "complete" && now - Date.parse(content.manifest.createdAt) <= keepDays * dayMillis,
+  );
+  await tryPrune(directory, 1, [nonce, noted, pinned, ...recent.map((each) => each.nonce)]);
+}
+
+async function verifiedSizes(volume: string): Promise<number[]> {
+  const verified = (await listGenerations(volume)).flatMap(({ content }) =>
+    content.kind === "complete" && content.verified ? [content.manifest] : [],
+  );
+  return verified.map(totalStoredBytes);
+}
+
+/**
+ * No size estimate exists for the first archive. If the volume fills up while it is written, the save fails and the
+ * cluster resumes.
+ */
+async function requireFreeSpace(volume: string, needed: number, purpose: string): Promise<void> {
+  const free = await freeBytes(volume);
+  if (free >= needed) return;
+  const mebibytes = (bytes: number) => `${Math.ceil(bytes / 1024 / 1024)} MiB`;
+  const problem = `${mebibytes(free)} are free, ${mebibytes(needed)} are needed ${purpose}; make the volume larger (spec.losslessRestart.archive.storage.size) or keep fewer archives`;
+  throw new ArchiveError(volume, problem);
+}
+
+async function freeBytes(volume: string): Promise<number> {
+  try {
+    const { bavail, bsize } = await statfs(volume);
+    return bavail * bsize;
+  } catch (error) {
+    throw ioError(volume, "cannot be read", error);
+  }
+}

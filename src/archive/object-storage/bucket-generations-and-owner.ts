@@ -1,0 +1,199 @@
+/**
+ * Lists, reads and removes the generations (individual archives or backups) in a bucket, and manages the owner file,
+ * which records the JetCluster that a prefix belongs to.
+ */
+
+import { ArchiveError } from "../format/errors.ts";
+import { archivedCollections, type Manifest } from "../format/manifest.ts";
+import {
+  type GenerationContent,
+  type GenerationName,
+  generationDirectory,
+  manifestName,
+  maxManifestBytes,
+  parseGenerationDirectory,
+  parseGenerationManifest,
+  type ReadManifest,
+} from "../volume/generation-directories.ts";
+import { decodeOwnerFile, encodeOwnerFile, ownerFileName, type VolumeOwner } from "../volume/volume-ownership.ts";
+import type { StorageLocation } from "./parse-s3-url.ts";
+import type { Bucket, StoredObject } from "./s3-bucket-operations.ts";
+import { StorageError } from "./storage-error.ts";
+
+/** The archives of one cluster in a bucket. */
+export interface Storage extends Pick<StorageLocation, "prefix"> {
+  readonly bucket: Bucket;
+}
+
+/**
+ * A generation in a bucket. A complete one also counts as verified, because each file was compared with the manifest
+ * during the upload and the manifest was uploaded last.
+ */
+export interface StoredGeneration extends GenerationName {
+  readonly content: GenerationContent;
+  readonly objects: readonly StoredObject[];
+  /** The time of the save or, if there is no manifest, the time at which the last object was uploaded. */
+  readonly createdAt: Date;
+}
+
+/** Error codes that affect only one object: a lifecycle rule has archived it, or it was just deleted. */
+const singleObjectErrorCodes = ["InvalidObjectState", "NoSuchKey"];
+/** A size limit for the owner file. A valid one is tiny, but the bucket may contain anything under that key. */
+const maxIdentityBytes = 64 * 1024;
+
+/**
+ * Reads the owner file.
+ * @returns undefined if the file was never written, or if a lifecycle rule has expired or archived it
+ * @throws ArchiveError
+ */
+export async function storageOwner({ bucket, prefix }: Storage, signal: AbortSignal): Promise<VolumeOwner | undefined> {
+  const key = `${prefix}${ownerFileName}`;
+  for await (const object of bucket.objects(key, signal)) {
+    if (object.key !== key) continue;
+    try {
+      return decodeOwnerFile(bucket.objectUrl(key), await downloadText(bucket, key, maxIdentityBytes, signal));
+    } catch (error) {
+      if (!(error instanceof StorageError && singleObjectErrorCodes.includes(error.code))) throw error;
+    }
+  }
+  return undefined;
+}
+
+/**
+ * Checks that the prefix does not belong to another JetCluster. No single object may be essential for later backups,
+ * because lifecycle rules expire objects by age. Without the owner file, the manifests in the bucket decide.
+ * @param cluster from the manifest of the backup that is about to be uploaded
+ * @returns whether the owner file exists
+ * @throws ArchiveError
+ */
+export async function checkOwner(
+  storage: Storage,
+  owner: VolumeOwner,
+  cluster: Manifest["cluster"],
+  signal: AbortSignal,
+): Promise<boolean> {
+  const place = storage.bucket.objectUrl(`${storage.prefix}${ownerFileName}`);
+  const remedy = "give each JetCluster its own prefix";
+  const found = await storageOwner(storage, signal);
+  if (found) {
+    if (encodeOwnerFile(found) === encodeOwnerFile(owner)) return true;
+    const [theirs, ours] = [found, owner].map(({ namespace, name }) => `${namespace}/${name}`);
+    throw new ArchiveError(place, `the archives here belong to ${theirs}, not to ${ours}: ${remedy}`);
+  }
+  const stored = await listStored(storage, signal);
+  const sources = stored.flatMap(({ content }) => (content.kind === "complete" ? [content.manifest.cluster] : []));
+  const [newest] = sources;
+  if (!newest || sources.some(({ uid, name }) => uid === cluster.uid || name === cluster.name)) return false;
+  const problem = `missing, and the backups here belong to the cluster ${newest.name}, not to ${cluster.name}`;
+  throw new ArchiveError(place, `${problem}: ${remedy}`);
+}
+
+/** @throws StorageError */
+export function writeOwner({ bucket, prefix }: Storage, owner: VolumeOwner, signal: AbortSignal): Promise<void> {
+  return bucket.put(`${prefix}${ownerFileName}`, encodeOwnerFile(owner), signal);
+}
+
+/**
+ * Lists the generations newest first. They are sorted by save time, because numbering restarts at 1 on a recreated
+ * volume.
+ * @param directoryPrefix restricts the list to directory names with this prefix
+ * @throws StorageError
+ */
+export async function listStored(
+  { bucket, prefix }: Storage,
+  signal: AbortSignal,
+  directoryPrefix = "generation-",
+): Promise<StoredGeneration[]> {
+  const found = new Map<string, StoredObject[]>();
+  for await (const object of bucket.objects(`${prefix}${directoryPrefix}`, signal)) {
+    const [directory = "", file = ""] = object.key.slice(prefix.length).split("/");
+    if (file === "" || !parseGenerationDirectory(directory)) continue;
+    found.set(directory, [...(found.get(directory) ?? []), object]);
+  }
+  const generations: StoredGeneration[] = [];
+  for (const [directory, objects] of found) {
+    const name = parseGenerationDirectory(directory);
+    if (!name) continue;
+    const content = await readStoredContent({ bucket, prefix }, name, objects, signal);
+    const changed = Math.max(...objects.map(({ changedAt }) => changedAt.getTime()));
+    const createdAt = new Date(content.kind === "complete" ? content.manifest.createdAt : changed);
+    generations.push({ ...name, content, objects, createdAt });
+  }
+  return generations.sort((a, b) => b.createdAt.getTime() - a.createdAt.getTime() || b.number - a.number);
+}
+
+/** Returns the object key for a file of a generation. */
+export function objectKey({ prefix }: Pick<Storage, "prefix">, generation: GenerationName, file: string): string {
+  return `${prefix}${generationDirectory(generation)}/${file}`;
+}
+
+/**
+ * Downloads the manifest's text unchanged.
+ * @throws ArchiveError
+ */
+export function downloadManifestText(
+  { bucket, prefix }: Storage,
+  name: GenerationName,
+  signal: AbortSignal,
+): Promise<string> {
+  return downloadText(bucket, objectKey({ prefix }, name, manifestName), maxManifestBytes, signal);
+}
+
+/** Returns the key of the first file in the manifest that is missing from the bucket or has a different size. */
+export function findMissingObject(
+  storage: Storage,
+  manifest: Manifest,
+  objects: readonly StoredObject[],
+): string | undefined {
+  const bytes = new Map(objects.map((object) => [object.key, object.bytes]));
+  for (const { path, storedBytes } of archivedCollections(manifest).flatMap(({ files }) => files)) {
+    const key = objectKey(storage, manifest.generation, path);
+    if (bytes.get(key) !== storedBytes) return key;
+  }
+  return undefined;
+}
+
+/**
+ * Removes the manifest first, so that an interrupted removal does not leave something that looks like an archive.
+ * @throws StorageError
+ */
+export async function removeStored(storage: Storage, generation: StoredGeneration, signal: AbortSignal): Promise<void> {
+  const manifest = objectKey(storage, generation, manifestName);
+  await storage.bucket.remove(manifest, signal);
+  for (const { key } of generation.objects) if (key !== manifest) await storage.bucket.remove(key, signal);
+}
+
+async function readStoredContent(
+  storage: Storage,
+  name: GenerationName,
+  objects: readonly StoredObject[],
+  signal: AbortSignal,
+): Promise<GenerationContent> {
+  const key = objectKey(storage, name, manifestName);
+  if (!objects.some((object) => object.key === key)) return { kind: "interrupted" };
+  const place = storage.bucket.objectUrl(key);
+  let read: ReadManifest;
+  try {
+    read = parseGenerationManifest(name, place, await downloadManifestText(storage, name, signal));
+  } catch (error) {
+    if (!(error instanceof ArchiveError)) throw error;
+    // Any other storage error affects more than this generation.
+    if (error instanceof StorageError && !singleObjectErrorCodes.includes(error.code)) throw error;
+    return { kind: "unreadable", error };
+  }
+  const missing = findMissingObject(storage, read.manifest, objects);
+  if (missing === undefined) return { kind: "complete", verified: true, ...read };
+  const problem = "missing, or its size does not match the manifest";
+  return { kind: "unreadable", error: new ArchiveError(storage.bucket.objectUrl(missing), problem) };
+}
+
+async function downloadText(bucket: Bucket, key: string, maxBytes: number, signal: AbortSignal): Promise<string> {
+  const all: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of bucket.read(key, signal)) {
+    bytes += chunk.length;
+    if (bytes > maxBytes) throw new ArchiveError(bucket.objectUrl(key), `has more than ${maxBytes} bytes`);
+    all.push(chunk);
+  }
+  return Buffer.concat(all).toString("utf8");
+}

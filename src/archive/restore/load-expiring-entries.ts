@@ -1,0 +1,30 @@
+import { join } from "node:path";
+import type { ClusterMaps } from "../../engine/maps/client.ts";
+import { decodeExpiring } from "../format/expiring-entry-encoding.ts";
+import type { ArchivedStructure } from "../format/manifest.ts";
+import { readMapFile } from "../format/read-and-verify-map-file.ts";
+
+import type { LoadOptions } from "./load-options.ts";
+
+/**
+ * Writes the expiring entries of a map, each with the time that remained when the cluster stopped. Repeating the
+ * restore restarts that time.
+ * @throws EngineError, MalformedError, NoAnswerError, ArchiveError
+ */
+export async function loadExpiring(
+  maps: ClusterMaps,
+  { name, files }: ArchivedStructure,
+  { generation, signal, meter, renew = (data) => data }: LoadOptions,
+): Promise<void> {
+  const { directory, manifest, digests } = generation;
+  const expiry = maps.expiry(name);
+  for (const file of files) {
+    const path = join(directory, file.path);
+    for await (using entries of readMapFile(path, { nonce: manifest.generation.nonce, map: name, ...file }, digests)) {
+      signal.throwIfAborted();
+      const decoded = Array.from(entries, (entry) => decodeExpiring(path, entry));
+      await expiry.put(decoded.map((entry) => ({ ...entry, key: renew(entry.key) })));
+      meter.add({ entries: entries.length, bytes: entries.bytes });
+    }
+  }
+}

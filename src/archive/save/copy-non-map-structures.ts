@@ -1,0 +1,79 @@
+import type { ClusterStructures, NamedStructure } from "../../engine/maps/client.ts";
+import { mapInBatches } from "../../engine/send-requests-in-batches.ts";
+import { inParallel } from "../async/parallel.ts";
+import { hasExternalStore } from "../cluster/has-external-store.ts";
+import { ArchiveRefusedError } from "../cluster/refused-error.ts";
+import type { OmittedItem } from "../cluster/select-archive-contents.ts";
+import type { ArchivedStructure } from "../format/manifest.ts";
+import { type CopyOptions, copyStream } from "./copy-batches-to-file.ts";
+
+export type SizedStructure = NamedStructure & { readonly size: number };
+
+export interface NonEmptyStructures {
+  readonly chosen: readonly SizedStructure[];
+  readonly leftOut: readonly OmittedItem[];
+}
+
+/**
+ * Selects the data structures that are not empty, and omits those that are backed by an external store.
+ * @throws EngineError, MalformedError, NoAnswerError
+ */
+export async function nonEmptyStructures(
+  structures: ClusterStructures,
+  named: readonly NamedStructure[],
+): Promise<NonEmptyStructures> {
+  const sized = await mapInBatches(named, async (each) => ({ ...each, size: await structures.size(each) }));
+  const [chosen, leftOut]: [SizedStructure[], OmittedItem[]] = [[], []];
+  for (const each of sized.filter(({ size }) => size > 0)) {
+    if (await hasExternalStore(structures, each))
+      leftOut.push({ name: each.name, kind: each.kind, reason: externalStoreReason });
+    else chosen.push(each);
+  }
+  return { chosen, leftOut };
+}
+
+const externalStoreReason =
+  "its content is in a store outside of the cluster, and writing it back would write into the store";
+
+/**
+ * Copies each data structure into its own file, preserving the order of its items. Up to `streams` structures are
+ * copied concurrently.
+ * @param firstFile the number of the first file, which follows those of the maps
+ * @throws EngineError, MalformedError, NoAnswerError, ArchiveError
+ */
+export async function copyStructures(
+  structures: ClusterStructures,
+  chosen: readonly SizedStructure[],
+  { firstFile, streams, ...options }: CopyOptions & { readonly firstFile: number; readonly streams: number },
+): Promise<ArchivedStructure[]> {
+  const archived: ArchivedStructure[] = [];
+  const tasks = chosen.map(({ kind, name }, index) => async (signal: AbortSignal) => {
+    const path = `${String(firstFile + index).padStart(4, "0")}-0.entries`;
+    const file = await copyStream(structures.read({ kind, name }), { name, path }, { ...options, signal });
+    const { entries, bytes } = file;
+    archived[index] = { kind, name, entries, bytes, files: [file] };
+  });
+  await inParallel(tasks, streams, options.signal);
+  return archived;
+}
+
+/**
+ * Checks that the data structures did not change during the copy. Clients cannot write to a PASSIVE cluster, but
+ * replicated map entries and ringbuffer items may expire.
+ * @throws ArchiveRefusedError if the size of a structure does not match the number of copied entries
+ */
+export async function checkStructureSizes(
+  structures: ClusterStructures,
+  before: readonly SizedStructure[],
+  copied: readonly ArchivedStructure[],
+): Promise<void> {
+  const now = await mapInBatches(before, (each) => structures.size(each));
+  for (const [index, { kind, name, size }] of before.entries()) {
+    const [entries = 0, after = 0] = [copied[index]?.entries, now[index]];
+    const mayShrink = kind === "ringbuffer" || kind === "replicated map";
+    if (mayShrink ? size >= entries && entries >= after : size === entries && entries === after) continue;
+    const observed = `${kind} ${name} had ${size} entries before it was copied, ${after} after, and ${entries} in the copy`;
+    const remedy = "if it fails again, look for a client that still writes";
+    throw new ArchiveRefusedError("ContentChanged", observed, remedy);
+  }
+}

@@ -1,0 +1,131 @@
+import { readdir } from "node:fs/promises";
+import { join } from "node:path";
+import { inParallel } from "../async/parallel.ts";
+import { ArchiveError, ioError } from "../format/errors.ts";
+import { FileDigests } from "../format/file-digests.ts";
+import { archivedCollections, type Manifest } from "../format/manifest.ts";
+import { type BlockCounts, compareMapFile } from "../format/read-and-verify-map-file.ts";
+import { type ExpectedFile, type FileProcessor, localFileProcessor } from "../worker/file-processor.ts";
+import { type Generation, manifestName, verifiedMarkerName } from "./generation-directories.ts";
+
+export interface FileResult {
+  readonly path: string;
+  /** Absent for a file that the manifest does not name. */
+  readonly map?: string;
+  readonly entries: number;
+  readonly bytes: number;
+  readonly storedBytes: number;
+  /** How the file differs from the manifest. Absent if it matches. */
+  readonly problem?: string;
+}
+
+export interface VerifyOptions {
+  readonly signal?: AbortSignal;
+  /** Called for each block that was read. */
+  readonly onBlock?: (counts: BlockCounts) => void;
+  /** Defaults to the current thread. */
+  readonly files?: FileProcessor;
+  /**
+   * Set if the generation was verified when it was saved. Comparing each file's digest with the manifest is then
+   * sufficient and faster.
+   */
+  readonly wasVerified?: boolean;
+}
+
+/** One file is read from disk while another is checked. */
+const concurrentChecks = 2;
+
+/**
+ * Reads all files back and checks their counts, digests and names, and that no file is missing or unexpected. Unless
+ * `wasVerified` is set, it also decompresses every block.
+ * @returns a result for each file, including those with a problem
+ * @throws ArchiveIoError if the directory cannot be read, or the signal's reason if it is aborted
+ */
+export async function verifyGeneration(
+  { directory, digests }: Generation,
+  manifest: Manifest,
+  options: VerifyOptions = {},
+): Promise<FileResult[]> {
+  const results: FileResult[] = [];
+  const { nonce } = manifest.generation;
+  const files = archivedCollections(manifest).flatMap(({ name: map, files }) =>
+    files.map((file) => ({ map, ...file })),
+  );
+  const checks = files.map(({ path, map, ...totals }, index) => async (signal: AbortSignal) => {
+    const problem = await findFileProblem(
+      join(directory, path),
+      { nonce, map, ...totals },
+      { ...options, digests, signal },
+    );
+    const { entries, bytes, storedBytes } = totals;
+    results[index] = { path, map, entries, bytes, storedBytes, ...(problem !== undefined && { problem }) };
+  });
+  await inParallel(checks, concurrentChecks, options.signal ?? new AbortController().signal);
+  const known = new Set([manifestName, verifiedMarkerName, ...results.map(({ path }) => path)]);
+  for (const path of await listFileNames(directory)) {
+    if (known.has(path)) continue;
+    const problem = `${join(directory, path)}: not listed in the manifest`;
+    results.push({ path, entries: 0, bytes: 0, storedBytes: 0, problem });
+  }
+  return results;
+}
+
+/**
+ * Checks that every file matches the manifest.
+ * @throws ArchiveError for the first file that does not
+ */
+export async function requireVerified(
+  generation: Generation,
+  manifest: Manifest,
+  options: VerifyOptions = {},
+): Promise<void> {
+  const results = await verifyGeneration(generation, manifest, options);
+  const bad = results.flatMap(({ path, problem }) => (problem === undefined ? [] : [{ path, problem }]));
+  const [first] = bad;
+  if (!first) return;
+  const file = join(generation.directory, first.path);
+  const more = bad.length > 1 ? `; and ${bad.length - 1} more files` : "";
+  throw new ArchiveError(file, `${first.problem.replace(`${file}: `, "")}${more}`);
+}
+
+type FileOptions = VerifyOptions & Pick<Generation, "digests">;
+
+async function findFileProblem(
+  path: string,
+  expected: ExpectedFile,
+  options: FileOptions,
+): Promise<string | undefined> {
+  const { digests, signal, onBlock, files = localFileProcessor } = options;
+  const reportBlock = (counts: BlockCounts) => {
+    signal?.throwIfAborted();
+    onBlock?.(counts);
+  };
+  if (!options.wasVerified) return catchArchiveProblem(files.check(path, expected, digests, reportBlock));
+  const problem = await catchArchiveProblem(compareByDigest(path, expected, digests, reportBlock));
+  if (problem === undefined) return undefined;
+  // Check again with the block checksums, which locate the damage in the file.
+  const checkAborted = () => signal?.throwIfAborted();
+  return (await catchArchiveProblem(files.check(path, expected, new FileDigests(), checkAborted))) ?? problem;
+}
+
+const compareByDigest: FileProcessor["check"] = async (path, expected, digests, onBlock) => {
+  for await (const counts of compareMapFile(path, expected, digests)) onBlock(counts);
+};
+
+async function catchArchiveProblem(check: Promise<void>): Promise<string | undefined> {
+  try {
+    await check;
+    return undefined;
+  } catch (error) {
+    if (error instanceof ArchiveError) return error.message;
+    throw error;
+  }
+}
+
+async function listFileNames(directory: string): Promise<string[]> {
+  try {
+    return (await readdir(directory)).sort();
+  } catch (error) {
+    throw ioError(directory, "cannot be read", error);
+  }
+}

@@ -1,0 +1,87 @@
+/** Reads the backup CronJob, and creates and inspects the Kubernetes Jobs that the backup commands derive from it. */
+
+import type { V1ContainerState, V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { childNames } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import { belongsTo } from "../../jetcluster/core/model/pods/belongs-to-jetcluster.ts";
+import type { LogQuery } from "../../kube/client/pod-logs.ts";
+import { NotFoundError } from "../../kube/errors.ts";
+import { resources } from "../../kube/resource-types.ts";
+import { findCondition } from "../../views/health-and-job-summaries.ts";
+import type { Session } from "../api-server-session.ts";
+import { Refused } from "../errors.ts";
+import { namespacedName } from "../fetch-clusters.ts";
+
+/** How long a pod may take to be scheduled, attach the volume and pull the image. */
+export const podStartMillis = 300_000;
+
+/**
+ * Reads the backup CronJob, which is the only object in the namespace that names the archive image.
+ * @throws Refused if there is none
+ */
+export async function readBackupCronJob(session: Session, cluster: JetCluster): Promise<V1CronJob> {
+  const { namespace, name } = cluster.metadata;
+  if (!cluster.spec.backup) {
+    const command = `kubectl patch jetcluster ${name} -n ${namespace} --type=merge -p '{"spec":{"backup":{}}}'`;
+    throw new Refused(
+      `${namespacedName(cluster)} has no spec.backup. Backups need losslessRestart.mode Archive. To enable them without a schedule or a restart: ${session.kubectl(command)}`,
+    );
+  }
+  const ref = { resource: resources.cronJobs, namespace, name: childNames(name).backupCronJob };
+  const cronJob = await ignoreNotFound(session.client.get<V1CronJob>(ref));
+  if (cronJob && belongsTo(cluster.metadata, cronJob)) return cronJob;
+  const backedUp = findCondition(cluster, "BackedUp");
+  const cause = backedUp?.status === "False" ? backedUp.message : "The operator has not created it yet.";
+  throw new Refused(`${namespacedName(cluster)} has no CronJob ${ref.name}. ${cause}`);
+}
+
+export async function ignoreNotFound<T>(request: Promise<T>): Promise<T | undefined> {
+  try {
+    return await request;
+  } catch (error) {
+    if (error instanceof NotFoundError) return undefined;
+    throw error;
+  }
+}
+
+export interface JobRef {
+  readonly resource: typeof resources.jobs;
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string;
+}
+
+/** @param job must have a `generateName` */
+export async function createJob({ client, namespace }: Session, job: V1Job): Promise<JobRef> {
+  const collection = { resource: resources.jobs, namespace, name: "" };
+  const { metadata } = await client.create<V1Job>(collection, job, { fieldManager: "kubectl-jet" });
+  return { ...collection, name: metadata?.name ?? "", uid: metadata?.uid ?? "" };
+}
+
+/** @returns undefined if the Job has been deleted */
+export async function readJob({ client }: Session, ref: JobRef): Promise<{ job: V1Job; pods: V1Pod[] } | undefined> {
+  const job = await ignoreNotFound(client.get<V1Job>(ref));
+  if (!job || job.metadata?.deletionTimestamp !== undefined) return undefined;
+  const labelSelector = `batch.kubernetes.io/controller-uid=${ref.uid}`;
+  const { items } = await client.list<V1Pod>(resources.pods, { namespace: ref.namespace, labelSelector });
+  return { job, pods: items };
+}
+
+export function containerState(pod: V1Pod | undefined, container: string): V1ContainerState | undefined {
+  const { initContainerStatuses = [], containerStatuses = [] } = pod?.status ?? {};
+  return [...initContainerStatuses, ...containerStatuses].find(({ name }) => name === container)?.state;
+}
+
+const logTimeoutMillis = 30_000;
+
+export async function readLog({ logs, namespace }: Session, pod: V1Pod, query: LogQuery): Promise<string[]> {
+  const name = pod.metadata?.name ?? "";
+  const signal = AbortSignal.timeout(logTimeoutMillis);
+  const lines: string[] = [];
+  try {
+    for await (const line of logs.lines({ namespace, name }, query, signal)) lines.push(line);
+  } catch (error) {
+    throw signal.aborted ? new Refused(`reading the log of the pod ${name} timed out`) : error;
+  }
+  return lines;
+}

@@ -1,0 +1,176 @@
+import type { V1Container, V1CronJob, V1Job, V1Pod, V1PodSpec } from "@kubernetes/client-node";
+import { type InventoryItem, readInventory } from "../../api/jetcluster/archive-inventory-schema.ts";
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { archiveContainerName, label } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import type { ObjectStorage } from "../../api/jetcluster/spec/object-storage.ts";
+import { archiveDirectory } from "../../jetcluster/core/desired/archive/archive-pod.ts";
+import {
+  storageArguments,
+  storageFiles,
+  withStorageEnv,
+} from "../../jetcluster/core/desired/archive/s3-arguments-and-mounts.ts";
+import { archiveJobFacts } from "../../jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
+import type { RestoreSourceKind } from "../../jetcluster/core/model/archive/restore-request-annotation.ts";
+import type { Session } from "../api-server-session.ts";
+import { Refused } from "../errors.ts";
+import { namespacedName } from "../fetch-clusters.ts";
+import {
+  containerState,
+  createJob,
+  type JobRef,
+  podStartMillis,
+  readBackupCronJob,
+  readJob,
+  readLog,
+} from "./helper-kubernetes-job.ts";
+import { poll } from "./poll-and-print-progress.ts";
+
+export interface FoundCopy extends InventoryItem {
+  readonly place: RestoreSourceKind;
+}
+
+/**
+ * The time limit of the listing Job. It includes the one to two minutes for which the archive program retries an
+ * unreachable bucket.
+ */
+const deadlineMillis = podStartMillis + 180_000;
+
+/**
+ * Reads the volume and the bucket with a short-lived Job, because only a pod can mount the volume and use the bucket's
+ * credentials.
+ * @param only restricts the listing to either the volume or the bucket
+ * @throws Refused if the volume or the bucket cannot be read
+ */
+export async function findCopies(
+  session: Session,
+  cluster: JetCluster,
+  only: RestoreSourceKind | undefined,
+): Promise<FoundCopy[]> {
+  const cronJob = await readBackupCronJob(session, cluster);
+  const storage = only === "volume" ? undefined : cluster.spec.backup?.to?.s3;
+  if (only === "bucket" && !storage) throw new Refused(`${namespacedName(cluster)} has no spec.backup.to`);
+  const places = [...(only === "bucket" ? [] : ["volume" as const]), ...(storage ? ["bucket" as const] : [])];
+  const job = await createJob(session, inventoryJob(cluster, cronJob, places, storage));
+  try {
+    const pod = await waitForFinishedPod(session, job, places);
+    return (await Promise.all(places.map((place) => readCopies(session, pod, place)))).flat();
+  } finally {
+    // If the deletion fails, the Job is removed when its time to live expires.
+    await session.client.delete(job, { uid: job.uid, propagationPolicy: "Background" }).catch(() => {});
+  }
+}
+
+/**
+ * The Job has neither the CronJob as its owner nor the label that the operator watches, so the operator never mistakes
+ * it for a backup.
+ */
+function inventoryJob(
+  cluster: JetCluster,
+  cronJob: V1CronJob,
+  places: readonly RestoreSourceKind[],
+  storage: ObjectStorage | undefined,
+): V1Job {
+  const { metadata, spec } = cronJob.spec?.jobTemplate ?? {};
+  const { metadata: podMetadata, spec: backupPod = { containers: [] } } = spec?.template ?? {};
+  const unwatched = { [label.managedBy]: "kubectl-jet" };
+  return {
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: { generateName: `${cluster.metadata.name}-list-`, labels: { ...metadata?.labels, ...unwatched } },
+    spec: {
+      backoffLimit: 0,
+      activeDeadlineSeconds: deadlineMillis / 1_000,
+      ttlSecondsAfterFinished: 120,
+      template: {
+        metadata: { ...podMetadata, labels: { ...podMetadata?.labels, ...unwatched } },
+        spec: inventoryPod(cluster, backupPod, places, storage),
+      },
+    },
+  };
+}
+
+/**
+ * The bucket settings come from the JetCluster, because the CronJob has no upload container while the cluster is
+ * stopped.
+ */
+function inventoryPod(
+  cluster: JetCluster,
+  { initContainers = [], containers, volumes = [], serviceAccountName, ...pod }: V1PodSpec,
+  places: readonly RestoreSourceKind[],
+  storage: ObjectStorage | undefined,
+): V1PodSpec {
+  const backup = [...initContainers, ...containers].find(({ name }) => name === archiveContainerName);
+  const { ports: _, readinessProbe: __, ...inherited } = backup ?? { name: archiveContainerName };
+  const base = { ...inherited, terminationMessagePolicy: "FallbackToLogsOnError" };
+  const steps = places.map((place) =>
+    place === "bucket" && storage ? bucketContainer(cluster, base, storage) : volumeContainer(base),
+  );
+  const mounted = steps.flatMap(({ volumeMounts = [] }) => volumeMounts.map(({ name }) => name));
+  const bucketVolumes = storage ? storageFiles(storage).volumes : [];
+  const others = volumes.filter(
+    ({ name }) => mounted.includes(name) && !bucketVolumes.some((each) => each.name === name),
+  );
+  // Without a Secret, the ServiceAccount is the bucket's credential, even if it is the namespace's default one.
+  const account =
+    storage?.serviceAccountName ?? (storage && !storage.credentialsSecretRef ? undefined : serviceAccountName);
+  return {
+    ...pod,
+    ...(account !== undefined && { serviceAccountName: account }),
+    initContainers: steps.slice(0, -1),
+    containers: steps.slice(-1),
+    volumes: [...others, ...bucketVolumes],
+  };
+}
+
+function volumeContainer(base: V1Container): V1Container {
+  const volumeMounts = (base.volumeMounts ?? []).map((mount) =>
+    mount.mountPath === archiveDirectory ? { ...mount, readOnly: true } : mount,
+  );
+  return { ...base, name: "volume", args: ["inventory", archiveDirectory], volumeMounts };
+}
+
+function bucketContainer(cluster: JetCluster, base: V1Container, storage: ObjectStorage): V1Container {
+  const args = ["inventory", ...storageArguments({ cluster }, storage, "spec.backup.to.s3")];
+  const mounts = (base.volumeMounts ?? []).filter(({ mountPath }) => mountPath !== archiveDirectory);
+  return {
+    ...base,
+    name: "bucket",
+    // Kubernetes expands $(NAME) in arguments unless the dollar sign is doubled.
+    args: args.map((argument) => argument.replaceAll("$", () => "$$")),
+    env: withStorageEnv(base.env ?? [], storage),
+    volumeMounts: [...mounts, ...storageFiles(storage).volumeMounts],
+  };
+}
+
+/** Watches the containers instead of the Job, which never completes if a sidecar was injected into its pod. */
+function waitForFinishedPod(session: Session, ref: JobRef, places: readonly RestoreSourceKind[]): Promise<V1Pod> {
+  return poll(session, async (waitedMillis) => {
+    const found = await readJob(session, ref);
+    if (!found) throw new Refused(`the Job ${ref.name} was deleted before it had listed the backups`);
+    const [pod] = found.pods;
+    const states = places.map((place) => ({ place, ...containerState(pod, place) }));
+    for (const { place, terminated } of states) {
+      if (terminated && terminated.exitCode !== 0)
+        throw unreadablePlaceError(place, terminated.message ?? terminated.reason);
+    }
+    if (pod && states.every(({ terminated }) => terminated)) return pod;
+    const { phase, problem } = archiveJobFacts(found.job, found.pods);
+    const hasStarted = states.some(({ running, terminated }) => running ?? terminated);
+    if (phase !== "Failed" && waitedMillis < (hasStarted ? deadlineMillis : podStartMillis)) return undefined;
+    const cause = problem ?? states.find(({ waiting }) => waiting?.message)?.waiting?.message ?? "it timed out";
+    const events = session.kubectl(`kubectl get events -n ${ref.namespace} --field-selector=type=Warning`);
+    throw new Refused(`the Job ${ref.name} could not list the backups: ${cause}. See ${events}`);
+  });
+}
+
+function unreadablePlaceError(place: RestoreSourceKind, cause = "the container failed"): Refused {
+  if (cause.includes('command "inventory"')) return new Refused("the operator is too old for this command; upgrade it");
+  const other = place === "bucket" ? ". To use only the volume, add --from=volume" : "";
+  return new Refused(`the ${place} cannot be read: ${cause.trim()}${other}`);
+}
+
+async function readCopies(session: Session, pod: V1Pod, place: RestoreSourceKind): Promise<FoundCopy[]> {
+  const [found] = (await readLog(session, pod, { container: place })).flatMap((line) => readInventory(line) ?? []);
+  if (!found) throw unreadablePlaceError(place, "the pod's log does not contain the listing");
+  return found.inventory.map((item) => ({ ...item, place }));
+}

@@ -1,0 +1,65 @@
+import type { Session } from "./api-server-session.ts";
+import type { Terminal } from "./terminal-output-formatting.ts";
+
+export interface Option {
+  readonly type: "string" | "boolean";
+  readonly short?: string;
+  /** The placeholder that `--help` shows for the value. */
+  readonly value?: string;
+  readonly description: string;
+}
+
+export type Options = Readonly<Record<string, Option>>;
+
+type OptionValues<O extends Options> = {
+  readonly [Name in keyof O]?: O[Name]["type"] extends "boolean"
+    ? true
+    : "boolean" extends O[Name]["type"]
+      ? string | true
+      : string;
+};
+
+/** A positional argument. */
+export interface Positional {
+  readonly name: string;
+  readonly required: boolean;
+  /** The argument may be repeated. Only valid for the last argument. */
+  readonly many?: true;
+}
+
+/** One invocation of a command, validated as far as is possible without the API server. */
+export interface Invocation<O extends Options = Options> {
+  readonly positionals: readonly string[];
+  readonly optionValues: OptionValues<O>;
+  readonly allNamespaces: boolean;
+  /** True for `-o json`. */
+  readonly json: boolean;
+  readonly terminal: Terminal;
+  /** Milliseconds since the epoch. */
+  readonly now: number;
+  /**
+   * Opens a session with the API server that the options select.
+   * @throws UsageError
+   */
+  connect(): Session;
+}
+
+export interface Command<O extends Options = Options> {
+  readonly name: string;
+  /** A one-line summary. */
+  readonly description: string;
+  /** Additional lines of help text. */
+  readonly details?: string;
+  readonly positionals: readonly Positional[];
+  readonly options: O;
+  readonly examples: readonly string[];
+  /** Which of the shared options the command accepts. */
+  readonly accepts: { readonly allNamespaces?: true; readonly json?: true; readonly target?: false };
+  /** @returns the exit code */
+  run(invocation: Invocation<O>): Promise<number>;
+}
+
+/** Erases the command's option types, so that all commands fit into one list. */
+export function defineCommand<const O extends Options>(definition: Command<O>): Command {
+  return definition as unknown as Command;
+}

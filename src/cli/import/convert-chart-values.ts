@@ -1,0 +1,206 @@
+import { maxReplicas, versionPattern } from "../../api/common/validation-limits.ts";
+import { importEnvironment, importJavaOptions } from "./convert-chart-jvm-options.ts";
+import { importPod } from "./convert-chart-pod-settings.ts";
+import type { Draft } from "./draft-spec-with-notes.ts";
+import { moveLicense, persistenceWarning } from "./move-or-drop-managed-keys.ts";
+import { asList, asTree, isTree, parseBoolean, removeNulls, type Tree, take, valueAt } from "./yaml-tree.ts";
+
+/**
+ * Converts the values of the charts `hazelcast`, `hazelcast-enterprise` and `hazelcast-jet`, except for the Hazelcast
+ * configuration files that are embedded in the values.
+ */
+
+/** Values that have a field of the same shape in the spec. */
+const specFieldByValueKey: Readonly<Record<string, string>> = {
+  "image.pullPolicy": "image.pullPolicy",
+  resources: "resources",
+  nodeSelector: "scheduling.nodeSelector",
+  affinity: "scheduling.affinity",
+  tolerations: "scheduling.tolerations",
+  topologySpreadConstraints: "scheduling.topologySpreadConstraints",
+  priorityClassName: "scheduling.priorityClassName",
+  "service.type": "service.type",
+  "service.annotations": "service.annotations",
+  "serviceAccount.annotations": "serviceAccount.annotations",
+  "metrics.service.port": "monitoring.engineMetricsPort",
+  initContainers: "podTemplate.spec.initContainers",
+  sidecarContainers: "podTemplate.spec.containers",
+};
+
+const probes = "the operator sets its own probes; thresholds can be changed in spec.podTemplate";
+const managementCenter = "the operator does not run Management Center; see examples/management-center.yaml";
+const naming = "objects are named after the JetCluster";
+const ports = "members always listen on port 5701; for outside clients use spec.externalAccess";
+
+const dropReasonByValueKey: Readonly<Record<string, string>> = {
+  mancenter: managementCenter,
+  managementcenter: managementCenter,
+  livenessProbe: probes,
+  readinessProbe: probes,
+  nameOverride: naming,
+  fullnameOverride: naming,
+  hostPort: ports,
+  customPorts: ports,
+  rbac: "members discover each other through DNS and need no permissions",
+  serviceAccount: "the operator creates a ServiceAccount; for your own, set spec.podTemplate.spec.serviceAccountName",
+  podDisruptionBudget: "the operator manages the PodDisruptionBudget",
+  gracefulShutdown: "members always shut down gracefully; see spec.podTemplate.spec.terminationGracePeriodSeconds",
+  metrics: "members always serve metrics, and the operator's chart can create a PodMonitor for them",
+  service: "the operator creates a headless Service and a client Service on port 5701",
+  jet: "the Jet engine is always enabled",
+  labels: "the operator does not copy labels to the StatefulSet; for pods use spec.podMetadata.labels",
+};
+
+/**
+ * The keys that identify a file as Helm values. `metrics`, `jet` and `persistence` are also keys of hazelcast.yaml, so
+ * only keys below them are listed.
+ */
+const chartOnlyKeys = [
+  ...[...Object.keys(specFieldByValueKey), ...Object.keys(dropReasonByValueKey)].filter(
+    (key) => key !== "metrics" && key !== "jet",
+  ),
+  ...["image", "cluster.memberCount", "securityContext", "env", "podLabels", "customVolume", "externalAccess"],
+  ...["metrics.service", "metrics.serviceMonitor", "persistence.size", "persistence.storageClass"],
+  ...["hazelcast", "jet"].flatMap((section) =>
+    ["yaml", "javaOpts", "loggingLevel", "licenseKeySecretName", "existingConfigMap"].map((key) => `${section}.${key}`),
+  ),
+];
+
+export function isChartValues(tree: Tree): boolean {
+  const has = (path: string) => valueAt(tree, path.split(".")) !== undefined;
+  // Some applications keep other settings next to the root key of a hazelcast.yaml.
+  const isEngineFile = ["cluster-name", "network", "map"].some((key) => has(`hazelcast.${key}`));
+  return !isEngineFile && [...chartOnlyKeys, "hazelcast.licenseKey"].some(has);
+}
+
+/** Removes the values that it converts from `values`, and adds a note for each remaining one. */
+export function importChartValues(values: Tree, draft: Draft): void {
+  // Helm treats a null as an absent value, and the chart's templates do the same with empty ones.
+  removeNulls(values, "");
+  removeEmpty(values);
+  const isEnterprise = String(valueAt(values, ["image", "repository"])).endsWith("-enterprise");
+  importImage(values, draft);
+  importMemberCount(take(values, "cluster.memberCount"), draft);
+  for (const [key, field] of Object.entries(specFieldByValueKey)) {
+    const value = take(values, key);
+    if (value !== undefined) draft.move(key, field, value);
+  }
+  for (const section of ["hazelcast", "jet"]) importEngineSection(values, section, draft);
+  importEnvironment(take(values, "env"), draft);
+  importPod(values, draft);
+  importFeatures(values, draft);
+  noteDroppedValues(values, draft);
+  if (isEnterprise && draft.get("licenseKeySecretRef") === undefined) {
+    draft.note("warning", "image.repository", "is an Enterprise image, but no license is set. Pass --license-secret");
+  }
+}
+
+/**
+ * Removes empty values only from the two levels that the chart defines. Further down, `emptyDir: {}` and a label with
+ * an empty value are meaningful.
+ */
+function removeEmpty(values: Tree): void {
+  const isEmpty = (value: unknown) =>
+    value === "" || (typeof value === "object" && Object.keys({ ...value }).length === 0);
+  const sections = ["image", "service", "serviceAccount", "hazelcast", "jet"].map((key) => asTree(values[key]));
+  for (const section of [...sections, values]) {
+    for (const key of Object.keys(section)) if (isEmpty(section[key])) delete section[key];
+  }
+}
+
+const publicImage = /^(docker\.io\/)?hazelcast\/hazelcast(-jet)?(-enterprise)?$/;
+
+function importImage(values: Tree, draft: Draft): void {
+  const [repository, tag, digest, secrets] = ["repository", "tag", "digest", "pullSecrets"].map((key) =>
+    take(values, `image.${key}`),
+  );
+  const isPublic = repository === undefined || publicImage.test(String(repository));
+  if (!isPublic) draft.move("image.repository", "image.repository", repository);
+  else if (repository !== undefined)
+    draft.note("dropped", "image.repository", "the operator chooses the public image by version and license");
+  if (secrets !== undefined) {
+    const references = [secrets].flat().map((name) => (isTree(name) ? name : { name }));
+    draft.move("image.pullSecrets", "imagePullSecrets", references);
+  }
+  if (tag !== undefined) importTag(String(tag), isPublic ? "public" : "own", draft);
+  if (digest === undefined) return;
+  if (tag === undefined) draft.move("image.digest", "image.digest", digest);
+  else draft.note("dropped", "image.digest", "the chart ignores it when image.tag is set");
+  if (draft.get("version") === undefined)
+    draft.note("error", "image.digest", "does not identify the Hazelcast version; pass --engine-version");
+}
+
+function importTag(tag: string, image: "public" | "own", draft: Draft): void {
+  const version = /^\d+\.\d+\.\d+/.exec(tag)?.[0] ?? "";
+  const isSupported = new RegExp(versionPattern).test(version);
+  if (isSupported) draft.move("image.tag", "version", version);
+  if (image === "own" && draft.get("version") === undefined) {
+    draft.note("error", "image.tag", `"${tag}" does not name a supported Hazelcast version; pass --engine-version`);
+  } else if (image === "own" || (draft.get("version") === version && tag !== version)) {
+    draft.move("image.tag", "image.tag", tag);
+  } else if (!isSupported) {
+    const accepted = "4.5.x, or 5.2.0 and newer, with all three numbers";
+    draft.note(
+      "warning",
+      "image.tag",
+      `"${tag}" was dropped, because only ${accepted}, is supported. Check spec.version`,
+    );
+  }
+}
+
+function importMemberCount(value: unknown, draft: Draft): void {
+  if (value === undefined) return;
+  const count = /^\d+$/.test(String(value)) ? Number(value) : Number.NaN;
+  const isEven = count > 0 && count < maxReplicas && count % 2 === 0;
+  draft.move("cluster.memberCount", "replicas", isEven ? count + 1 : value);
+  if (isEven)
+    draft.note(
+      "changed",
+      "cluster.memberCount",
+      `from ${count} to ${count + 1}, because a majority needs an odd number of members`,
+    );
+}
+
+function importEngineSection(values: Tree, section: string, draft: Draft): void {
+  const handle = (name: string, action: (key: string, value: unknown) => void) => {
+    const value = take(values, `${section}.${name}`);
+    if (value !== undefined) action(`${section}.${name}`, value);
+  };
+  handle("licenseKeySecretName", (key, name) => draft.move(key, "licenseKeySecretRef", { name, key: "key" }));
+  handle("licenseKey", (key) => moveLicense(key, draft));
+  handle("javaOpts", (key, options) => importJavaOptions(key, options, draft));
+  handle("loggingLevel", (key, value) => {
+    values["env"] = [...asList(values["env"]), { name: "LOGGING_LEVEL", value }];
+    draft.note("moved", key, "to the variable LOGGING_LEVEL in spec.env");
+  });
+  handle("existingConfigMap", (key) =>
+    draft.note(
+      "error",
+      key,
+      `the ConfigMap is not read; copy its hazelcast.yaml to ${section}.yaml and remove this key`,
+    ),
+  );
+  handle("configurationFiles", (key) =>
+    draft.note("warning", key, "was dropped. Put the files in a ConfigMap and mount it with spec.podTemplate"),
+  );
+}
+
+function importFeatures(values: Tree, draft: Draft): void {
+  for (const key of ["persistence", "hotRestart", "externalAccess"]) {
+    const section = take(values, key);
+    if (section === undefined) continue;
+    const { enabled, service } = asTree(section);
+    if (!parseBoolean(enabled)) draft.note("dropped", key, "it is not enabled");
+    else if (key === "externalAccess") draft.move(key, key, { type: asTree(service)["type"] ?? "LoadBalancer" });
+    else draft.note("warning", key, persistenceWarning);
+  }
+}
+
+function noteDroppedValues(values: Tree, draft: Draft): void {
+  for (const [key, value] of Object.entries(values)) {
+    const reason = Object.hasOwn(dropReasonByValueKey, key) ? dropReasonByValueKey[key] : undefined;
+    const isPartlyMoved = ["service", "serviceAccount", "metrics", "jet"].includes(key) || reason === undefined;
+    const keys = isPartlyMoved && isTree(value) ? Object.keys(value).map((inner) => `${key}.${inner}`) : [key];
+    for (const each of keys) draft.note("dropped", each, reason ?? "a JetCluster has no equivalent");
+  }
+}

@@ -1,0 +1,63 @@
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { isSecretName, redacted, withoutSecrets } from "../../lib/mask-secrets.ts";
+import { withoutColorCodes } from "../../lib/strip-ansi-colors.ts";
+
+/** Redacts secrets from a report, which users send to others. */
+export interface Mask {
+  object(value: unknown): unknown;
+  /** Redacts text of any length, including multi-line text. */
+  text(text: string): string;
+}
+
+/** These fields are omitted, because they repeat the applied manifest or list every field again. */
+const omittedFields = ["managedFields", "kubectl.kubernetes.io/last-applied-configuration"];
+
+/**
+ * Creates a mask that redacts the values of environment variables wherever they appear: in the spec, in pods, and in
+ * logs, where a program may print its environment. It also redacts anything whose name or format identifies it as a
+ * secret.
+ */
+export function createMask(clusters: readonly JetCluster[]): Mask {
+  const values = clusters.flatMap(({ spec }) =>
+    (spec.env ?? []).flatMap(({ name, value }) =>
+      value !== undefined && isLongEnoughToMask(name, value) ? [value] : [],
+    ),
+  );
+  // Replace the longest values first, because a shorter value may be a substring of a longer one.
+  const known = [...new Set(values)].sort((a, b) => b.length - a.length);
+  const text = (given: string) =>
+    withoutSecrets(known.reduce((result, value) => result.replaceAll(value, redacted), withoutColorCodes(given)));
+  return { text, object: (value) => maskValue(value, [], text) };
+}
+
+/** Short values such as `info` or `5701` appear in every log, so they are not masked. */
+function isLongEnoughToMask(name: string, value: string): boolean {
+  return value.length >= (isSecretName(name) ? 4 : 8);
+}
+
+type Path = readonly string[];
+
+function maskValue(value: unknown, path: Path, text: (given: string) => string): unknown {
+  if (typeof value === "string") return text(value);
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return value.map((item) => maskValue(item, path, text));
+  const entries = Object.entries(value).filter(([name]) => !omittedFields.includes(name));
+  return Object.fromEntries(
+    entries.map(([name, inner]) => [
+      name,
+      isHidden(name, inner, path) ? redacted : maskValue(inner, [...path, name], text),
+    ]),
+  );
+}
+
+/**
+ * Hides the value of an environment variable, and every value under `properties` whose name does not start with
+ * `hazelcast.` or `jet.`, because each external data store chooses its own names for secret properties.
+ */
+function isHidden(name: string, value: unknown, path: Path): boolean {
+  if (typeof value === "object") return false;
+  const parent = path.at(-1);
+  if (parent === "env") return name === "value";
+  if (parent === "properties" && !/^(hazelcast|jet)\./.test(name)) return true;
+  return typeof value === "string" && isSecretName(name);
+}

@@ -1,0 +1,85 @@
+import { DataReader } from "../protocol/hazelcast-serialization.ts";
+
+/**
+ * The constant prefix of a Java-serialized `java.time` value: the engine's type ID and the class descriptor. It is
+ * followed by a length byte and the value itself.
+ */
+const javaTimePrefix = Buffer.concat([
+  Buffer.from("ffffff9caced00057372000d", "hex"),
+  Buffer.from("java.time.Ser"),
+  Buffer.from("955d84ba1b2248b20c0000787077", "hex"),
+]);
+/**
+ * Maps Java's numbers for the `java.time` kinds to the engine's type IDs. 5.x still uses Java serialization for the
+ * other kinds.
+ */
+const engineTypeIds: Readonly<Record<number, number>> = { 3: -51, 4: -52, 5: -53, 10: -54 };
+const kinds = { date: 3, time: 4, withOffset: 10 } as const;
+/**
+ * Only values whose type ID is at most this one are searched for dates. Bytes, strings and numbers have higher IDs. So
+ * do user classes, which may store the length of their content, and a converted date would change that length.
+ */
+const maxContainerTypeId = -13;
+
+/**
+ * Converts dates and times in 4.x data to the 5.x encoding, including those inside lists and tuples. A map looks up a
+ * key by its bytes, so 5.x would not find a key in the old encoding.
+ * @throws MalformedError
+ */
+export function withPlatformDates(data: Buffer): Buffer {
+  let at = data.indexOf(javaTimePrefix);
+  if (at < 0 || data.readInt32BE(4) > maxContainerTypeId) return data;
+  const parts: Buffer[] = [];
+  let done = 0;
+  for (; at >= 0; at = data.indexOf(javaTimePrefix, done)) {
+    const start = at + javaTimePrefix.length;
+    const end = start + 1 + data.readUInt8(start);
+    const changed = platformDate(data.subarray(start + 1, end));
+    parts.push(data.subarray(done, changed ? at : end), changed ?? emptyBuffer);
+    // Skip the end-of-object marker that Java writes after the value.
+    done = changed ? end + 1 : end;
+  }
+  return Buffer.concat([...parts, data.subarray(done)]);
+}
+
+const emptyBuffer = Buffer.alloc(0);
+
+function platformDate(java: Buffer): Buffer | undefined {
+  const reader = new DataReader(java);
+  const kind = reader.byte();
+  const type = engineTypeIds[kind];
+  if (type === undefined) return undefined;
+  return Buffer.concat([
+    int(type),
+    kind === kinds.time ? emptyBuffer : reader.take(6),
+    kind === kinds.date ? emptyBuffer : readTime(reader),
+    kind === kinds.withOffset ? readZoneOffset(reader) : emptyBuffer,
+  ]);
+}
+
+/**
+ * Reads the hour, minute, second and nanoseconds. Java omits trailing zero fields, and marks this by inverting the bits
+ * of the last field that it writes.
+ */
+function readTime(reader: DataReader): Buffer {
+  const time = Buffer.alloc(7);
+  for (let part = 0; part < 3; part++) {
+    const found = reader.take(1).readInt8();
+    time.writeInt8(found < 0 ? ~found : found, part);
+    if (found < 0) return time;
+  }
+  reader.take(4).copy(time, 3);
+  return time;
+}
+
+/** Reads the zone offset and returns it in seconds. Java writes it in quarter hours where possible. */
+function readZoneOffset(reader: DataReader): Buffer {
+  const quarters = reader.take(1).readInt8();
+  return quarters === 127 ? reader.take(4) : int(900 * quarters);
+}
+
+function int(value: number): Buffer {
+  const bytes = Buffer.alloc(4);
+  bytes.writeInt32BE(value);
+  return bytes;
+}

@@ -1,0 +1,153 @@
+import { releaseMemory } from "../free-buffer-memory.ts";
+import { withLocation } from "../protocol/errors.ts";
+import { partitionForKey } from "../protocol/hazelcast-serialization.ts";
+import type { Channel } from "../protocol/long-lived-member-connection.ts";
+import type { Message } from "../protocol/message.ts";
+import {
+  type EntryView,
+  type Expiry,
+  entryViews,
+  fetchKeys,
+  putExpiring,
+} from "../protocol/messages/map-entry-expiry.ts";
+import { firstPointers, type IterationPointers } from "../protocol/messages/maps.ts";
+import type { RawEntry } from "../protocol/serialized-entries.ts";
+import { mapInBatches } from "../send-requests-in-batches.ts";
+
+export type ExpiringEntry = RawEntry & { readonly expiry: Expiry };
+
+/**
+ * A batch of map entries, grouped by whether they expire. Disposing of the batch frees its memory, after which no view
+ * of that memory may be used.
+ */
+export interface EntriesByExpiry extends Disposable {
+  /** Entries that never expire, and would not expire if they were written without a time to live. */
+  readonly permanent: readonly RawEntry[];
+  /**
+   * Entries with their remaining time to live. It is 0 for an entry that never expires in a map whose entries expire by
+   * default.
+   */
+  readonly expiring: readonly ExpiringEntry[];
+  /** The number of expired entries that the engine still counts but no longer returns to clients. */
+  readonly expired: number;
+}
+
+/**
+ * Reads and writes the entries of one map with their times to live. Each entry needs its own request, whereas a
+ * `MapReader` reads thousands per request. Reading works in a PASSIVE cluster.
+ * @throws EngineError, MalformedError or NoAnswerError from every method, each naming the member and the map
+ */
+export interface MapExpiry {
+  /** The size of the largest batch so far, in bytes, or 0 before the first batch. */
+  readonly largestBatch: number;
+  /**
+   * Yields the entries of a partition in batches.
+   * @param maxEntries the maximum number of entries per batch
+   */
+  partition(index: number, maxEntries?: number): AsyncGenerator<EntriesByExpiry, void, void>;
+  put(entries: readonly ExpiringEntry[]): Promise<void>;
+}
+
+export interface ExpiryOptions {
+  /** True if the map's configuration expires entries that are written without a time to live. */
+  readonly expiresByDefault?: boolean;
+  /**
+   * True if clients are still writing. An entry's remaining time is then measured from when it is read, rather than
+   * from when the first entry was read.
+   */
+  readonly isRunning?: boolean;
+}
+
+export interface MapExpiryTarget extends ExpiryOptions {
+  readonly name: string;
+  readonly partitionCount: number;
+  channelFor(partition: number): Channel;
+  /** Returns the current time on the cluster's clock. */
+  now(): Promise<number>;
+  readonly batchBytes: number;
+}
+
+const maxKeysPerBatch = 1_024;
+/** Limits the entry requests in flight, because the engine may return more keys than were requested. */
+const maxViewsInFlight = 256;
+
+export function mapExpiry(target: MapExpiryTarget): MapExpiry {
+  const { name, partitionCount, channelFor, now, batchBytes, expiresByDefault = false, isRunning = false } = target;
+  const rejectWithLocation = (error: unknown) => Promise.reject(withLocation(`map ${name}`, error));
+  const ask = <T>(partition: number, message: Message<T>) =>
+    channelFor(partition).request(message).catch(rejectWithLocation);
+  const entryViewRequest = entryViews(name);
+  const seen = { entries: 0, bytes: 0, largestBatch: 0 };
+  let referenceTime: Promise<number> | undefined;
+
+  async function batch(partition: number, from: IterationPointers, count: number) {
+    if (isRunning || !referenceTime) referenceTime = now();
+    const at = await referenceTime;
+    const { keys, next } = await ask(partition, fetchKeys(name, partition, from, count));
+    const views: (EntryView | undefined)[] = [];
+    for (let from = 0; from < keys.length; from += maxViewsInFlight) {
+      const requests = keys.slice(from, from + maxViewsInFlight).map((key) => entryViewRequest(partition, key));
+      views.push(...(await channelFor(partition).requestAll(requests).catch(rejectWithLocation)));
+    }
+    const entries = groupByExpiry(views, at, expiresByDefault);
+    const sizes = [...entries.permanent, ...entries.expiring].map(({ key, value }) => key.length + value.length);
+    const bytes = sizes.reduce((sum, size) => sum + size, 0);
+    seen.bytes += bytes;
+    seen.entries += views.length;
+    seen.largestBatch = Math.max(seen.largestBatch, bytes);
+    return { entries, next };
+  }
+
+  /**
+   * Chooses the size of the next batch. It is at most twice the number of entries read so far, so that thousands of
+   * large values never arrive at once.
+   */
+  const count = (maxEntries: number) => {
+    const fitting = Math.floor((batchBytes * seen.entries) / Math.max(1, seen.bytes));
+    return Math.max(1, Math.min(fitting, 2 * seen.entries, maxEntries));
+  };
+
+  return {
+    get largestBatch() {
+      return seen.largestBatch;
+    },
+    async *partition(index, maxEntries = maxKeysPerBatch) {
+      let pointers: IterationPointers | undefined = firstPointers;
+      while (pointers) {
+        const { entries, next }: Awaited<ReturnType<typeof batch>> = await batch(index, pointers, count(maxEntries));
+        yield entries;
+        pointers = next;
+      }
+    },
+    async put(entries) {
+      await mapInBatches(entries, async (entry) => {
+        const partition = partitionForKey(entry.key, partitionCount);
+        await ask(partition, putExpiring(name, partition, entry, entry.expiry));
+      });
+    },
+  };
+}
+
+function groupByExpiry(
+  views: readonly (EntryView | undefined)[],
+  now: number,
+  expiresByDefault: boolean,
+): EntriesByExpiry {
+  const [permanent, expiring]: [RawEntry[], ExpiringEntry[]] = [[], []];
+  for (const view of views) {
+    if (!view || view.endsAt <= now) continue;
+    const { key, value, expiry, updatedAt } = view;
+    const { ttlMillis, maxIdleMillis } = expiry;
+    if (ttlMillis === 0 && maxIdleMillis === 0 && !expiresByDefault) permanent.push({ key, value });
+    else {
+      const left = ttlMillis === 0 ? 0 : Math.max(1, updatedAt + ttlMillis - now);
+      expiring.push({ key, value, expiry: { ttlMillis: left, maxIdleMillis } });
+    }
+  }
+  const dispose = () => {
+    // The key and the value are views of the same response buffer.
+    for (const view of views) if (view) releaseMemory(view.value);
+  };
+  const expired = views.length - permanent.length - expiring.length;
+  return { permanent, expiring, expired, [Symbol.dispose]: dispose };
+}

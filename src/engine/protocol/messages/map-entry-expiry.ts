@@ -1,0 +1,127 @@
+/** The client protocol messages that read and write map entries together with their expiry settings. */
+
+import { MalformedError } from "../errors.ts";
+import { flag, headerBytes } from "../frames.ts";
+import type { Message } from "../message.ts";
+import { allBytesAt, bytesAt, intField, longField } from "../message-field-codec.ts";
+import type { RawEntry } from "../serialized-entries.ts";
+import type { IterationPointers } from "./maps.ts";
+
+/** The lifetime of a map entry, in milliseconds. 0 means unlimited. */
+export interface Expiry {
+  readonly ttlMillis: number;
+  /** How long the entry lives without being accessed. */
+  readonly maxIdleMillis: number;
+}
+
+/** An entry with the engine's timestamps, in milliseconds since the epoch on the member's clock. */
+export interface EntryView extends RawEntry {
+  readonly expiry: Expiry;
+  readonly updatedAt: number;
+  /** The expiration time, or Infinity if the entry never expires. */
+  readonly endsAt: number;
+}
+
+export interface KeyBatch {
+  readonly keys: readonly Buffer[];
+  /** Undefined if the whole partition has been read. */
+  readonly next: IterationPointers | undefined;
+}
+
+/**
+ * Fetches about `count` keys of a partition, starting at `pointers`. Keys of expired entries are included. Does not
+ * create a proxy.
+ */
+export function fetchKeys(
+  name: string,
+  partition: number,
+  pointers: IterationPointers,
+  count: number,
+): Message<KeyBatch> {
+  return {
+    type: 0x013700,
+    partition,
+    fixed: [intField(count)],
+    fields: [Buffer.from(name), pointers],
+    read(_, fields) {
+      // Copy the pointers, because a view would keep the whole response in memory.
+      const next = Buffer.from(bytesAt(fields, 0, 8));
+      const keys = allBytesAt(fields, 1);
+      return { keys, next: keys.length === 0 || next.readInt32LE(next.length - 8) < 0 ? undefined : next };
+    },
+  };
+}
+
+const threadId = longField(1n);
+/**
+ * Byte offsets within the ten 64-bit numbers that precede the key of an entry view. `live` is the time to live, and
+ * `idle` is the maximum idle time.
+ */
+const viewOffset = { endsAt: 16, updatedAt: 48, live: 64, idle: 72 } as const;
+
+/**
+ * Returns a function that builds the request for a single map entry. The response is undefined if the entry does not
+ * exist. The request does not count as an access and does not create a proxy.
+ */
+export function entryViews(name: string): (partition: number, key: Buffer) => Message<EntryView | undefined> {
+  const [fixed, map] = [[threadId], Buffer.from(name)];
+  return (partition, key) => ({ type: 0x011d00, partition, fixed, fields: [map, key], readFrames: parseEntryView });
+}
+
+const numbersBytes = 80;
+const notContent = flag.structBegin | flag.structEnd | flag.null;
+
+/**
+ * Parses an entry view, which is either null or a structure that starts with ten numbers (see `viewOffset`), the key
+ * and the value. The frames are read without copying, because this function runs once per entry.
+ * @throws MalformedError
+ */
+function parseEntryView(frames: Buffer): EntryView | undefined {
+  if (frames.length === 0 || (frames.readUInt16LE(4) & flag.null) !== 0) return undefined;
+  if ((frames.readUInt16LE(4) & flag.structBegin) === 0) throw invalidViewError();
+  const numbersAt = frames.readInt32LE(0);
+  const keyAt = endOfContent(frames, numbersAt, numbersBytes);
+  const valueAt = endOfContent(frames, keyAt, 0);
+  const end = endOfContent(frames, valueAt, 0);
+  const numbers = numbersAt + headerBytes;
+  return {
+    key: frames.subarray(keyAt + headerBytes, valueAt),
+    value: frames.subarray(valueAt + headerBytes, end),
+    expiry: {
+      ttlMillis: timeAt(frames, numbers + viewOffset.live),
+      maxIdleMillis: timeAt(frames, numbers + viewOffset.idle),
+    },
+    updatedAt: numberAt(frames, numbers + viewOffset.updatedAt),
+    endsAt: timeAt(frames, numbers + viewOffset.endsAt) || Number.POSITIVE_INFINITY,
+  };
+}
+
+function endOfContent(frames: Buffer, from: number, minBytes: number): number {
+  if (from >= frames.length || (frames.readUInt16LE(from + 4) & notContent) !== 0) throw invalidViewError();
+  const length = frames.readInt32LE(from);
+  if (length < headerBytes + minBytes) throw invalidViewError();
+  return from + length;
+}
+
+const invalidViewError = () => new MalformedError("expected an entry with timestamps, key and value");
+const numberAt = (bytes: Buffer, from: number) => bytes.readInt32LE(from + 4) * 2 ** 32 + bytes.readUInt32LE(from);
+
+/**
+ * Reads a time, and returns 0 for unlimited. The engine writes its maximum value for unlimited, and 0 or -1 if no time
+ * was set.
+ */
+function timeAt(bytes: Buffer, from: number): number {
+  const isLargest = bytes.readInt32LE(from + 4) === 0x7fff_ffff && bytes.readInt32LE(from) === -1;
+  return isLargest ? 0 : Math.max(0, numberAt(bytes, from));
+}
+
+/** Puts an entry with the given lifetime, regardless of the map's configuration. Does not create a proxy. */
+export function putExpiring(
+  name: string,
+  partition: number,
+  { key, value }: RawEntry,
+  { ttlMillis, maxIdleMillis }: Expiry,
+): Message<undefined> {
+  const fixed = [threadId, longField(BigInt(ttlMillis)), longField(BigInt(maxIdleMillis))];
+  return { type: 0x014700, partition, fixed, fields: [Buffer.from(name), key, value], read: () => undefined };
+}

@@ -1,0 +1,113 @@
+import { EngineError, MalformedError, NoAnswerError, withLocation } from "./errors.ts";
+import { MessageReader } from "./frames.ts";
+import type { ChannelRequest } from "./long-lived-member-connection.ts";
+import type { Message } from "./message.ts";
+import { authenticate, ping } from "./messages/cluster-and-jobs.ts";
+import { ProtocolSocket, type Receiver } from "./socket.ts";
+import { ListSplitter } from "./split-large-list-response.ts";
+
+export interface ListRequest extends ChannelRequest {
+  /** A request whose response is a single list. */
+  readonly message: Message<unknown>;
+  readonly batchBytes: number;
+  /** The number of consecutive elements that form one entry: 2 for a key and its value. */
+  readonly elementsPerEntry: 1 | 2;
+}
+
+/** Reading from the member pauses while this many lists are waiting to be consumed. */
+const maxQueuedLists = 2;
+const readBytes = 256 * 1024;
+/** The size limit for the authentication response. */
+const authenticationBytes = 1024 * 1024;
+
+/**
+ * Streams a response that consists of one list, which may not fit in memory, by yielding it as several short lists. The
+ * request uses a connection of its own. Backpressure makes the member wait while the caller processes a short list.
+ * @throws NoAnswerError, MalformedError or EngineError, each naming the member
+ */
+export async function* streamList(request: ListRequest): AsyncGenerator<Buffer, void, void> {
+  const { address, clusterName, limits, signal, message } = request;
+  const connection = new ProtocolSocket(
+    address,
+    new MessageReader(authenticationBytes),
+    Buffer.allocUnsafeSlow(readBytes),
+  );
+  const onAbort = () => connection.fail(new NoAnswerError("cancelled by the caller"));
+  signal.addEventListener("abort", onAbort, { once: true });
+  const lists = new ListQueue(
+    new ListSplitter(message, { ...limits, batchBytes: request.batchBytes }, request.elementsPerEntry),
+  );
+  connection.socket.setTimeout(limits.idleMillis, () => {
+    if (lists.hasCapacity) connection.fail(new NoAnswerError(`no data received for ${limits.idleMillis} ms`));
+  });
+  let pings: NodeJS.Timeout | undefined;
+  try {
+    if (signal.aborted) onAbort();
+    await connection.connected();
+    await connection.request(authenticate(clusterName));
+    connection.requestLast(message, lists);
+    for (;;) {
+      const list = await lists.next();
+      if (!list) return;
+      if (lists.hasCapacity) connection.socket.resume();
+      // The engine closes the connection of a client that is silent for five minutes, even while the client is still
+      // reading.
+      pings ??= setInterval(() => connection.request(ping).catch(() => {}), limits.idleMillis / 2).unref();
+      yield list;
+    }
+  } catch (error) {
+    throw withLocation(`member ${address.host}:${address.port}`, error);
+  } finally {
+    clearInterval(pings);
+    signal.removeEventListener("abort", onAbort);
+    connection.fail(new NoAnswerError("the connection was closed by the client"));
+  }
+}
+
+/** A bounded queue of lists between the socket and the consumer. */
+class ListQueue implements Receiver {
+  readonly #response: ListSplitter;
+  readonly #waiting: Buffer[] = [];
+  #failure: Error | undefined;
+  #wake: (() => void) | undefined;
+
+  constructor(parser: ListSplitter) {
+    this.#response = parser;
+  }
+
+  get hasCapacity(): boolean {
+    return this.#waiting.length < maxQueuedLists;
+  }
+
+  push(chunk: Buffer): boolean {
+    try {
+      this.#waiting.push(...this.#response.push(chunk));
+    } catch (error) {
+      const isKnown = error instanceof EngineError || error instanceof MalformedError;
+      this.fail(isKnown ? error : new MalformedError("the response cannot be read"));
+    }
+    this.#wake?.();
+    return this.hasCapacity;
+  }
+
+  fail(error: Error): void {
+    this.#failure ??= error;
+    this.#wake?.();
+  }
+
+  /**
+   * @returns the next list, or undefined after the last one
+   * @throws the error that ended the response early
+   */
+  async next(): Promise<Buffer | undefined> {
+    for (;;) {
+      const list = this.#waiting.shift();
+      if (list) return list;
+      if (this.#response.isComplete) return undefined;
+      if (this.#failure) throw this.#failure;
+      await new Promise<void>((resolve) => {
+        this.#wake = resolve;
+      });
+    }
+  }
+}

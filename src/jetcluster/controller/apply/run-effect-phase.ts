@@ -1,0 +1,87 @@
+/**
+ * The phase of a reconcile that executes the effect, which is the one action that the planner chose, and records its
+ * outcome.
+ */
+import { childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { AlreadyExistsError } from "../../../kube/errors.ts";
+import { resources } from "../../../kube/resource-types.ts";
+import { archiveJob } from "../../core/desired/archive/archive-job.ts";
+import { observedLedger } from "../../core/model/observed-ledger.ts";
+import { effectTarget } from "../../core/plan/step/block-on-rejected-writes.ts";
+import type { Step } from "../../core/plan/step/step.ts";
+import { eventForEffect } from "../../core/status/events-for-effects.ts";
+import { beginWrites, type ReconcileContext, type ReconcilerDependencies } from "../reconcile-context.ts";
+import { buildDesiredContext } from "./collect-desired-state-inputs.ts";
+import { type ExecutionResult, execute, StaleObservationError } from "./execute.ts";
+
+/**
+ * Executes the step's effect, if any, and records the outcome.
+ * @returns true if something was done or the cluster must be observed again right away.
+ */
+export async function attemptEffect(
+  deps: ReconcilerDependencies,
+  reconcile: ReconcileContext,
+  step: Step,
+): Promise<boolean> {
+  const writes = beginWrites(reconcile, "effect");
+  if (step.kind !== "effect") return writes.end();
+  const { state, observation } = reconcile;
+  const { metadata } = observation.cluster;
+  const target = { object: effectTarget(step.effect, metadata.name), effect: step.effect.kind };
+  try {
+    const executed = await writes.attempt(target, () => executeAndInvalidate(deps, reconcile, step));
+    if (!executed) return writes.end();
+    writes.end();
+    if (executed.written) state.expectations.expect(executed.written);
+    if (executed.deleted) state.expectations.expectGone(executed.deleted);
+  } catch (error) {
+    if (error instanceof StaleObservationError) return true;
+    if (!(error instanceof AlreadyExistsError)) throw error;
+    // The existing object lacks the operator's label, or it would be in the cache.
+    const taken =
+      step.effect.kind === "CreateArchiveJob"
+        ? `${resources.jobs.kind}/${childNames(metadata.name).archiveJob}`
+        : `${resources.statefulSets.kind}/${metadata.name}`;
+    state.nameConflicts = [...new Set([...state.nameConflicts, taken])];
+    return true;
+  }
+  reconcile.log.effectExecuted(step.effect.kind, step.message);
+  const event = eventForEffect(step, observedLedger(observation));
+  if (event) deps.events.record({ ...event, involved: observation.cluster, message: toSentence(step.message) });
+  return true;
+}
+
+async function executeAndInvalidate(
+  deps: ReconcilerDependencies,
+  reconcile: ReconcileContext,
+  step: Extract<Step, { kind: "effect" }>,
+): Promise<ExecutionResult> {
+  try {
+    return await executeEffect(deps, reconcile, step);
+  } finally {
+    // Invalidate after a failure too, because an abandoned command may still take effect.
+    deps.observer.invalidate(reconcile.state);
+  }
+}
+
+function executeEffect(
+  deps: ReconcilerDependencies,
+  reconcile: ReconcileContext,
+  step: Extract<Step, { kind: "effect" }>,
+): Promise<ExecutionResult> {
+  const { observation, signal } = reconcile;
+  const context = buildDesiredContext(deps.settings, reconcile.observation, step);
+  return execute(step.effect, step.preconditions, {
+    client: deps.client,
+    engine: deps.engine,
+    observeAgain: () => deps.observer.rereadCaches(reconcile.state, observation),
+    newArchiveJob: (task) => archiveJob(context, task),
+    newStatefulSet: (replicas, ledger) => deps.children.newStatefulSet(context, replicas, ledger),
+    writeTemplateChildren: () => deps.children.writeTemplateChildren(context, signal),
+    signal,
+  });
+}
+
+function toSentence(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+}

@@ -1,0 +1,48 @@
+/** The phase of a reconcile that writes the status and emits the events for its changes. */
+
+import { jetClusterResource } from "../../../api/jetcluster/group-version-resource.ts";
+import type { JetCluster, JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
+import { statusFieldManager } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { sameJson } from "../../../lib/same-json.ts";
+import { writeStatus } from "../../../runtime/status-writer.ts";
+import { eventsForStatusChange } from "../../core/status/events-for-status-changes.ts";
+import { beginWrites, type ReconcileContext, type ReconcilerDependencies } from "../reconcile-context.ts";
+
+/** @returns the status that the API server has afterward. */
+export async function publishStatus(
+  deps: ReconcilerDependencies,
+  reconcile: ReconcileContext,
+  status: JetClusterStatus,
+): Promise<ReconcileContext["publishedStatus"]> {
+  const { cluster } = reconcile.observation;
+  if (sameJson(reconcile.publishedStatus, status)) return reconcile.publishedStatus;
+  const written = await writeStatus(cluster, status, {
+    client: deps.client,
+    resource: jetClusterResource,
+    fieldManager: statusFieldManager,
+    cache: reconcile.state.statusCache,
+    writes: beginWrites(reconcile, "status"),
+    signal: reconcile.signal,
+  });
+  if (!written) return reconcile.publishedStatus;
+  reconcile.state.expectations.expect(written);
+  for (const change of eventsForStatusChange(cluster.status, status))
+    deps.events.record({ involved: cluster, ...change });
+  recordIncompleteSnapshotEvent(deps, cluster, status);
+  return written.status;
+}
+
+/**
+ * Emits a Warning event when a snapshot becomes incomplete. The missing entries are lost permanently when the job next
+ * restarts, so the events must keep a record of it.
+ */
+function recordIncompleteSnapshotEvent(
+  { events }: ReconcilerDependencies,
+  cluster: JetCluster,
+  status: JetClusterStatus,
+): void {
+  const findJobsHealthy = (of?: JetClusterStatus) => of?.conditions?.find(({ type }) => type === "JobsHealthy");
+  const now = findJobsHealthy(status);
+  if (now?.reason !== "SnapshotIncomplete" || findJobsHealthy(cluster.status)?.reason === now.reason) return;
+  events.record({ involved: cluster, type: "Warning", reason: now.reason, message: now.message });
+}

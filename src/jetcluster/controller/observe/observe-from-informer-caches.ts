@@ -1,0 +1,121 @@
+/**
+ * Builds the part of the observation (the planner's input) that needs no network request. It is read from the informer
+ * caches and from the controller's in-memory state of the cluster.
+ */
+import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
+import { childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { RejectedWrite } from "../../../runtime/rejected-write-backoff.ts";
+import type { Millis } from "../../core/model/millis.ts";
+import type { Observation, RejectedRequest, StatefulSetFacts } from "../../core/model/observation.ts";
+import { serviceFamilies } from "../../core/model/pods/ip-families.ts";
+import {
+  budgetFacts,
+  claimFacts,
+  podFacts,
+  statefulSetFacts,
+} from "../../core/model/pods/kubernetes-objects-to-facts.ts";
+import { memberServiceFacts } from "../../core/model/pods/pod-zone-and-public-address.ts";
+import { type Engine, engineCapabilities, newestVersion } from "../../core/model/spec/engine-capabilities.ts";
+import type { Caches } from "../informer-caches.ts";
+import type { PerClusterState } from "../per-cluster-state.ts";
+import { type ComputeHashes, cachedHashes } from "./desired-hashes-cache.ts";
+import { findClusterPods, findDataPvcs, findOwnedStatefulSet } from "./find-cluster-objects.ts";
+import { archiveFacts } from "./read-archive-pvc-and-jobs.ts";
+
+export type CachedObservation = Omit<
+  Observation,
+  | "members"
+  | "jobs"
+  | "sides"
+  | "namespaceTerminating"
+  | "warningEvents"
+  | "claimsAwaitingPod"
+  | "archiveProgress"
+  | "stateSize"
+>;
+
+export interface CacheReaderDependencies {
+  readonly caches: Caches;
+  /** True if the operator has no image configured for saving and restoring archives. */
+  readonly withoutArchiveImage?: boolean;
+  readonly hashes: ComputeHashes;
+  readonly now: () => number;
+  /** Returns monotonic time in milliseconds, which changes to the system clock do not affect. */
+  readonly elapsed: () => number;
+}
+
+export function readCaches(
+  deps: CacheReaderDependencies,
+  state: PerClusterState,
+  cluster: JetCluster,
+): CachedObservation {
+  const { caches } = deps;
+  const { namespace, name, uid } = cluster.metadata;
+  const names = childNames(name);
+  const found = findOwnedStatefulSet(caches, cluster);
+  const statefulSet = found && parseStatefulSet(found);
+  const engine = resolveDesiredEngine(cluster, statefulSet);
+  const now = deps.now();
+  const { own, earlier } = findClusterPods(caches, cluster);
+  return {
+    now,
+    cluster,
+    deletionSeenAt: deletionSeenAt(state, cluster, now, deps.elapsed),
+    engine,
+    statefulSet,
+    pods: podFacts(cluster, own),
+    earlierPods: found ? podFacts(cluster, earlier) : [],
+    budget: budgetFacts(caches.podDisruptionBudgets.get(namespace, names.podDisruptionBudget)),
+    serviceFamilies: serviceFamilies(caches.services.get(namespace, names.clientService)),
+    claims: claimFacts(cluster, findDataPvcs(caches, cluster)),
+    placement: { services: memberServiceFacts(name, caches.services.ownedBy(uid)) },
+    archive: archiveFacts(caches, cluster, deps.withoutArchiveImage),
+    nameConflicts: state.nameConflicts,
+    rejectedRequests: rejectionFacts(state.rejectedWrites.current()),
+    ...cachedHashes(state, deps.hashes, { cluster, engine, files: caches.configMaps.get(namespace, names.config) }),
+  };
+}
+
+export function rejectionFacts(rejections: readonly RejectedWrite[]): RejectedRequest[] {
+  return rejections.map(({ message, ...target }) => ({ ...target, message }));
+}
+
+/**
+ * Returns the engine that the spec requests. An omitted version is resolved once and then read from the ledger, or from
+ * status if the ledger is gone.
+ */
+function resolveDesiredEngine({ spec, status }: JetCluster, statefulSet: StatefulSetFacts | undefined): Engine {
+  const ledgerEngineVersion = statefulSet?.ledger.kind === "ledger" ? statefulSet.ledger.ledger.version : undefined;
+  return engineCapabilities(
+    spec.version ?? ledgerEngineVersion ?? status?.version ?? newestVersion,
+    desiredEdition(spec),
+  );
+}
+
+const desiredEdition = (spec: JetCluster["spec"]) => (spec.licenseKeySecretRef ? "Enterprise" : "OpenSource");
+
+const parsedStatefulSets = new WeakMap<object, StatefulSetFacts>();
+
+/**
+ * Parses and validates the ledger only once per StatefulSet object. This is safe because the cache never mutates an
+ * object.
+ */
+function parseStatefulSet(object: Parameters<typeof statefulSetFacts>[0]): StatefulSetFacts {
+  const facts = parsedStatefulSets.get(object) ?? statefulSetFacts(object);
+  parsedStatefulSets.set(object, facts);
+  return facts;
+}
+
+/**
+ * Returns when this process first saw that the JetCluster is being deleted. The time before that does not count toward
+ * the deletion timeout, because the cluster was not being stopped then. Monotonic time is used, so that a clock that
+ * jumps forward or a machine that was suspended does not expire the timeout before anything is saved.
+ * @param elapsed returns monotonic time in milliseconds.
+ */
+function deletionSeenAt(state: PerClusterState, { metadata }: JetCluster, now: Millis, elapsed: () => number) {
+  const { uid, deletionTimestamp } = metadata;
+  if (deletionTimestamp === undefined) return undefined;
+  if (state.deletionSeen?.uid === uid) return now - (elapsed() - state.deletionSeen.at);
+  state.deletionSeen = { uid, at: elapsed() };
+  return now;
+}

@@ -1,0 +1,275 @@
+/**
+ * Queries each member over REST for its health and its view, which is the list of members that it sees. A full query
+ * reads the health, the view and, from version 5.2, the ready endpoint.
+ */
+
+import type {
+  MemberAddress,
+  MemberHealth,
+  MemberView,
+  PooledRestClient,
+  ReadOnlyRestClient,
+} from "../../../engine/rest/client.ts";
+import { memberIp } from "../../core/model/membership/group-members-by-view.ts";
+import type { MemberFacts, PodFacts } from "../../core/model/observation.ts";
+
+/** How long a response is reused, so that back-to-back reconciles do not query a member twice. */
+const responseTtlMillis = 1_000;
+/**
+ * When a health poll times out, the reconcile it triggers reuses that result for this long instead of timing out again.
+ * The reconcile may have to wait in the queue first.
+ */
+const timeoutReuseMillis = 10_000;
+/** How often the full membership view is read from a member whose health response does not change. */
+const fullQueryIntervalMillis = 60_000;
+
+/**
+ * The connect timeout for a member that did not respond last time. Every reconcile waits for it, and a lost node hosts
+ * members of many clusters, so a long timeout would delay the other clusters by minutes. It allows for the kernel's
+ * second connection attempt after one second.
+ */
+const unresponsiveConnectMillis = 1_200;
+
+/**
+ * The response timeout, equal to that of the Kubernetes readiness probe. Status keeps its previous content until every
+ * member has responded or timed out, so a frozen member is reported as present and safe for this long.
+ */
+const responseTimeoutMillis = 5_000;
+const healthPollTimeouts = { totalMillis: responseTimeoutMillis };
+
+export interface MemberSource {
+  /** Returns the current state of each pod's member. Members are queried in parallel, each with its own deadline. */
+  observe(
+    state: MemberState,
+    pods: readonly PodFacts[],
+    options: MemberQueryOptions,
+    signal: AbortSignal,
+  ): Promise<MemberFacts[]>;
+  /**
+   * Polls only the health of the members that were in steady state when last observed.
+   * @returns false if anything has changed.
+   */
+  isUnchanged(state: MemberState, signal: AbortSignal): Promise<boolean>;
+  /** Discards all cached responses of a cluster. */
+  invalidate(state: MemberState): void;
+}
+
+export interface MemberState {
+  /** The last response of each member, by pod UID. */
+  memberResponses?: Map<string, CachedResponse> | undefined;
+}
+
+interface MemberQueryOptions {
+  readonly port: number;
+  /** Whether the engine has a ready endpoint that reports if a member has joined (5.2 and newer). */
+  readonly readyEndpoint: boolean;
+  /**
+   * Forces a full query of every member. A member that was replaced between two polls reports the same health as its
+   * predecessor. When it matters how long a view has been stable, that must not be mistaken for the same view.
+   */
+  readonly forceFullQuery: boolean;
+  /**
+   * Leaves no connection open, because the Job that saves the cluster's state counts connections and would mistake the
+   * operator's connection for a client's.
+   */
+  readonly closeConnections?: boolean;
+}
+
+interface CachedResponse {
+  readonly address: MemberAddress;
+  readonly at: number;
+  /** The time of the last full query. */
+  readonly fullAt: number;
+  /**
+   * The container's start time. A restarted container in the same pod is a new member, but may report the same health.
+   */
+  readonly startedAt: number | undefined;
+  /**
+   * Whether the member is in steady state, so that this response can be reused. A member in transition gets a full
+   * query every time.
+   */
+  readonly isSteady: boolean;
+  readonly health: MemberHealth | undefined;
+  readonly facts: MemberFacts;
+  /** True if a health poll between reconciles got no response and no reconcile has reported that yet. */
+  readonly timeoutUnreported?: boolean;
+}
+
+/**
+ * Queries members over REST and caches their last responses. In steady state, one small health request per member shows
+ * that nothing has changed. A full query follows if the health changes or a minute has passed.
+ */
+export function createMemberSource(
+  unpooledRest: ReadOnlyRestClient,
+  now: () => number,
+  pooledRest?: PooledRestClient,
+): MemberSource {
+  return {
+    async observe(state, pods, options, signal) {
+      const before = state.memberResponses ?? new Map<string, CachedResponse>();
+      const reachable = pods.filter((pod) => pod.address !== undefined);
+      const rest = options.closeConnections ? unpooledRest : (pooledRest ?? unpooledRest);
+      if (options.closeConnections)
+        for (const { address = "" } of reachable) pooledRest?.closeConnection({ host: address, port: options.port });
+      const queryAll = (last: (pod: PodFacts) => CachedResponse | undefined) =>
+        Promise.all(
+          reachable.map(
+            async (pod) => [pod.uid, await queryMember(rest, now, pod, last(pod), options, signal)] as const,
+          ),
+        );
+      const cachedResponseFor = (pod: PodFacts) => {
+        const last = before.get(pod.uid);
+        return last?.startedAt === pod.startedAt ? last : undefined;
+      };
+      let after = new Map(await queryAll(cachedResponseFor));
+      // A cached view may predate a change that other members already report. In that case, run a full query of every
+      // member.
+      if (!viewsAgree(after) && [...after.values()].some((found) => found.fullAt < found.at)) {
+        const first = after;
+        // Reuse a timeout that has just occurred, so that status does not wait for the same member twice.
+        const reuseTimeout = ({ uid }: PodFacts) => {
+          const found = first.get(uid);
+          return found?.facts.known === false ? { ...found, at: now() } : undefined;
+        };
+        after = new Map(await queryAll(reuseTimeout));
+      }
+      state.memberResponses = after;
+      return [...after.values()].map((found) => found.facts);
+    },
+    async isUnchanged(state, signal) {
+      const before = state.memberResponses ?? new Map<string, CachedResponse>();
+      const all = Array.from(before.values());
+      const responses = await Promise.all(
+        all.map((last) =>
+          last.isSteady ? (pooledRest ?? unpooledRest).health(last.address, signal, healthPollTimeouts) : undefined,
+        ),
+      );
+      const same = all.map((last, index) => {
+        const health = responses[index];
+        if (!health) return false;
+        if (health.known) return last.health !== undefined && isSameHealth(last.health, health.value);
+        before.set(last.facts.podUid, {
+          ...last,
+          ...unresponsiveEntry(now(), last.facts, health.reason),
+          timeoutUnreported: true,
+        });
+        return false;
+      });
+      return !same.includes(false);
+    },
+    invalidate(state) {
+      state.memberResponses = undefined;
+    },
+  };
+}
+
+/** Returns whether all members that responded see the same members. */
+function viewsAgree(cache: ReadonlyMap<string, CachedResponse>): boolean {
+  const views = [...cache.values()].flatMap(({ facts }) =>
+    facts.known ? [facts.view.map((member) => member.uuid).join(" ")] : [],
+  );
+  return new Set(views).size <= 1;
+}
+
+async function queryMember(
+  rest: ReadOnlyRestClient,
+  now: () => number,
+  pod: PodFacts,
+  last: CachedResponse | undefined,
+  options: MemberQueryOptions,
+  signal: AbortSignal,
+): Promise<CachedResponse> {
+  const at = now();
+  if (last?.timeoutUnreported && at - last.at < timeoutReuseMillis)
+    return { ...last, at, fullAt: at, timeoutUnreported: false };
+  if (last && at - last.at < responseTtlMillis) return last;
+  const address: MemberAddress = { host: pod.address ?? "", port: options.port };
+  const wasUnresponsive = last?.facts.known === false;
+  const timeouts = {
+    totalMillis: responseTimeoutMillis,
+    ...(wasUnresponsive && { connectMillis: unresponsiveConnectMillis }),
+  };
+  const health = await rest.health(address, signal, timeouts);
+  const podIdentity = { pod: pod.name, podUid: pod.uid };
+  const noResponse = (reason: string): CachedResponse => ({
+    address,
+    startedAt: pod.startedAt,
+    ...unresponsiveEntry(at, podIdentity, reason),
+  });
+  if (!health.known) return noResponse(health.reason);
+  if (
+    !options.forceFullQuery &&
+    last?.isSteady &&
+    last.health &&
+    isSameHealth(last.health, health.value) &&
+    at - last.fullAt < fullQueryIntervalMillis
+  ) {
+    return { ...last, at };
+  }
+  const [view, ready] = await Promise.all([
+    rest.view(address, signal),
+    options.readyEndpoint ? rest.ready(address, signal) : undefined,
+  ]);
+  if (!view.known) return noResponse(view.reason);
+  if (ready && !ready.known) return noResponse(ready.reason);
+  // A member reports itself as safe before it joins. The first health response may predate the join, so read it again.
+  const justJoined = ready?.value === true && !(last?.facts.known && last.facts.reportsJoined);
+  const newest = justJoined ? await rest.health(address, signal) : health;
+  if (!newest.known) return noResponse(newest.reason);
+  const facts = buildMemberFacts(pod, newest.value, view.value, ready?.value);
+  const isSteady = facts.known && facts.safe && facts.migrations === 0 && facts.reportsJoined !== false;
+  return { address, at, fullAt: at, startedAt: pod.startedAt, isSteady, health: newest.value, facts };
+}
+
+type PodIdentity = Pick<MemberFacts, "pod" | "podUid">;
+
+function unresponsiveEntry(
+  at: number,
+  { pod, podUid }: PodIdentity,
+  reason: string,
+): Omit<CachedResponse, "address" | "startedAt"> {
+  return { at, fullAt: at, isSteady: false, health: undefined, facts: { pod, podUid, known: false, reason } };
+}
+
+function buildMemberFacts(
+  pod: PodFacts,
+  health: MemberHealth,
+  view: MemberView,
+  ready: boolean | undefined,
+): MemberFacts {
+  const self = view.members.find((member) => member.local);
+  if (!self) return unknownMemberFacts(pod, "Malformed: no local member in its own view");
+  // Later requests and commands go to this address, and they must not reach another cluster's members.
+  if (memberIp(self.address) !== pod.address) {
+    return unknownMemberFacts(
+      pod,
+      `Refused: the member reports the address ${memberIp(self.address)}, but its pod has ${pod.address}`,
+    );
+  }
+  return {
+    pod: pod.name,
+    podUid: pod.uid,
+    known: true,
+    uuid: self.uuid,
+    view: view.members.map(({ uuid, address }) => ({ uuid, address })),
+    reportsJoined: ready,
+    nodeState: health.nodeState,
+    clusterState: health.clusterState,
+    safe: health.clusterSafe,
+    migrations: health.migrationQueueSize,
+  };
+}
+
+function unknownMemberFacts(pod: PodFacts, reason: string): MemberFacts {
+  return { pod: pod.name, podUid: pod.uid, known: false, reason };
+}
+
+function isSameHealth(a: MemberHealth, b: MemberHealth): boolean {
+  return (
+    a.nodeState === b.nodeState &&
+    a.clusterState === b.clusterState &&
+    a.clusterSafe === b.clusterSafe &&
+    a.clusterSize === b.clusterSize &&
+    a.migrationQueueSize === b.migrationQueueSize
+  );
+}

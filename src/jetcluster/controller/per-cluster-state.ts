@@ -1,0 +1,121 @@
+/**
+ * Everything that the controller keeps in memory about a cluster between reconciles. It is all in one object, so that
+ * deleting the object releases all of it. Nothing here must survive a restart; such facts belong in the ledger.
+ *
+ * The state belongs to a namespace and name. If a JetCluster is recreated before a reconcile has seen it absent, the
+ * new one gets the same state object. Fields that it must not inherit therefore record the UID that they apply to.
+ */
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { createExpectations, type ExpectationCache, type Expectations } from "../../kube/cache/expectations.ts";
+import type { KubeObject } from "../../kube/resource-types.ts";
+import { createRejectedWrites, type RejectedWrite, type RejectedWrites } from "../../runtime/rejected-write-backoff.ts";
+import { createStatusCache, type StatusCache } from "../../runtime/status-writer.ts";
+import type { HashState } from "./observe/desired-hashes-cache.ts";
+import type { JobState } from "./observe/list-and-cache-jet-jobs.ts";
+import type { StateSizeRequest, StateSizeState } from "./observe/measure-state-size.ts";
+import type { ProgressState } from "./observe/poll-archive-job-progress.ts";
+import type { MemberState } from "./observe/query-member-health-and-views.ts";
+import type { WarningEventState } from "./observe/read-warning-events.ts";
+import type { StatusDebounceState } from "./status-debounce.ts";
+
+/** The in-memory state of one cluster. Each interface that it extends is declared by the only module that uses it. */
+export interface PerClusterState
+  extends MemberState,
+    JobState,
+    StateSizeState,
+    ProgressState,
+    WarningEventState,
+    HashState,
+    StatusDebounceState {
+  readonly expectations: Expectations;
+  readonly statusCache: StatusCache<JetCluster>;
+  /** The rejected API server writes and engine commands. They are part of the next observation. */
+  readonly rejectedWrites: RejectedWrites;
+  /**
+   * The child names that the last reconcile found in use by foreign objects, as `Kind/name`. They are part of the next
+   * observation, where they block the planner.
+   */
+  nameConflicts: readonly string[];
+  /**
+   * Whether this process has attempted the cluster's writes. Rejections are discovered only by trying, so until then
+   * status keeps what the previous process found.
+   */
+  hasAttemptedWrites?: boolean;
+  /**
+   * Whether the last reconcile listed jobs. If it did not, health polls do not list them either, because the address of
+   * a stopped member may belong to another pod by now.
+   */
+  hasListedJobs?: boolean;
+  /** The job state of each minority side of a split, because each side is queried separately. */
+  splitSides?: JobState[];
+  /** The last reconcile's request to measure the size of the cluster's data. Health polls repeat this request. */
+  stateSizeRequest?: StateSizeRequest;
+  /** When this process first saw the deletion timestamp, in monotonic milliseconds. */
+  deletionSeen?: { readonly uid: string; readonly at: number };
+  /** When the next resync is due, in monotonic milliseconds. It is set only while the cluster is idle. */
+  resyncDueAt?: number | undefined;
+  runningPoll?: Promise<void> | undefined;
+}
+
+export interface ClusterStates {
+  /** Returns the cluster's state and creates it if necessary. */
+  get(key: string): PerClusterState;
+  find(key: string): PerClusterState | undefined;
+  all(): PerClusterState[];
+  /** Discards the cluster's state and aborts its background work. */
+  delete(key: string): void;
+  /** Deletes every cluster's state. */
+  clear(): void;
+}
+
+export interface ClusterStateOptions {
+  /** Returns the informer cache for the kind of a written object. */
+  readonly cacheFor: (written: KubeObject) => ExpectationCache;
+  readonly onRejected: (key: string, rejection: RejectedWrite) => void;
+  /** Returns monotonic time in milliseconds. */
+  readonly elapsed: () => number;
+}
+
+export function createClusterStates(options: ClusterStateOptions): ClusterStates {
+  const entries = new Map<string, { readonly state: PerClusterState; readonly lifetime: AbortController }>();
+  const create = (key: string) => {
+    const lifetime = new AbortController();
+    const state = newState(key, lifetime.signal, options);
+    entries.set(key, { state, lifetime });
+    return state;
+  };
+  const remove = (key: string) => {
+    entries.get(key)?.lifetime.abort();
+    entries.delete(key);
+  };
+  return {
+    get: (key) => entries.get(key)?.state ?? create(key),
+    find: (key) => entries.get(key)?.state,
+    all: () => Array.from(entries.values(), ({ state }) => state),
+    delete: remove,
+    clear() {
+      for (const key of entries.keys()) remove(key);
+    },
+  };
+}
+
+function newState(key: string, lifetime: AbortSignal, options: ClusterStateOptions): PerClusterState {
+  return {
+    key,
+    lifetime,
+    expectations: createExpectations(options.cacheFor),
+    statusCache: createStatusCache(),
+    rejectedWrites: createRejectedWrites((rejection) => options.onRejected(key, rejection), options.elapsed),
+    nameConflicts: [],
+  };
+}
+
+/**
+ * Returns the job state of one minority side of a split cluster. It shares the cluster's key and lifetime, so its
+ * background work triggers reconciles of the cluster and is aborted together with the cluster's own work.
+ */
+export function splitSideState(state: PerClusterState, index: number): JobState {
+  state.splitSides ??= [];
+  state.splitSides[index] ??= { key: state.key, lifetime: state.lifetime };
+  return state.splitSides[index];
+}

@@ -1,0 +1,77 @@
+/** Connects the JetCluster controller to the manager, the real engine clients and the system clock. */
+import type { Config } from "../../config.ts";
+import { createEngineJobs, createPooledJobsClient } from "../../engine/jobs/client.ts";
+import { createMapStatsSource } from "../../engine/metrics/read-map-and-object-stats.ts";
+import { createEngineRest, createPooledRestClient } from "../../engine/rest/client.ts";
+import { systemClock } from "../../kube/clock.ts";
+import type { Controller } from "../../kube/queue/reconcile-workers.ts";
+import { backgroundPriority } from "../../kube/queue/workqueue.ts";
+import type { ControllerContext, ControllerDefinition, ManagedController } from "../../runtime/manager.ts";
+import type { OperatorSettings } from "../core/desired/desired-state-inputs.ts";
+import { createClusterMetrics } from "../metrics/cluster-metrics.ts";
+import { clusterFacts } from "../metrics/metric-values-from-status.ts";
+import { createJetClusterController, type JetClusterController } from "./controller.ts";
+import { allCaches, createCaches } from "./informer-caches.ts";
+import { enqueueOptions } from "./predicates.ts";
+import type { ReconcilerDependencies } from "./reconcile-context.ts";
+
+export const jetClusterController: ControllerDefinition = { name: "jetcluster", startup: "Required", create };
+
+function create(context: ControllerContext): ManagedController {
+  const { client, events, isLeader, logger } = context;
+  const enqueue: Controller["enqueue"] = (key, options) => queue.enqueue(key, options);
+  const caches = createCaches({
+    informers: context.informers,
+    classifyEvent: (change) => controller.classifyEvent(change),
+    onChange(key, { initial, urgency }) {
+      if (urgency !== "Never") enqueue(key, initial ? { priority: backgroundPriority } : enqueueOptions[urgency]);
+    },
+  });
+  const controller: JetClusterController = createJetClusterController({
+    client,
+    caches,
+    events,
+    isLeader,
+    logger,
+    enqueue,
+    engine: {
+      rest: createEngineRest(),
+      pooledRest: createPooledRestClient(),
+      jobs: createEngineJobs(),
+      pooledJobs: createPooledJobsClient(),
+      mapStats: createMapStatsSource(),
+    },
+    settings: settingsFrom(context.config),
+    now: Date.now,
+    clock: systemClock,
+    onObserved: metricsRecorder(context),
+    onPollError: (key, error) => logger.error("health poll failed; reconciling", { key, error }),
+  });
+  const queue = context.createQueue(controller.reconcile);
+  return {
+    informers: allCaches(caches),
+    async run(signal) {
+      await Promise.all([queue.run(signal), controller.poller.run(signal)]);
+      controller.stop();
+    },
+  };
+}
+
+function metricsRecorder({ registry }: ControllerContext): ReconcilerDependencies["onObserved"] {
+  const metrics = createClusterMetrics(registry, Date.now);
+  return (key, seen) => {
+    const [namespace = "", name = ""] = key.split("/");
+    if (seen) metrics.record(clusterFacts(seen.observation.cluster, seen.status));
+    else metrics.forget(namespace, name);
+  };
+}
+
+function settingsFrom(config: Config): OperatorSettings {
+  return {
+    operator: { namespace: config.pod.namespace, podLabels: config.pod.labels },
+    metricsClients: config.metricsClients,
+    images: config.engineImages,
+    archiveImage: config.archiveImage,
+    archiveImagePullPolicy: config.archiveImagePullPolicy,
+  };
+}

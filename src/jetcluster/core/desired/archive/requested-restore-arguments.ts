@@ -1,0 +1,34 @@
+/** Builds the archive program's arguments for a backup that the user has asked to restore. */
+
+import { archiveContainerName } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { currentRestoreRequest, type RestoreRequest } from "../../model/archive/restore-request-annotation.ts";
+import type { DesiredContext } from "../desired-state-inputs.ts";
+import { type ArchiveStep, backupDirectory } from "./archive-pod.ts";
+import { storageArguments } from "./s3-arguments-and-mounts.ts";
+
+/**
+ * Returns the argument that protects the requested backup from being deleted as too old, until the ledger refers to it.
+ * Without it, stopping the cluster before the restore could delete that backup.
+ */
+export function pinArguments({ cluster }: DesiredContext): string[] {
+  const request = currentRestoreRequest(cluster.metadata);
+  return request ? [`--pinned=${request.nonce}`] : [];
+}
+
+/**
+ * Returns the step that downloads and verifies the requested backup, or undefined if the backup is read from the
+ * volume.
+ */
+export function downloadStep(context: DesiredContext, request: RestoreRequest): ArchiveStep | undefined {
+  const { metadata, spec } = context.cluster;
+  const storage = spec.backup?.to?.s3;
+  if (request.source !== "bucket" || !storage) return undefined;
+  const args = [
+    "download",
+    ...storageArguments(context, storage, "spec.backup.to.s3"),
+    `--directory=${backupDirectory}`,
+    `--owner=${metadata.namespace}/${metadata.name}`,
+    `--name=${request.number}-${request.nonce}`,
+  ];
+  return { name: archiveContainerName, args, storage };
+}

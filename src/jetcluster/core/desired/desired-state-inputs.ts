@@ -1,0 +1,93 @@
+import type { V1NetworkPolicyPeer } from "@kubernetes/client-node";
+import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
+import type { MapStores } from "../../../api/jetcluster/maps/detect-map-stores.ts";
+import { usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
+import type { IpFamily } from "../../../api/jetcluster/spec/network.ts";
+import type { DeclaredNames } from "../../../hazelcast/data-structure-config.ts";
+import type { Engine } from "../model/spec/engine-capabilities.ts";
+
+/** All inputs from which the child objects of a cluster are built. Equal contexts produce byte-identical objects. */
+export interface DesiredContext {
+  readonly cluster: JetCluster;
+  /** The engine's version and capabilities. If `spec.version` is absent, the version comes from the ledger. */
+  readonly engine: Engine;
+  readonly operator: {
+    readonly namespace: string;
+    /** Labels that select the operator's pods and no other pod in its namespace. */
+    readonly podLabels: Readonly<Record<string, string>>;
+  };
+  /** Pods that may read the engine's metrics. */
+  readonly metricsClients: readonly V1NetworkPolicyPeer[];
+  /** The default image repositories, without tags. They are used when `spec.image.repository` is absent. */
+  readonly images: EngineImages;
+  /**
+   * The operator's own image, whose `archive` command saves and restores. If it is undefined, the planner starts no
+   * archive pod.
+   */
+  readonly archiveImage: string | undefined;
+  readonly archiveImagePullPolicy: "Always" | "IfNotPresent" | "Never";
+  /** The IP family of the running members, which keep it until all of them stop. Undefined if no member is running. */
+  readonly runningFamily?: IpFamily | undefined;
+  /** Whether clients may connect. */
+  readonly clientAccess: "open" | "closed";
+  /** Whether the current operation saves or restores an archive. */
+  readonly worksOnArchive: boolean;
+  /**
+   * True if the archive PVC holds archives from an operator version whose archive pods took their identity only from
+   * `spec.podSecurityContext`.
+   */
+  readonly archiveHasLegacyOwner?: boolean | undefined;
+  /** The number of pods that may currently be evicted, one after another. */
+  readonly disruptionsAllowed: number;
+  /** Whether a pod is not ready because of a sidecar or a readiness gate, although its member is working. */
+  readonly hasUnreadySidecar?: boolean;
+  /** With `externalAccess`: the number of members that have their own Service. */
+  readonly memberServices?: number;
+  /** Set if the spec enables backups of the running cluster. */
+  readonly backups?: BackupSource | undefined;
+}
+
+/** The current state of the members from which backups are taken. */
+export interface BackupSource {
+  /** The Hazelcast cluster name that the members use. */
+  readonly clusterName: string;
+  /** The MapStores in the running members' configuration. The spec may have changed since they started. */
+  readonly mapStores: MapStores;
+  readonly declared?: DeclaredNames;
+  /**
+   * The Hazelcast cluster ID. It is undefined if there is no cluster, or if the cluster has lost state that earlier
+   * backups contain. Scheduled backups are then suspended.
+   */
+  readonly clusterId: string | undefined;
+  /**
+   * The nonce of the archive or backup that the user may want to restore. If it is a backup, it is retained regardless
+   * of `keep`.
+   */
+  readonly retainedNonce: string | undefined;
+}
+
+/** The part of the context that comes from the operator's own configuration and is the same for every cluster. */
+export type OperatorSettings = Omit<
+  DesiredContext,
+  "cluster" | "engine" | "runningFamily" | "clientAccess" | "worksOnArchive" | "disruptionsAllowed" | "backups"
+>;
+
+interface EngineImages {
+  readonly platform: string;
+  readonly platformEnterprise: string;
+  readonly jet: string;
+  readonly jetEnterprise: string;
+}
+
+/**
+ * Whether the cluster needs the archive volume: either the mode is Archive, or a save or restore is in progress, even
+ * if the mode has changed since it began.
+ */
+export function needsArchiveVolume(context: DesiredContext): boolean {
+  return context.worksOnArchive || usesArchive(context);
+}
+
+/** Returns the Hazelcast cluster name, which both members and clients must use. */
+export function desiredClusterName({ cluster }: DesiredContext): string {
+  return cluster.spec.clusterName ?? cluster.metadata.name;
+}

@@ -1,0 +1,93 @@
+import type { JetClusterSpec } from "../../../api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { keepsStateOnMemberVolumes } from "../../../api/jetcluster/spec/lossless-restart.ts";
+import type { DesiredContext } from "./desired-state-inputs.ts";
+import { usesIpv6 } from "./engine-config/ip-family-settings.ts";
+import { contentHash } from "./hash.ts";
+import { addressSource } from "./pod/wait-for-zone-and-address.ts";
+
+/**
+ * Returns the hash of the spec fields from which pods and their configuration are built. If this hash matches the
+ * StatefulSet's but the template differs, the difference comes from another operator version and not from the user, so
+ * the template stays pending.
+ *
+ * A field that is added later must affect the hash only when it has a non-default value. Otherwise an operator upgrade
+ * would look like a change to every spec.
+ */
+export function specHash(context: DesiredContext): string {
+  const { cluster, engine } = context;
+  const { spec } = cluster;
+  return contentHash({
+    version: engine.version,
+    edition: engine.edition,
+    image: spec.image,
+    licenseKeySecretRef: spec.licenseKeySecretRef,
+    clusterName: spec.clusterName,
+    backupCount: spec.backupCount,
+    mode: memberPersistenceMode(context),
+    config: spec.config,
+    jvm: spec.jvm,
+    resources: spec.resources,
+    scheduling: spec.scheduling,
+    podMetadata: spec.podMetadata,
+    env: spec.env,
+    imagePullSecrets: spec.imagePullSecrets,
+    podSecurityContext: spec.podSecurityContext,
+    containerSecurityContext: spec.containerSecurityContext,
+    engineMetricsPort: spec.monitoring.engineMetricsPort,
+    resourceUpload: spec.resourceUpload,
+    restartAt: cluster.metadata.annotations?.[annotation.restartAt],
+    ...fieldsAfterFirstReleases(spec),
+  });
+}
+
+/** Returns the fields that affect pods and that the first releases did not have. */
+function fieldsAfterFirstReleases(spec: JetClusterSpec) {
+  return {
+    podTemplate: spec.podTemplate,
+    serviceAccount: spec.serviceAccount,
+    classPath: spec.classPath,
+    secrets: spec.config?.secrets,
+    zoneAware: spec.zoneAware || undefined,
+    addressSource: addressSource(spec),
+    ipFamily: spec.network.ipFamily,
+  };
+}
+
+/**
+ * Whether the spec uses a field that the operator's first releases did not have. After a rollback to one of those
+ * releases, the operator would treat the field as removed and restart the members without their classes or zones.
+ */
+export function usesFieldsAfterFirstReleases(spec: JetClusterSpec): boolean {
+  return Object.values(fieldsAfterFirstReleases(spec)).some((value) => value !== undefined);
+}
+
+/**
+ * Returns the hash of the settings that all members must share. A change requires a full restart, for these reasons:
+ * - A map's partition backup count is fixed when the map is created.
+ * - The cluster name, partition count and partition groups are checked when a member joins (the engine's ConfigCheck).
+ * - Job records are tied to the minor version (observed on real engines).
+ */
+export function restartHash(context: DesiredContext): string {
+  const { cluster, engine } = context;
+  const { spec } = cluster;
+  return contentHash({
+    minor: engine.version.split(".").slice(0, 2).join("."),
+    edition: engine.edition,
+    clusterName: spec.clusterName,
+    backupCount: spec.backupCount,
+    mode: memberPersistenceMode(context),
+    ipv6: usesIpv6(context) || undefined,
+    partitions: spec.config?.properties?.["hazelcast.partition.count"],
+    partitionGroup: spec.config?.hazelcast?.["partition-group"],
+    zoneAware: spec.zoneAware || undefined,
+  });
+}
+
+/**
+ * Returns the lossless restart mode as far as it affects members. Archive mode needs no member settings, so turning it
+ * on or off needs no restart.
+ */
+function memberPersistenceMode(context: DesiredContext): "HotRestart" | undefined {
+  return keepsStateOnMemberVolumes(context) ? "HotRestart" : undefined;
+}

@@ -1,0 +1,40 @@
+import { statusLimit } from "../../../api/common/validation-limits.ts";
+import { requiredPlacements } from "../desired/pod/wait-for-zone-and-address.ts";
+import { nameAndId, unfinishedJobs } from "../model/jobs/job-status-queries.ts";
+import type { Observation } from "../model/observation.ts";
+import type { ForecastStep } from "./describe-step.ts";
+
+/**
+ * Lists what cannot be predicted about these steps without running them. Each entry is a sentence fragment, such as
+ * "whether new pods start".
+ */
+export function listUncertainties(present: Observation, steps: readonly ForecastStep[]): string[] {
+  const members = new Set(steps.flatMap((step) => step.members));
+  if (members.size === 0) return [];
+  const existingPods = new Set(present.pods.map(({ name }) => name));
+  const isStarted = steps.some(({ reason }) => podStartingReasons.includes(reason));
+  const large = unfinishedJobs(present).filter(({ completeness }) => completeness.kind !== "Small");
+  const membersLeave = [...members].some((name) => existingPods.has(name));
+  const unlisted = (present.cluster.status?.jobs?.length ?? 0) >= statusLimit.jobs;
+  return [
+    ...(isStarted
+      ? ["whether new pods start: room on the nodes, the image, what the engine makes of its configuration"]
+      : []),
+    ...(isStarted
+      ? requiredPlacements(present.cluster.spec).map((what) => `whether each member gets its ${what.replace("-", " ")}`)
+      : []),
+    ...(membersLeave && large.length > 0
+      ? [
+          `whether the remaining members have enough memory for the large snapshots of ${large.map(nameAndId).join(", ")}`,
+        ]
+      : []),
+    ...(unlisted ? [`what happens to jobs beyond the first ${statusLimit.jobs}: the status does not list them`] : []),
+  ];
+}
+
+const podStartingReasons: readonly ForecastStep["reason"][] = [
+  "CreateStatefulSet",
+  "ScalingUp",
+  "MemberReplaced",
+  "Starting",
+];

@@ -1,0 +1,53 @@
+import * as z from "zod";
+import { archivedJobSchema, waitingJobSchema } from "./job-record-schemas.ts";
+
+/**
+ * An archive that was saved and verified. The ledger, not the volume's content, determines which archive a restore
+ * uses.
+ */
+export const archiveSchema = z.object({
+  generation: z.int().min(1),
+  nonce: z.string().min(1),
+  /**
+   * Set if the archive was copied while the cluster was running. It is then stored with the backups on the volume. The
+   * members report its jobs only after the restore. Until then, only their number and their highest quorum are known.
+   */
+  live: z
+    .object({
+      jobs: z.int().min(0),
+      quorum: z.int().min(0),
+      /** The names of as many jobs as fit into the termination message of the backup Job. */
+      names: z.array(z.string()).optional(),
+      /** The jobs that were known to be suspended without their users' request when the backup was recorded. */
+      waiting: z.array(waitingJobSchema).optional(),
+    })
+    .optional(),
+  /** The location of the copy in object storage: `s3://bucket/prefix/generation-…`. */
+  location: z.string().optional(),
+  /** The SHA-256 digest of the manifest. */
+  digest: z.string().min(1),
+  /** ISO 8601. For a backup of a running cluster, this is when the copy began. */
+  at: z.string(),
+  /** The engine version. Job records are specific to its minor version. */
+  version: z.string().min(1),
+  /** The serialization settings that members need to read the archive. Absent if unknown. */
+  savedWith: z.record(z.string(), z.string()).optional(),
+  entries: z.number().min(0),
+  bytes: z.number().min(0),
+  /** The size of the files on the volume. `millis` is the time it took to write them and read them back. */
+  storedBytes: z.number().min(0).optional(),
+  millis: z.number().min(0).optional(),
+  /**
+   * The file size of each older archive on the volume, newest first. This space is not available to the next archive.
+   */
+  olderStoredBytes: z.array(z.number().min(0)).optional(),
+  jobs: z.array(archivedJobSchema),
+  /** The jobs for which the archive has only state, because of an earlier upgrade. See the ledger's `toSubmit`. */
+  toSubmit: z.array(z.string()).optional(),
+  /** The number of objects in the archive's SQL catalog. */
+  sqlObjects: z.int().min(0).optional(),
+  /** The items that were not saved by the stop that wrote this archive, as `kind/name`. */
+  dropped: z.array(z.string()).optional(),
+});
+
+export type Archive = z.output<typeof archiveSchema>;

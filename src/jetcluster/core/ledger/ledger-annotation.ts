@@ -1,0 +1,37 @@
+/** Reads and writes the annotation of the StatefulSet that stores the ledger. */
+
+import * as z from "zod";
+import { withLegacyOperation, withoutLegacyOperation } from "./convert-legacy-operation.ts";
+import { type Ledger, ledgerSchema, ledgerVersion, rollbackGuardVersion } from "./ledger.ts";
+
+/** The fields that every version of the ledger has. */
+const anyLedgerSchema = z.object({ v: z.int() });
+
+export type LedgerReading =
+  | { kind: "ledger"; ledger: Ledger }
+  | { kind: "absent" }
+  /** The ledger was written by a newer operator, so no decision may be based on it. */
+  | { kind: "tooNew"; version: number }
+  | { kind: "damaged"; detail: string };
+
+export function readLedger(annotation: string | undefined): LedgerReading {
+  if (annotation === undefined) return { kind: "absent" };
+  let json: unknown;
+  try {
+    json = JSON.parse(annotation);
+  } catch {
+    return { kind: "damaged", detail: "not JSON" };
+  }
+  const version = anyLedgerSchema.safeParse(json);
+  if (version.success && version.data.v > rollbackGuardVersion) return { kind: "tooNew", version: version.data.v };
+  const parsed = ledgerSchema.safeParse(
+    version.data?.v === rollbackGuardVersion ? { ...Object(json), v: ledgerVersion } : json,
+  );
+  if (parsed.success) return { kind: "ledger", ledger: withoutLegacyOperation(parsed.data) };
+  const issue = parsed.error.issues[0];
+  return { kind: "damaged", detail: issue ? `${issue.path.join(".")}: ${issue.message}` : "unreadable" };
+}
+
+export function writeLedger(ledger: Ledger, v: number = ledgerVersion): string {
+  return JSON.stringify({ ...withLegacyOperation(ledger), v });
+}

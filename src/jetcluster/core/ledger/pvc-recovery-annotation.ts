@@ -1,0 +1,74 @@
+/**
+ * The claim record, or stamp, is an annotation on each PVC. It copies the parts of the ledger that are needed to
+ * recover the cluster if the ledger is lost.
+ */
+
+import * as z from "zod";
+import { archiveSchema } from "./archive-record-schema.ts";
+import { suspendedJobSchema, waitingJobSchema } from "./job-record-schemas.ts";
+import { type Ledger, suspendedJobs, unsavedSchema } from "./ledger.ts";
+
+const claimRecordSchema = z.object({
+  uid: z.string(),
+  epoch: z.int(),
+  clusterName: z.string(),
+  version: z.string(),
+  quorumBase: z.int(),
+  formedSize: z.int().optional(),
+  archive: archiveSchema.optional(),
+  /**
+   * The ID of the engine cluster that holds the changes since the archive. A cluster with another ID has lost them.
+   * Absent if those changes are already lost.
+   */
+  clusterId: z.string().optional(),
+  /** Set if the JetCluster was deleted without saving its state. */
+  unsaved: unsavedSchema.optional(),
+  /** True if the archive holds all the cluster's state, because the cluster is stopping, stopped or being restored. */
+  stopped: z.literal(true).optional(),
+  /**
+   * The jobs that the operator suspends and will resume. The engine does not distinguish them from jobs that a user
+   * suspended.
+   */
+  suspended: z.array(suspendedJobSchema).optional(),
+  /** The jobs that were stopped with the cluster and that the engine does not restart automatically. */
+  waiting: z.array(waitingJobSchema).optional(),
+});
+
+/** What a PVC records about the cluster whose data it stores. */
+export type ClaimRecord = z.output<typeof claimRecordSchema>;
+
+export function toClaimRecord(ledger: Ledger, clusterName: string): ClaimRecord {
+  const { uid, epoch, version, quorumBase, formedSize, clusterId, stateLost } = ledger;
+  const { archive: saved, jobs, unsaved: lost } = ledger;
+  const suspended = suspendedJobs(ledger);
+  const waiting = jobs?.waiting.filter(({ by }) => by === "Stop") ?? [];
+  return {
+    uid,
+    epoch,
+    clusterName,
+    version,
+    quorumBase,
+    ...(formedSize !== undefined && { formedSize }),
+    ...(saved && { archive: saved, ...(clusterId !== undefined && !stateLost && { clusterId }) }),
+    ...(lost && { unsaved: lost, ...(clusterId !== undefined && { clusterId }) }),
+    ...(saved && isOnlyInArchive(ledger) && { stopped: true as const }),
+    ...(suspended.length > 0 && { suspended: [...suspended] }),
+    ...(waiting.length > 0 && { waiting }),
+  };
+}
+
+/** True from the write that scales the cluster to zero until the first job resumes from the restored state. */
+function isOnlyInArchive({ stopped, operation }: Ledger): boolean {
+  if (operation?.kind === "Start") return operation.archive !== undefined && operation.step !== "Releasing";
+  return (stopped ?? (operation?.step === "Halting" ? operation : undefined))?.lossless === true;
+}
+
+/** @returns Undefined if the annotation is missing or unreadable. */
+export function parseClaimRecord(annotation: string | undefined): ClaimRecord | undefined {
+  if (annotation === undefined) return undefined;
+  try {
+    return claimRecordSchema.safeParse(JSON.parse(annotation)).data;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,79 @@
+import type { ClaimRecord } from "../../ledger/pvc-recovery-annotation.ts";
+import type { Millis } from "../millis.ts";
+import type { ArchiveResult } from "./parse-archive-job-result.ts";
+
+/**
+ * The cluster's archive PVC and the Job that currently uses it. The observation omits this if the `losslessRestart`
+ * mode uses no archive.
+ */
+export interface ArchiveFacts {
+  /** True if the operator does not know which image to use for saving and restoring. */
+  readonly withoutImage?: boolean;
+  readonly claim:
+    | {
+        readonly name: string;
+        readonly uid: string;
+        readonly bound: boolean;
+        /**
+         * True if no volume will be provisioned, because the PVC names no StorageClass and Kubernetes has no default
+         * one.
+         */
+        readonly withoutClass?: boolean;
+        readonly createdAt?: Millis | undefined;
+        readonly deleting: boolean;
+        readonly requested: string | undefined;
+        /** The actual capacity of the bound PVC, as a Kubernetes quantity. */
+        readonly capacity?: string | undefined;
+        readonly stamp: ClaimRecord | undefined;
+        readonly deletedWithCluster: boolean;
+        /**
+         * True if the PVC holds archives from an operator version whose helper pods took their identity only from
+         * `spec.podSecurityContext`.
+         */
+        readonly hasLegacyOwner?: boolean;
+      }
+    | undefined;
+  /** The archive Job. There is at most one, because its name is fixed. */
+  readonly work: ArchiveJobFacts | undefined;
+  /** The running and finished Jobs that back up the running cluster. */
+  readonly backups?: readonly ArchiveJobFacts[];
+}
+
+/**
+ * `check` reads a whole archive and writes nothing. `fetch` downloads the archive from which a new cluster starts.
+ * `select` verifies or downloads the backup that the user has chosen for a stopped cluster.
+ */
+export type ArchiveJobKind = "save" | "restore" | "check" | "fetch" | "select";
+
+/** The Kubernetes Job that saves, restores or checks an archive. */
+export interface ArchiveJobFacts {
+  readonly name: string;
+  readonly uid: string;
+  /**
+   * The attempt for which the Job was created (see `archiveRunId`). A Job with another value belongs to an earlier
+   * operation.
+   */
+  readonly run: string | undefined;
+  /** The `podAdmissionHash` that it was created with. Jobs of earlier operator versions have none. */
+  readonly admissionHash?: string | undefined;
+  /** Ready means that the Job has mounted the volume, found enough free space and connected to the members. */
+  readonly phase: "Starting" | "Ready" | "Succeeded" | "Failed";
+  readonly deleting: boolean;
+  readonly pod?: { readonly name: string; readonly uid: string };
+  /** The address of the Job's pod, once it has one. */
+  readonly address: string | undefined;
+  /** When the Job failed or completed. */
+  readonly endedAt: Millis | undefined;
+  /** Why the Job cannot run, or why it failed. */
+  readonly problem: string | undefined;
+  /** The reason code with which the Job refused to continue. `refusedJob` is the Jet job that caused the refusal. */
+  readonly refusal?: string | undefined;
+  readonly refusedJob?: string | undefined;
+  readonly result: ArchiveResult | undefined;
+  /** The container of a backup whose log explains `problem`. */
+  readonly failedIn?: { readonly pod: string; readonly container: string };
+  /** Set when a download found that the bucket has no backup yet. */
+  readonly noBackup?: true;
+  /** Set for a backup Job while none of its containers has run. `why` is the reason that its pod reports, if any. */
+  readonly unstarted?: { readonly since: Millis; readonly why: string | undefined };
+}

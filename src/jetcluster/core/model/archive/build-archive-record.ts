@@ -1,0 +1,93 @@
+/** Reads the reports of the archive Job, and builds the ledger's record of an archive and of its Jet jobs. */
+
+import * as z from "zod";
+import type { Archive } from "../../ledger/archive-record-schema.ts";
+import type { BusyJob, WaitingJob } from "../../ledger/job-record-schemas.ts";
+import { recordedStatements } from "../jobs/create-job-sql-statements.ts";
+import type { JobFacts, Observation } from "../observation.ts";
+import type { ArchiveJobFacts, ArchiveJobKind } from "./archive-pvc-and-job-types.ts";
+import type { ArchiveResult } from "./parse-archive-job-result.ts";
+
+/** Returns the ID of one attempt of one operation. Each archive Job is created for one such attempt. */
+export function archiveRunId(jobKind: ArchiveJobKind, nonce: string): string {
+  return `${jobKind}/${nonce}`;
+}
+
+/** Whether the termination message of a successful download says that the bucket has no backup yet. */
+export function reportsNoBackup(text: string | undefined): boolean {
+  try {
+    return z.object({ noBackup: z.literal(true) }).safeParse(JSON.parse(text ?? "")).success;
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Parses the reason code and job at the start of the termination message of an archive Job that refused to continue.
+ * See src/archive/job/termination-message.ts.
+ */
+export function readRefusal(text: string | undefined): Pick<ArchiveJobFacts, "refusal" | "refusedJob"> {
+  const [, refusal, refusedJob] = /^([A-Z][A-Za-z]+)(?: \(job ([\w-]+)\))?: /.exec(text ?? "") ?? [];
+  return { ...(refusal && { refusal }), ...(refusedJob && { refusedJob }) };
+}
+
+/** The facts about a job that an archive records. */
+export type ArchivedJobFacts = Pick<JobFacts, "id" | "name" | "statement"> & { readonly quorum: number };
+
+/** What the operator knows about the jobs that it saves. */
+interface JobSuspensions {
+  /** The IDs of the jobs that the stop suspended. They are resumed after the restore. */
+  readonly ran: readonly string[];
+  /** The jobs that were already suspended, but not by their users. */
+  readonly waiting?: readonly WaitingJob[] | undefined;
+  /** The jobs whose suspension did not finish. */
+  readonly busy?: readonly BusyJob[];
+}
+
+/**
+ * Builds the job list that the ledger records for an archive.
+ * @param jobs The jobs of the quiesced cluster.
+ */
+export function archivedJobs(
+  jobs: readonly ArchivedJobFacts[],
+  { ran, waiting = [], busy = [] }: JobSuspensions,
+): Archive["jobs"] {
+  const asOf = new Map(busy.map(({ id, name: _, ...since }) => [id, since]));
+  const reasons = new Map(waiting.map(({ id, name: _, ...waits }) => [id, waits]));
+  const statements = recordedStatements(jobs);
+  return jobs.map(({ id, name, quorum }) => {
+    const statement = statements.get(id);
+    const isRunning = ran.includes(id);
+    const waits = isRunning ? undefined : reasons.get(id);
+    const left = asOf.get(id);
+    const known = { ran: isRunning, quorum, ...(waits && { waits }), ...(left && { busy: left }) };
+    return { id, ...(name !== undefined && { name }), ...known, ...(statement !== undefined && { statement }) };
+  });
+}
+
+/**
+ * Builds the ledger's record of an archive from the Job's result.
+ * @param savedWith The serialization settings. Those of the running members are recorded.
+ */
+export function toArchiveRecord(
+  saved: ArchiveResult,
+  { savedWith }: Pick<Observation, "savedWith">,
+  known: Pick<Archive, "at" | "jobs">,
+): Archive {
+  const { generation, nonce, digest, version, entries, bytes, storedBytes, olderStoredBytes, millis, location } = saved;
+  return {
+    generation,
+    nonce,
+    digest,
+    version,
+    entries,
+    bytes,
+    ...(savedWith.running && { savedWith: savedWith.running }),
+    ...(storedBytes !== undefined && { storedBytes }),
+    ...(olderStoredBytes && { olderStoredBytes }),
+    ...(millis !== undefined && { millis }),
+    ...(location !== undefined && { location }),
+    ...(saved.sqlObjects !== undefined && { sqlObjects: saved.sqlObjects }),
+    ...known,
+  };
+}

@@ -1,0 +1,79 @@
+/** Estimates how many bytes a stop would save, and how large the archive volume must be. */
+
+import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
+import { matchesAnyPattern } from "../../../../api/jetcluster/maps/match-name-patterns.ts";
+import { requiredFreeBytes } from "../../../../api/jetcluster/required-archive-free-space.ts";
+import type { Archive } from "../../ledger/archive-record-schema.ts";
+import { isEngineMap, type MapStats, mapsWithStore } from "./classify-maps-for-archive.ts";
+import { hasUnsavedStateChanged } from "./list-state-lost-by-stop.ts";
+import type { StateSize } from "./state-size-types.ts";
+
+/** The engine's measured overhead per entry, beyond key and value. See docs/decisions/0024-archive-estimate.md. */
+const entryOverheadBytes = 100;
+
+/**
+ * Selects maps as `archive save` does: all of the engine's internal maps, and the user maps that are not excluded and
+ * have no store.
+ */
+export function estimateStateSize(maps: readonly MapStats[], spec: JetClusterSpec): StateSize {
+  const stored = new Set(mapsWithStore(maps, spec).map(({ name }) => name));
+  const { exclude } = spec.losslessRestart.archive.maps;
+  let bytes = 0;
+  let users = false;
+  for (const { name, entries, ownedBytes } of maps) {
+    const own = isEngineMap(name);
+    if (entries === 0 || stored.has(name) || (!own && matchesAnyPattern(exclude, name))) continue;
+    bytes += Math.max(0, ownedBytes - entries * entryOverheadBytes);
+    users ||= !own;
+  }
+  const lacking = [...stored].sort().map((name) => ({ name, reason: "it has a MapStore" }));
+  return { bytes: roundUpToTwoDigits(bytes), users, lacking };
+}
+
+/** Rounds up to two significant digits, so that the status rarely changes. */
+function roundUpToTwoDigits(bytes: number): number {
+  const step = 10 ** Math.max(0, Math.floor(Math.log10(Math.max(1, bytes))) - 1);
+  return Math.ceil(bytes / step) * step;
+}
+
+const negligibleBytes = 1_000_000;
+
+/**
+ * Returns whether the status needs an update. A size change of at most a quarter, or of a negligible number of bytes,
+ * is ignored.
+ */
+export function hasStateSizeChanged(before: StateSize, now: StateSize): boolean {
+  const names = ({ lacking }: StateSize) => lacking.map(({ name }) => name).join("\n");
+  if (names(before) !== names(now) || before.users !== now.users) return true;
+  const others = ({ fewBackups, sqlObjects }: StateSize) => JSON.stringify([fewBackups, sqlObjects]);
+  if (others(before) !== others(now)) return true;
+  if (now.notKept && hasUnsavedStateChanged(before.notKept ?? [], now.notKept)) return true;
+  const difference = Math.abs(now.bytes - before.bytes);
+  return difference > negligibleBytes && difference > before.bytes / 4;
+}
+
+/**
+ * A factor for file system overhead. With ext4, the overhead is 5% of a 1 GiB volume, and a smaller share of larger
+ * volumes.
+ */
+const fileSystemOverhead = 1.1;
+
+/**
+ * Returns the capacity in bytes that the archive volume needs. It covers the retained archives, each at its current or
+ * expected size, and the free space that the save Job requires for the next one. This reveals a volume that is too
+ * small before the Job refuses it. The compression ratio is unknown until an archive has been saved.
+ * @param bytes The bytes that a stop would save now, or 0 if unknown.
+ */
+export function requiredArchiveCapacity(bytes: number, keep: number, last: Archive | undefined): number {
+  const now = bytes * compressionRatio(last);
+  const existingSizes = [last?.storedBytes ?? 0, ...(last?.olderStoredBytes ?? [])];
+  const sizes = Array.from({ length: keep }, (_, index) => Math.max(now, existingSizes[index] ?? 0));
+  const kept = sizes.reduce((sum, size) => sum + size, 0);
+  return Math.round((kept + requiredFreeBytes(sizes[0] ?? 0)) * fileSystemOverhead);
+}
+
+/** Returns the last archive's size on disk as a fraction of its keys and values, or 1 if unknown. */
+function compressionRatio(last: Archive | undefined): number {
+  if (!last?.storedBytes || last.bytes === 0) return 1;
+  return Math.min(1, last.storedBytes / last.bytes);
+}

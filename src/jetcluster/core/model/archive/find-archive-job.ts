@@ -1,0 +1,38 @@
+/** Identifies the archive Job that belongs to an attempt to save, verify or restore. */
+
+import type { ArchiveTask } from "../../desired/archive/archive-job.ts";
+import type { StopOperation } from "../../ledger/operation.ts";
+import type { ClusterContext } from "../cluster-context.ts";
+import type { ArchiveJobFacts } from "./archive-pvc-and-job-types.ts";
+import { archiveRunId } from "./build-archive-record.ts";
+
+/** One attempt to save or restore, as defined by the operation that it belongs to. */
+export type ArchiveAttempt = Omit<ArchiveTask, "members" | "clusterName" | "mapStores">;
+
+/** Returns the Job of this attempt in any phase, or undefined if it does not exist. */
+export function findArchiveJob(
+  { archive }: ClusterContext,
+  { kind, nonce }: ArchiveAttempt,
+): ArchiveJobFacts | undefined {
+  const { work } = archive ?? {};
+  return work && !work.deleting && work.run === archiveRunId(kind, nonce) ? work : undefined;
+}
+
+/**
+ * Whether the user has accepted restoring the archive, and the Job that first reads all of it is running or has
+ * finished.
+ */
+export function isArchiveBeingChecked({ archive }: ClusterContext): boolean {
+  return archive?.work?.run?.startsWith("check/") ?? false;
+}
+
+export const saveTask = ({ archive = "", from }: StopOperation): ArchiveAttempt => ({
+  kind: "save",
+  nonce: archive,
+  size: from,
+});
+
+/** Returns the save Job of this attempt, or undefined if it does not exist yet. */
+export function findSaveJob(context: ClusterContext, operation: StopOperation): ArchiveJobFacts | undefined {
+  return findArchiveJob(context, saveTask(operation));
+}

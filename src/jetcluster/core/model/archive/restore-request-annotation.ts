@@ -1,0 +1,52 @@
+import type { InventoryItem } from "../../../../api/jetcluster/archive-inventory-schema.ts";
+import { annotation } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+
+export const restoreSourceKinds = ["volume", "bucket"] as const;
+export type RestoreSourceKind = (typeof restoreSourceKinds)[number];
+
+export type BackupName = Pick<InventoryItem, "kind" | "number" | "nonce">;
+
+/** The backup or stop archive that a user wants a stopped cluster to start from. */
+export interface RestoreRequest extends BackupName {
+  readonly source: RestoreSourceKind;
+  /** SHA-256 digest of the manifest. */
+  readonly digest: string;
+}
+
+interface Metadata {
+  readonly uid: string;
+  readonly generation?: number | undefined;
+  readonly annotations?: Readonly<Record<string, string>> | undefined;
+}
+
+export const restoreValueFormat = "UID/GENERATION/volume|bucket/backup|archive-NUMBER-NONCE/DIGEST";
+const valuePattern = /^[^/]+\/\d+\/(volume|bucket)\/(backup|archive)-([1-9]\d{0,8})-([0-9a-f]{16})\/([0-9a-f]{64})$/;
+
+export function fullBackupId({ kind, number, nonce }: BackupName): string {
+  return `${kind}-${number}-${nonce}`;
+}
+
+/** The value of the restore annotation. Like an acceptance, it applies to one generation of one JetCluster. */
+export function restoreValue({ uid, generation }: Metadata, request: RestoreRequest): string {
+  return `${uid}/${generation}/${request.source}/${fullBackupId(request)}/${request.digest}`;
+}
+
+/** Parses a value of the restore annotation, whichever generation it was written for. */
+export function parseRestoreValue(value: string | undefined): RestoreRequest | undefined {
+  const [, source, kind, number, nonce, digest] = valuePattern.exec(value ?? "") ?? [];
+  if (nonce === undefined || digest === undefined) return undefined;
+  return {
+    source: source === "bucket" ? "bucket" : "volume",
+    kind: kind === "backup" ? "backup" : "archive",
+    number: Number(number),
+    nonce,
+    digest,
+  };
+}
+
+/** The request in the restore annotation, unless the spec has been edited since it was written. */
+export function currentRestoreRequest(metadata: Metadata): RestoreRequest | undefined {
+  const value = metadata.annotations?.[annotation.restore];
+  const request = parseRestoreValue(value);
+  return request && restoreValue(metadata, request) === value ? request : undefined;
+}

@@ -1,0 +1,33 @@
+import type { ClusterContext } from "../cluster-context.ts";
+import { isRunningOrStarting, startingJobs, unfinishedJobs } from "../jobs/job-status-queries.ts";
+import { isLongUnchecked } from "../jobs/snapshot-completeness.ts";
+import { userAccepted } from "../spec/risk-acceptance-annotation.ts";
+import { majorityOf } from "./quorum.ts";
+
+/**
+ * Returns how many members may be evicted now. One may be evicted if the cluster is in steady state, a partition backup
+ * covers the loss, a majority of `quorumBase` remains, and jobs would restart with all their state. A drain therefore
+ * waits for a running operation instead of overlapping with it.
+ * @param quiet True if no operation is running or waiting, and every member is settled and safe.
+ */
+export function allowedDisruptions(context: ClusterContext, quiet: boolean, quorumBase: number | undefined): 0 | 1 {
+  const size = context.replicas;
+  if (!quiet || quorumBase === undefined || context.cluster.spec.backupCount === 0) return 0;
+  return size - 1 >= majorityOf(quorumBase) && jobsKeepTheirState(context) ? 1 : 0;
+}
+
+/**
+ * An eviction restarts jobs from their snapshots, as a rolling update does. A PodDisruptionBudget that blocks evictions
+ * keeps blocking them until the snapshots have been checked, because the drain may have just restarted this operator.
+ */
+function jobsKeepTheirState(context: ClusterContext): boolean {
+  if (userAccepted(context, "lose-data")) return true;
+  const snapshots = unfinishedJobs(context)
+    .filter(isRunningOrStarting)
+    .map((job) => job.completeness);
+  if (snapshots.some(({ kind }) => kind === "Incomplete")) return false;
+  const beingCompared = snapshots.some((each) => each.kind === "Unchecked" && !isLongUnchecked(each, context.now));
+  // A job that is restarting may hang if another member leaves.
+  const known = context.jobs?.known === true && !beingCompared && startingJobs(context).length === 0;
+  return known || context.budget?.maxUnavailable !== 0;
+}

@@ -1,0 +1,99 @@
+import { classesPrefix, operatorNamePrefix } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { explainTermination } from "../../messages/explain-container-termination.ts";
+import { describeCommand, type PodRef } from "../../messages/kubectl-commands.ts";
+import { remedyCommandFor, remedyFor } from "../../messages/kubernetes-error-remedies.ts";
+import type { ClusterContext } from "../cluster-context.ts";
+import type { Observation, PodFacts } from "../observation.ts";
+import { findWarningEvent } from "./find-warning-event.ts";
+import { explainContainer } from "./init-and-sidecar-status.ts";
+import { missingPlacement, placementError } from "./pod-zone-and-public-address.ts";
+
+/** An expected pod that is not ready, with the reason. */
+export interface UnreadyPod {
+  readonly pod: string;
+  readonly observed: string;
+  /** Set only if waiting will not help. */
+  readonly remedy?: string;
+  /** The complete command that the remedy refers to. */
+  readonly command?: string | undefined;
+}
+
+/** Explains why each expected pod is not ready, in order of ordinals. */
+export function unreadyPods(context: ClusterContext): UnreadyPod[] {
+  const { replicas } = context;
+  return Array.from({ length: replicas }, (_, ordinal) => whyNotReady(context, ordinal)).filter(
+    (unready) => unready !== undefined,
+  );
+}
+
+function whyNotReady(observation: Observation, ordinal: number): UnreadyPod | undefined {
+  const { metadata } = observation.cluster;
+  const name = `${metadata.name}-${ordinal}`;
+  const pod = observation.pods.find((p) => p.ordinal === ordinal);
+  if (!pod && observation.earlierPods.some((p) => p.ordinal === ordinal)) {
+    return { pod: name, observed: "the pod of an earlier StatefulSet is still there" };
+  }
+  const ref = { namespace: metadata.namespace, name, cluster: metadata.name };
+  if (!pod) {
+    const why = findWarningEvent(observation, `Pod/${name}`);
+    const inspectCommand = describeCommand("statefulset", { namespace: metadata.namespace, name: metadata.name });
+    return why === undefined ? { pod: name, observed: "not there yet" } : explainWithRemedy(ref, why, inspectCommand);
+  }
+  if (pod.terminating) return { pod: name, observed: "terminating" };
+  if (pod.ready) return undefined;
+  const cause = explainLastTermination(pod, observation, ref) ?? explainNonEngineCause(pod, observation, ref);
+  if (cause) return { pod: name, ...cause };
+  const messages = [
+    pod.waitingReason,
+    findWarningEvent(observation, `Pod/${name}`, pod.uid),
+    explainUnboundPvc(observation, ordinal),
+  ];
+  const why = messages.filter((text) => text !== undefined).join("; ");
+  return why === "" ? { pod: name, observed: "not ready" } : explainWithRemedy(ref, why, describeCommand("pod", ref));
+}
+
+/**
+ * Explains causes outside the engine container. The operator's own containers are skipped, because they use the
+ * engine's image and the remedy is reported for the engine.
+ */
+function explainNonEngineCause(
+  pod: PodFacts,
+  observation: Observation,
+  ref: PodRef,
+): Omit<UnreadyPod, "pod"> | undefined {
+  const [lacking] = missingPlacement(pod.place);
+  if (lacking) return placementError(observation, pod, lacking);
+  const other = pod.otherContainer;
+  if (!other && pod.readyButForSidecar) {
+    const remedy = "wait; if this persists, repair the controller that sets the gate's condition, or remove the gate";
+    return { observed: "waits for a readiness gate", remedy, command: describeCommand("pod", ref) };
+  }
+  if (!other || (other.name.startsWith(operatorNamePrefix) && !other.name.startsWith(classesPrefix))) return undefined;
+  return explainContainer(other, ref);
+}
+
+function explainWithRemedy(ref: PodRef, why: string, inspectCommand: string): UnreadyPod {
+  return {
+    pod: ref.name,
+    observed: why,
+    remedy: remedyFor(why) ?? "look at the pod's events: kubectl describe pod",
+    command: remedyCommandFor(why, ref, inspectCommand),
+  };
+}
+
+/**
+ * Explains a member that terminated and has not been ready since. CrashLoopBackOff is only a consequence, so it does
+ * not count as another cause.
+ */
+function explainLastTermination({ ended, waitingReason, name, uid }: PodFacts, observation: Observation, ref: PodRef) {
+  const hasAnotherCause = waitingReason !== undefined && !waitingReason.startsWith("CrashLoopBackOff");
+  if (!ended || ended.recovered || hasAnotherCause) return undefined;
+  return explainTermination(ended, observation.cluster.spec, ref, findWarningEvent(observation, `Pod/${name}`, uid));
+}
+
+/** A pod without its volume reports only that the volume is missing. The PVC's events give the reason. */
+function explainUnboundPvc(observation: Observation, ordinal: number): string | undefined {
+  const claim = observation.claims.find((c) => c.ordinal === ordinal);
+  const why = claim && findWarningEvent(observation, `PersistentVolumeClaim/${claim.name}`);
+  return why && `${claim.name} is not bound: ${why}`;
+}

@@ -1,0 +1,12 @@
+import type { Archive } from "../../ledger/archive-record-schema.ts";
+import type { ClusterContext } from "../cluster-context.ts";
+
+/**
+ * Returns `major.minor` of an engine version. The engine's job records work only with the minor version that wrote
+ * them.
+ */
+export const minorVersion = (version: string): string => version.split(".").slice(0, 2).join(".");
+
+export function isOtherMinorVersion({ engine }: ClusterContext, { version }: Pick<Archive, "version">): boolean {
+  return minorVersion(engine.version) !== minorVersion(version);
+}

@@ -1,0 +1,80 @@
+/** Provides the settings for the backup CronJob, and records its newest good backup in the ledger. */
+
+import { mapStoresFromSpec } from "../../../../api/jetcluster/maps/detect-map-stores.ts";
+import { formatCount } from "../../../../lib/format-numbers.ts";
+import type { BackupSource } from "../../desired/desired-state-inputs.ts";
+import { type Ledger, suspendedJobs } from "../../ledger/ledger.ts";
+import { recordArchive } from "../../ledger/stop-transitions.ts";
+import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
+import { toArchiveRecord } from "../../model/archive/build-archive-record.ts";
+import type { ArchiveResult } from "../../model/archive/parse-archive-job-result.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import { missingJobs } from "../../model/loss/detect-vanished-jobs.ts";
+import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
+import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
+import { runningClusterName } from "../../model/spec/stop-or-restart-needed.ts";
+import { backupBlocker } from "../checks/archive/archive-volume-usable.ts";
+import { planEffect } from "../step/effect.ts";
+import type { Step } from "../step/step.ts";
+
+/** Returns what the backup CronJob should back up, or undefined if no backup is requested. */
+export function backupSource(context: ClusterContext): BackupSource | undefined {
+  const { ledger, cluster, statefulSet } = context;
+  if (!cluster.spec.backup || !statefulSet || !ledger || backupBlocker(context)) return undefined;
+  const isLost = hasLoss(context, "Total") || partialLossSinceArchive(context) !== undefined;
+  // Jobs that the operator suspended for a membership change would be copied as if the user had suspended them.
+  const isRunningNormally = !ledger.stopped && !ledger.operation && suspendedJobs(ledger).length === 0;
+  return {
+    clusterName: runningClusterName(context),
+    mapStores: statefulSet.mapStores ?? mapStoresFromSpec(cluster.spec),
+    ...(context.config?.running && { declared: context.config.running.declared }),
+    clusterId: isRunningNormally && !isLost ? ledger.clusterId : undefined,
+    retainedNonce: ledger.archive?.nonce,
+  };
+}
+
+/** Records the newest good backup as the archive to restore from, if it is newer than the archive of the last stop. */
+export function recordNewestBackup(context: LedgerContext): Step | undefined {
+  const { ledger } = context;
+  if (backupBlocker(context)) return undefined;
+  const [newest] = (context.archive?.backups ?? [])
+    .flatMap(({ phase, result }) => (result && terminalPhases.includes(phase) ? [result] : []))
+    .filter((result) => holdsIntactState(context, result.clusterId) && !overlapsOperation(ledger, result))
+    .sort((a, b) => beganAt(b) - beganAt(a));
+  if (!newest || beganAt(newest) <= Date.parse(ledger.archive?.at ?? "1970-01-01")) return undefined;
+  const at = new Date(beganAt(newest)).toISOString();
+  const { jobs, quorum = 0, names } = newest;
+  const copied = toArchiveRecord(newest, context, { at, jobs: [] });
+  const waiting = (findLoss(context, "Total") ?? ledger.jobs)?.waiting;
+  const live = { jobs, quorum, ...(names && { names }), ...(waiting?.length && { waiting }) };
+  const next = recordArchive(ledger, { ...copied, live });
+  const message = `backup ${newest.generation} of ${at} is written and verified (${newest.entries} entries, ${formatCount(jobs, "job")})`;
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
+}
+
+/** A Failed Job with a result could not upload the backup to the bucket, but the copy on the volume is good. */
+const terminalPhases: readonly ArchiveJobFacts["phase"][] = ["Succeeded", "Failed"];
+
+const beganAt = ({ since = "" }: ArchiveResult) => Date.parse(since) || 0;
+
+/**
+ * Whether the backup started during a membership change or a restore. Jobs that the operator had suspended would then
+ * look suspended by the user, and maps may have been incomplete.
+ */
+function overlapsOperation({ lastOperation }: Ledger, backup: ArchiveResult): boolean {
+  return lastOperation !== undefined && beganAt(backup) < Date.parse(lastOperation.finishedAt);
+}
+
+/**
+ * Whether the backup holds the state that is worth restoring. After a total loss, a backup of the lost cluster may be
+ * reported late and is the one that the user wants, while a backup of the replacement cluster is useless. After a
+ * partial loss, it is unknown whether the backup still has the lost data. The same applies while a job is missing but
+ * not yet recorded as lost.
+ */
+function holdsIntactState(context: LedgerContext, clusterId: string): boolean {
+  const { ledger } = context;
+  const total = findLoss(context, "Total");
+  if (total) return clusterId === total.clusterId;
+  if (clusterId !== ledger.clusterId || partialLossSinceArchive(context)) return false;
+  return context.jobs?.known === true && missingJobs(context).length === 0;
+}

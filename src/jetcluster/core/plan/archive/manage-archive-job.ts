@@ -1,0 +1,174 @@
+/**
+ * Creates, finds and deletes the Kubernetes Job that works on the archive volume. Only one such Job may use the volume
+ * at a time.
+ */
+
+import { childNames } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { mapStoresFromSpec } from "../../../../api/jetcluster/maps/detect-map-stores.ts";
+import { podAdmissionHash } from "../../desired/pod/shared-scheduling-and-security.ts";
+import type { Ledger } from "../../ledger/ledger.ts";
+import { describeCommand } from "../../messages/kubectl-commands.ts";
+import { remediesFor, remedyCommandFor } from "../../messages/kubernetes-error-remedies.ts";
+import { formatProgress } from "../../model/archive/archive-job-progress.ts";
+import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
+import { type ArchiveAttempt, isArchiveBeingChecked } from "../../model/archive/find-archive-job.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import { memberIp } from "../../model/membership/group-members-by-view.ts";
+import type { Millis } from "../../model/millis.ts";
+import type { KnownMember } from "../../model/observation.ts";
+import { findWarningEvent } from "../../model/pods/find-warning-event.ts";
+import { userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
+import { runningClusterName } from "../../model/spec/stop-or-restart-needed.ts";
+import { archiveJobStillExists } from "../checks/archive/archive-volume-usable.ts";
+import { planEffect } from "../step/effect.ts";
+import { type Blocker, type Step, waitFor } from "../step/step.ts";
+
+/**
+ * Returns a nonce that is unique to this attempt. The combination of UID and ledger epoch never repeats, even if the
+ * cluster is deleted and recreated.
+ */
+export function attemptNonce({ uid, epoch }: Pick<Ledger, "uid" | "epoch">): string {
+  return (uid.replaceAll("-", "") + epoch.toString(16).padStart(8, "0")).slice(-16).padStart(16, "0");
+}
+
+/**
+ * Creates the Job for this attempt. The Job of an earlier attempt and its pod are deleted first, because only one pod
+ * may use the volume at a time.
+ */
+export function startArchiveJob(context: ClusterContext, work: ArchiveAttempt, message: string): Step {
+  const backupDeletion = deleteBackupJob(context);
+  if (backupDeletion) return backupDeletion;
+  const existing = context.archive?.work;
+  if (!existing) {
+    const members = context.members.flatMap((member) => (member.known ? [ownHost(member)] : [])).sort();
+    const declared = context.config?.running?.declared;
+    const running = {
+      clusterName: runningClusterName(context),
+      mapStores: context.statefulSet?.mapStores ?? mapStoresFromSpec(context.cluster.spec),
+      ...(work.kind === "save" && declared && { declared }),
+    };
+    return planEffect(context, { kind: "CreateArchiveJob", task: { ...work, ...running, members } }, message);
+  }
+  return deleteArchiveJob(context, "releasing the archive's volume") ?? waitFor(archiveJobStillExists(existing));
+}
+
+/**
+ * Returns the address at which the other members reach this one. The caller has checked that all members form one view.
+ */
+function ownHost({ uuid, view }: KnownMember): string {
+  return memberIp(view.find((seen) => seen.uuid === uuid)?.address ?? "");
+}
+
+/** Deletes the archive Job. Returns undefined if there is none, or if it is already being deleted. */
+export function deleteArchiveJob(context: ClusterContext, message: string): Step | undefined {
+  const existing = context.archive?.work;
+  if (!existing || existing.deleting) return undefined;
+  return planEffect(context, { kind: "DeleteArchiveJob", name: existing.name, uid: existing.uid }, message);
+}
+
+/**
+ * Deletes a backup Job that is using the volume. The pending task matters more than what the backup has copied so far.
+ */
+function deleteBackupJob(context: ClusterContext): Step | undefined {
+  const [existing] = (context.archive?.backups ?? []).filter(({ phase }) => phase === "Starting" || phase === "Ready");
+  if (!existing) return undefined;
+  if (existing.deleting) return waitFor(archiveJobStillExists(existing));
+  const { name, uid } = existing;
+  const message = `cancelling backup ${name}: the archive's volume is needed`;
+  return planEffect(context, { kind: "DeleteArchiveJob", name, uid }, message);
+}
+
+/**
+ * Deletes archive Jobs that are no longer wanted. A request to create a restore Job can be delayed until long after
+ * clients were admitted, and the Job would then overwrite their data with older entries. An archive check is valid only
+ * as long as the user still wants to restore that archive.
+ */
+export function deleteUnwantedArchiveJob(context: LedgerContext): Step | undefined {
+  const { operation, stopped } = context.ledger;
+  const { run, phase } = context.archive?.work ?? {};
+  // The user can start a backup at any time, even after the volume was freed for the archive Job.
+  const late = phase === "Starting" || phase === "Ready" ? deleteBackupJob(context) : undefined;
+  if (late?.kind === "effect") return late;
+  const outdated = deleteOutdatedArchiveJob(context);
+  if (outdated) return outdated;
+  if (isArchiveBeingChecked(context)) {
+    const stillWanted = userAccepted(context, "restore-archive");
+    return stillWanted
+      ? undefined
+      : deleteArchiveJob(context, "cancelling the archive verification: it is no longer requested");
+  }
+  // After an empty start no restore follows that would delete the download Job.
+  if (run?.startsWith("fetch/") && !stopped && operation?.kind !== "Start") {
+    return deleteArchiveJob(context, "deleting the Job that looked for a backup in the bucket");
+  }
+  const isWanted = operation?.kind === "Start" && operation.step !== "Releasing";
+  if (isWanted || !run?.startsWith("restore/") || phase === "Succeeded" || phase === "Failed") return undefined;
+  return deleteArchiveJob(context, "cancelling a restore that the spec no longer requests");
+}
+
+/**
+ * Deletes a Job whose pod has not started after the user changed the admission or scheduling settings, for example to
+ * add a missing toleration. A Job's pod template is immutable, so only a new Job can pick up the correction.
+ */
+export function deleteOutdatedArchiveJob(context: ClusterContext): Step | undefined {
+  const { phase, address, admissionHash } = context.archive?.work ?? {};
+  if (phase !== "Starting" || address !== undefined || admissionHash === undefined) return undefined;
+  if (admissionHash === podAdmissionHash(context.cluster.spec)) return undefined;
+  return deleteArchiveJob(
+    context,
+    "recreating the archive Job, because the pod settings changed before its pod started",
+  );
+}
+
+const inspectPodRemedy = "check the pod's events and log: kubectl describe job, kubectl logs";
+
+/**
+ * Reports that the archive Job is not ready yet, and why. A restore Job reads the whole archive before it becomes
+ * ready.
+ */
+export function archiveJobNotReady(context: ClusterContext): Blocker {
+  const { archive, archiveProgress } = context;
+  const { problem, pod, name, uid } = archive?.work ?? {};
+  const warning = pod
+    ? findWarningEvent(context, `Pod/${pod.name}`, pod.uid)
+    : findWarningEvent(context, `Job/${name}`, uid);
+  const obstacle = problem ?? warning;
+  const reading = archiveProgress?.known ? formatProgress(archiveProgress) : undefined;
+  if (!obstacle && reading) {
+    const needed = "the whole archive read and verified as intact";
+    return {
+      check: "Restoring",
+      observed: reading,
+      needed,
+      remedy: "wait: the duration depends on the speed of the volume",
+    };
+  }
+  const remedy = warning === undefined ? inspectPodRemedy : remediesFor([warning], inspectPodRemedy);
+  return {
+    check: "ArchiveNotReady",
+    observed: obstacle ?? "the Job that saves or restores is being started",
+    needed: "a Job pod that has mounted the volume, found enough free space and connected to every member",
+    remedy: obstacle ? `${remedy}; the cluster has not been changed` : "wait: this resolves on its own",
+    command: obstacle && diagnosticCommand(context, warning),
+  };
+}
+
+/** @param warning the reason that Kubernetes reports for the pod not starting */
+function diagnosticCommand({ cluster, archive }: ClusterContext, warning: string | undefined): string | undefined {
+  const { namespace, name } = cluster.metadata;
+  const work = archive?.work;
+  if (!work) return undefined;
+  const pod = { namespace, name: work.pod?.name ?? work.name, cluster: name, claim: childNames(name).archiveClaim };
+  const fallbackCommand = describeCommand(work.pod ? "pod" : "job", pod);
+  return warning === undefined ? fallbackCommand : remedyCommandFor(warning, pod, fallbackCommand);
+}
+
+/**
+ * The delay before a failed attempt is retried. An end time far in the future means that the clock has been reset
+ * since, so the retry is not delayed then.
+ */
+const retryMillis: Millis = 60_000;
+
+export function mayRetry({ now }: ClusterContext, { endedAt }: ArchiveJobFacts): boolean {
+  return endedAt === undefined || Math.abs(now - endedAt) > retryMillis;
+}

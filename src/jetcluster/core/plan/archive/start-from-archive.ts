@@ -1,0 +1,287 @@
+/** Plans a start from an archive: it starts empty members, runs the restore Job and resumes the Jet jobs. */
+
+import { formatCount } from "../../../../lib/format-numbers.ts";
+import type { Archive } from "../../ledger/archive-record-schema.ts";
+import type { StartOperation } from "../../ledger/operation.ts";
+import {
+  abandonRestoreAsLost,
+  beginReleasing,
+  beginRestore,
+  enterLoading,
+  finishLoading,
+  finishLoadingSnapshots,
+  withSkipped,
+} from "../../ledger/start-transitions.ts";
+import { finishOperation } from "../../ledger/transitions.ts";
+import { formatProgress } from "../../model/archive/archive-job-progress.ts";
+import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
+import { archivedJobs } from "../../model/archive/build-archive-record.ts";
+import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/find-archive-job.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import { jobById, nameAndId, unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
+import { currentIdentity } from "../../model/membership/current-cluster-identity.ts";
+import { observationTime } from "../../model/observation.ts";
+import { isOtherMinorVersion } from "../../model/spec/compare-minor-versions.ts";
+import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
+import {
+  consumeExistingAcceptance,
+  requiredAcceptValue,
+  userAccepted,
+} from "../../model/spec/risk-acceptance-annotation.ts";
+import { archiveVolumeExists, lostArchiveRemedy, volumeFree } from "../checks/archive/archive-volume-usable.ts";
+import { enoughMembersForArchive, loweredQuorum } from "../checks/archive/enough-members-for-archived-jobs.ts";
+import { checkRestoredJobs } from "../checks/archive/restored-jobs-match-archive.ts";
+import { healthy } from "../checks/cluster-health.ts";
+import { firstBlocker } from "../checks/gates.ts";
+import { jobsKnown, noJobs } from "../checks/job-status-and-quorum.ts";
+import { desiredProtectionMet } from "../checks/split-brain-minimum-size.ts";
+import { archivedJobCount } from "../checks/upgrade/minor-version-compatible.ts";
+import { resumeJobs } from "../jobs/suspend-and-resume-for-operation.ts";
+import { planEffect } from "../step/effect.ts";
+import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
+import { handleRejectedData } from "./handle-unrestorable-data.ts";
+import { archiveJobNotReady, deleteArchiveJob, mayRetry, startArchiveJob } from "./manage-archive-job.ts";
+
+/**
+ * Starts a stopped cluster whose state is in an archive. The members start empty, at any size that the jobs can run
+ * with, and the archive is then restored into them.
+ */
+export function startFromArchive(context: LedgerContext, archive: Archive): Step {
+  const size = desiredReplicas(context.cluster.spec);
+  const busy = deleteArchiveJob(context, "releasing the archive's volume");
+  if (busy) return busy;
+  const asSnapshots = isOtherMinorVersion(context, archive);
+  const fits = asSnapshots ? [] : [enoughMembersForArchive(archive, size)];
+  // A cluster that could be saved at this size uses no data structure that needs more members.
+  const usable = size === context.ledger.formedSize ? [] : [desiredProtectionMet(size)];
+  const blocker = firstBlocker(context, [archiveVolumeExists, volumeFree, ...fits, ...usable]);
+  if (blocker) return waitOrBlocked(blocker);
+  const lowered = asSnapshots ? undefined : loweredQuorum(context, archive, size);
+  const accepted = asSnapshots ? { asSnapshots, accepted: resubmitAcceptance(context) } : lowered;
+  // A recreated StatefulSet has the template of the spec, but its ledger has the version that is recorded on the PVC.
+  const { version } = context.engine;
+  const known = { ...context.ledger, version, ...(asSnapshots && { submitAgain: version }) };
+  const next = beginRestore(known, size, { archive, ...accepted }, observationTime(context));
+  const fewer = lowered ? `; the quorum of its jobs is lowered to at most ${lowered.mostQuorum}, as accepted` : "";
+  const without =
+    asSnapshots && archivedJobCount(archive) > 0 ? "; its jobs must be submitted again, each from its saved state" : "";
+  const message = `starting ${size} members, to restore archive ${archive.generation} into them${fewer}${without}`;
+  return planEffect(context, { kind: "Scale", from: 0, to: size, ledger: next }, message);
+}
+
+const resubmitAcceptance = (context: ClusterContext) =>
+  userAccepted(context, "submit-again") ? requiredAcceptValue(context, "submit-again") : undefined;
+
+const restoreTask = (
+  { generation, nonce, digest }: Archive,
+  { to, mostQuorum, asSnapshots, skipsUnrestorable }: StartOperation,
+): ArchiveAttempt => ({
+  kind: "restore",
+  size: to,
+  generation,
+  nonce,
+  digest,
+  ...(mostQuorum !== undefined && { mostQuorum }),
+  ...(asSnapshots && { asSnapshots }),
+  ...(skipsUnrestorable && { skipsUnrestorable }),
+});
+
+/**
+ * Plans the next step of a restore. The caller has checked that all members form one view.
+ * @param archive the archive that the ledger names
+ */
+export function continueRestore(context: LedgerContext, operation: StartOperation, archive: Archive): Step {
+  const blocker = firstBlocker(context, [healthy, jobsKnown]);
+  if (blocker) return waitOrBlocked(blocker);
+  switch (operation.step) {
+    case "Joining":
+    case "Activating":
+      return beginLoading(context, archive);
+    case "Loading":
+      return runRestoreJob(context, operation, archive);
+    case "Loaded":
+      return beginResumingJobs(context, operation, archive);
+    case "Releasing":
+      if (haveMembersChanged(context) && noJobResumedYet(context, operation)) return restoreIntoMembers(context);
+      if (isAnotherCluster(context)) return recordLossAfterRestore(context, archive);
+      return resumeJobs(context, () => finishRestore(context, operation, archive));
+  }
+}
+
+function beginLoading(context: LedgerContext, archive: Archive): Step {
+  const foreign = firstBlocker(context, [noJobs]);
+  if (foreign) return waitOrBlocked(foreign);
+  return restoreIntoMembers(context, `all members are connected and empty: restoring archive ${archive.generation}`);
+}
+
+/**
+ * Records the members that the archive is restored into. A member that joins later is empty, and it may replace one
+ * that held the only copy of some data.
+ */
+function restoreIntoMembers(context: LedgerContext, message = "restoring again: members were replaced"): Step {
+  const next = enterLoading(context.ledger, currentIdentity(context), observationTime(context));
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
+}
+
+function haveMembersChanged(context: LedgerContext): boolean {
+  const { members = [] } = context.ledger;
+  return currentIdentity(context).members.join() !== [...members].sort().join();
+}
+
+/**
+ * Whether no job has been resumed yet, so that restoring again rolls nothing back. Jobs are resumed in order, so
+ * checking the first one is enough. A suspended job without auto-scaling may have been resumed already, because the
+ * engine suspends such a job again when members are lost.
+ */
+function noJobResumedYet(context: LedgerContext, { jobs = [] }: StartOperation): boolean {
+  const [first] = jobs;
+  // A job that was submitted in the meantime prevents a restore, and it may already have used the maps.
+  if (!first) return unfinishedJobs(context).length === 0;
+  const facts = jobById(context, first.id);
+  // The first job's record was lost with members. The restored state of the other jobs may be lost too, and none of
+  // them was resumed before the first.
+  if (!facts) {
+    // If the cluster ID has changed, nothing is left that shows whether a job was resumed.
+    if (isAnotherCluster(context)) return false;
+    return jobs.every(({ id }) => (jobById(context, id)?.status ?? "SUSPENDED") === "SUSPENDED");
+  }
+  return facts.status === "SUSPENDED" && !facts.suspension && facts.autoScaling === true;
+}
+
+function isAnotherCluster(context: LedgerContext): boolean {
+  const { clusterId: filled } = context.ledger;
+  const { clusterId } = currentIdentity(context);
+  return clusterId !== undefined && filled !== undefined && clusterId !== filled;
+}
+
+/**
+ * Records the loss of all members. Restoring the archive again would repeat what the jobs have done since, so the user
+ * must accept that.
+ */
+function recordLossAfterRestore(context: LedgerContext, { generation, jobs }: Archive): Step {
+  const loss = { ...currentIdentity(context), jobs: jobs.map(nameAndId) };
+  const next = {
+    ...abandonRestoreAsLost(context.ledger, loss, observationTime(context)),
+    ...consumeExistingAcceptance(context),
+  };
+  const message = `every member was replaced: the data restored from archive ${generation} is lost, and jobs may already have resumed from it`;
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
+}
+
+/**
+ * Runs the restore Job. This is idempotent: after any crash the Job writes the same entries again, even if the cluster
+ * has restarted in the meantime.
+ */
+function runRestoreJob(context: LedgerContext, operation: StartOperation, archive: Archive): Step {
+  if (haveMembersChanged(context))
+    return deleteArchiveJob(context, "restoring again: members were replaced") ?? restoreIntoMembers(context);
+  const task = restoreTask(archive, operation);
+  const work = findArchiveJob(context, task);
+  if (!work) return startArchiveJob(context, task, "starting the Job that restores the archive");
+  if (work.phase === "Failed") {
+    if (work.refusal === "DataNotRestorable") return handleRejectedData(context, { operation, work });
+    if (mayRetry(context, work))
+      return deleteArchiveJob(context, "retrying the restore") ?? waitFor(archiveJobNotReady(context));
+    return waitOrBlocked(restoreFailed(work.problem, archive));
+  }
+  if (work.phase !== "Succeeded")
+    return waitOrBlocked(work.phase === "Ready" ? restoreInProgress(context) : archiveJobNotReady(context));
+  const restored = operation.asSnapshots ? withoutJobs(archive) : withJobs(context, work, archive);
+  // Only the Job's result lists what it skipped.
+  const lacksResult = !work.result && (operation.asSnapshots || operation.skipsUnrestorable);
+  const mismatch = restored && !lacksResult ? checkRestoredJobs(context, restored) : restoreResultLost;
+  if (mismatch) return deleteArchiveJob(context, `restoring again: ${mismatch.observed}`) ?? waitFor(mismatch);
+  const next = operation.asSnapshots
+    ? finishLoadingSnapshots(context.ledger, work.result?.withoutState ?? [], observationTime(context))
+    : finishLoading(context.ledger, restored ?? archive, observationTime(context));
+  return planEffect(
+    context,
+    { kind: "WriteLedger", ledger: withSkipped(next, work.result?.dropped) },
+    `${work.result?.dropped ? "the archive is partially restored" : "the archive is fully restored"}; jobs are still suspended`,
+  );
+}
+
+function withoutJobs({ live: _, ...archive }: Archive): Archive {
+  return { ...archive, jobs: [] };
+}
+
+/**
+ * Completes the archive record of a backup with the jobs that the members now list. Before the restore only their
+ * number was known.
+ * @returns undefined if the restore pod was lost with its node before it reported which jobs had been running. All jobs
+ * would otherwise count as suspended by the user, and none would be resumed.
+ */
+function withJobs(context: ClusterContext, { result }: ArchiveJobFacts, archive: Archive): Archive | undefined {
+  // After a rollback, an earlier operator release may have written the ledger without the fields that it does not know.
+  const reported = result?.since === undefined ? undefined : { jobs: result.jobs, quorum: result.quorum ?? 0 };
+  const live: Archive["live"] = archive.live ?? reported;
+  if (!live) return archive;
+  if (!result) return undefined;
+  // Sort jobs with auto-scaling first. `noJobResumedYet` checks only the first job, and a suspended job without
+  // auto-scaling does not show whether it was resumed earlier.
+  const listed = unfinishedJobs(context)
+    .map((job) => ({ ...job, quorum: job.quorum ?? 0 }))
+    .sort((a, b) => Number(b.autoScaling === true) - Number(a.autoScaling === true));
+  const { rested } = result;
+  const ran = rested ? listed.map(({ id }) => id).filter((id) => !rested.includes(id)) : (result.ran ?? []);
+  return { ...archive, live, jobs: archivedJobs(listed, { ran, waiting: live.waiting }) };
+}
+
+const restoreResultLost: Blocker = {
+  check: "RestoreIncomplete",
+  observed: "the restore pod is gone, and its result with it",
+  needed: "the result of the restore",
+  remedy: "wait: the operator restores the archive again",
+};
+
+function restoreInProgress({ archiveProgress }: ClusterContext): Blocker {
+  const progress = formatProgress(archiveProgress);
+  return {
+    check: "Restoring",
+    observed: `restoring jobs and maps${progress === undefined ? "" : `: ${progress}`}`,
+    needed: "the whole archive restored into the cluster",
+    remedy:
+      "wait: the duration depends on the size of all job state and maps, and on the speed of the volume and the members",
+  };
+}
+
+function restoreFailed(message: string | undefined, archive: Archive): Blocker {
+  return {
+    check: "RestoreFailed",
+    observed: message ?? "the restore Job failed",
+    needed: `archive ${archive.generation} in the cluster`,
+    remedy: `the operator retries every minute and leaves the archive unchanged; check the Job's log and fix the cause (a corrected spec applies immediately); if clients have written meanwhile, set suspend: true and then false: the cluster starts again empty. ${lostArchiveRemedy}`,
+  };
+}
+
+/**
+ * Begins to resume the restored jobs. Jobs may be resumed only in a cluster that has more than half of its former
+ * members.
+ */
+function beginResumingJobs(context: LedgerContext, operation: StartOperation, archive: Archive): Step {
+  const jobDeletion = deleteArchiveJob(context, "releasing the archive's volume");
+  if (jobDeletion) return jobDeletion;
+  const mismatch = checkRestoredJobs(context, operation.asSnapshots ? withoutJobs(archive) : archive);
+  if (mismatch) return restoreIntoMembers(context, `restoring again: ${mismatch.observed}`);
+  if (haveMembersChanged(context)) return restoreIntoMembers(context);
+  const busy = firstBlocker(context, [volumeFree]);
+  if (busy) return waitFor(busy);
+  const next = beginReleasing(context.ledger, currentIdentity(context), observationTime(context));
+  const ran = operation.jobs?.length ?? 0;
+  return planEffect(
+    context,
+    { kind: "WriteLedger", ledger: next },
+    `resuming ${formatCount(ran, "job")} that ran before the stop; others stay suspended`,
+  );
+}
+
+function finishRestore(context: LedgerContext, { to, dropped: skipped }: StartOperation, archive: Archive): Step {
+  const notRestored = skipped && `not restored, but still in archive ${archive.generation}: ${skipped.join(", ")}`;
+  const notSaved = archive.dropped && `dropped by the stop: ${archive.dropped.join(", ")}`;
+  const missing = [notRestored, notSaved].filter((text) => text !== undefined).join("; ");
+  const next = finishOperation(context.ledger, to, observationTime(context), missing === "" ? undefined : missing);
+  const effect = { kind: "WriteLedger", ledger: next } as const;
+  if (notRestored)
+    return planEffect(context, effect, `started ${formatCount(to, "member")}; ${notRestored}`, "DataDropped");
+  return planEffect(context, effect, `started: ${to} members, fully restored from archive ${archive.generation}`);
+}

@@ -1,0 +1,82 @@
+/** Gates that require the archive PVC to exist, to belong to this cluster and to be unused by other Jobs. */
+
+import { childNames } from "../../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { keepsStateWhenStopped } from "../../../../../api/jetcluster/spec/lossless-restart.ts";
+
+import type { ArchiveJobFacts } from "../../../model/archive/archive-pvc-and-job-types.ts";
+import type { ClusterContext } from "../../../model/cluster-context.ts";
+import { isForeignArchive } from "../../../model/pods/owned-pvcs.ts";
+import type { Blocker } from "../../step/step.ts";
+import { firstBlocker, type Gate } from "../gates.ts";
+
+/**
+ * Requires the PVC that holds the archives, and an image that can use it. The PVC need not be bound until a pod mounts
+ * it. A recreated PVC would be empty.
+ */
+export const archiveVolumeExists: Gate = (context) => {
+  const { archive, cluster } = context;
+  if (archive?.withoutImage) return archiveImageKnown(context);
+  const { claim } = archive ?? {};
+  if (claim && !claim.deleting) return noForeignArchive(context);
+  const name = childNames(cluster.metadata.name).archiveClaim;
+  const hasNoPods = context.pods.length === 0;
+  return {
+    check: "ArchiveVolumeMissing",
+    observed: `the PVC ${name} is ${claim ? "being deleted" : "missing"}`,
+    needed: "the archive's volume",
+    remedy: `recreate the PVC from its volume or from a backup of that volume, with the label app.kubernetes.io/managed-by=jet-operator; the operator starts and deletes nothing meanwhile${hasNoPods ? `. ${lostArchiveRemedy}` : ""}`,
+  };
+};
+
+/** The save and restore pods run the operator's own image, whose name must be configured at installation. */
+export const archiveImageKnown: Gate = ({ archive }) => {
+  if (!archive?.withoutImage) return undefined;
+  return {
+    check: "ArchiveImageMissing",
+    observed: "the operator was started without --archive-image",
+    needed: "the operator's own image, which saves and restores archives",
+    remedy: "set the operator's flag --archive-image to the image that it runs itself, as the chart does",
+  };
+};
+
+/** The remedy for a stopped cluster whose archive can no longer be read. */
+export const lostArchiveRemedy =
+  "If the archive is lost for good, delete this JetCluster and its PVC, and create it again: it starts empty";
+
+/**
+ * Protects the archive of another JetCluster. Nothing else keeps a record of it, so it must not be overwritten or
+ * displaced by newer archives.
+ */
+export const noForeignArchive: Gate = (context) => {
+  const { name, stamp } = context.archive?.claim ?? {};
+  if (!stamp?.archive || !keepsStateWhenStopped(context) || !isForeignArchive(context)) return undefined;
+  return {
+    check: "ForeignVolumes",
+    observed: `${name} has archive ${stamp.archive.generation}, saved ${stamp.archive.at}, of another JetCluster with clusterName ${stamp.clusterName} and mode Archive`,
+    needed: "a PVC without an archive, or with an archive of this cluster",
+    remedy: `kubectl delete pvc ${name}, if that archive is not needed any more; to start from it, create this JetCluster again with clusterName ${stamp.clusterName} and mode Archive; to keep both, choose another name for this JetCluster`,
+    command: `kubectl delete pvc -n ${context.cluster.metadata.namespace} ${name}`,
+  };
+};
+
+/**
+ * Returns why no backup can be made. As with a stop, backups would eventually displace the archive of another
+ * JetCluster from the volume.
+ */
+export function backupBlocker(context: ClusterContext): Blocker | undefined {
+  return firstBlocker(context, [archiveImageKnown, noForeignArchive]);
+}
+
+/** Requires that no Job uses the volume, and that no pod of an earlier Job can still write to it. */
+export function volumeFree({ archive }: ClusterContext): Blocker | undefined {
+  return archive?.work ? archiveJobStillExists(archive.work) : undefined;
+}
+
+export function archiveJobStillExists({ name }: ArchiveJobFacts): Blocker {
+  return {
+    check: "ArchiveBusy",
+    observed: `${name} or its pod still exists`,
+    needed: "no other pod on the archive's volume",
+    remedy: "wait: it is being ended; if its node is unreachable, recover the node",
+  };
+}

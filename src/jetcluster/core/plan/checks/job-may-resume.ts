@@ -1,0 +1,77 @@
+/** Gates for resuming a job that was suspended without its user's request. */
+
+import type { WaitingJob } from "../../ledger/job-record-schemas.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import { isAtRecordedSnapshot, wasSuspensionRequestedByStop } from "../../model/jobs/infer-suspension-cause.ts";
+import { jobById } from "../../model/jobs/job-status-queries.ts";
+import { undividedView } from "../../model/membership/group-members-by-view.ts";
+import { majorityOf, roundUpToOdd } from "../../model/membership/quorum.ts";
+import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
+import type { Blocker } from "../step/step.ts";
+import { healthy } from "./cluster-health.ts";
+import { firstBlocker } from "./gates.ts";
+import { jobsKnown } from "./job-status-and-quorum.ts";
+
+/** Returns what prevents the job from being resumed, or undefined if nothing does. */
+export function resumeBlocker(context: LedgerContext, job: WaitingJob): Blocker | undefined {
+  return (
+    checkSuspensionCauseKnown(context, job) ??
+    checkAutomaticResume(context) ??
+    firstBlocker(context, [healthy, jobsKnown]) ??
+    checkMajorityPresent(context, job) ??
+    checkViewStable(context)
+  );
+}
+
+function checkSuspensionCauseKnown(context: ClusterContext, job: WaitingJob): Blocker | undefined {
+  if (wasSuspensionRequestedByStop(job)) return undefined;
+  const facts = jobById(context, job.id);
+  if (facts ? isAtRecordedSnapshot(facts, job) : job.snapshots.length > 0) return undefined;
+  return {
+    check: "SuspendedByWhom",
+    observed:
+      "the operator cannot tell whether a user suspended it, or the engine did when members were lost, disconnected or stopped",
+    needed: "your decision",
+    remedy: `resume or cancel it with the engine's own tools; or, to leave it suspended and clear this message: ${acceptCommand(context, "acknowledge-loss")}`,
+    accepts: ["acknowledge-loss"],
+  };
+}
+
+function checkAutomaticResume({ cluster }: ClusterContext): Blocker | undefined {
+  if (cluster.spec.jobs.resume === "Automatic") return undefined;
+  return {
+    check: "ResumeManual",
+    observed: "spec.jobs.resume is Manual",
+    needed: "your decision when it is to run again",
+    remedy: "resume it with the engine's own tools, or set spec.jobs.resume to Automatic",
+  };
+}
+
+/**
+ * Requires that a majority of the members is connected. A scale-down may have lowered `quorumBase` since the job was
+ * suspended, so the size of the cluster in which the job was suspended counts too.
+ */
+function checkMajorityPresent(context: LedgerContext, job: WaitingJob): Blocker | undefined {
+  const base = Math.max(context.ledger.quorumBase, job.size);
+  const live = undividedView(context.views)?.members.length ?? 0;
+  if (live >= majorityOf(base)) return undefined;
+  return {
+    check: "TooFewMembers",
+    observed: `it ran in a cluster of ${job.size}, and only ${live} ${live === 1 ? "member is" : "members are"} connected`,
+    needed: `${majorityOf(base)} connected members, more than half of ${base}`,
+    remedy: `set spec.replicas to at least ${roundUpToOdd(majorityOf(base))}, or resume it with the engine's own tools`,
+  };
+}
+
+function checkViewStable({ cluster, now, ledger }: LedgerContext): Blocker | undefined {
+  const { settleSeconds } = cluster.spec.splitBrain;
+  const since = ledger.jobs?.settled?.since;
+  if (since !== undefined && now - Date.parse(since) >= settleSeconds * 1_000) return undefined;
+  return {
+    check: "ViewSettling",
+    observed:
+      since === undefined ? "all members have only just connected" : `all members have been connected since ${since}`,
+    needed: `${settleSeconds} s without a change (spec.splitBrain.settleSeconds)`,
+    remedy: "wait: the job is resumed then",
+  };
+}

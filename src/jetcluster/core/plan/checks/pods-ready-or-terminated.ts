@@ -1,0 +1,187 @@
+/** Gates on what Kubernetes reports about the pods, their nodes and their disruption budget. */
+
+import { label } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { formatCount } from "../../../../lib/format-numbers.ts";
+import { groupBy } from "../../../../lib/group-by.ts";
+import { outOfServiceCommand } from "../../messages/kubectl-commands.ts";
+import type { ClusterContext } from "../../model/cluster-context.ts";
+import type { Millis } from "../../model/millis.ts";
+import type { PodFacts, PreviousPod } from "../../model/observation.ts";
+import { type UnreadyPod, unreadyPods } from "../../model/pods/explain-unready-pods.ts";
+import { expectedPodSlots, replaceablePods } from "../../model/pods/find-stuck-and-non-member-pods.ts";
+import { needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
+import type { Blocker } from "../step/step.ts";
+import { type Gate, noActionNeeded } from "./gates.ts";
+import { isSidecarExcused } from "./when-to-ignore-unready-sidecars.ts";
+
+/** Every expected pod exists, is running and is ready. */
+export const podsReady: Gate = (context) => {
+  const unreachable = checkExpectedNodesReachable(context);
+  if (unreachable) return unreachable;
+  const excused = context.pods.filter((pod) => isSidecarExcused(context, pod)).map(({ name }) => name);
+  const unready = unreadyPods(context).filter(({ pod }) => !excused.includes(pod));
+  if (unready.length === 0) return undefined;
+  const remedies = new Set(unready.flatMap(({ remedy }) => remedy ?? []));
+  return {
+    check: "PodsNotReady",
+    observed: describeUnreadyPods(unready),
+    needed: `${formatCount(context.replicas, "pod")} ready`,
+    remedy: remedies.size > 0 ? [...remedies].join("; ") : noActionNeeded,
+    command: unready.find(({ remedy }) => remedy !== undefined)?.command,
+  };
+};
+
+/** Groups pods by their problem, because pods of one template usually fail for the same reason. */
+function describeUnreadyPods(unready: readonly UnreadyPod[]): string {
+  const byText = groupBy(unready, ({ observed }) => observed);
+  return [...byText].map(([observed, those]) => `${those.map(({ pod }) => pod).join(", ")}: ${observed}`).join("; ");
+}
+
+/** The pods that a scale-down removed no longer exist. */
+export const surplusPodsGone: Gate = (context) => {
+  const { replicas } = context;
+  const surplus = context.pods.filter((pod) => pod.ordinal >= replicas).map((pod) => pod.name);
+  if (surplus.length === 0) return undefined;
+  const lost = context.pods.filter((pod) => pod.ordinal >= replicas && isOnUnreachableNode(pod, context));
+  if (lost.length > 0) return nodeUnreachable(lost, context);
+  return {
+    check: "PodsLeaving",
+    observed: `pods that are still terminating: ${surplus.join(", ")}`,
+    needed: "these pods fully terminated",
+    remedy: noActionNeeded,
+  };
+};
+
+/**
+ * Every expected pod exists and is not terminating. Readiness is not required, because a PASSIVE member may not be
+ * ready.
+ */
+export const podsPresent: Gate = (context) => {
+  const expected = context.replicas;
+  const unreachable = checkExpectedNodesReachable(context);
+  if (unreachable) return unreachable;
+  const present = expectedPods(context).filter((pod) => !pod.terminating);
+  if (present.length === expected) return undefined;
+  return {
+    check: "PodsNotReady",
+    observed: `${present.length} of ${formatCount(expected, "pod")} exist`,
+    needed: formatCount(expected, "pod"),
+    remedy: noActionNeeded,
+  };
+};
+
+/** No pod is on an unresponsive node. A member on such a node may still be running. */
+export const allNodesReachable: Gate = (context) => checkNodesReachable(context.pods, context);
+
+/**
+ * Like `allNodesReachable`, but also covers pods of a previous StatefulSet that block the creation of expected pods.
+ */
+function checkExpectedNodesReachable(context: ClusterContext): Blocker | undefined {
+  const { replicas } = context;
+  const blockingPods = context.earlierPods.filter((pod) => pod.ordinal < replicas);
+  return checkNodesReachable([...context.pods, ...blockingPods], context);
+}
+
+function checkNodesReachable(pods: readonly PreviousPod[], context: ClusterContext): Blocker | undefined {
+  const lost = pods.filter((pod) => isOnUnreachableNode(pod, context));
+  return lost.length > 0 ? nodeUnreachable(lost, context) : undefined;
+}
+
+/** A replacement pod may still join, so wait for it before removing another member. */
+export const noMemberJoining: Gate = (context) => {
+  const starting = expectedPodSlots(context).filter((slot) => slot.phase === "Starting" && slot.membership === "None");
+  if (starting.length === 0) return undefined;
+  const { name } = context.cluster.metadata;
+  return {
+    check: "PodsNotReady",
+    observed: starting.map(({ ordinal }) => `${name}-${ordinal}: about to start`).join("; "),
+    needed: "every member started, or a reason why it cannot start",
+    remedy: noActionNeeded,
+  };
+};
+
+/** Pods with an ordinal below the StatefulSet's replicas. */
+export function expectedPods(context: ClusterContext, excused: readonly PodFacts[] = []): PodFacts[] {
+  const { replicas } = context;
+  return context.pods.filter((pod) => pod.ordinal < replicas && !excused.includes(pod));
+}
+
+/**
+ * If a pod still exists this long after its grace period, the kubelet that should have terminated it is not responding.
+ */
+const unreachableAfterMillis: Millis = 60_000;
+
+export function isOnUnreachableNode(pod: PreviousPod, { now }: ClusterContext): boolean {
+  return pod.nodeLost || (pod.deletionDeadline !== undefined && now > pod.deletionDeadline + unreachableAfterMillis);
+}
+
+function nodeUnreachable(lost: readonly PreviousPod[], { cluster }: ClusterContext): Blocker {
+  const first = lost[0];
+  return {
+    check: "NodeUnreachable",
+    observed: `the node of ${lost.map((pod) => pod.name).join(", ")} does not report, so it is not known whether the member still runs`,
+    needed: "a response from the node, or confirmation that it is shut down",
+    remedy:
+      "recover the node; if it is permanently shut down: kubectl taint node NODE node.kubernetes.io/out-of-service=:NoExecute. No pod is ever force-deleted by the operator",
+    command: first && outOfServiceCommand({ namespace: cluster.metadata.namespace, name: first.name }),
+  };
+}
+
+/**
+ * The PodDisruptionBudget allows no disruption and the API server enforces it. An eviction then cannot take a second
+ * member while the operator removes one.
+ */
+export const evictionsBlocked: Gate = ({ budget }) => {
+  if (budget?.maxUnavailable === 0 && budget.observedByController) return undefined;
+  return {
+    check: "BudgetOpen",
+    observed: budget ? "the PodDisruptionBudget may still allow an eviction" : "there is no PodDisruptionBudget yet",
+    needed: "a PodDisruptionBudget that allows no eviction while the operator removes a member",
+    remedy: noActionNeeded,
+  };
+};
+
+export const allPodsGone: Gate = (context) => {
+  // A pod of a previous StatefulSet may still be a member and run jobs.
+  const pods = [...context.pods, ...context.earlierPods];
+  if (pods.length === 0) return undefined;
+  const unreachable = checkNodesReachable(pods, context);
+  if (unreachable) return unreachable;
+  return {
+    check: "PodsLeaving",
+    observed: `${pods.map((pod) => pod.name).join(", ")} still terminating`,
+    needed: "no pod of the cluster left",
+    remedy: "wait: the pods are shutting down",
+  };
+};
+
+/**
+ * A setting that all members must share cannot be applied by a rolling update, so it waits until the current update has
+ * finished. A restart that keeps state needs all members too. Pods that cannot start must therefore be repaired first,
+ * without that setting.
+ */
+export const noRestartBehindStuckPods: Gate = (context) => {
+  const stuck = replaceablePods(context).filter((pod) => pod.waitingReason !== undefined);
+  if (stuck.length === 0 || !needsFullRestart(context)) return undefined;
+  return {
+    check: "RestartWaits",
+    observed: `${stuck.map((pod) => `${pod.name}: ${pod.waitingReason}`).join("; ")}, while the spec requires a restart of all members`,
+    needed: "every pod running before the full restart",
+    remedy:
+      "revert the settings that all members share (clusterName, backupCount, the partition count, the minor version) and keep the change that lets the pod run; change them again when all pods are running",
+  };
+};
+
+export function remainingPodsReady(target: number): Gate {
+  return ({ pods, cluster }) => {
+    const ready = pods.filter((pod) => pod.ordinal < target && pod.ready && !pod.terminating).length;
+    if (ready === target) return undefined;
+    return {
+      check: "PodsNotReady",
+      observed: `scaling down to ${formatCount(target, "pod")}, of which only ${ready} ${ready === 1 ? "is" : "are"} ready`,
+      needed: `${formatCount(target, "pod")} ready before any pod is removed`,
+      remedy: "wait; if this persists, check the pods' events: kubectl describe pod",
+      command: `kubectl describe pod -n ${cluster.metadata.namespace} -l ${label.cluster}=${cluster.metadata.name}`,
+    };
+  };
+}

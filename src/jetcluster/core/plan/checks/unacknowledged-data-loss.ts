@@ -1,0 +1,115 @@
+/** Gates that report a loss of state and offer the user's options. */
+
+import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { formatCount } from "../../../../lib/format-numbers.ts";
+import type { Archive } from "../../ledger/archive-record-schema.ts";
+import { nameAndId } from "../../model/jobs/job-status-queries.ts";
+import { missingJobs } from "../../model/loss/detect-vanished-jobs.ts";
+import { findLoss } from "../../model/loss/list-unresolved-losses.ts";
+import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
+import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
+import type { Gate } from "./gates.ts";
+
+/**
+ * Blocks all changes to a cluster that has lost its state with all its members, until the user acknowledges the loss.
+ */
+export const noTotalLoss: Gate = (context) => {
+  const lost = findLoss(context, "Total");
+  if (!lost) return undefined;
+  const jobs = lost.jobs.length > 0 ? `; jobs that ran: ${lost.jobs.join(", ")}` : "";
+  const archive = usesArchive(context) ? context.ledger?.archive : undefined;
+  const acknowledgeRemedy = `submit the jobs again; then, to confirm the loss and let the operator continue: ${acceptCommand(context, "acknowledge-loss")}`;
+  return {
+    check: "StateLost",
+    observed:
+      lost.deletedAt === undefined
+        ? `all members were replaced at once (seen ${lost.at}), so all jobs and data in their memory are lost${jobs}`
+        : `the JetCluster that had this name was deleted before its state could be saved (${lost.deletedAt}), so its jobs and data are lost${jobs}`,
+    needed: archive
+      ? "your decision whether to restore the saved state"
+      : "your confirmation, before the operator changes anything",
+    remedy: archive
+      ? `to stop all members, restore ${describeArchiveContents(archive)}, and lose what was written since the loss: ${acceptCommand(context, "restore-archive")}; or, to continue without it, ${acknowledgeRemedy}`
+      : acknowledgeRemedy,
+    accepts: archive ? ["restore-archive", "acknowledge-loss"] : ["acknowledge-loss"],
+  };
+};
+
+/** Limits the job names in a remedy, so that the commands next to them still fit into the status. */
+const maxJobNames = 10;
+
+/** Describes the contents of an archive for use in a remedy. */
+function describeArchiveContents({ generation, at, jobs, live }: Archive): string {
+  if (live) {
+    const some = (live.names ?? []).slice(0, maxJobNames).join(", ");
+    const named = some === "" ? "" : ` (${some}${live.jobs > maxJobNames ? " …" : ""})`;
+    return `backup ${generation}, copied ${at}, with ${formatCount(live.jobs, "job")}${named}`;
+  }
+  const names = jobs.slice(0, maxJobNames).map(nameAndId).join(", ");
+  const more = jobs.length > maxJobNames ? ` and ${jobs.length - maxJobNames} more` : "";
+  return `archive ${generation}, saved ${at}, ${names === "" ? "without jobs" : `with the jobs ${names}${more}`}`;
+}
+
+/**
+ * Blocks a save after a partial loss. The new archive would lack the lost data, and it would eventually displace any
+ * older archive that still has it.
+ */
+export const noLossSinceArchive: Gate = (context) => {
+  const loss = partialLossSinceArchive(context);
+  if (!loss) return undefined;
+  const archive = context.ledger?.archive;
+  const restoreRemedy = archive
+    ? `to stop all members, restore ${describeArchiveContents(archive)}, and lose what they hold now: ${acceptCommand(context, "restore-archive")}; or, `
+    : "";
+  return {
+    check: "StatePartlyLost",
+    observed: `some jobs or data ${loss.certain ? "are" : "may be"} lost: ${loss.message}`,
+    needed: `your decision, before ${archive ? `a new archive replaces archive ${archive.generation}` : "anything is saved"}`,
+    remedy: `${restoreRemedy}to keep the members' current data, cancel damaged jobs, submit missing ones again, then let the operator continue: ${acceptCommand(context, "acknowledge-loss")}`,
+    accepts: archive ? ["restore-archive", "acknowledge-loss"] : ["acknowledge-loss"],
+  };
+};
+
+/**
+ * Reports a partial loss in the status without blocking anything, until the user acknowledges it or all members have
+ * been replaced.
+ */
+export const unacknowledgedPartialLoss: Gate = (context) => {
+  const loss = findLoss(context, "Partial", "VanishedJobs", "BeforeStop");
+  if (!loss) return undefined;
+  const partLost =
+    loss.kind === "VanishedJobs"
+      ? {
+          certain: true,
+          says: `these jobs are gone, although they were not cancelled: ${loss.jobs.map(nameAndId).join(", ")}`,
+        }
+      : loss;
+  return {
+    check: "StatePartlyLost",
+    observed: `some jobs or data ${partLost.certain ? "are" : "may be"} lost: ${partLost.says}`,
+    needed: "your check of the jobs; the cluster keeps working meanwhile",
+    remedy: `cancel jobs that the JobsHealthy condition reports as damaged, submit missing ones again; then, to clear this message (the command deletes nothing): ${acceptCommand(context, "acknowledge-loss")}`,
+    accepts: ["acknowledge-loss"],
+  };
+};
+
+/**
+ * Like `noLossSinceArchive`, for use during a stop, when jobs that the engine no longer lists have not been recorded
+ * yet.
+ */
+export const noJobLost: Gate = (context) => {
+  const missing = context.ledger?.archive ? missingJobs(context).map(nameAndId) : [];
+  if (missing.length === 0) return noLossSinceArchive(context);
+  return {
+    check: "StatePartlyLost",
+    observed: `jobs disappeared during the stop, although they were not cancelled: ${missing.join(", ")}`,
+    needed: "all jobs that existed when the stop began",
+    remedy: "wait: the cluster keeps running, and the status then shows your options",
+  };
+};
+
+/**
+ * Prevents saving a cluster that has lost all its state. The new archive would displace the one that can restore that
+ * state.
+ */
+export const noTotalLossSinceArchive: Gate = (context) => (context.ledger?.archive ? noTotalLoss(context) : undefined);

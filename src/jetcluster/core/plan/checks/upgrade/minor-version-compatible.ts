@@ -1,0 +1,159 @@
+/**
+ * Gates for a change of the engine's minor version. The engine's job records work only with the minor version that
+ * wrote them.
+ */
+
+import { keepsStateOnMemberVolumes } from "../../../../../api/jetcluster/spec/lossless-restart.ts";
+import type { Archive } from "../../../ledger/archive-record-schema.ts";
+import type { ClusterContext, LedgerContext } from "../../../model/cluster-context.ts";
+import { nameAndId, unfinishedJobs } from "../../../model/jobs/job-status-queries.ts";
+import type { RecoveredState } from "../../../model/reconstruct-lost-ledger.ts";
+import { isOtherMinorVersion, minorVersion } from "../../../model/spec/compare-minor-versions.ts";
+import { canReadVersion } from "../../../model/spec/engine-capabilities.ts";
+import { acceptCommand, userAccepted } from "../../../model/spec/risk-acceptance-annotation.ts";
+import type { Blocker } from "../../step/step.ts";
+import { firstBlocker, type Gate } from "../gates.ts";
+import { jobsKnown } from "../job-status-and-quorum.ts";
+import { catalogKnown, lostSqlObjects } from "./sql-catalog-compatible.ts";
+
+/**
+ * Jobs that one minor version saved cannot resume in another, because their records are bound to the version (observed
+ * on real engines).
+ */
+export const minorVersionCompatible: Gate<LedgerContext> = (context) => {
+  const { version: before } = context.ledger;
+  if (minorVersion(context.engine.version) === minorVersion(before)) return undefined;
+  return keepsStateOnMemberVolumes(context) ? checkNoJobsLeft(context, before) : checkResubmitAccepted(context);
+};
+
+/**
+ * With another minor version, an archive restores the maps and the state of jobs. The user must then resubmit the jobs
+ * from that state.
+ */
+function checkResubmitAccepted(context: LedgerContext): Blocker | undefined {
+  const { version: before } = context.ledger;
+  if (!canReadVersion(context.engine, before)) {
+    const needed = "a 5.x engine: stand-alone Jet 4.x cannot read anything that 5.x saves";
+    return { ...minorVersionChanged(context, before), needed, remedy: `set spec.version to ${before}` };
+  }
+  const unknown = firstBlocker(context, [jobsKnown]);
+  if (unknown || isResubmitAccepted(context)) return unknown;
+  const jobs = unfinishedJobs(context);
+  const { stateSize } = context;
+  const catalog = lostSqlObjects(context, before, stateSize?.known ? stateSize.sqlObjects : 0);
+  const unread = catalogKnown(context, before);
+  if (unread || (jobs.length === 0 && catalog === undefined)) return unread;
+  const changed = minorVersionChanged(context, before);
+  const observed = catalog === undefined ? changed.observed : `${changed.observed}. ${catalog}`;
+  if (jobs.length === 0) {
+    const remedy = `make sure that you have the statements that created them. Then, to upgrade with all members stopped: ${acceptCommand(context, "submit-again")}. Or set spec.version to ${before}`;
+    return { ...changed, observed, needed: "your confirmation", remedy, accepts: ["submit-again"] };
+  }
+  return {
+    ...changed,
+    observed,
+    needed:
+      "your confirmation that you will submit the jobs again: another minor version keeps their state, but cannot start them automatically",
+    remedy: `to proceed, with all members stopped during the change: ${acceptCommand(context, "submit-again")}. Afterwards, submit each job again from its state: ${jobs.map(nameAndId).join(", ")}. Or set spec.version to ${before}`,
+    accepts: ["submit-again"],
+  };
+}
+
+/**
+ * Requires that no unfinished job is left, because the next minor version can use the members' volumes but cannot
+ * resume the jobs on them.
+ */
+function checkNoJobsLeft(context: ClusterContext, before: string): Blocker | undefined {
+  const unknown = firstBlocker(context, [jobsKnown]);
+  const jobs = unfinishedJobs(context);
+  if (unknown || jobs.length === 0) return unknown;
+  return {
+    ...minorVersionChanged(context, before),
+    remedy: `set spec.version to ${before}; or, to change it, cancel these jobs and submit them again afterwards: ${jobs.map(nameAndId).join(", ")}`,
+  };
+}
+
+/**
+ * Like `minorVersionCompatible`, for a stopped cluster whose state is on volumes. No job can be canceled while no
+ * member runs, so the cluster must start with the old version before it can change to another.
+ */
+export const stoppedJobsVersionMatches: Gate<LedgerContext> = (context) => {
+  const { version: before, jobs } = context.ledger;
+  const { stopped = [] } = jobs ?? {};
+  if (stopped.length === 0 || minorVersion(context.engine.version) === minorVersion(before)) return undefined;
+  return {
+    ...minorVersionChanged(context, before),
+    observed: `the cluster was stopped with ${before}; the spec requests ${context.engine.version}`,
+    remedy: `set spec.version to ${before}; or, to change it, start with ${before}, cancel these jobs, change it then and submit them again: ${stopped.map(nameAndId).join(", ")}`,
+  };
+};
+
+/** Returns the blocker without a remedy, because the remedy depends on what would be lost. */
+function minorVersionChanged({ engine }: ClusterContext, before: string): Omit<Blocker, "remedy"> {
+  return {
+    check: "MinorVersionChanged",
+    observed: `the cluster runs ${before}; the spec requests ${engine.version}`,
+    needed: `an engine of minor version ${minorVersion(before)}: another minor version cannot restore the jobs`,
+  };
+}
+
+/**
+ * Requires the minor version that wrote the members' volumes when the ledger is lost. There is then no record of which
+ * jobs the volumes hold, and another minor version would lose them silently.
+ */
+export function checkVolumesVersion(context: ClusterContext, { version }: RecoveredState): Blocker | undefined {
+  if (minorVersion(context.engine.version) === minorVersion(version)) return undefined;
+  return {
+    ...minorVersionChanged(context, version),
+    observed: `the members' volumes were written by ${version}; the spec requests ${context.engine.version}`,
+    remedy: `set spec.version to ${version}; or, to proceed this once without resuming any job: ${acceptCommand(context, "lose-data")}`,
+    accepts: ["lose-data"],
+  };
+}
+
+/**
+ * Requires the minor version that wrote the archive. Job records are bound to it, and any other version fails with "the
+ * cluster was upgraded since the job was submitted".
+ */
+export function archiveVersionMatches({ version, generation }: Archive): Gate {
+  return ({ engine }) =>
+    minorVersion(engine.version) === minorVersion(version)
+      ? undefined
+      : {
+          check: "ArchiveOfOtherVersion",
+          observed: `archive ${generation} was written by ${version}; the spec requests ${engine.version}`,
+          needed: `an engine of minor version ${minorVersion(version)}: no other version resumes the jobs of this archive automatically`,
+          remedy: `set spec.version to ${version}`,
+        };
+}
+
+export const archivedJobCount = ({ jobs, live }: Archive) => live?.jobs ?? jobs.length;
+
+/**
+ * Whether the user has accepted resubmitting the jobs, either in the current annotation or earlier, as recorded in the
+ * ledger.
+ */
+function isResubmitAccepted(context: LedgerContext): boolean {
+  const { submitAgain: version } = context.ledger;
+  return userAccepted(context, "submit-again") || (version !== undefined && !isOtherMinorVersion(context, { version }));
+}
+
+/**
+ * Requires the minor version of the archive, unless the user has accepted resubmitting the jobs. Any version can
+ * restore maps. For jobs, another version restores only their state, from which the user must submit them again.
+ */
+export function versionAccepted(archive: Archive): Gate<LedgerContext> {
+  return (context) => {
+    const other = archiveVersionMatches(archive)(context);
+    if (!canReadVersion(context.engine, archive.version)) return other;
+    const catalog = lostSqlObjects(context, archive.version, archive.sqlObjects);
+    if (!other || (archivedJobCount(archive) === 0 && !catalog) || isResubmitAccepted(context)) return undefined;
+    return {
+      ...other,
+      observed: catalog === undefined ? other.observed : `${other.observed}. ${catalog}`,
+      needed: `an engine of minor version ${minorVersion(archive.version)}, which resumes the archive's jobs automatically, or your confirmation that you will submit them again`,
+      remedy: `${other.remedy}; or, to keep maps and the state of jobs, and submit each job again from its state: ${acceptCommand(context, "submit-again")}`,
+      accepts: ["submit-again"],
+    };
+  };
+}

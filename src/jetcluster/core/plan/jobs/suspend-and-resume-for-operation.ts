@@ -1,0 +1,199 @@
+/**
+ * Suspends jobs before an operation disrupts them, refreshes their split-brain quorum while they are suspended, and
+ * resumes them afterward.
+ */
+
+import type { SuspendedJob } from "../../ledger/job-record-schemas.ts";
+import { suspendedJobs } from "../../ledger/ledger.ts";
+import { recordMembershipChange } from "../../ledger/transitions.ts";
+import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import {
+  jobById,
+  jobsNeedingMoreThanMajority,
+  nameAndId,
+  unfinishedJobs,
+} from "../../model/jobs/job-status-queries.ts";
+import { majorityOf } from "../../model/membership/quorum.ts";
+import { type JobFacts, observationTime } from "../../model/observation.ts";
+import { runningEngine } from "../../model/observed-ledger.ts";
+import { healthy } from "../checks/cluster-health.ts";
+import { firstBlocker, type Gate } from "../checks/gates.ts";
+import { jobsKnown, quorumUnknown } from "../checks/job-status-and-quorum.ts";
+import { planEffect } from "../step/effect.ts";
+import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
+import { holdForSnapshots } from "./block-or-accept-snapshot-loss.ts";
+
+/**
+ * Returns the jobs that a membership change suspends first and resumes afterward:
+ * - all jobs that keep state, if `jobs.duringDisruption` is Suspend;
+ * - jobs whose quorum is refreshed, which the engine allows only while they are suspended;
+ * - jobs without auto-scaling, which the engine would suspend when the master leaves and never resume.
+ * The result includes jobs that are already suspended for this change, but never a job that the user suspended.
+ * @param target the number of members after the change, or undefined if the size stays and no quorum needs a refresh
+ */
+export function jobsToSuspend(context: ClusterContext, target: number | undefined): SuspendedJob[] {
+  const { jobs } = context.cluster.spec;
+  const { ledger } = context;
+  const listed = ledger ? suspendedJobs(ledger) : [];
+  const refreshable = jobs.quorumRefresh === "Automatic" && runningEngine(context).jobConfigUpdate;
+  const strict = refreshable && target !== undefined ? jobsNeedingMoreThanMajority(context, target) : [];
+  const refreshed = new Set(strict.map((job) => job.id));
+  const others = unfinishedJobs(context)
+    .filter((job) => job.status === "RUNNING" && !listed.some(({ id }) => id === job.id))
+    .filter((job) => {
+      const isRequestedBySpec = jobs.duringDisruption === "Suspend" && job.keepsState !== false;
+      return refreshed.has(job.id) || isRequestedBySpec || job.autoScaling === false;
+    });
+  return [
+    ...listed.map(({ id, refresh }) => ({ id, refresh: refresh || refreshed.has(id) })),
+    ...others.map(({ id }) => ({ id, refresh: refreshed.has(id) })),
+  ];
+}
+
+/**
+ * Suspends jobs one at a time before a member leaves. If jobs take their snapshots at the same moment, the engine can
+ * lose entries.
+ * @returns undefined when every listed job is suspended or restarting. The caller waits for the restarting ones.
+ */
+export function suspendBeforeMemberLeaves(
+  context: LedgerContext,
+  {
+    jobs,
+    size,
+    accepted,
+  }: { readonly jobs: SuspendedJob[]; readonly size: number; readonly accepted?: string | undefined },
+): Step | undefined {
+  if (jobs.length === 0) return undefined;
+  const listed = suspendedJobs(context.ledger);
+  if (jobs.every((job) => listed.some(({ id, refresh }) => id === job.id && refresh === job.refresh))) {
+    return suspendListedJobs(context, size, {
+      gates: [],
+      isSkipped: ({ status }) => status === "NOT_RUNNING",
+    });
+  }
+  const next = recordMembershipChange(
+    context.ledger,
+    { to: size, suspended: jobs },
+    observationTime(context),
+    accepted,
+  );
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, "jobs are suspended before members leave");
+}
+
+/**
+ * Suspends the next of the jobs that the ledger lists for suspension.
+ * @returns undefined when every job in the ledger's list is suspended, has ended or is skipped
+ */
+export function suspendListedJobs(
+  context: LedgerContext,
+  size: number,
+  {
+    gates,
+    isSkipped = () => false,
+  }: { readonly gates: readonly Gate[]; readonly isSkipped?: (job: JobFacts) => boolean },
+): Step | undefined {
+  const blocker = firstBlocker(context, [...gates, jobsKnown]);
+  if (blocker) return waitOrBlocked(blocker);
+  const jobs = listed(context).flatMap(({ facts }) => (facts && !isSkipped(facts) ? [facts] : []));
+  // Check jobs that are being suspended first, because a job that the user resumed may precede them in the list.
+  for (const job of [...jobs.filter(isBeingSuspended), ...jobs]) {
+    const step = suspendOneJob(context, job, size);
+    if (step) return step;
+  }
+  return undefined;
+}
+
+/** @returns undefined if the job is suspended or needs no action */
+function suspendOneJob(context: LedgerContext, job: JobFacts, size: number): Step | undefined {
+  if (isInTransition(job)) return waitFor(jobInTransition(job, "SUSPENDED"));
+  if (job.status !== "RUNNING") return undefined;
+  const held = holdForSnapshots(context, { size, snapshots: "OneByOne" });
+  return held ?? planEffect(context, { kind: "SuspendJob", job: job.id }, `suspending job ${nameAndId(job)}`);
+}
+
+/**
+ * Refreshes the quorum of the next job by turning its split-brain protection off and on again, which makes the engine
+ * derive the quorum from the current members. If the user resumes the job in between, it runs unprotected because of
+ * the operator, so it is suspended again.
+ * @returns undefined when all quorums match the size
+ */
+export function refreshNextQuorum(context: LedgerContext, size: number): Step | undefined {
+  const blocker = firstBlocker(context, [healthy, jobsKnown]);
+  if (blocker) return waitOrBlocked(blocker);
+  for (const { job, facts } of listed(context)) {
+    if (!job.refresh || !facts) continue;
+    const isPending =
+      facts.protected === false || (facts.status !== "NOT_RUNNING" && (facts.quorum ?? 0) > majorityOf(size));
+    const suspension = isPending ? suspendOneJob(context, facts, size) : undefined;
+    if (suspension) return suspension;
+    if (facts.status !== "SUSPENDED") continue;
+    const unread = facts.protected !== false && facts.quorum === undefined;
+    if (unread) return waitOrBlocked(quorumUnknown([facts]));
+    const protection = facts.protected === false ? "On" : "Off";
+    if (protection === "On" || (facts.quorum ?? 0) > majorityOf(size)) {
+      return planEffect(
+        context,
+        { kind: "SetJobProtection", job: job.id, protection },
+        `refreshing the quorum of job ${nameAndId(facts)}: protection ${protection.toLowerCase()}`,
+      );
+    }
+  }
+  return undefined;
+}
+
+/**
+ * Resumes the next job that the operator suspended. The caller has checked that the members form one complete, safe
+ * view. A job that the engine has suspended because of a damaged snapshot is left alone, because the engine would
+ * suspend it again after every resume. A resumed job may not reach RUNNING, for example because its source is
+ * unavailable or its quorum is not met. The operator does not wait for such a job, because the unfinished operation
+ * would block any fix. The JobsHealthy condition reports the job instead.
+ * @param isSkipped selects jobs that are being suspended but are not waited for. The caller records them.
+ */
+export function resumeNextJob(
+  context: LedgerContext,
+  isSkipped: (job: JobFacts) => boolean = () => false,
+): Step | undefined {
+  const blocker = firstBlocker(context, [jobsKnown]);
+  if (blocker) return waitFor(blocker);
+  const jobs = listed(context).flatMap(({ facts }) => facts ?? []);
+  const next = jobs.find((job) => job.status === "SUSPENDED" && !job.suspension);
+  if (next) return planEffect(context, { kind: "ResumeJob", job: next.id }, `resuming job ${nameAndId(next)}`);
+  const moving = jobs.find((job) => isBeingSuspended(job) && !isSkipped(job));
+  return moving && waitFor(jobInTransition(moving, "SUSPENDED"));
+}
+
+/**
+ * The last step of an operation that suspended jobs. It resumes them once all members form one safe view, and then
+ * calls `end`.
+ */
+export function resumeJobs(context: LedgerContext, end: () => Step): Step {
+  const blocker = healthy(context);
+  if (blocker) return waitOrBlocked(blocker);
+  return resumeNextJob(context) ?? end();
+}
+
+function listed(context: LedgerContext) {
+  return suspendedJobs(context.ledger).map((job) => ({ job, facts: jobById(context, job.id) }));
+}
+
+/**
+ * Whether the job is being suspended. In these states, the engine acknowledges a resume request but ignores it
+ * (observed on real engines).
+ */
+function isBeingSuspended({ status }: JobFacts): boolean {
+  return status === "COMPLETING" || status === "SUSPENDED_EXPORTING_SNAPSHOT";
+}
+
+/** In these states, the engine acknowledges a job command but ignores it (observed on real engines). */
+function isInTransition({ status }: JobFacts): boolean {
+  return ["NOT_RUNNING", "STARTING", "COMPLETING", "SUSPENDED_EXPORTING_SNAPSHOT"].includes(status);
+}
+
+function jobInTransition(job: JobFacts, to: string): Blocker {
+  return {
+    check: "JobMoving",
+    observed: `job ${nameAndId(job)} is ${job.status}`,
+    needed: `the job ${to}`,
+    remedy: "wait: it takes as long as the job's snapshot; a job that failed or was cancelled meanwhile is left alone",
+  };
+}

@@ -1,0 +1,40 @@
+import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { withPartialLoss } from "../../ledger/transitions.ts";
+import { isArchiveBeingChecked } from "../../model/archive/find-archive-job.ts";
+import type { LedgerContext } from "../../model/cluster-context.ts";
+import { lostAtOnce, restartedWhilePassive } from "../../model/loss/detect-simultaneous-member-loss.ts";
+import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
+import { observationTime } from "../../model/observation.ts";
+import { consumeExistingAcceptance, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
+import { planEffect } from "../step/effect.ts";
+import type { Step } from "../step/step.ts";
+
+/**
+ * Detects that part of the data may be lost, for example because more members were lost at once than there are
+ * partition backups. The loss is recorded in the ledger immediately, because once all members are back, the only
+ * remaining evidence is what the engine itself finds missing.
+ */
+export function detectPartialLoss(context: LedgerContext): Step | undefined {
+  const { stopped, operation, changing } = context.ledger;
+  if (stopped || hasLoss(context, "Total", "Partial") || keepsStateOnMemberVolumes(context)) return undefined;
+  const isBeingPopulated =
+    operation?.kind === "Form" || (operation?.kind === "Start" && operation.step !== "Releasing");
+  if (isBeingPopulated || operation?.step === "Halting") return undefined;
+  // During scaling or a rolling update, new members are expected and do not indicate a restart.
+  const replaced = changing ? undefined : restartedWhilePassive(context);
+  const message = replaced ?? lostAtOnce(context);
+  if (message === undefined) return undefined;
+  const loss = { at: observationTime(context), says: message, certain: replaced !== undefined };
+  const next = { ...withPartialLoss(context.ledger, loss), ...consumeEarlierAcceptance(context) };
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
+}
+
+/**
+ * Marks the user's current acceptance as used when a new loss is recorded, so that the user is asked about the new
+ * loss. There is one exception: if the user has accepted restoring the archive for an earlier loss, that acceptance
+ * stays valid for the new loss. The engine reveals a loss gradually, and the archive is being checked in the meantime.
+ */
+export function consumeEarlierAcceptance(context: LedgerContext) {
+  const wasReported = hasLoss(context, "Partial", "VanishedJobs") || isArchiveBeingChecked(context);
+  return wasReported && userAccepted(context, "restore-archive") ? {} : consumeExistingAcceptance(context);
+}

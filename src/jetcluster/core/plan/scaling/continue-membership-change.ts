@@ -1,0 +1,66 @@
+import { formatCount } from "../../../../lib/format-numbers.ts";
+import { isSizeRecorded, type Ledger, type MembershipChange } from "../../ledger/ledger.ts";
+import { finishOperation } from "../../ledger/transitions.ts";
+import type { LedgerContext } from "../../model/cluster-context.ts";
+import { observationTime } from "../../model/observation.ts";
+import { nextWindow } from "../../model/spec/maintenance-windows.ts";
+import { healthy } from "../checks/cluster-health.ts";
+import { refreshNextQuorum, resumeNextJob } from "../jobs/suspend-and-resume-for-operation.ts";
+import { planEffect } from "../step/effect.ts";
+import { type Step, waitOrBlocked } from "../step/step.ts";
+import { continueRollingUpdate, isRolloutAbandoned } from "./rolling-update.ts";
+import { scaleDown, sizeToKeep } from "./scale-down.ts";
+import { revertScaleUp, scaleUp } from "./scale-up.ts";
+import { updateRemainingPods } from "./update-remaining-pods.ts";
+
+/**
+ * Adds, removes or replaces members, one step per reconcile, based on the current state and the current spec. When
+ * nothing is left to change, it resumes the jobs that were suspended for the change. No other operation begins before
+ * that.
+ */
+export function continueMembershipChange(context: LedgerContext, changing: MembershipChange): Step {
+  const step = removeSurplusMember(context, changing) ?? continueRollingUpdate(context);
+  const size = context.replicas;
+  const desiredSize = sizeToKeep(context);
+  // A scale-up waits for the rolling update, unless the update is blocked, for example by snapshots that need more
+  // members.
+  if (step?.kind !== "blocked" || desiredSize <= size || !isSizeRecorded(context.ledger, size)) {
+    return step ?? finishMembershipChange(context, changing);
+  }
+  return changing.suspended ? finishMembershipChange(context, changing) : scaleUp(context, desiredSize);
+}
+
+function removeSurplusMember(context: LedgerContext, { to }: MembershipChange): Step | undefined {
+  const size = context.replicas;
+  if (size > (context.ledger.formedSize ?? size)) return revertScaleUp(context);
+  const targetSize = Math.max(to, sizeToKeep(context));
+  return targetSize < size ? scaleDown(context, targetSize) : undefined;
+}
+
+function finishMembershipChange(context: LedgerContext, { suspended, rollout }: MembershipChange): Step {
+  const { ledger } = context;
+  const blocker = healthy(context);
+  if (blocker) return waitOrBlocked(blocker);
+  const size = context.replicas;
+  const jobs = suspended && (refreshNextQuorum(context, size) ?? resumeNextJob(context));
+  if (jobs) return jobs;
+  // `quorumBase` decreases only now, at the end of the change, when one safe view of exactly these members has been
+  // observed.
+  const next = finishOperation(ledger, size, observationTime(context));
+  const continuesRollout = rollout && !isRolloutAbandoned(context) && !nextWindow(context);
+  const others = continuesRollout ? updateRemainingPods(context, { ...next, epoch: ledger.epoch }) : undefined;
+  const isRefreshOnly = suspended !== undefined && !rollout && isSizeRecorded(ledger, size);
+  const message = isRefreshOnly ? `jobs have resumed on ${formatCount(size, "member")}` : describeResult(next, size);
+  return others ?? planEffect(context, { kind: "WriteLedger", ledger: next }, message);
+}
+
+const resultPhrases = { Grow: "scaled up to", Shrink: "scaled down to", Roll: "rolled out to" } as const;
+
+function describeResult({ lastOperation }: Ledger, size: number): string {
+  const { kind, result } = lastOperation ?? {};
+  const phrase =
+    result === "Succeeded" && kind !== undefined && kind in resultPhrases
+      ? resultPhrases[kind as keyof typeof resultPhrases]
+      : "back to";
+  return `${phrase} ${formatCount(size, "member")}`;
+}

@@ -1,0 +1,201 @@
+import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
+import { formatDuration, formatSize } from "../../../../lib/format-numbers.ts";
+import { parseQuantity } from "../../../../lib/quantity.ts";
+import type { Archive } from "../../ledger/archive-record-schema.ts";
+
+import type { ArchiveFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
+import { requiredArchiveCapacity } from "../../model/archive/estimate-archive-size.ts";
+import type { StateSize } from "../../model/archive/state-size-types.ts";
+import { findWarningEvent } from "../../model/pods/find-warning-event.ts";
+import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
+import { archiveImageKnown, noForeignArchive } from "../../plan/checks/archive/archive-volume-usable.ts";
+import type { Assessment } from "../assessment.ts";
+import type { ConditionResult } from "../condition-result.ts";
+import { lossAtStop } from "./all-state-kept.ts";
+
+const type = "LosslessReady";
+
+/**
+ * Computes LosslessReady in Archive mode. It estimates from the members' statistics whether a stop could save
+ * everything. The save Job makes the final check before a stop begins.
+ */
+export function archiveReady(assessment: Assessment): ConditionResult {
+  const { archive, stateSize } = assessment.context;
+  const claim = archive?.claim;
+  const last = assessment.ledger?.lastOperation;
+  if (!claim || claim.deleting) {
+    const message = claim ? `The claim ${claim.name} is being deleted.` : "There is no claim for archives yet.";
+    return { type, status: "False", reason: "ArchiveVolumeMissing", message };
+  }
+  const noImage = archiveImageKnown(assessment.context);
+  if (noImage) {
+    const message = `A stop cannot save any state: ${noImage.observed}. To fix this: ${noImage.remedy}.`;
+    return { type, status: "False", reason: noImage.check, message };
+  }
+  const unavailable = volumeUnavailable(assessment, claim);
+  if (unavailable) return unavailable;
+  const foreign = noForeignArchive(assessment.context);
+  if (foreign) {
+    const message = `${foreign.observed}: a stop does not overwrite it. To fix this: ${foreign.remedy}.`;
+    return { type, status: "False", reason: foreign.check, message };
+  }
+  if (last?.kind === "Stop" && last.result === "Abandoned" && last.message !== undefined) {
+    const isStopPending = isStopRequested(assessment.context) || needsFullRestart(assessment.context);
+    const next = isStopPending ? "The operator tries again every minute." : "The next stop tries again.";
+    const again = assessment.step.kind === "blocked" ? "The next attempt is blocked: see the condition Stalled." : next;
+    return {
+      type,
+      status: "False",
+      reason: "SaveFailed",
+      message: `The last save failed, so no member was stopped: ${last.message}. ${again}`,
+    };
+  }
+  const before = stateSize ? undefined : previousSizeCondition(assessment);
+  if (before) return before;
+  const size = stateSize?.known ? stateSize : undefined;
+  const lacking = volumeTooSmall(assessment, claim, size) ?? (size && mapsNotArchived(size));
+  if (lacking) return lacking;
+  const message = [
+    `A stop saves ${describeStateSize(assessment)} to the claim ${claim.name}.`,
+    ...unsavedStateHint(assessment),
+    ...describeSaveDuration(assessment, size),
+  ].join(" ");
+  return { type, status: "True", reason: "ArchiveVolume", message };
+}
+
+/**
+ * Most volumes are provisioned only when the first pod uses them. An unbound PVC is therefore normal, unless it has no
+ * StorageClass or provisioning has failed.
+ */
+function volumeUnavailable(
+  { context, cluster }: Assessment,
+  claim: NonNullable<ArchiveFacts["claim"]>,
+): ConditionResult | undefined {
+  if (claim.bound) return undefined;
+  const verdict = { type, status: "False", reason: "ArchiveVolumeUnavailable" } as const;
+  if (claim.withoutClass) {
+    const message = `The claim ${claim.name} gets no volume: it names no StorageClass and there is no default one. Mark a class as the default, or give the claim a volume. To run without archives, set spec.losslessRestart.mode to Disabled.`;
+    return { ...verdict, message };
+  }
+  const warningText = findWarningEvent(context, `PersistentVolumeClaim/${claim.name}`);
+  if (warningText) return { ...verdict, message: `The claim ${claim.name} gets no volume: ${warningText}` };
+  // Events expire after an hour. Keep the previous finding until new events show that the PVC only waits for its first
+  // pod.
+  const previous = cluster.status?.conditions?.find((condition) => condition.type === type);
+  const stillApplies = previous?.reason === verdict.reason && !context.claimsAwaitingPod.includes(claim.name);
+  return stillApplies ? { ...verdict, message: previous.message } : undefined;
+}
+
+const sizeBasedReasons = ["ArchiveVolume", "ArchiveVolumeTooSmall", "MapsNotArchived"];
+
+/**
+ * Returns the previous condition if it was based on the state size. A restarted operator keeps it until it has queried
+ * the members.
+ */
+function previousSizeCondition({ cluster }: Assessment): ConditionResult | undefined {
+  const previous = cluster.status?.conditions?.find((condition) => condition.type === type);
+  if (
+    !previous ||
+    previous.observedGeneration !== cluster.metadata.generation ||
+    !sizeBasedReasons.includes(previous.reason)
+  )
+    return undefined;
+  return { type, status: previous.status, reason: previous.reason, message: previous.message };
+}
+
+function describeStateSize({ context: { stateSize } }: Assessment): string {
+  if (!stateSize) return "the state of jobs and the maps";
+  if (stateSize.known) return `about ${formatSize(stateSize.bytes)}`;
+  return `the state of jobs and the maps (size unknown: ${stateSize.reason})`;
+}
+
+/**
+ * Reports an archive volume that is too small. It uses the PVC's actual capacity if that is known, because a PVC may
+ * get more than it requests.
+ */
+function volumeTooSmall(
+  assessment: Assessment,
+  claim: NonNullable<ArchiveFacts["claim"]>,
+  size: StateSize | undefined,
+): ConditionResult | undefined {
+  const capacity = parseQuantity(claim.capacity ?? claim.requested ?? "");
+  const { keep } = assessment.cluster.spec.losslessRestart.archive;
+  const needed = requiredArchiveCapacity(size?.bytes ?? 0, keep, assessment.ledger?.archive);
+  if (capacity === undefined || needed <= capacity) return undefined;
+  const message = `The claim ${claim.name} has ${formatSize(capacity)}; ${keep + 1} archives (those kept, plus the next one, which may be 50 % larger) need ${formatSize(needed)}. Make spec.losslessRestart.archive.storage.size larger, keep fewer, or leave maps out (archive.maps.exclude).`;
+  return { type, status: "False", reason: "ArchiveVolumeTooSmall", message };
+}
+
+const maxListedNames = 10;
+
+function mapsNotArchived({ lacking }: StateSize): ConditionResult | undefined {
+  if (lacking.length === 0) return undefined;
+  const names = lacking.slice(0, maxListedNames).map(({ name, reason }) => `${name} (${reason})`);
+  const more = lacking.length > maxListedNames ? ` and ${lacking.length - maxListedNames} more` : "";
+  const message = `These maps are not archived: ${names.join(", ")}${more}. A stop continues without them. If their stores hold all entries, list them in spec.losslessRestart.archive.maps.exclude. To save them anyway, list them in spec.losslessRestart.archive.maps.include.`;
+  return { type, status: "False", reason: "MapsNotArchived", message };
+}
+
+/**
+ * Points to AllStateKept if a stop would lose anything. A small loss does not prevent a stop, but the user should know
+ * about it beforehand.
+ */
+function unsavedStateHint(assessment: Assessment): string[] {
+  return lossAtStop(assessment).lost.length === 0 ? [] : ["Some state is not kept: see the condition AllStateKept."];
+}
+
+/**
+ * Typical bytes of keys and values per second for copying and reading back, measured with `npm run bench -- archive`
+ * (docs/performance.md).
+ */
+const typicalRates = { least: 25e6, most: 200e6 } as const;
+
+/**
+ * The minimum size of an archive from which the volume's speed is estimated. The duration of a smaller save says
+ * nothing about the speed, because every save takes a second or two.
+ */
+const minBytesForRate = 10_000_000;
+
+/** Estimates the duration of a save from the last save to this volume, or from typical rates before the first one. */
+function describeSaveDuration({ cluster, ledger }: Assessment, size: StateSize | undefined): string[] {
+  // Backups are throttled to protect the running jobs, so their rate is not representative.
+  const last = ledger?.archive?.live ? undefined : ledger?.archive;
+  const rate = last && last.bytes >= minBytesForRate && archiveBytesPerSecond(last);
+  if (!last || !rate) return size ? describeTypicalDuration(cluster, size) : [];
+  const before = `The last archive of ${formatSize(last.bytes)} was copied and read back in ${formatDuration((last.millis ?? 0) / 1_000)} (${formatSize(rate)}/s)`;
+  if (!size) return [`${before}.`];
+  const seconds = size.bytes / rate;
+  return [
+    `${before}: with the next stop, jobs and clients wait about ${formatDuration(seconds)} for the copy, in addition to the jobs' final snapshots and pod termination.`,
+    ...deletionTimeoutWarning(cluster.spec.deletion, seconds),
+  ];
+}
+
+function describeTypicalDuration({ spec }: JetCluster, { bytes }: StateSize): string[] {
+  const { least, most } = typicalRates;
+  const [longest, shortest] = [least, most].map((rate) => formatDuration(bytes / rate));
+  const range = shortest === longest ? longest : `${shortest} to ${longest}`;
+  return [
+    `Jobs and clients wait ${range} for the copy, at the usual ${formatSize(least)}/s to ${formatSize(most)}/s; the first save will show how fast this volume is.`,
+    ...deletionTimeoutWarning(spec.deletion, bytes / least),
+  ];
+}
+
+/**
+ * Warns in advance if a save would outlast the deletion timeout, because the deletion proceeds regardless of what has
+ * been saved.
+ */
+function deletionTimeoutWarning(
+  { graceful, timeoutSeconds }: JetCluster["spec"]["deletion"],
+  seconds: number,
+): string[] {
+  if (!graceful || seconds < timeoutSeconds) return [];
+  return [
+    `A deletion waits only ${formatDuration(timeoutSeconds)} for it, and what is not saved by then is lost: set spec.deletion.timeoutSeconds higher, or suspend the cluster before it is deleted.`,
+  ];
+}
+
+/** Returns the bytes of keys and values written and read back per second, or undefined if that was not measured. */
+export function archiveBytesPerSecond({ bytes, millis }: Archive): number | undefined {
+  return millis === undefined || millis === 0 ? undefined : Math.round((1_000 * bytes) / millis);
+}

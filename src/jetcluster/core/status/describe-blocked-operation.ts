@@ -1,0 +1,74 @@
+import { formatCount } from "../../../lib/format-numbers.ts";
+import { currentOperation } from "../ledger/convert-legacy-operation.ts";
+import type { Ledger } from "../ledger/ledger.ts";
+import type { OperationRecord } from "../ledger/operation.ts";
+import type { ClusterContext } from "../model/cluster-context.ts";
+import { desiredReplicas } from "../model/spec/desired-and-current-replicas.ts";
+import { isStopRequested, needsFullRestart, podSpecChanged } from "../model/spec/stop-or-restart-needed.ts";
+import type { Blocker, Step } from "../plan/step/step.ts";
+
+interface PlanningState {
+  readonly context: ClusterContext;
+
+  readonly step: Step;
+}
+
+/**
+ * Returns what a failed check observed, prefixed with the operation that it holds up: `Scaling down to 3 members is on
+ * hold: …`.
+ */
+export function observedWithOperation({ context, step }: PlanningState, blocker: Blocker): string {
+  if (step.kind === "wait" && step.for === blocker && !isStoppingOrStarting(context.ledger)) {
+    return prefixWithOperation(describePendingOperation(context), "waits", blocker);
+  }
+  const isHeld = step.kind === "blocked" && step.by[0] === blocker;
+  return isHeld ? prefixWithOperation(describePendingOperation(context), "is on hold", blocker) : blocker.observed;
+}
+
+/** A stop or a start mostly waits for its own work, so its waits get no prefix. */
+function isStoppingOrStarting(ledger: Ledger | undefined): boolean {
+  return ledger?.operation?.kind === "Stop" || ledger?.operation?.kind === "Start";
+}
+
+function prefixWithOperation(task: string | undefined, how: string, { observed }: Blocker): string {
+  return task === undefined ? observed : `${task} ${how}: ${observed}`;
+}
+
+/** Names the running operation, or else the change that the spec requests and that is not done yet. */
+function describePendingOperation(context: ClusterContext): string | undefined {
+  const { ledger, cluster, statefulSet, templateHash } = context;
+  if (context.deleting) return "The deletion";
+  if (!ledger) return undefined;
+  const operation = currentOperation(ledger);
+  if (operation) return operationText(operation);
+  if (ledger.stopped) return isStopRequested(context) ? undefined : "The start";
+  if (ledger.formedSize === undefined) return undefined;
+  if (isStopRequested(context)) return "The stop";
+  const [now, wanted] = [context.replicas, desiredReplicas(cluster.spec)];
+  if (now !== wanted) return scalingText(now, wanted);
+  if (needsFullRestart(context)) return fullRestartText;
+  return podSpecChanged(context) && statefulSet?.templateHash !== templateHash ? rollingRestartText : undefined;
+}
+
+const fullRestartText = "The restart of all members";
+const rollingRestartText = "The rolling restart";
+
+function operationText({ kind, because, from, to }: OperationRecord): string | undefined {
+  switch (kind) {
+    case "Form":
+      return undefined;
+    case "Grow":
+    case "Shrink":
+      return scalingText(from, to);
+    case "Roll":
+      return rollingRestartText;
+    case "Stop":
+      return because === "Restart" ? fullRestartText : "The stop";
+    case "Start":
+      return "The start";
+  }
+}
+
+function scalingText(from: number, to: number): string {
+  return `Scaling ${to > from ? "up" : "down"} to ${formatCount(to, "member")}`;
+}

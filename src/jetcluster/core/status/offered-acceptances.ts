@@ -1,0 +1,51 @@
+import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
+import { hasLedger } from "../model/cluster-context.ts";
+import { isRunningOrStarting, jobById, unfinishedJobs } from "../model/jobs/job-status-queries.ts";
+import { hasLoss } from "../model/loss/list-unresolved-losses.ts";
+import { type AcceptedAction, requiredAcceptValue } from "../model/spec/risk-acceptance-annotation.ts";
+import { resumeBlocker } from "../plan/checks/job-may-resume.ts";
+import type { Assessment } from "./assessment.ts";
+import { reportedLoss } from "./conditions/state-lost.ts";
+
+/**
+ * Builds `status.acceptances`: the risky actions and losses that the user can accept now by setting the accept
+ * annotation. Each entry names the failed check or the condition that explains it.
+ */
+export function acceptancesStatus(assessment: Assessment): Pick<JetClusterStatus, "acceptances"> {
+  const offers = [
+    ...assessment.blockers.map(({ check, accepts = [] }) => [check, accepts] as const),
+    ["StateLost", reportedLoss(assessment)?.blocker.accepts ?? []] as const,
+    ["JobsHealthy", acceptancesForJobs(assessment)] as const,
+  ];
+  const acceptances = offers.flatMap(([explainedBy, actions]) =>
+    [...new Set(actions)].map((action) => ({
+      action,
+      value: requiredAcceptValue(assessment.context, action),
+      explainedBy,
+    })),
+  );
+  return acceptances.length > 0 ? { acceptances } : {};
+}
+
+function acceptancesForJobs({ context, cluster, keepsPreviousJobs }: Assessment): AcceptedAction[] {
+  if (!hasLedger(context) || hasLoss(context, "Total")) return [];
+  const { ledger } = context;
+  if (keepsPreviousJobs) {
+    const before = (cluster.status?.acceptances ?? []).filter(({ explainedBy }) => explainedBy === "JobsHealthy");
+    return (["acknowledge-loss", "lose-data"] as const).filter((action) =>
+      before.some((each) => each.action === action),
+    );
+  }
+  const { waiting = [] } = ledger.jobs ?? {};
+  const suspended = waiting.filter(({ id }) => jobById(context, id)?.status === "SUSPENDED");
+  const isMissingJobs =
+    hasLoss(context, "VanishedJobs") || (ledger.toSubmit !== undefined && !ledger.operation && !ledger.stopped);
+  const isLosing = unfinishedJobs(context).some(
+    (job) => job.completeness.kind === "Incomplete" && isRunningOrStarting(job),
+  );
+  return [
+    ...(isMissingJobs ? (["acknowledge-loss"] as const) : []),
+    ...suspended.flatMap((job) => resumeBlocker(context, job)?.accepts ?? []),
+    ...(isLosing ? (["lose-data"] as const) : []),
+  ];
+}

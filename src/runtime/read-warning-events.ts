@@ -1,0 +1,82 @@
+/**
+ * Reads the Kubernetes events that explain why a child does not come up. Kubernetes reports these causes in no field of
+ * the object. The functions that interpret events take the events of one object, newest first.
+ */
+import type { CoreV1Event } from "@kubernetes/client-node";
+import type { KubeClient } from "../kube/client/client.ts";
+import { resources } from "../kube/resource-types.ts";
+
+/** A repeated event keeps its name, so even an unhealthy cluster has only a few. */
+const maxEvents = 200;
+const messageLimit = 500;
+
+/** Selects the events of one object. For a pod it includes the UID, because its predecessor had the same name. */
+export interface InvolvedObject {
+  readonly kind: string;
+  readonly name: string;
+  readonly uid?: string;
+}
+
+/** Lists the events of an object, newest first. */
+export async function listObjectEvents(
+  client: KubeClient,
+  namespace: string,
+  involved: InvolvedObject,
+  signal: AbortSignal,
+): Promise<CoreV1Event[]> {
+  const fieldSelector = Object.entries(involved)
+    .map(([field, value]) => `involvedObject.${field}=${value}`)
+    .join();
+  const query = { namespace, fieldSelector, limit: maxEvents };
+  const { items } = await client.list<CoreV1Event>(resources.events, query, { signal });
+  return [...items].sort((a, b) => eventTimeMillis(b) - eventTimeMillis(a));
+}
+
+/** Returns the newest event if it is a Warning. A later Normal event clears a Warning. */
+export function latestWarning([last]: readonly CoreV1Event[]): string | undefined {
+  return last?.type === "Warning" ? formatEventMessage(last) : undefined;
+}
+
+/** Returns the StatefulSet controller's last event about this pod or its PVC, if it is a Warning. */
+export function podCreationWarning(pod: string, events: readonly CoreV1Event[]): string | undefined {
+  return latestWarning(events.filter(({ message }) => / Pod (\S+) in StatefulSet /.exec(message ?? "")?.[1] === pod));
+}
+
+/**
+ * Returns the Job controller's last event, if it is a Warning. The pod name differs with each attempt, so it is removed
+ * to keep the message stable.
+ */
+export function jobPodCreationWarning(events: readonly CoreV1Event[]): string | undefined {
+  return latestWarning(events)?.replace(/pods "[^"]*" is /, "");
+}
+
+/** The event reasons that the kubelet and the attach/detach controller use for volume failures. */
+const mountFailureReasons: readonly (string | undefined)[] = ["FailedAttachVolume", "FailedMount", "FailedMapVolume"];
+
+/**
+ * Returns the newest mount failure for each reason. A volume that is in use elsewhere is reported only once, while the
+ * resulting timeout is reported repeatedly. A later Normal event clears the failures, unless it is Scheduled.
+ */
+export function mountWarning(events: readonly CoreV1Event[]): string | undefined {
+  const lastSuccessIndex = events.findIndex(({ type, reason }) => type === "Normal" && reason !== "Scheduled");
+  const failures = (lastSuccessIndex < 0 ? events : events.slice(0, lastSuccessIndex)).filter(({ reason }) =>
+    mountFailureReasons.includes(reason),
+  );
+  const newest = mountFailureReasons.flatMap((kind) => failures.find(({ reason }) => reason === kind) ?? []);
+  return newest.length === 0 ? undefined : newest.map(formatEventMessage).join("; ");
+}
+
+/** Returns the kubelet's message about a failed probe, which is not in any field of the pod. */
+export function probeKillWarning(events: readonly CoreV1Event[]): string | undefined {
+  const last = events.find(({ reason, message }) => reason === "Killing" && / failed \w+ probe/.test(message ?? ""));
+  return last?.message?.slice(0, messageLimit);
+}
+
+function formatEventMessage({ reason, message }: CoreV1Event): string {
+  const cause = (message ?? "").replace(/^.* failed error: /s, "");
+  return `${reason}: ${cause.slice(0, messageLimit)}`;
+}
+
+function eventTimeMillis({ lastTimestamp, eventTime, metadata }: CoreV1Event): number {
+  return Date.parse(String(lastTimestamp ?? eventTime ?? metadata.creationTimestamp));
+}

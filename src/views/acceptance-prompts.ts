@@ -1,0 +1,40 @@
+import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
+import { annotation } from "../api/jetcluster/labels-annotations-and-names.ts";
+import type { AcceptedAction } from "../jetcluster/core/model/spec/risk-acceptance-annotation.ts";
+
+/** The description of each action, shown to the user who is about to accept it. */
+export const actionDescriptions: Record<AcceptedAction, string> = {
+  "lose-data": "continue with the requested change, although jobs or maps will lose state",
+  "submit-again": "change the engine's minor version, and resubmit each job yourself from its saved state",
+  "acknowledge-loss": "acknowledge a loss that has already happened; this causes no further loss",
+  "restore-archive": "discard the members' current state and restore the newest archive",
+  "lower-job-quorum": "let protected jobs from the archive run with fewer members than they require",
+};
+
+export interface OfferedAcceptance {
+  readonly action: AcceptedAction;
+  /** The value to which the accept annotation must be set. */
+  readonly value: string;
+}
+
+/**
+ * Returns the acceptances (the user's consent to a risky action or a loss) that the operator currently requests.
+ * Setting the accept annotation to any other value would accept the next loss before the user has seen it. Requests for
+ * an earlier generation of the spec are ignored.
+ * @param explainedBy limits the result to the acceptances of one failed check or condition
+ */
+export function offeredAcceptances({ metadata, status }: JetCluster, explainedBy?: string): OfferedAcceptance[] {
+  const offers = new Map<AcceptedAction, OfferedAcceptance>();
+  for (const { action, value, ...offer } of status?.acceptances ?? []) {
+    const isCurrent = value.startsWith(`${metadata.uid}/${metadata.generation}/`);
+    const matchesFilter = explainedBy === undefined || offer.explainedBy === explainedBy;
+    if (isAction(action) && isCurrent && matchesFilter) offers.set(action, { action, value });
+  }
+  return [...offers.values()];
+}
+
+export const isAction = (text: string): text is AcceptedAction => Object.hasOwn(actionDescriptions, text);
+
+export function acceptanceCommand({ metadata }: JetCluster, { value }: OfferedAcceptance): string {
+  return `kubectl annotate --overwrite -n ${metadata.namespace} jetcluster ${metadata.name} ${annotation.accept}=${value}`;
+}

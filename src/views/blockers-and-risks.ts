@@ -1,0 +1,105 @@
+import type { BlockedBy, Condition, JetCluster } from "../api/jetcluster/jet-cluster.ts";
+import { acceptanceCommand, offeredAcceptances } from "./acceptance-prompts.ts";
+import { findCondition } from "./health-and-job-summaries.ts";
+
+/** A problem that keeps a JetCluster from matching its spec, or keeps its jobs from running. */
+export interface Obstacle {
+  /** The name of the check. docs/troubleshooting.md explains it in more detail than the message does. */
+  readonly check: string;
+  readonly observed: string;
+  readonly needed?: string;
+  readonly remedy?: string;
+  readonly command?: string;
+  /** Alternative commands, if the user has a choice. The remedy describes the cost of each. */
+  readonly otherCommands?: readonly string[];
+  readonly since?: string;
+}
+
+/**
+ * Conditions for problems that no step of the operator waits on: jobs that need the user, lost state, failing backups
+ * and unreachable members.
+ */
+const problemConditionTypes = ["StateLost", "JobsHealthy", "BackedUp", "ExternalAccessReady"];
+
+/** These conditions describe what the operator is doing. They never report a problem of their own. */
+const progressConditionTypes = ["Ready", "Reconciling", "Stalled", "Suspended"];
+
+const operatorCommand = "kubectl get deployments -A -l app.kubernetes.io/part-of=jet-operator";
+
+export function findObstacles(cluster: JetCluster): Obstacle[] {
+  const blockers = cluster.status?.blockedBy ?? [];
+  const others = problemConditionTypes
+    .flatMap((type) => findCondition(cluster, type) ?? [])
+    .filter(
+      (condition) => reportsProblem(condition) && !blockers.some(({ check }) => isCoveredByCheck(condition, check)),
+    );
+  // Between two attempts of a stop or a restore, only the Stalled condition records that the previous attempt failed.
+  const stalled = findCondition(cluster, "Stalled");
+  const retried =
+    stalled?.status === "True" && !blockers.some(({ check }) => check === stalled.reason) ? [stalled] : [];
+  return [
+    ...unobservedSpecObstacles(cluster),
+    ...blockers.map((each) => withAlternativeCommands(cluster, each)),
+    ...[...retried, ...others].map((condition) => conditionToObstacle(cluster, condition)),
+  ];
+}
+
+/**
+ * Returns the conditions that report a problem but that `findObstacles` does not cover, including those that a newer
+ * operator adds.
+ */
+export function findRisks({ status }: JetCluster): Condition[] {
+  const hasHighQuorum = ({ type }: Condition) => type === "QuorumMet" && status?.quorum?.neededBy !== undefined;
+  return (status?.conditions ?? [])
+    .filter(({ type }) => !problemConditionTypes.includes(type) && !progressConditionTypes.includes(type))
+    .filter((condition) => reportsProblem(condition) || hasHighQuorum(condition));
+}
+
+/**
+ * Returns an obstacle if the status is missing or describes an earlier spec. A running operator processes an edit
+ * within a second.
+ */
+function unobservedSpecObstacles({ metadata, status }: JetCluster): Obstacle[] {
+  const observed = status?.observedGeneration ?? -1;
+  if (observed >= (metadata.generation ?? 0)) return [];
+  const since = observed < 0 ? metadata.creationTimestamp : undefined;
+  return [
+    {
+      check: "NotSeenByOperator",
+      observed:
+        observed < 0 ? "no operator has written a status yet" : "the operator has not processed the latest spec yet",
+      needed: "a running operator that manages this namespace",
+      remedy:
+        "wait a few seconds; if this persists, check that the operator is running and that it watches this namespace",
+      command: operatorCommand,
+      ...(since !== undefined && { since }),
+    },
+  ];
+}
+
+function withAlternativeCommands(cluster: JetCluster, blockedBy: BlockedBy): Obstacle {
+  const offered = offeredAcceptances(cluster, blockedBy.check).map((offer) => acceptanceCommand(cluster, offer));
+  const otherCommands = offered.filter((command) => command !== blockedBy.command);
+  return { ...blockedBy, ...(otherCommands.length > 0 && { otherCommands }) };
+}
+
+function reportsProblem({ type, status }: Condition): boolean {
+  return type === "StateLost" ? status !== "False" : status === "False";
+}
+
+/** Returns true if the check reports the same problem as the condition, such as a loss that appears in both. */
+function isCoveredByCheck({ type, reason }: Condition, check: string): boolean {
+  return check === type || check === reason;
+}
+
+/**
+ * Converts a condition to an obstacle. The message already contains the remedy. The commands are those of the
+ * acceptances that the condition offers.
+ */
+function conditionToObstacle(cluster: JetCluster, condition: Condition): Obstacle {
+  const { reason: check, message: observed, lastTransitionTime: since } = condition;
+  const [command, ...otherCommands] = offeredAcceptances(cluster, condition.type).map((offer) =>
+    acceptanceCommand(cluster, offer),
+  );
+  return { check, observed, ...(command && { command }), ...(otherCommands.length > 0 && { otherCommands }), since };
+}

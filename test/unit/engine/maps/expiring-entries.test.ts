@@ -1,0 +1,24 @@
+import { expect, test } from "vitest";
+import { mapExpiry } from "../../../../src/engine/maps/expiring-entries.ts";
+import type { Channel } from "../../../../src/engine/protocol/long-lived-member-connection.ts";
+import type { KeyBatch } from "../../../../src/engine/protocol/messages/map-entry-expiry.ts";
+
+test("in a running cluster, the remaining TTL of an entry counts from the time it is read", async () => {
+  let clock = 1_000_000;
+  const key = Buffer.from("k");
+  const member = {
+    request: async (): Promise<KeyBatch> => ({ keys: [key], next: undefined }),
+    // The entry was just written with a TTL of one minute.
+    requestAll: async () => [
+      { key, value: key, expiry: { ttlMillis: 60_000, maxIdleMillis: 0 }, updatedAt: clock, endsAt: clock + 60_000 },
+    ],
+  } as unknown as Channel;
+  const target = { name: "sessions", partitionCount: 2, channelFor: () => member, batchBytes: 1_000 };
+  const expiry = mapExpiry({ ...target, now: async () => clock, isRunning: true });
+  for (const partition of [0, 1]) {
+    for await (using batch of expiry.partition(partition)) {
+      expect(batch.expiring).toMatchObject([{ expiry: { ttlMillis: 60_000 } }]);
+    }
+    clock += 3_600_000;
+  }
+});

@@ -1,0 +1,194 @@
+import { describe, expect, test } from "vitest";
+import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { parseTask } from "../../../../../../src/archive/job/arguments.ts";
+import { parseStorageTask } from "../../../../../../src/archive/object-storage/arguments.ts";
+import { type ArchiveTask, archiveJob } from "../../../../../../src/jetcluster/core/desired/archive/archive-job.ts";
+import { backupCronJob } from "../../../../../../src/jetcluster/core/desired/archive/backup-cron-job.ts";
+
+import { readLedger, writeLedger } from "../../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
+import type { ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
+import { archiveRunId } from "../../../../../../src/jetcluster/core/model/archive/build-archive-record.ts";
+import {
+  type RestoreRequest,
+  restoreValue,
+} from "../../../../../../src/jetcluster/core/model/archive/restore-request-annotation.ts";
+import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
+import { eventForEffect } from "../../../../../../src/jetcluster/core/status/events-for-effects.ts";
+import { naming } from "../../../../../naming.ts";
+import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
+import { result as backupResult, ledgerAfter, succeededBackups } from "../../backup-fixture.ts";
+import { desiredContext } from "../../desired/desired-fixture.ts";
+import { type Case, clusterUid, formedLedger, now, observe } from "../../observation-fixture.ts";
+
+const digest = "d".repeat(64);
+const request: RestoreRequest = { source: "volume", kind: "backup", number: 9, nonce: backupResult.nonce, digest };
+const result = { ...backupResult, digest };
+const valueFor = (more: Partial<RestoreRequest> = {}) =>
+  restoreValue({ uid: clusterUid, generation: 1 }, { ...request, ...more });
+const spec = { ...archiveMode, replicas: 3, suspend: true, backup: { to: { s3: { bucket: "backups" } } } };
+const stopped = { lossless: true, at: savedArchive.at };
+const ledger = formedLedger(3, {
+  stopped,
+  archive: savedArchive,
+  jobs: { waiting: [], vanished: [] },
+  toSubmit: ["old"],
+});
+
+function requested(more: Case = {}, value = valueFor()): Case {
+  const metadata = { finalizers: [finalizer], annotations: { [annotation.restore]: value }, ...more.metadata };
+  return { size: 0, spec, ledger, archive: { claim, work: undefined }, ...more, metadata };
+}
+
+const planFor = (scenario: Case) => plan(observe(scenario));
+
+function plannedTask(scenario: Case): ArchiveTask {
+  const step = planFor(scenario);
+  if (step.kind !== "effect" || step.effect.kind !== "CreateArchiveJob") throw new Error(JSON.stringify(step));
+  return step.effect.task;
+}
+
+function withJob(state: Partial<ArchiveJobFacts>, more: Case = {}, value?: string): Case {
+  const { kind, nonce } = plannedTask(requested());
+  const work: ArchiveJobFacts = {
+    name: "orders-archive",
+    uid: "j1",
+    run: archiveRunId(kind, nonce),
+    phase: "Starting",
+    deleting: false,
+    address: undefined,
+    endedAt: now,
+    problem: undefined,
+    result: undefined,
+    ...state,
+  };
+  return requested({ archive: { claim, work }, ...more }, value);
+}
+
+const contextFor = (scenario: Case) => ({ ...desiredContext(), cluster: observe(scenario).cluster });
+const jobArguments = (scenario: Case, task = plannedTask(scenario)) =>
+  archiveJob(contextFor(scenario), task).spec?.template.spec?.containers[0]?.args ?? [];
+const verified = { phase: "Succeeded", result } as const;
+const deletesJob = { effect: { kind: "DeleteArchiveJob" } };
+
+test("verifies a backup on the volume, and waits for the Job", () => {
+  const [command, ...args] = jobArguments(requested());
+  expect(command).toBe("check");
+  expect(parseTask("check", args)).toMatchObject({ generation: 9, nonce: request.nonce, digest });
+  expect(planFor(withJob({}))).toMatchObject({ kind: "wait" });
+});
+
+test("downloads a backup from the bucket of spec.backup.to", () => {
+  expect(parseStorageTask(jobArguments(requested({}, valueFor({ source: "bucket" }))))).toMatchObject({
+    kind: "download",
+    directory: "/archive/backups",
+    name: `9-${request.nonce}`,
+    location: { bucket: "backups", prefix: "shop/orders/" },
+  });
+});
+
+test("reports a download in progress", () => {
+  const value = valueFor({ source: "bucket" });
+  const run = archiveRunId("select", plannedTask(requested({}, value)).nonce);
+  expect(planFor(withJob({ run, phase: "Ready" }, {}, value))).toMatchObject({ for: { check: "Restoring" } });
+});
+
+test("records the verified backup, and forgets the jobs and losses of the abandoned state", () => {
+  const lossy = { ...ledger, stopped: { ...stopped, lossless: false }, stateLost: { at: savedArchive.at, jobs: [] } };
+  const next = ledgerAfter(withJob(verified, { ledger: lossy }))!;
+  expect(next).toMatchObject({
+    stopped,
+    accepted: valueFor(),
+    archive: { digest, jobs: [], live: { jobs: 1, quorum: 2 } },
+  });
+  expect([next.jobs, next.stateLost, next.toSubmit]).toEqual([undefined, undefined, undefined]);
+  expect(readLedger(writeLedger(next))).toEqual({ kind: "ledger", ledger: next });
+});
+
+test("does not report the selection as a completed backup", () => {
+  const step = planFor(withJob(verified));
+  expect(step.kind === "effect" && eventForEffect(step, ledger)).toBeUndefined();
+});
+
+test("keeps what it knows about the jobs if the requested archive is the one of the last stop", () => {
+  const same = { ...ledger, archive: { ...savedArchive, digest } };
+  expect(ledgerAfter(withJob(verified, { ledger: same }))).toEqual({
+    ...same,
+    epoch: same.epoch + 1,
+    accepted: valueFor(),
+  });
+});
+
+test("deletes the Job afterwards, and starts from the selection although a newer backup has finished", () => {
+  const selected = ledgerAfter(withJob(verified))!;
+  expect(planFor(withJob(verified, { ledger: selected }))).toMatchObject(deletesJob);
+  const archive = succeededBackups({ generation: 10, nonce: "1".repeat(16), since: "2026-01-01T11:30:00.000Z" });
+  expect(planFor(requested({ ledger: selected, archive }))).toEqual({ kind: "done" });
+  const starting = requested({
+    ledger: selected,
+    archive,
+    spec: { ...spec, suspend: false },
+    metadata: { generation: 2 },
+  });
+  expect(ledgerAfter(starting)?.operation).toMatchObject({ kind: "Start", archive: request.nonce });
+});
+
+test.each([
+  ["the Job failed", withJob({ phase: "Failed", problem: "0001-0.entries is damaged" }), "is damaged"],
+  ["the digest differs", withJob({ ...verified, result: { ...result, digest: "other" } }), "other"],
+  [
+    "there is no bucket",
+    requested({ spec: { ...spec, backup: {} } }, valueFor({ source: "bucket" })),
+    "spec.backup.to",
+  ],
+  ["the annotation is invalid", requested({}, "backup-9"), '"backup-9"'],
+])("is blocked and changes nothing if %s", (_, scenario, cause) => {
+  expect(planFor(scenario)).toMatchObject({
+    kind: "blocked",
+    by: [{ check: "RestoreFailed", observed: naming(cause) }],
+  });
+});
+
+test.each([
+  ["a minute after a failure", withJob({ phase: "Failed", endedAt: now - 70_000 })],
+  ["if its result was lost", withJob({ phase: "Succeeded" })],
+  ["if the request has changed", withJob(verified, {}, valueFor({ source: "bucket" }))],
+  ["if the spec was edited", withJob(verified, { metadata: { generation: 2 } })],
+])("deletes the Job %s", (_, scenario) => {
+  expect(planFor(scenario)).toMatchObject(deletesJob);
+});
+
+test.each([
+  ["the spec was edited", { metadata: { generation: 2 } }],
+  ["it was written for another JetCluster", { metadata: { annotations: { [annotation.restore]: `x${valueFor()}` } } }],
+  ["the cluster runs", { size: 3, ledger: formedLedger(3), spec: { ...spec, suspend: false } }],
+  ["the cluster has not stopped yet", { size: 3, ledger: formedLedger(3) }],
+  ["the cluster was stopped by replicas: 0", { spec: { ...spec, suspend: false, replicas: 0 } }],
+] satisfies [string, Case][])("ignores the request if %s", (_, more: Case) => {
+  const without = requested({ ...more, metadata: { ...more.metadata, annotations: {} } });
+  expect(planFor(requested(more))).toEqual(planFor(without));
+});
+
+describe("retention", () => {
+  const save: ArchiveTask = {
+    ...plannedTask(requested()),
+    kind: "save",
+    size: 1,
+    nonce: savedArchive.nonce,
+    members: ["10.0.0.1"],
+  };
+  const { requested: _, ...task } = save;
+
+  test("of the stop spares the requested archive until the spec is edited", () => {
+    expect(parseTask("save", jobArguments(requested(), task).slice(1))).toMatchObject({ pinned: request.nonce });
+    expect(jobArguments(requested({ metadata: { generation: 2 } }), task).join()).not.toContain("--pinned");
+  });
+
+  test("of backups spares the requested one on the volume and in the bucket", () => {
+    const source = { clusterName: "orders", mapStores: {}, clusterId: "id", retainedNonce: undefined };
+    const pod = backupCronJob(contextFor(requested()), source).spec?.jobTemplate.spec?.template.spec;
+    expect(parseTask("backup", pod?.initContainers?.[0]?.args?.slice(1) ?? [])).toMatchObject({
+      pinned: request.nonce,
+    });
+    expect(parseStorageTask(pod?.containers[0]?.args ?? [])).toMatchObject({ retention: { pinned: request.nonce } });
+  });
+});
