@@ -177,7 +177,7 @@ describe("conditions", () => {
     ["Reconciling", "True Acting", "an effect", { size: 3, spec: { replicas: 5 } }],
     ["Reconciling", "True MembersUnknown", "a wait", silent],
     ["Reconciling", "False Blocked", "a refusal", { size: 3, nameConflicts: ["Service/orders"] }],
-    ["Stalled", "True NameTaken", "what only a person can change", { size: 3, nameConflicts: ["Service/orders"] }],
+    ["Stalled", "True NameTaken", "what only the user can change", { size: 3, nameConflicts: ["Service/orders"] }],
     ["Ready", "False ChildRefused", "a whole cluster whose Service is refused", { size: 3, refused: [quota] }],
     ["Ready", "False ChildRefused", "a StatefulSet that is refused", { refused: [firstPods] }],
     ["Ready", "True Ready", "a whole cluster whose volume cannot grow", { size: 3, refused: [volume] }],

@@ -61,7 +61,7 @@ describe("the state that a stop does not save", () => {
 
   test("counts as changed if the structures differ or an amount changes significantly", () => {
     const cache = (amount?: number, name = "x") => [{ kind: "cache", name, ...(amount !== undefined && { amount }) }];
-    const cases: [now: ReturnType<typeof cache>, isNews: boolean][] = [
+    const cases: [now: ReturnType<typeof cache>, hasChanged: boolean][] = [
       [cache(100), false],
       [cache(125), false],
       [cache(75), false],
