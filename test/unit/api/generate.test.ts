@@ -92,7 +92,7 @@ test("npm run generate rejects an unknown option", async () => {
   const run = promisify(execFile)(process.execPath, ["scripts/generate.ts", "--cheque"], { cwd: repositoryRoot });
   await expect(run).rejects.toMatchObject({
     code: 2,
-    stderr: expect.stringContaining('"--cheque" is not known; accepted is --check'),
+    stderr: expect.stringContaining('unknown argument "--cheque"; the only option is --check'),
   });
 }, 120_000);
 
