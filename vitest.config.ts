@@ -3,10 +3,10 @@ import { defineConfig } from "vitest/config";
 import { FileReporter } from "./scripts/test/file-reporter.ts";
 import { SlowFilesFirst } from "./scripts/test/sequencer.ts";
 
-/** A developer's choice of one cluster; else two files run at a time, or three, each in a cluster of its own. */
+/** By default two end-to-end files run at a time, each in its own cluster. `JET_CLUSTER` selects a single cluster. */
 const { JET_CLUSTER: onlyCluster, JET_TEST_LANES: lanes = "2" } = process.env;
 
-/** Set by scripts/test/suites.ts: where to leave what each file showed. */
+/** Set by scripts/test/suites.ts: the file that receives the results. */
 const { JET_TEST_REPORT: report } = process.env;
 
 export default defineConfig({
@@ -16,21 +16,22 @@ export default defineConfig({
     projects: [
       {
         test: {
-          ...{ name: "unit", include: ["test/unit/**/*.test.ts"], maxWorkers: "100%" },
-          ...{ testTimeout: 120_000, hookTimeout: 120_000 },
+          name: "unit", include: ["test/unit/**/*.test.ts"], maxWorkers: "100%",
+          testTimeout: 120_000, hookTimeout: 120_000,
         },
       },
       {
         test: {
-          ...{ name: "sim", include: ["test/sim/**/*.test.ts"], maxWorkers: "100%" },
-          ...{ testTimeout: 900_000, hookTimeout: 120_000 },
+          name: "sim", include: ["test/sim/**/*.test.ts"], maxWorkers: "100%",
+          testTimeout: 900_000, hookTimeout: 120_000,
         },
       },
       {
         test: {
           name: "integration",
           include: ["test/integration/**/*.test.ts"],
-          // More than all waits inside: a test that is ended goes on, and takes the addresses of the next.
+          // This exceeds all waits inside a test, because a test that times out keeps running and takes the
+          // addresses of the next one.
           testTimeout: 600_000,
           hookTimeout: 600_000,
           fileParallelism: false,
@@ -41,7 +42,7 @@ export default defineConfig({
           name: "e2e",
           include: ["test/e2e/**/*.test.ts"],
           testTimeout: 600_000,
-          // A hook may have to make images first.
+          // A hook may have to build images first.
           hookTimeout: 900_000,
           setupFiles: ["test/e2e/lane.ts"],
           maxWorkers: onlyCluster === undefined ? Number(lanes) : 1,

@@ -6,7 +6,7 @@ const checkedFiles = [
   "{src,scripts,test}/**/*.{ts,mjs,java}",
   "{charts,examples}/**/*.{yaml,tpl,txt}",
   "docs/*.md",
-  "*.md",
+  "*.{md,ts}",
 ];
 
 /** The fixtures are frozen output of earlier releases, and the glossary and its test have to spell out the phrases. */
