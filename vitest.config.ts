@@ -16,14 +16,20 @@ export default defineConfig({
     projects: [
       {
         test: {
-          name: "unit", include: ["test/unit/**/*.test.ts"], maxWorkers: "100%",
-          testTimeout: 120_000, hookTimeout: 120_000,
+          name: "unit",
+          include: ["test/unit/**/*.test.ts"],
+          maxWorkers: "100%",
+          testTimeout: 120_000,
+          hookTimeout: 120_000,
         },
       },
       {
         test: {
-          name: "sim", include: ["test/sim/**/*.test.ts"], maxWorkers: "100%",
-          testTimeout: 900_000, hookTimeout: 120_000,
+          name: "sim",
+          include: ["test/sim/**/*.test.ts"],
+          maxWorkers: "100%",
+          testTimeout: 900_000,
+          hookTimeout: 120_000,
         },
       },
       {

@@ -1,17 +1,17 @@
 import { accept } from "./commands/accept.ts";
-import { backupCreate } from "./commands/backup-create.ts";
-import { backupList } from "./commands/backup-list.ts";
-import { backupRestore } from "./commands/backup-restore.ts";
+import { backupCreate } from "./commands/backup/create.ts";
+import { backupList } from "./commands/backup/list.ts";
+import { backupRestore } from "./commands/backup/restore.ts";
 import { completion } from "./commands/completion.ts";
 import { importCommand } from "./commands/import.ts";
 import { jobs } from "./commands/jobs.ts";
 import { logs } from "./commands/logs.ts";
 import { plan } from "./commands/plan.ts";
 import { report } from "./commands/report.ts";
-import { restart } from "./commands/restart.ts";
-import { start } from "./commands/start.ts";
+import { restart } from "./commands/restart-cluster.ts";
+import { start } from "./commands/start-cluster.ts";
 import { status } from "./commands/status.ts";
-import { stop } from "./commands/stop.ts";
+import { stop } from "./commands/stop-cluster.ts";
 import { why } from "./commands/why.ts";
 
 /** All commands, in the order in which the help lists them. */

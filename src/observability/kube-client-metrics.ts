@@ -1,7 +1,7 @@
 import { Counter, Gauge, Histogram, type Registry } from "prom-client";
 import type { ReflectorObserver } from "../kube/cache/reflector.ts";
 
-import type { RequestObserver } from "../kube/client/transport.ts";
+import type { RequestObserver } from "../kube/client/send-with-retries.ts";
 
 /**
  * Registers the metrics for API server requests under client-go's names. The code is `<error>` if there was no

@@ -1,7 +1,7 @@
 import { collectDefaultMetrics, Gauge, type Registry } from "prom-client";
 import type { ReflectorObserver } from "../kube/cache/reflector.ts";
 
-import type { RequestObserver } from "../kube/client/transport.ts";
+import type { RequestObserver } from "../kube/client/send-with-retries.ts";
 import type { ControllerObserver } from "../kube/queue/reconcile-workers.ts";
 import { type ControllerMetricsOptions, createControllerMetrics } from "./controller-metrics.ts";
 import { createLeaderMetrics, createReflectorMetrics, createRequestMetrics } from "./kube-client-metrics.ts";

@@ -3,7 +3,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { BlockedBy, JetCluster, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
-import type { Forecast } from "../../src/jetcluster/core/forecast/forecast.ts";
+import type { Forecast } from "../../src/jetcluster/core/forecast/predict-operator-steps.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { until } from "../cluster/run.ts";
 import { userShell } from "../integration/cli/user-shell.ts";

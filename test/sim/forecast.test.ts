@@ -4,7 +4,7 @@ import {
   buildInitialObservation,
   type ClusterObjects,
 } from "../../src/jetcluster/core/forecast/build-initial-observation.ts";
-import { type Forecast, forecast } from "../../src/jetcluster/core/forecast/forecast.ts";
+import { type Forecast, forecast } from "../../src/jetcluster/core/forecast/predict-operator-steps.ts";
 import { resources } from "../../src/kube/resource-types.ts";
 import { noFaults } from "./faults.ts";
 import { checkLiveness } from "./liveness.ts";

@@ -7,7 +7,7 @@ import type { Ledger, WrittenLedger } from "../../src/jetcluster/core/ledger/led
 import { recordMembershipChange } from "../../src/jetcluster/core/ledger/transitions.ts";
 import { clusterContext } from "../../src/jetcluster/core/model/cluster-context.ts";
 import type { JobFacts, KnownMember, MemberFacts, Observation } from "../../src/jetcluster/core/model/observation.ts";
-import { capturePreconditions } from "../../src/jetcluster/core/plan/step/effect.ts";
+import { capturePreconditions } from "../../src/jetcluster/core/plan/step/build-effect-step.ts";
 import type { Effect, Step } from "../../src/jetcluster/core/plan/step/step.ts";
 import type { JsonPatchOperation, KubeClient } from "../../src/kube/client/client.ts";
 import type { FaultKind } from "./faults.ts";

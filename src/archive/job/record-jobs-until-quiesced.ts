@@ -6,8 +6,8 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { JobId } from "../../engine/jobs/job-id.ts";
 import { liveJobs, type OpenCluster } from "../cluster/connection.ts";
-import type { RecordedJob } from "../save/check-suspended-jobs.ts";
-import { isQuiesced } from "../save/save.ts";
+import { isQuiesced } from "../save/copy-quiesced-cluster.ts";
+import type { RecordedJob } from "../save/read-jobs-and-verify-copies.ts";
 
 const pollMillis = 200;
 /**

@@ -4,12 +4,12 @@ import { type AddedIndexes, addedIndexes } from "../cluster/copy-runtime-config.
 import { ProgressMeter } from "../cluster/progress-meter.ts";
 import { excludedByUser } from "../cluster/select-archive-contents.ts";
 import type { Manifest } from "../format/manifest.ts";
-import type { RecordedJob } from "../save/check-suspended-jobs.ts";
+import { type CopyRequest, copyCluster } from "../save/copy-quiesced-cluster.ts";
 import { drainQueues, flushSlowMaps, requireAllWritten, type Unwritten } from "../save/drain-write-behind-queues.ts";
-import { type CopyRequest, copyCluster } from "../save/save.ts";
+import type { RecordedJob } from "../save/read-jobs-and-verify-copies.ts";
 import type { Generation } from "../volume/generation-directories.ts";
 import { writeVerifiedGeneration } from "../volume/verified-generations.ts";
-import type { FileProcessor } from "../worker/file-processor.ts";
+import type { FileProcessor } from "../worker/file-processor-interface.ts";
 import { startWorkerThread } from "../worker/worker-thread.ts";
 import type { ArchivingTask, SaveTask } from "./arguments.ts";
 import { type ArchiveJobResult, buildJobResult, manifestTotal, shortList } from "./build-job-result.ts";

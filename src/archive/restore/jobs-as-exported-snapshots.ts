@@ -10,7 +10,7 @@ import { serializeString } from "../../engine/protocol/hazelcast-serialization.t
 import { decodeExecutionRecords } from "../cluster/decode-job-records.ts";
 import { executionRecordsMap, exportedSnapshotMap, isExportedSnapshot } from "../cluster/select-archive-contents.ts";
 import type { ArchivedMap, Manifest } from "../format/manifest.ts";
-import { describeSnapshotDamage, lastSnapshotMap } from "../save/check-suspended-jobs.ts";
+import { describeSnapshotDamage, lastSnapshotMap } from "../save/read-jobs-and-verify-copies.ts";
 import type { VerifiedGeneration } from "../volume/verified-generations.ts";
 import { readArchivedEntries } from "./check-target-cluster-jobs.ts";
 import { loadMap } from "./load-map.ts";

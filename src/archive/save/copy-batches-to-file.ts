@@ -4,7 +4,7 @@ import type { ProgressMeter } from "../cluster/progress-meter.ts";
 import type { ArchivedFile } from "../format/manifest.ts";
 import { createBlockWriter, type MapFileWriter } from "../format/pack-entries-into-blocks.ts";
 import type { Generation } from "../volume/generation-directories.ts";
-import type { FileProcessor } from "../worker/file-processor.ts";
+import type { FileProcessor } from "../worker/file-processor-interface.ts";
 import type { Throttle } from "./throttle.ts";
 
 export interface CopyOptions {

@@ -12,9 +12,9 @@ import { withWatchdog } from "../async/run-with-periodic-check.ts";
 import { ArchiveRefusedError, type RefusalReason } from "../cluster/refused-error.ts";
 import { executionRecordsMap, type OmittedItem } from "../cluster/select-archive-contents.ts";
 import type { ArchivedJob, ArchivedMap } from "../format/manifest.ts";
-import { describeSnapshotDamage, lastSnapshotMap } from "./check-suspended-jobs.ts";
 import type { Copier } from "./map-and-structure-copier.ts";
-import { snapshotIdentity } from "./stuck-jobs.ts";
+import { describeSnapshotDamage, lastSnapshotMap } from "./read-jobs-and-verify-copies.ts";
+import { snapshotIdentity } from "./save-stuck-jobs.ts";
 
 /**
  * Copies jobs while they run. The copy of a job's last snapshot is complete if the job's execution record still names

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { MemberAddress } from "../../engine/allowed-address-policy.ts";
-import { createEngineClients } from "../../engine/connected-clients.ts";
+import { createEngineClients } from "../../engine/count-and-disconnect-clients.ts";
 import type { OpenCluster } from "../cluster/connection.ts";
 import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 

@@ -20,13 +20,13 @@ import {
 } from "../cluster/select-archive-contents.ts";
 import { type ArchivedMap, type ArchivedStructure, type Manifest, versionedFields } from "../format/manifest.ts";
 import type { Generation } from "../volume/generation-directories.ts";
-import { lightJobs } from "./check-suspended-jobs.ts";
 import { copyLiveMaps } from "./copy-live-maps.ts";
 import { nonEmptyStructures } from "./copy-non-map-structures.ts";
+import { type CopyRequest, checkClusterUnchanged, manifestHeader, withMapSizes } from "./copy-quiesced-cluster.ts";
 import { type CopiedJob, type CopiedJobs, copyJobs, type SnapshotTimings } from "./copy-running-job-snapshots.ts";
 import { Copier } from "./map-and-structure-copier.ts";
+import { lightJobs } from "./read-jobs-and-verify-copies.ts";
 import type { SampleOptions } from "./sample-for-expiring-entries.ts";
-import { type CopyRequest, checkClusterUnchanged, manifestHeader, withMapSizes } from "./save.ts";
 import { createThrottle } from "./throttle.ts";
 
 export interface LiveBackupRequest extends CopyRequest {

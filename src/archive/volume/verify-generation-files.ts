@@ -5,7 +5,7 @@ import { ArchiveError, ioError } from "../format/errors.ts";
 import { FileDigests } from "../format/file-digests.ts";
 import { archivedCollections, type Manifest } from "../format/manifest.ts";
 import { type BlockCounts, compareMapFile } from "../format/read-and-verify-map-file.ts";
-import { type ExpectedFile, type FileProcessor, localFileProcessor } from "../worker/file-processor.ts";
+import { type ExpectedFile, type FileProcessor, localFileProcessor } from "../worker/file-processor-interface.ts";
 import { type Generation, manifestName, verifiedMarkerName } from "./generation-directories.ts";
 
 export interface FileResult {

@@ -3,7 +3,7 @@ import type { KnownFile } from "../format/file-digests.ts";
 import type { FileTotals, MapFileHeader } from "../format/map-file-binary-layout.ts";
 import type { BlockCounts } from "../format/read-and-verify-map-file.ts";
 import type { FileContent } from "../format/write-compressed-blocks.ts";
-import type { ExpectedFile } from "./file-processor.ts";
+import type { ExpectedFile } from "./file-processor-interface.ts";
 
 /** A request to the worker thread. Files that are being written are identified by number. */
 export type WorkerRequest =

@@ -2,7 +2,7 @@ import { parentPort } from "node:worker_threads";
 import { releaseMemory } from "../../engine/free-buffer-memory.ts";
 import { FileDigests } from "../format/file-digests.ts";
 import { createBlockFile, type LocalBlockFile } from "../format/write-compressed-blocks.ts";
-import { localFileProcessor } from "./file-processor.ts";
+import { localFileProcessor } from "./file-processor-interface.ts";
 import { serializeError, type WorkerMessage, type WorkerRequest, type WorkerResponse } from "./messages.ts";
 
 /**

@@ -5,7 +5,7 @@ import type { FileDigests } from "../format/file-digests.ts";
 import type { Entry, MapFileHeader } from "../format/map-file-binary-layout.ts";
 import type { BlockCounts } from "../format/read-and-verify-map-file.ts";
 import { type BlockFile, encodeSingleEntryBlock } from "../format/write-compressed-blocks.ts";
-import { type FileProcessor, localFileProcessor } from "./file-processor.ts";
+import { type FileProcessor, localFileProcessor } from "./file-processor-interface.ts";
 import { deserializeError, type WorkerMessage, type WorkerRequest, type WorkerResponse } from "./messages.ts";
 
 const blockBytes = 1024 * 1024;

@@ -1,7 +1,7 @@
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import { buildInitialObservation } from "../../jetcluster/core/forecast/build-initial-observation.ts";
-import { type Forecast, forecast } from "../../jetcluster/core/forecast/forecast.ts";
+import { type Forecast, forecast } from "../../jetcluster/core/forecast/predict-operator-steps.ts";
 import { printableText } from "../../terminal/escape-control-characters.ts";
 import { findObstacles, type Obstacle } from "../../views/blockers-and-risks.ts";
 import type { Session } from "../api-server-session.ts";

@@ -8,7 +8,7 @@ import { isEngineMap } from "../../jetcluster/core/desired/engine-config/operato
 import type { Draft } from "./draft-spec-with-notes.ts";
 import { engineSchema, isQuotedLong, keyTableSchema } from "./hazelcast-json-schema.ts";
 import { takeManagedKeys } from "./move-or-drop-managed-keys.ts";
-import { checkRequirements } from "./report-requirements.ts";
+import { checkRequirements } from "./note-required-classes-and-secrets.ts";
 import { checkAgainstSchema, compile } from "./validate-and-repair-by-schema.ts";
 import { asTree, isTree, removeNulls, type Tree, take } from "./yaml-tree.ts";
 

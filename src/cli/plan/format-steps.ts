@@ -1,5 +1,5 @@
 import type { ForecastStep } from "../../jetcluster/core/forecast/describe-step.ts";
-import type { Forecast } from "../../jetcluster/core/forecast/forecast.ts";
+import type { Forecast } from "../../jetcluster/core/forecast/predict-operator-steps.ts";
 import { paragraph } from "../format-obstacles.ts";
 import type { Terminal } from "../terminal-output-formatting.ts";
 

@@ -4,7 +4,7 @@ import { type Answer, known, unknown } from "../known-or-unknown.ts";
 import type { ProtocolSession, SessionLimits } from "../protocol/authenticated-session.ts";
 import { newestMetrics } from "../protocol/messages/member-metrics.ts";
 import { readMetricsBlob } from "./decode-metrics-blob.ts";
-import { type ClusterInventory, readClusterInventory } from "./list-cluster-objects.ts";
+import { type ClusterInventory, readClusterInventory } from "./list-objects-configs-and-light-jobs.ts";
 import { measuredObjects, objectKey, objectMetricNames, type StatefulObject } from "./non-map-object-sizes.ts";
 
 /** The size of one map according to the engine's statistics. Only owned entries are counted, not partition backups. */

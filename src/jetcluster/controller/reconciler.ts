@@ -3,7 +3,7 @@ import { livePriority } from "../../kube/queue/workqueue.ts";
 import { plan } from "../core/plan/plan.ts";
 import { blockReasons } from "../core/plan/step/block-reasons.ts";
 import type { Step } from "../core/plan/step/step.ts";
-import { assess } from "../core/status/assessment.ts";
+import { assess } from "../core/status/condition-inputs.ts";
 import { buildStatus } from "../core/status/status.ts";
 import { attemptEffect } from "./apply/run-effect-phase.ts";
 import { ensureChildren } from "./apply/update-children-phase.ts";

@@ -3,7 +3,7 @@ import { sameJson } from "../../lib/same-json.ts";
 import { snapshotsStalledSince, unfinishedJobs } from "../core/model/jobs/job-status-queries.ts";
 import type { Observation } from "../core/model/observation.ts";
 import { plan } from "../core/plan/plan.ts";
-import { assess } from "../core/status/assessment.ts";
+import { assess } from "../core/status/condition-inputs.ts";
 import { buildStatus } from "../core/status/status.ts";
 import { isAnyPending, pendingObjects } from "./observe/find-pending-pods-and-pvcs.ts";
 

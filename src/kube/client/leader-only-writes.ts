@@ -1,5 +1,5 @@
 import type { KubeClient } from "./client.ts";
-import type { CallOptions } from "./transport.ts";
+import type { CallOptions } from "./send-with-retries.ts";
 
 /**
  * Wraps a client so that writes are sent only while `mayWrite` returns true. It is checked immediately before each

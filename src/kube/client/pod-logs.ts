@@ -4,9 +4,9 @@ import { systemClock } from "../clock.ts";
 import { TransportError } from "../errors.ts";
 import { resourcePath, resources } from "../resource-types.ts";
 import { createConnection } from "./connection-pool.ts";
-import { buildQueryString, type Query } from "./query.ts";
+import { buildQueryString, type Query } from "./query-string.ts";
+import { openStream } from "./send-with-retries.ts";
 import { splitStreamLines } from "./split-lines.ts";
-import { openStream } from "./transport.ts";
 
 export interface LogQuery {
   readonly container?: string | undefined;

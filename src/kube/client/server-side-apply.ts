@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { type KubeObject, keyOf } from "../resource-types.ts";
 import type { KubeClient, ObjectRef } from "./client.ts";
 import { type FullyOwnedPaths, ownedFieldsDiffer } from "./compare-owned-fields.ts";
-import type { CallOptions } from "./transport.ts";
+import type { CallOptions } from "./send-with-retries.ts";
 
 interface ApplyRequest {
   readonly ref: ObjectRef;

@@ -3,9 +3,9 @@ import { createDeadline } from "../deadline.ts";
 import { TransportError } from "../errors.ts";
 import { type Resource, resourcePath } from "../resource-types.ts";
 
-import { buildQueryString } from "./query.ts";
+import { buildQueryString } from "./query-string.ts";
+import { openStream, type TransportDependencies } from "./send-with-retries.ts";
 import { splitStreamLines } from "./split-lines.ts";
-import { openStream, type TransportDependencies } from "./transport.ts";
 
 /** Larger than the longest JSON form of the largest object that etcd accepts (1.5 MB by default). */
 const lineLimitBytes = 16 * 1024 * 1024;

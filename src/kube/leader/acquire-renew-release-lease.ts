@@ -1,5 +1,5 @@
 import type { KubeClient, ObjectRef } from "../client/client.ts";
-import type { CallOptions } from "../client/transport.ts";
+import type { CallOptions } from "../client/send-with-retries.ts";
 import { type Clock, systemClock } from "../clock.ts";
 import { AlreadyExistsError, ConflictError, NotFoundError } from "../errors.ts";
 import { resources } from "../resource-types.ts";

@@ -3,7 +3,7 @@ import { createMapStatsSource } from "../../../src/engine/metrics/read-map-and-o
 import { unsavedStructures } from "../../../src/jetcluster/core/model/archive/list-state-lost-by-stop.ts";
 import type { UnsavedItem } from "../../../src/jetcluster/core/model/archive/state-size-types.ts";
 import { plan } from "../../../src/jetcluster/core/plan/plan.ts";
-import { assess } from "../../../src/jetcluster/core/status/assessment.ts";
+import { assess } from "../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../src/jetcluster/core/status/status.ts";
 import { run } from "../../cluster/run.ts";
 import { type Holdings, parseHoldings } from "../../e2e/holdings.ts";

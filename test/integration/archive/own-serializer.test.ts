@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { plan } from "../../../src/jetcluster/core/plan/plan.ts";
-import { assess } from "../../../src/jetcluster/core/status/assessment.ts";
+import { assess } from "../../../src/jetcluster/core/status/condition-inputs.ts";
 import { allStateKept } from "../../../src/jetcluster/core/status/conditions/all-state-kept.ts";
 import { jobsProtected } from "../../../src/jetcluster/core/status/conditions/jobs-protected.ts";
 import { observe } from "../../unit/jetcluster/core/observation-fixture.ts";

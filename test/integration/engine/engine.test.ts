@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
-import { createEngineClients } from "../../../src/engine/connected-clients.ts";
+import { createEngineClients } from "../../../src/engine/count-and-disconnect-clients.ts";
 import {
   createEngineJobs,
   createPooledJobsClient,

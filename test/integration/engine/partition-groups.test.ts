@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
 import { currentBackupCount } from "../../../src/jetcluster/core/model/membership/effective-backup-count.ts";
 import { plan } from "../../../src/jetcluster/core/plan/plan.ts";
-import { assess } from "../../../src/jetcluster/core/status/assessment.ts";
+import { assess } from "../../../src/jetcluster/core/status/condition-inputs.ts";
 import { partitionsSafe } from "../../../src/jetcluster/core/status/conditions/partitions-safe.ts";
 import { observe } from "../../unit/jetcluster/core/observation-fixture.ts";
 import { createJobControl } from "../archive/jobs.ts";

@@ -1,4 +1,4 @@
-import { majorityOf } from "../../../src/jetcluster/core/model/membership/quorum.ts";
+import { majorityOf } from "../../../src/jetcluster/core/model/membership/majority-arithmetic.ts";
 import { isInCluster } from "../model/member.ts";
 import type { Invariant } from "./invariant.ts";
 

@@ -10,8 +10,8 @@ import { equalTo } from "./managed-key-accepted-values.ts";
 
 const byteOrderAdvice = "remove it, because the operator can only read data in the default byte order";
 /**
- * Saved state stays readable, because existing data keeps the type that it was written with and is deserialized by that
- * type.
+ * Adding a serializer needs a full restart, because the members that lack it cannot read what the others write with it.
+ * It does not endanger saved state: each stored value carries the type ID of the serializer that wrote it.
  */
 const serializerPolicy = fullRestart("members with different serializers cannot read each other's data");
 

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { annotationMap, atomic, listMap, type Rule, rules, text } from "../../common/reusable-field-schemas.ts";
 import { engineContainerName, operatorNamePrefix, port } from "../labels-annotations-and-names.ts";
-import { podMetadataSchema } from "./pod.ts";
+import { podMetadataSchema } from "./member-pod-fields.ts";
 
 /**
  * The schema is open because every Kubernetes release adds pod fields. It declares only the fields that a rule reads.

@@ -12,7 +12,7 @@ import {
   jetConfigVersionRules,
   licenseKeySecretRef,
   majorVersionChangeRule,
-} from "./image.ts";
+} from "./image-version-and-license.ts";
 import {
   deletion,
   jobs,
@@ -21,8 +21,6 @@ import {
   splitBrain,
 } from "./lifecycle-policies.ts";
 import { losslessRestart } from "./lossless-restart.ts";
-import { monitoring, network, service } from "./network.ts";
-import { restoreFrom } from "./object-storage.ts";
 import {
   containerSecurityContext,
   env,
@@ -32,7 +30,9 @@ import {
   podSecurityContext,
   resources,
   scheduling,
-} from "./pod.ts";
+} from "./member-pod-fields.ts";
+import { monitoring, network, service } from "./network-service-and-metrics.ts";
+import { restoreFrom } from "./object-storage.ts";
 import { podTemplate, serviceAccount } from "./pod-template.ts";
 import { zoneAware, zoneAwareExcludesPartitionGroup } from "./zone-awareness.ts";
 

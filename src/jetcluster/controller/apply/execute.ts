@@ -20,7 +20,7 @@ import { writeLedger } from "../../core/ledger/ledger-annotation.ts";
 import { clusterContext } from "../../core/model/cluster-context.ts";
 import type { ClusterState, Observation } from "../../core/model/observation.ts";
 import { belongsTo } from "../../core/model/pods/belongs-to-jetcluster.ts";
-import { capturePreconditions } from "../../core/plan/step/effect.ts";
+import { capturePreconditions } from "../../core/plan/step/build-effect-step.ts";
 import type { Effect, Preconditions } from "../../core/plan/step/step.ts";
 import { restoreManagedByLabel } from "./restore-managed-by-label.ts";
 import type { EngineCommands } from "./send-engine-commands.ts";

@@ -1,8 +1,12 @@
 /** Lists the Jet jobs of a cluster, and caches the list in steady state. */
 
 import type { EngineJobs, JobList, MemberTarget, PooledJobsClient } from "../../../engine/jobs/client.ts";
+import {
+  confirmJobList,
+  type JobListHistory,
+  repeatsJobList,
+} from "../../../engine/jobs/confirm-job-list-is-complete.ts";
 import type { JobId } from "../../../engine/jobs/job-id.ts";
-import { confirmJobList, type JobListHistory, repeatsJobList } from "../../../engine/jobs/list-confirmation.ts";
 import { known } from "../../../engine/known-or-unknown.ts";
 import type { JobsFacts, KnownMember } from "../../core/model/observation.ts";
 import type { SnapshotCluster, SnapshotSource, SnapshotState } from "./check-snapshot-completeness.ts";

@@ -2,7 +2,7 @@ import type { V1NetworkPolicyPeer } from "@kubernetes/client-node";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import type { MapStores } from "../../../api/jetcluster/maps/detect-map-stores.ts";
 import { usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
-import type { IpFamily } from "../../../api/jetcluster/spec/network.ts";
+import type { IpFamily } from "../../../api/jetcluster/spec/network-service-and-metrics.ts";
 import type { DeclaredNames } from "../../../hazelcast/data-structure-config.ts";
 import type { Engine } from "../model/spec/engine-capabilities.ts";
 
@@ -55,8 +55,8 @@ export interface BackupSource {
   readonly mapStores: MapStores;
   readonly declared?: DeclaredNames;
   /**
-   * The Hazelcast cluster ID. It is undefined if there is no cluster, or if the cluster has lost state that earlier
-   * backups contain. Scheduled backups are then suspended.
+   * The Hazelcast cluster ID. It is undefined while the cluster is stopped, during an operation, while the operator
+   * has suspended jobs, and after the loss of state that earlier backups contain. Scheduled backups are then suspended.
    */
   readonly clusterId: string | undefined;
   /**
@@ -66,7 +66,7 @@ export interface BackupSource {
   readonly retainedNonce: string | undefined;
 }
 
-/** The part of the context that comes from the operator's own configuration and is the same for every cluster. */
+/** The part of the context that the operator's own configuration supplies. Optional per-cluster fields stay unset. */
 export type OperatorSettings = Omit<
   DesiredContext,
   "cluster" | "engine" | "runningFamily" | "clientAccess" | "worksOnArchive" | "disruptionsAllowed" | "backups"

@@ -1,7 +1,7 @@
 /** Simulates the state changes of Jet jobs for the forecast. */
 
 import type { Ledger } from "../ledger/ledger.ts";
-import { majorityOf } from "../model/membership/quorum.ts";
+import { majorityOf } from "../model/membership/majority-arithmetic.ts";
 import type { JobFacts, Observation } from "../model/observation.ts";
 
 /**

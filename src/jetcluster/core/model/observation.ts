@@ -1,7 +1,7 @@
 import type { SerializationSettings } from "../../../api/jetcluster/engine-keys/saved-state-compatibility.ts";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import type { MapStores } from "../../../api/jetcluster/maps/detect-map-stores.ts";
-import type { IpFamily } from "../../../api/jetcluster/spec/network.ts";
+import type { IpFamily } from "../../../api/jetcluster/spec/network-service-and-metrics.ts";
 import type { DeclaredNames } from "../../../hazelcast/data-structure-config.ts";
 import type { LedgerReading } from "../ledger/ledger-annotation.ts";
 import type { ClaimRecord } from "../ledger/pvc-recovery-annotation.ts";

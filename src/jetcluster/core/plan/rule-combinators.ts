@@ -2,7 +2,7 @@
 
 import { type ClusterContext, hasLedger, type LedgerContext } from "../model/cluster-context.ts";
 import type { Gate } from "./checks/gates.ts";
-import { repair } from "./repair.ts";
+import { repair } from "./repair-stuck-pods.ts";
 import { type Step, waitOrBlocked } from "./step/step.ts";
 
 /** A rule handles one concern. It returns undefined if it has nothing to do, and the next rule is evaluated. */

@@ -7,7 +7,7 @@ import { findLoss } from "../model/loss/list-unresolved-losses.ts";
 import type { Millis } from "../model/millis.ts";
 import type { JobFacts } from "../model/observation.ts";
 import { isStopRequested } from "../model/spec/stop-or-restart-needed.ts";
-import type { Assessment } from "./assessment.ts";
+import type { Assessment } from "./condition-inputs.ts";
 import { toApiTimestamp, truncateText } from "./truncate-text-and-format-time.ts";
 
 /**

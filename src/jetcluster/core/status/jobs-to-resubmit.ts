@@ -7,7 +7,7 @@ import { withInitialSnapshot } from "../model/jobs/create-job-sql-statements.ts"
 import { runningEngine } from "../model/observed-ledger.ts";
 import { acceptCommand } from "../model/spec/risk-acceptance-annotation.ts";
 import { runningClusterName } from "../model/spec/stop-or-restart-needed.ts";
-import type { Assessment } from "./assessment.ts";
+import type { Assessment } from "./condition-inputs.ts";
 
 /**
  * Lists the jobs that could not be carried over to another minor version of the engine, each with the command or

@@ -4,7 +4,7 @@ import { isRunningOrStarting, jobById, unfinishedJobs } from "../model/jobs/job-
 import { hasLoss } from "../model/loss/list-unresolved-losses.ts";
 import { type AcceptedAction, requiredAcceptValue } from "../model/spec/risk-acceptance-annotation.ts";
 import { resumeBlocker } from "../plan/checks/job-may-resume.ts";
-import type { Assessment } from "./assessment.ts";
+import type { Assessment } from "./condition-inputs.ts";
 import { reportedLoss } from "./conditions/state-lost.ts";
 
 /**

@@ -4,7 +4,7 @@ import { annotation } from "../../../api/jetcluster/labels-annotations-and-names
 import { formatLocalTime } from "../../../lib/time-zone.ts";
 import { outdatedPods } from "../plan/checks/choose-next-outdated-pod.ts";
 import type { Postponed } from "../plan/step/step.ts";
-import type { Assessment } from "./assessment.ts";
+import type { Assessment } from "./condition-inputs.ts";
 import { truncateText } from "./truncate-text-and-format-time.ts";
 
 type Pending = Pick<JetClusterStatus, "pendingTemplate">;

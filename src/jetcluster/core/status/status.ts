@@ -11,7 +11,7 @@ import { placementInUse } from "../model/pods/pod-zone-and-public-address.ts";
 import { currentClusterSize } from "../model/spec/desired-and-current-replicas.ts";
 import { acceptCommand, ineffectiveAcceptance } from "../model/spec/risk-acceptance-annotation.ts";
 import type { Blocker } from "../plan/step/step.ts";
-import { type Assessment, largestView } from "./assessment.ts";
+import { type Assessment, largestView } from "./condition-inputs.ts";
 import type { ConditionResult } from "./condition-result.ts";
 import { allStateKept, notKeptStatus } from "./conditions/all-state-kept.ts";
 import { backedUp, backupInBucketStatus, lastBackupFailureStatus } from "./conditions/backed-up.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { recordJobs, waitUntilQuiesced } from "../../../../src/archive/job/record-jobs-until-quiesced.ts";
-import { copyFrom } from "../../../../src/archive/save/save.ts";
+import { copyFrom } from "../../../../src/archive/save/copy-quiesced-cluster.ts";
 import { createGeneration } from "../../../../src/archive/volume/generation-directories.ts";
 import type { JobStatus } from "../../../../src/engine/jobs/client.ts";
 import { unknown } from "../../../../src/engine/known-or-unknown.ts";

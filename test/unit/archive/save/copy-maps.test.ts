@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { ProgressMeter } from "../../../../src/archive/cluster/progress-meter.ts";
 import { copyMaps } from "../../../../src/archive/save/copy-maps.ts";
 import { createGeneration } from "../../../../src/archive/volume/generation-directories.ts";
-import { localFileProcessor } from "../../../../src/archive/worker/file-processor.ts";
+import { localFileProcessor } from "../../../../src/archive/worker/file-processor-interface.ts";
 import { FakeCluster } from "../fake-cluster.ts";
 import { sampleEntries, temporaryVolume } from "../save-restore-fixture.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { copyFrom } from "../../../../src/archive/save/save.ts";
+import { copyFrom } from "../../../../src/archive/save/copy-quiesced-cluster.ts";
 import { createGeneration } from "../../../../src/archive/volume/generation-directories.ts";
 import type { NamedStructure } from "../../../../src/engine/maps/client.ts";
 import { naming } from "../../../naming.ts";

@@ -4,7 +4,7 @@ import { afterAll, expect, test } from "vitest";
 import { ArchiveError } from "../../../../src/archive/format/errors.ts";
 import { FileDigests } from "../../../../src/archive/format/file-digests.ts";
 import { createBlockWriter } from "../../../../src/archive/format/pack-entries-into-blocks.ts";
-import { type FileProcessor, localFileProcessor } from "../../../../src/archive/worker/file-processor.ts";
+import { type FileProcessor, localFileProcessor } from "../../../../src/archive/worker/file-processor-interface.ts";
 import { startWorkerThread } from "../../../../src/archive/worker/worker-thread.ts";
 import { entry, header, readAll, temporaryDirectory } from "../format/map-file-fixture.ts";
 

@@ -10,7 +10,7 @@ import { createReconciler } from "../../../../src/jetcluster/controller/reconcil
 import type { ArchiveFacts } from "../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import { clusterContext } from "../../../../src/jetcluster/core/model/cluster-context.ts";
 import type { Observation } from "../../../../src/jetcluster/core/model/observation.ts";
-import { capturePreconditions } from "../../../../src/jetcluster/core/plan/step/effect.ts";
+import { capturePreconditions } from "../../../../src/jetcluster/core/plan/step/build-effect-step.ts";
 import type { Step } from "../../../../src/jetcluster/core/plan/step/step.ts";
 import type { JsonPatchOperation, KubeClient } from "../../../../src/kube/client/client.ts";
 import { apiError } from "../../../../src/kube/errors.ts";

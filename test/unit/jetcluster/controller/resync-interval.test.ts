@@ -3,7 +3,7 @@ import { computeResyncInterval } from "../../../../src/jetcluster/controller/res
 import { jobFacts } from "../../../../src/jetcluster/core/forecast/simulate-jobs.ts";
 import type { Observation } from "../../../../src/jetcluster/core/model/observation.ts";
 import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
-import { assess } from "../../../../src/jetcluster/core/status/assessment.ts";
+import { assess } from "../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../src/jetcluster/core/status/status.ts";
 import { now, observe } from "../core/observation-fixture.ts";
 

@@ -4,7 +4,7 @@ import { openLedger } from "../../../../src/jetcluster/core/ledger/transitions.t
 import { clusterContext } from "../../../../src/jetcluster/core/model/cluster-context.ts";
 import type { RejectedRequest } from "../../../../src/jetcluster/core/model/observation.ts";
 import { plan } from "../../../../src/jetcluster/core/plan/plan.ts";
-import { planEffect } from "../../../../src/jetcluster/core/plan/step/effect.ts";
+import { planEffect } from "../../../../src/jetcluster/core/plan/step/build-effect-step.ts";
 import type { Step } from "../../../../src/jetcluster/core/plan/step/step.ts";
 import { type Case, clusterUid, now, observe } from "../core/observation-fixture.ts";
 

@@ -14,7 +14,7 @@ import type { DesiredContext } from "../desired-state-inputs.ts";
 import { childMetadata } from "../labels-annotations-and-owner.ts";
 import { podAdmission, podAdmissionHash } from "../pod/shared-scheduling-and-security.ts";
 import { type ArchiveStep, archiveDirectory, archivePod, backupDirectory } from "./archive-pod.ts";
-import { downloadStep, pinArguments } from "./requested-restore-arguments.ts";
+import { downloadStep, pinArguments } from "./pin-and-download-requested-backup.ts";
 import { storageArguments } from "./s3-arguments-and-mounts.ts";
 
 export interface ArchiveTask {

@@ -14,7 +14,7 @@ import { contentHash } from "../hash.ts";
 import { childMetadata } from "../labels-annotations-and-owner.ts";
 import { podAdmission } from "../pod/shared-scheduling-and-security.ts";
 import { type ArchiveStep, archiveDirectory, archivePod, backupDirectory } from "./archive-pod.ts";
-import { pinArguments } from "./requested-restore-arguments.ts";
+import { pinArguments } from "./pin-and-download-requested-backup.ts";
 import { storageArguments } from "./s3-arguments-and-mounts.ts";
 
 /** February 30, which never occurs. Kubernetes requires a schedule even for a CronJob that is only started manually. */

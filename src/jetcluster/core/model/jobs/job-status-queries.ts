@@ -1,7 +1,7 @@
 /** Selects and classifies the observed Jet jobs by their status, snapshots and quorum. */
 
 import type { ClusterContext } from "../cluster-context.ts";
-import { majorityOf } from "../membership/quorum.ts";
+import { majorityOf } from "../membership/majority-arithmetic.ts";
 import type { Millis } from "../millis.ts";
 import type { JobFacts, Observation } from "../observation.ts";
 

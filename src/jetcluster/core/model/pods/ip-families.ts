@@ -1,6 +1,6 @@
 import type { V1ObjectMeta, V1Pod, V1Service } from "@kubernetes/client-node";
 import { annotation } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
-import type { IpFamily } from "../../../../api/jetcluster/spec/network.ts";
+import type { IpFamily } from "../../../../api/jetcluster/spec/network-service-and-metrics.ts";
 import type { Observation } from "../observation.ts";
 
 const addressFamily = (address: string): IpFamily => (address.includes(":") ? "IPv6" : "IPv4");

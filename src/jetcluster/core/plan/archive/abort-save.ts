@@ -11,7 +11,7 @@ import { checkMajorityActive } from "../checks/cluster-health.ts";
 import { lostBySuspension } from "../checks/job-snapshots-complete.ts";
 import { recordSnapshotLossAcceptance } from "../jobs/block-or-accept-snapshot-loss.ts";
 import { resumeNextJob } from "../jobs/suspend-and-resume-for-operation.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 import { deleteArchiveJob } from "./manage-archive-job.ts";
 import { recordPendingSuspensions } from "./skip-stuck-jobs-in-save.ts";

@@ -19,7 +19,7 @@ import type { ClusterContext, LedgerContext } from "../../model/cluster-context.
 import { observationTime } from "../../model/observation.ts";
 import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { archiveVolumeExists } from "../checks/archive/archive-volume-usable.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, blocked, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 import { archiveJobNotReady, deleteArchiveJob, mayRetry, startArchiveJob } from "./manage-archive-job.ts";
 

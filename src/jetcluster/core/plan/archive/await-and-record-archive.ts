@@ -14,13 +14,13 @@ import type { ClusterContext, LedgerContext } from "../../model/cluster-context.
 import { isSkippedAsStuck, quiescedState } from "../../model/jobs/detect-stuck-jobs.ts";
 import { jobsWithUnknownQuorum, unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
 import { findLoss } from "../../model/loss/list-unresolved-losses.ts";
-import { majorityOf } from "../../model/membership/quorum.ts";
+import { majorityOf } from "../../model/membership/majority-arithmetic.ts";
 import { observationTime } from "../../model/observation.ts";
 import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { quorumsKnown } from "../checks/job-status-and-quorum.ts";
 import { withoutMemberRecords } from "../jobs/sync-ledger-job-records.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, type Step, waitFor } from "../step/step.ts";
 import { describeSkippedJobs, toStuckJobRecord } from "./skip-stuck-jobs-in-save.ts";
 

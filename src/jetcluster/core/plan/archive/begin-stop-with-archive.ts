@@ -25,7 +25,7 @@ import { noUnacceptedSnapshotLoss, snapshotLossAcceptance } from "../checks/job-
 import { jobsKnown, noJobs, quorumsKnown } from "../checks/job-status-and-quorum.ts";
 import { evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
 import { noLossSinceArchive, noTotalLossSinceArchive } from "../checks/unacknowledged-data-loss.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 import { abortStop } from "./abort-save.ts";
 import { archiveJobNotReady, attemptNonce, startArchiveJob } from "./manage-archive-job.ts";

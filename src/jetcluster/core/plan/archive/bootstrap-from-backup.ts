@@ -8,7 +8,7 @@ import type { ClusterContext } from "../../model/cluster-context.ts";
 import type { Observation } from "../../model/observation.ts";
 import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { archiveImageKnown } from "../checks/archive/archive-volume-usable.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, blocked, type Step, waitFor } from "../step/step.ts";
 import {
   archiveJobNotReady,

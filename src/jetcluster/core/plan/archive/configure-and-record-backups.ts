@@ -14,7 +14,7 @@ import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
 import { runningClusterName } from "../../model/spec/stop-or-restart-needed.ts";
 import { backupBlocker } from "../checks/archive/archive-volume-usable.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
 
 /** Returns what the backup CronJob should back up, or undefined if no backup is requested. */

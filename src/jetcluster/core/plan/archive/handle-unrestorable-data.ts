@@ -4,7 +4,7 @@ import { skipUnrestorable } from "../../ledger/start-transitions.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { blocked, type Step, waitFor } from "../step/step.ts";
 import { archiveJobNotReady, deleteArchiveJob } from "./manage-archive-job.ts";
 

@@ -20,7 +20,7 @@ import { findWarningEvent } from "../../model/pods/find-warning-event.ts";
 import { userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
 import { runningClusterName } from "../../model/spec/stop-or-restart-needed.ts";
 import { archiveJobStillExists } from "../checks/archive/archive-volume-usable.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, type Step, waitFor } from "../step/step.ts";
 
 /**

@@ -13,7 +13,7 @@ import { archiveVolumeExists } from "../checks/archive/archive-volume-usable.ts"
 import { firstBlocker } from "../checks/gates.ts";
 import { evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
 import { archiveVersionMatches } from "../checks/upgrade/minor-version-compatible.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 import { archiveJobNotReady, deleteArchiveJob, mayRetry, startArchiveJob } from "./manage-archive-job.ts";
 

@@ -13,7 +13,7 @@ import { healthy } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown, noJobs } from "../checks/job-status-and-quorum.ts";
 import { archiveVersionMatches } from "../checks/upgrade/minor-version-compatible.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 import { deleteArchiveJob } from "./manage-archive-job.ts";
 

@@ -13,7 +13,7 @@ import {
 import { wasSuspensionRequestedByStop } from "../../model/jobs/infer-suspension-cause.ts";
 import { jobById, nameAndId, unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
 import { type JobFacts, observationTime } from "../../model/observation.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitFor } from "../step/step.ts";
 import { attemptNonce } from "./manage-archive-job.ts";
 

@@ -37,7 +37,7 @@ import { jobsKnown, noJobs } from "../checks/job-status-and-quorum.ts";
 import { desiredProtectionMet } from "../checks/split-brain-minimum-size.ts";
 import { archivedJobCount } from "../checks/upgrade/minor-version-compatible.ts";
 import { resumeJobs } from "../jobs/suspend-and-resume-for-operation.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 import { handleRejectedData } from "./handle-unrestorable-data.ts";
 import { archiveJobNotReady, deleteArchiveJob, mayRetry, startArchiveJob } from "./manage-archive-job.ts";

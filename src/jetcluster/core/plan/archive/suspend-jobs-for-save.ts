@@ -9,7 +9,7 @@ import { type JobFacts, observationTime } from "../../model/observation.ts";
 import { checkSaveJobAlive, notSuspended } from "../checks/archive/before-and-during-save.ts";
 import { readyToSave } from "../checks/archive/save-with-absent-pods.ts";
 import { suspendListedJobs } from "../jobs/suspend-and-resume-for-operation.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 import { abortOnSnapshotLoss, abortStop } from "./abort-save.ts";
 import { startSaving } from "./await-and-record-archive.ts";

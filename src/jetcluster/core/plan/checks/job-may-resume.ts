@@ -5,7 +5,7 @@ import type { ClusterContext, LedgerContext } from "../../model/cluster-context.
 import { isAtRecordedSnapshot, wasSuspensionRequestedByStop } from "../../model/jobs/infer-suspension-cause.ts";
 import { jobById } from "../../model/jobs/job-status-queries.ts";
 import { undividedView } from "../../model/membership/group-members-by-view.ts";
-import { majorityOf, roundUpToOdd } from "../../model/membership/quorum.ts";
+import { majorityOf, roundUpToOdd } from "../../model/membership/majority-arithmetic.ts";
 import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
 import type { Blocker } from "../step/step.ts";
 import { healthy } from "./cluster-health.ts";

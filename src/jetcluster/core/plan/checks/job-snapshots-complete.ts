@@ -7,7 +7,7 @@ import { isRunningOrStarting, nameAndId, unfinishedJobs } from "../../model/jobs
 import { engineInFlightLimit } from "../../model/jobs/snapshot-completeness.ts";
 import { findLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partitionShareCount } from "../../model/membership/group-members-by-zone.ts";
-import { roundUpToOdd } from "../../model/membership/quorum.ts";
+import { roundUpToOdd } from "../../model/membership/majority-arithmetic.ts";
 import type { JobFacts } from "../../model/observation.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
 import type { Blocker } from "../step/step.ts";

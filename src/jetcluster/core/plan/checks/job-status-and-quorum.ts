@@ -10,7 +10,7 @@ import {
   startingJobs,
   unfinishedJobs,
 } from "../../model/jobs/job-status-queries.ts";
-import { roundUpToOdd } from "../../model/membership/quorum.ts";
+import { roundUpToOdd } from "../../model/membership/majority-arithmetic.ts";
 import type { JobFacts } from "../../model/observation.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
 import { cannotReadJobs } from "../../model/spec/stop-or-restart-needed.ts";

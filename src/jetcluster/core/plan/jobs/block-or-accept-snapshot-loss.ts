@@ -3,7 +3,7 @@ import type { LedgerContext } from "../../model/cluster-context.ts";
 import { observationTime } from "../../model/observation.ts";
 import { requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
 import { checkSnapshotLoss, isAcceptedFor, type SnapshotReliance } from "../checks/job-snapshots-complete.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 
 /**

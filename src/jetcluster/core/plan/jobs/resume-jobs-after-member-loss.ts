@@ -1,7 +1,7 @@
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { jobById, nameAndId } from "../../model/jobs/job-status-queries.ts";
 import { resumeBlocker } from "../checks/job-may-resume.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
 
 /**

@@ -13,13 +13,13 @@ import {
   nameAndId,
   unfinishedJobs,
 } from "../../model/jobs/job-status-queries.ts";
-import { majorityOf } from "../../model/membership/quorum.ts";
+import { majorityOf } from "../../model/membership/majority-arithmetic.ts";
 import { type JobFacts, observationTime } from "../../model/observation.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
 import { healthy } from "../checks/cluster-health.ts";
 import { firstBlocker, type Gate } from "../checks/gates.ts";
 import { jobsKnown, quorumUnknown } from "../checks/job-status-and-quorum.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 import { holdForSnapshots } from "./block-or-accept-snapshot-loss.ts";
 

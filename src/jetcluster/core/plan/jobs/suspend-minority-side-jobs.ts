@@ -5,7 +5,7 @@ import type { LedgerContext } from "../../model/cluster-context.ts";
 import { lastSnapshotKey } from "../../model/jobs/infer-suspension-cause.ts";
 import { nameAndId, unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
 import type { JobFacts, SplitSideFacts } from "../../model/observation.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
 import { emptyJobRecords } from "./sync-ledger-job-records.ts";
 

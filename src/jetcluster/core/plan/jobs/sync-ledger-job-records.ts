@@ -27,7 +27,7 @@ import { type JobFacts, observationTime } from "../../model/observation.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
 import { isHealthy } from "../checks/cluster-health.ts";
 import { consumeEarlierAcceptance } from "../loss/detect-partial-loss.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
 
 export const emptyJobRecords: LedgerJobRecords = { waiting: [], vanished: [] };

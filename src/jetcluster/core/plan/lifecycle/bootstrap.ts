@@ -30,7 +30,7 @@ import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown } from "../checks/job-status-and-quorum.ts";
 import { checkForeignVolumes, memberVolumesExist } from "../checks/member-pvcs-exist-and-owned.ts";
 import { checkVolumesVersion } from "../checks/upgrade/minor-version-compatible.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, blocked, done, type Step, waitOrBlocked } from "../step/step.ts";
 
 /** Creates the first StatefulSet, or recreates a deleted one at its former size. */

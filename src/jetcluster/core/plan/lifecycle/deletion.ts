@@ -7,7 +7,7 @@ import { nameAndId, unfinishedJobs } from "../../model/jobs/job-status-queries.t
 import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { observationTime } from "../../model/observation.ts";
 import { claimsReady } from "../checks/pvc-retention-before-deletion.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { done, type Step, waitFor } from "../step/step.ts";
 
 /**

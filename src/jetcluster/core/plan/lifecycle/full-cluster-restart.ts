@@ -9,7 +9,7 @@ import { noRestartBehindStuckPods } from "../checks/pods-ready-or-terminated.ts"
 import { stateStaysReadable } from "../checks/upgrade/config-keeps-state-readable.ts";
 import { minorVersionCompatible } from "../checks/upgrade/minor-version-compatible.ts";
 import { placementKnown } from "../checks/zone-and-address-assigned.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 import { stop } from "./stop.ts";
 

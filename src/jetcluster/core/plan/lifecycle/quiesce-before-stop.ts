@@ -31,7 +31,7 @@ import {
 } from "../checks/membership-unchanged-during-stop.ts";
 import { evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
 import { jobsAfterStop } from "../jobs/sync-ledger-job-records.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, type Step, waitFor } from "../step/step.ts";
 
 /**

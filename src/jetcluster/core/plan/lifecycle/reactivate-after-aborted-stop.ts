@@ -9,7 +9,7 @@ import { checkMajorityActive } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown, noPassivePending } from "../checks/job-status-and-quorum.ts";
 import { remainingMembersRespond } from "../checks/members-connected-and-safe.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 
 /**

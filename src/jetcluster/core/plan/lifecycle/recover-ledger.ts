@@ -13,7 +13,7 @@ import { type RecoveredState, recoverState } from "../../model/reconstruct-lost-
 import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { consumeExistingAcceptance } from "../../model/spec/risk-acceptance-annotation.ts";
 import { isStopRequested } from "../../model/spec/stop-or-restart-needed.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { done, type Step } from "../step/step.ts";
 
 /**

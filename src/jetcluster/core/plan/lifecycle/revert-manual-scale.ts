@@ -9,7 +9,7 @@ import { firstBlocker, type Gate } from "../checks/gates.ts";
 import { memberVolumesExist } from "../checks/member-pvcs-exist-and-owned.ts";
 import { allPartitionsSafe } from "../checks/members-connected-and-safe.ts";
 import { allPodsGone } from "../checks/pods-ready-or-terminated.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 
 export function enforceReplicas(context: LedgerContext): Step | undefined {

@@ -21,7 +21,7 @@ import { allPodsGone, podsReady } from "../checks/pods-ready-or-terminated.ts";
 import { archiveStaysReadable, stateStaysReadable } from "../checks/upgrade/config-keeps-state-readable.ts";
 import { stoppedJobsVersionMatches, versionAccepted } from "../checks/upgrade/minor-version-compatible.ts";
 import { resumeJobs } from "../jobs/suspend-and-resume-for-operation.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { done, type Step, waitOrBlocked } from "../step/step.ts";
 import { ensureActive } from "./reactivate-after-aborted-stop.ts";
 

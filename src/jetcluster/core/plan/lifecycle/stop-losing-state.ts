@@ -10,7 +10,7 @@ import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/sp
 import { firstBlocker } from "../checks/gates.ts";
 import { snapshotsComplete } from "../checks/job-snapshots-complete.ts";
 import { evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, blocked, type Step, waitOrBlocked } from "../step/step.ts";
 
 /**

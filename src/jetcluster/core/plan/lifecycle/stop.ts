@@ -22,7 +22,7 @@ import { noUnacceptedSnapshotLoss, snapshotLossAcceptance } from "../checks/job-
 import { memberVolumesExist } from "../checks/member-pvcs-exist-and-owned.ts";
 import { allPodsGone, evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
 import { resumeNextWaitingJob } from "../jobs/resume-jobs-after-member-loss.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { isRefusedEdit } from "../step/is-refused-spec-edit.ts";
 import { type Blocker, type Step, waitOrBlocked } from "../step/step.ts";
 import { quiesce } from "./quiesce-before-stop.ts";

@@ -14,7 +14,7 @@ import { lossAcknowledgement, requiredAcceptValue, userAccepted } from "../../mo
 import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
 import { suspendMinorityJobs } from "../jobs/suspend-minority-side-jobs.ts";
 import { syncJobRecords } from "../jobs/sync-ledger-job-records.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
 
 /**

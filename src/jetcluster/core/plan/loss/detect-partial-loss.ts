@@ -6,7 +6,7 @@ import { lostAtOnce, restartedWhilePassive } from "../../model/loss/detect-simul
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { observationTime } from "../../model/observation.ts";
 import { consumeExistingAcceptance, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
 
 /**

@@ -16,7 +16,7 @@ import { isStopRequested } from "../../model/spec/stop-or-restart-needed.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown } from "../checks/job-status-and-quorum.ts";
 import { noTotalLoss } from "../checks/unacknowledged-data-loss.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 import { consumeEarlierAcceptance } from "./detect-partial-loss.ts";
 

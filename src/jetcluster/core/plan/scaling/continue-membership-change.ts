@@ -6,7 +6,7 @@ import { observationTime } from "../../model/observation.ts";
 import { nextWindow } from "../../model/spec/maintenance-windows.ts";
 import { healthy } from "../checks/cluster-health.ts";
 import { refreshNextQuorum, resumeNextJob } from "../jobs/suspend-and-resume-for-operation.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 import { continueRollingUpdate, isRolloutAbandoned } from "./rolling-update.ts";
 import { scaleDown, sizeToKeep } from "./scale-down.ts";

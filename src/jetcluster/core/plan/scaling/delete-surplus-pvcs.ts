@@ -1,7 +1,7 @@
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { isStampedByThisCluster } from "../../model/reconstruct-lost-ledger.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
 
 /**

@@ -7,7 +7,7 @@ import { healthy } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { snapshotsComplete } from "../checks/job-snapshots-complete.ts";
 import { jobsToSuspend } from "../jobs/suspend-and-resume-for-operation.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
 
 /**

@@ -26,7 +26,7 @@ import { protectionNotRaisedAbove } from "../checks/split-brain-minimum-size.ts"
 import { placementKnown } from "../checks/zone-and-address-assigned.ts";
 import { holdForSnapshots } from "../jobs/block-or-accept-snapshot-loss.ts";
 import { jobsToSuspend, suspendBeforeMemberLeaves } from "../jobs/suspend-and-resume-for-operation.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 
 /**
@@ -46,8 +46,8 @@ export function beginRollingUpdate(context: LedgerContext): Step {
   // new template may be the only way to bring the missing members back. The same applies to a template that reverts a
   // serialization change, which may be the only way to make the jobs readable.
   const jobListGates = revertsSerialization || (hasIdlePod && context.jobs === undefined) ? [] : [jobsKnown];
-  // A job that the previous operation has just resumed cannot be suspended yet, and the engine would suspend it when
-  // the first member leaves.
+  // Wait for jobs that the previous operation has just resumed. The engine rejects a request to suspend a job that is
+  // still starting, and a member that leaves meanwhile can make the job hang (see `jobsStarted`).
   const jobStartGates = hasIdlePod ? [] : [jobsStarted];
   const gates = noPodRuns(context)
     ? []

@@ -18,7 +18,7 @@ import { jobsKnown, jobsStarted, jobsWouldStrand } from "../checks/job-status-an
 import { evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
 import { runningProtectionMet } from "../checks/split-brain-minimum-size.ts";
 import { jobsToSuspend, suspendBeforeMemberLeaves } from "../jobs/suspend-and-resume-for-operation.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 
 /**

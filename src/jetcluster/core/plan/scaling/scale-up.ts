@@ -12,7 +12,7 @@ import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown, jobsWouldStrand } from "../checks/job-status-and-quorum.ts";
 import { allNodesReachable } from "../checks/pods-ready-or-terminated.ts";
 import { placementKnown } from "../checks/zone-and-address-assigned.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 
 /**

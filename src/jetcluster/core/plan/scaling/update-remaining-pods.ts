@@ -5,7 +5,7 @@ import { outdatedPods } from "../checks/choose-next-outdated-pod.ts";
 import { healthy } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown } from "../checks/job-status-and-quorum.ts";
-import { planEffect } from "../step/effect.ts";
+import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 
 /**

@@ -13,7 +13,7 @@ import type { UnsavedItem } from "../../model/archive/state-size-types.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import type { Observation } from "../../model/observation.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
-import type { Assessment } from "../assessment.ts";
+import type { Assessment } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 import { truncateText } from "../truncate-text-and-format-time.ts";
 

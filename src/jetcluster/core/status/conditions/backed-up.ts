@@ -8,7 +8,7 @@ import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
 import { backupBlocker } from "../../plan/checks/archive/archive-volume-usable.ts";
 import { backupNameFree } from "../../plan/checks/preconditions.ts";
-import type { Assessment } from "../assessment.ts";
+import type { Assessment } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 import { toApiTimestamp, truncateText } from "../truncate-text-and-format-time.ts";
 

@@ -4,7 +4,7 @@ import type { PodFacts } from "../../model/observation.ts";
 import { formatAddress, placementInUse, reachedAt } from "../../model/pods/pod-zone-and-public-address.ts";
 import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { externalAddressesAssigned } from "../../plan/checks/zone-and-address-assigned.ts";
-import { type Assessment, explainCheck, unknownIfStopped } from "../assessment.ts";
+import { type Assessment, explainCheck, unknownIfStopped } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 
 const type = "ExternalAccessReady";

@@ -1,6 +1,6 @@
 import { nameAndId, unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
-import type { Assessment } from "../assessment.ts";
 import { previousCondition } from "../carry-over-previous-status.ts";
+import type { Assessment } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 import { unlistedJobs } from "../job-list-status.ts";
 

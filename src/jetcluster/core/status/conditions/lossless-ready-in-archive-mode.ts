@@ -9,7 +9,7 @@ import type { StateSize } from "../../model/archive/state-size-types.ts";
 import { findWarningEvent } from "../../model/pods/find-warning-event.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
 import { archiveImageKnown, noForeignArchive } from "../../plan/checks/archive/archive-volume-usable.ts";
-import type { Assessment } from "../assessment.ts";
+import type { Assessment } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 import { lossAtStop } from "./all-state-kept.ts";
 

@@ -1,7 +1,7 @@
 import { keepsStateWhenStopped, usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { formatCount } from "../../../../lib/format-numbers.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
-import type { Assessment } from "../assessment.ts";
+import type { Assessment } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 import { archiveReady } from "./lossless-ready-in-archive-mode.ts";
 

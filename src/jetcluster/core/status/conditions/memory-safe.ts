@@ -1,6 +1,6 @@
 import { groupBy } from "../../../../lib/group-by.ts";
 import type { PodFacts } from "../../model/observation.ts";
-import { type Assessment, unknownIfStopped } from "../assessment.ts";
+import { type Assessment, unknownIfStopped } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 
 /**

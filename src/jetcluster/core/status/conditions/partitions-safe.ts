@@ -3,7 +3,7 @@ import { formatCount } from "../../../../lib/format-numbers.ts";
 import { currentBackupCount } from "../../model/membership/effective-backup-count.ts";
 import { membersByZone } from "../../model/membership/group-members-by-zone.ts";
 import { currentClusterSize } from "../../model/spec/desired-and-current-replicas.ts";
-import type { Assessment } from "../assessment.ts";
+import type { Assessment } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 
 /**

@@ -1,7 +1,7 @@
 import { formatCount } from "../../../../lib/format-numbers.ts";
-import { majorityOf, roundUpToOdd } from "../../model/membership/quorum.ts";
+import { majorityOf, roundUpToOdd } from "../../model/membership/majority-arithmetic.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
-import { type Assessment, unknownIfStopped } from "../assessment.ts";
+import { type Assessment, unknownIfStopped } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 
 const checkPods = "Check the pods that are not ready, and the network between them.";

@@ -4,7 +4,7 @@ import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { currentClusterSize, desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { healthy } from "../../plan/checks/cluster-health.ts";
 import type { Step } from "../../plan/step/step.ts";
-import { type Assessment, capitalizeSentence, explainCheck, explainCheckWithOperation } from "../assessment.ts";
+import { type Assessment, capitalizeSentence, explainCheck, explainCheckWithOperation } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 import { reportedLoss } from "./state-lost.ts";
 

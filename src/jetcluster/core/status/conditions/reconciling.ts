@@ -1,4 +1,4 @@
-import { type Assessment, capitalizeSentence, explainCheckWithOperation } from "../assessment.ts";
+import { type Assessment, capitalizeSentence, explainCheckWithOperation } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 import { explainPostponed } from "../pending-pod-template.ts";
 

@@ -1,5 +1,5 @@
 import { restartCommand } from "../../messages/kubectl-commands.ts";
-import { type Assessment, unknownIfStopped } from "../assessment.ts";
+import { type Assessment, unknownIfStopped } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 
 const type = "SecretsCurrent";

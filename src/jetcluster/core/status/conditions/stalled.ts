@@ -1,7 +1,7 @@
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { isArchiveBeingChecked } from "../../model/archive/find-archive-job.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
-import { type Assessment, explainCheckWithOperation } from "../assessment.ts";
+import { type Assessment, explainCheckWithOperation } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 
 /** A wait counts as stalled after this long. Pods, volumes and joins normally take from seconds to a few minutes. */

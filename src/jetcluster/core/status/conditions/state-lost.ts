@@ -8,7 +8,7 @@ import {
   unacknowledgedPartialLoss,
 } from "../../plan/checks/unacknowledged-data-loss.ts";
 import type { Blocker } from "../../plan/step/step.ts";
-import { type Assessment, explainCheck, largestView } from "../assessment.ts";
+import { type Assessment, explainCheck, largestView } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 
 /**

@@ -1,4 +1,4 @@
-import type { Assessment } from "../assessment.ts";
+import type { Assessment } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 
 /** True if the spec requests a stop, with `suspend` or zero replicas, and all members have stopped. */

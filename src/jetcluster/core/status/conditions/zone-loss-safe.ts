@@ -1,9 +1,9 @@
 import { restartCommand } from "../../messages/kubectl-commands.ts";
 import { membersByZone } from "../../model/membership/group-members-by-zone.ts";
-import { majorityOf } from "../../model/membership/quorum.ts";
+import { majorityOf } from "../../model/membership/majority-arithmetic.ts";
 import { currentClusterSize } from "../../model/spec/desired-and-current-replicas.ts";
 import { healthy } from "../../plan/checks/cluster-health.ts";
-import { type Assessment, unknownIfStopped } from "../assessment.ts";
+import { type Assessment, unknownIfStopped } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 
 const type = "ZoneLossSafe";

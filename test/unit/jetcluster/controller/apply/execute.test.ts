@@ -8,7 +8,7 @@ import {
 import type { EngineCommands } from "../../../../../src/jetcluster/controller/apply/send-engine-commands.ts";
 import { beginStop, enterHalting } from "../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { clusterContext } from "../../../../../src/jetcluster/core/model/cluster-context.ts";
-import { capturePreconditions } from "../../../../../src/jetcluster/core/plan/step/effect.ts";
+import { capturePreconditions } from "../../../../../src/jetcluster/core/plan/step/build-effect-step.ts";
 import type { JsonPatchOperation, KubeClient, ObjectRef } from "../../../../../src/kube/client/client.ts";
 import { apiError } from "../../../../../src/kube/errors.ts";
 import { formedLedger, now, observe } from "../../core/observation-fixture.ts";

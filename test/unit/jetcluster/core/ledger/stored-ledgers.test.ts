@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { finalizer } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
-import { forecast } from "../../../../../src/jetcluster/core/forecast/forecast.ts";
+import { forecast } from "../../../../../src/jetcluster/core/forecast/predict-operator-steps.ts";
 import { withoutLegacyOperation } from "../../../../../src/jetcluster/core/ledger/convert-legacy-operation.ts";
 import { type Ledger, suspendedJobs, type WrittenLedger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { readLedger, writeLedger } from "../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";

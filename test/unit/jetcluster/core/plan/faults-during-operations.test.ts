@@ -14,7 +14,7 @@ import { finishOperation } from "../../../../../src/jetcluster/core/ledger/trans
 import type { KnownMember } from "../../../../../src/jetcluster/core/model/observation.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
 import type { Step } from "../../../../../src/jetcluster/core/plan/step/step.ts";
-import { assess } from "../../../../../src/jetcluster/core/status/assessment.ts";
+import { assess } from "../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../../naming.ts";
 import { archiveMode, claim } from "../archive-fixture.ts";

@@ -3,7 +3,7 @@ import { annotation } from "../../../../../src/api/jetcluster/labels-annotations
 import type { Ledger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { beginStop, enterHalting } from "../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
-import { assess } from "../../../../../src/jetcluster/core/status/assessment.ts";
+import { assess } from "../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../../naming.ts";
 import { progress, savingCase } from "../archive-fixture.ts";

@@ -3,7 +3,7 @@ import type { JetClusterStatus } from "../../../../../src/api/jetcluster/jet-clu
 import type { LedgerJobRecords, WaitingJob } from "../../../../../src/jetcluster/core/ledger/job-record-schemas.ts";
 import type { JobFacts, Observation } from "../../../../../src/jetcluster/core/model/observation.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
-import { assess } from "../../../../../src/jetcluster/core/status/assessment.ts";
+import { assess } from "../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../../naming.ts";
 import { type Case, formedLedger, now, observe, uuidAt } from "../observation-fixture.ts";

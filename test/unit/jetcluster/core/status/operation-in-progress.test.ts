@@ -11,7 +11,7 @@ import {
 import { enterStep, finishOperation } from "../../../../../src/jetcluster/core/ledger/transitions.ts";
 import type { ClusterState } from "../../../../../src/jetcluster/core/model/observation.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
-import { assess } from "../../../../../src/jetcluster/core/status/assessment.ts";
+import { assess } from "../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts";
 import { savingCase } from "../archive-fixture.ts";
 import { type Case, formedLedger, now, observe } from "../observation-fixture.ts";

@@ -3,7 +3,7 @@ import type { JetClusterStatus } from "../../../../../src/api/jetcluster/jet-clu
 import { annotation } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { enterHalting, finishStop } from "../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
-import { assess } from "../../../../../src/jetcluster/core/status/assessment.ts";
+import { assess } from "../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { eventsForStatusChange } from "../../../../../src/jetcluster/core/status/events-for-status-changes.ts";
 import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts";
 import { clusterFacts } from "../../../../../src/jetcluster/metrics/metric-values-from-status.ts";

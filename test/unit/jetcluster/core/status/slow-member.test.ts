@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
-import { assess } from "../../../../../src/jetcluster/core/status/assessment.ts";
+import { assess } from "../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts";
 import { type Case, observe, viewWith } from "../observation-fixture.ts";
 

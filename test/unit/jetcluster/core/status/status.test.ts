@@ -13,7 +13,7 @@ import {
 import { finishOperation, openLedger } from "../../../../../src/jetcluster/core/ledger/transitions.ts";
 import type { JobFacts } from "../../../../../src/jetcluster/core/model/observation.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
-import { assess } from "../../../../../src/jetcluster/core/status/assessment.ts";
+import { assess } from "../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { waitDeadlineMillis } from "../../../../../src/jetcluster/core/status/conditions/stalled.ts";
 import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../../naming.ts";

@@ -3,7 +3,7 @@ import { recordTotalLoss, withPartialLoss } from "../../../../../../src/jetclust
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { partialLossSinceArchive } from "../../../../../../src/jetcluster/core/model/loss/partial-loss-since-archive.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
-import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
+import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
 import { backedUpCase, ledgerAfter, runningLedger, succeededBackups } from "../../backup-fixture.ts";
 import { formedLedger, observe, uuidAt } from "../../observation-fixture.ts";

@@ -3,7 +3,7 @@ import { toClaimRecord } from "../../../../../../src/jetcluster/core/ledger/pvc-
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { backupSource } from "../../../../../../src/jetcluster/core/plan/archive/configure-and-record-backups.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
-import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
+import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { backedUp } from "../../../../../../src/jetcluster/core/status/conditions/backed-up.ts";
 import { claim, savedArchive } from "../../archive-fixture.ts";
 import { backedUpCase, ledgerAfter, succeededBackups } from "../../backup-fixture.ts";

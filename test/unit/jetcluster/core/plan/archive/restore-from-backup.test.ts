@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
-import { forecast } from "../../../../../../src/jetcluster/core/forecast/forecast.ts";
+import { forecast } from "../../../../../../src/jetcluster/core/forecast/predict-operator-steps.ts";
 import type { Archive } from "../../../../../../src/jetcluster/core/ledger/archive-record-schema.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { beginRestore, enterLoading } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";

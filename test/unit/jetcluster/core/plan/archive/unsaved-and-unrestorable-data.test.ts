@@ -9,7 +9,7 @@ import {
   archiveRunId,
 } from "../../../../../../src/jetcluster/core/model/archive/build-archive-record.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
-import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
+import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { eventForEffect } from "../../../../../../src/jetcluster/core/status/events-for-effects.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../../../naming.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { IpFamily } from "../../../../../../src/api/jetcluster/spec/network.ts";
+import type { IpFamily } from "../../../../../../src/api/jetcluster/spec/network-service-and-metrics.ts";
 import { headlessService } from "../../../../../../src/jetcluster/core/desired/services.ts";
 import {
   restartHash,

@@ -10,7 +10,7 @@ import {
 } from "../../../../../../src/jetcluster/core/model/pods/pod-zone-and-public-address.ts";
 import { nextToReplace } from "../../../../../../src/jetcluster/core/plan/checks/choose-next-outdated-pod.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
-import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
+import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
 import { type Case, formedLedger, observe } from "../../observation-fixture.ts";
 

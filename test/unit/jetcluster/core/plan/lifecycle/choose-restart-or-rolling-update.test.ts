@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { annotation } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
-import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
+import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../../../naming.ts";
 import { beginLegacyRollout } from "../../legacy-ledger-fixture.ts";

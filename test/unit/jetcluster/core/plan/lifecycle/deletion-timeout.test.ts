@@ -7,7 +7,7 @@ import {
 } from "../../../../../../src/jetcluster/core/ledger/pvc-recovery-annotation.ts";
 import { finishOperation } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
-import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
+import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../../../naming.ts";
 import { archiveMode, claim } from "../../archive-fixture.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
-import { forecast } from "../../../../../../src/jetcluster/core/forecast/forecast.ts";
+import { forecast } from "../../../../../../src/jetcluster/core/forecast/predict-operator-steps.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
 import {
   beginReleasing,
@@ -17,7 +17,7 @@ import { clusterContext } from "../../../../../../src/jetcluster/core/model/clus
 import { runningEngine } from "../../../../../../src/jetcluster/core/model/observed-ledger.ts";
 import { ledgerFitsAnnotation } from "../../../../../../src/jetcluster/core/plan/checks/archive/ledger-fits-annotation.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
-import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
+import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
 import { ledgerAfter, succeededBackups } from "../../backup-fixture.ts";

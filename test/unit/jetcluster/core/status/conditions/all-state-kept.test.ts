@@ -7,7 +7,7 @@ import {
 import { beginStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import type { Observation } from "../../../../../../src/jetcluster/core/model/observation.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
-import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
+import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
 import { archiveMode, claim } from "../../archive-fixture.ts";
 import { type Case, formedLedger, now, observe } from "../../observation-fixture.ts";

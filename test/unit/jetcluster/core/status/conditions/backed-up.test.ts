@@ -2,7 +2,7 @@ import type { V1Job, V1Pod } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
 import { backupFacts } from "../../../../../../src/jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
-import { assess } from "../../../../../../src/jetcluster/core/status/assessment.ts";
+import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { eventsForStatusChange } from "../../../../../../src/jetcluster/core/status/events-for-status-changes.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../../../naming.ts";

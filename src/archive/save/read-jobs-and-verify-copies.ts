@@ -26,7 +26,7 @@ export interface RecordedJob {
 export interface SavedJob {
   readonly archived: ArchivedJob;
   readonly record: ExecutionRecord;
-  /** The job is not suspended and was declared as stuck. See src/archive/save/stuck-jobs.ts. */
+  /** The job is not suspended and was declared as stuck. See src/archive/save/save-stuck-jobs.ts. */
   readonly busy: boolean;
 }
 

@@ -5,7 +5,7 @@ import type { Observation } from "../model/observation.ts";
 import { observedLedger } from "../model/observed-ledger.ts";
 import { plan } from "../plan/plan.ts";
 import type { Postponed, Step } from "../plan/step/step.ts";
-import { assess } from "../status/assessment.ts";
+import { assess } from "../status/condition-inputs.ts";
 import { buildStatus } from "../status/status.ts";
 import { describeStep, type ForecastStep, type OpenWindow } from "./describe-step.ts";
 import { listUncertainties } from "./list-uncertainties.ts";

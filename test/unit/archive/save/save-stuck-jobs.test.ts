@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { copyFrom } from "../../../../src/archive/save/save.ts";
+import { copyFrom } from "../../../../src/archive/save/copy-quiesced-cluster.ts";
 import { createGeneration } from "../../../../src/archive/volume/generation-directories.ts";
 import { executionRecord, type FakeCluster } from "../fake-cluster.ts";
 import {

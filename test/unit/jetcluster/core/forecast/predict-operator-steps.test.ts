@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { JetClusterSpecInput } from "../../../../../src/api/jetcluster/jet-cluster.ts";
 import { finalizer } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { ForecastStep } from "../../../../../src/jetcluster/core/forecast/describe-step.ts";
-import { forecast } from "../../../../../src/jetcluster/core/forecast/forecast.ts";
+import { forecast } from "../../../../../src/jetcluster/core/forecast/predict-operator-steps.ts";
 import { naming } from "../../../../naming.ts";
 import { beginLegacyScaleUp } from "../legacy-ledger-fixture.ts";
 import { type Case, formedLedger, now, observe } from "../observation-fixture.ts";

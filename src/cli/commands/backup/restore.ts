@@ -1,7 +1,7 @@
-import type { Condition, JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import { annotation, childNames } from "../../api/jetcluster/labels-annotations-and-names.ts";
-import type { Ledger } from "../../jetcluster/core/ledger/ledger.ts";
-import { readLedger } from "../../jetcluster/core/ledger/ledger-annotation.ts";
+import type { Condition, JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
+import { annotation, childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { Ledger } from "../../../jetcluster/core/ledger/ledger.ts";
+import { readLedger } from "../../../jetcluster/core/ledger/ledger-annotation.ts";
 import {
   currentRestoreRequest,
   fullBackupId,
@@ -9,11 +9,11 @@ import {
   type RestoreRequest,
   type RestoreSourceKind,
   restoreValue,
-} from "../../jetcluster/core/model/archive/restore-request-annotation.ts";
-import { annotationPath } from "../../kube/client/annotation-json-pointer.ts";
-import { type KubeObject, resources } from "../../kube/resource-types.ts";
-import { findCondition } from "../../views/health-and-job-summaries.ts";
-import type { Session } from "../api-server-session.ts";
+} from "../../../jetcluster/core/model/archive/restore-request-annotation.ts";
+import { annotationPath } from "../../../kube/client/annotation-json-pointer.ts";
+import { type KubeObject, resources } from "../../../kube/resource-types.ts";
+import { findCondition } from "../../../views/health-and-job-summaries.ts";
+import type { Session } from "../../api-server-session.ts";
 import {
   buildCatalog,
   checkBackupId,
@@ -21,15 +21,15 @@ import {
   hasId,
   parsePlace,
   resolveId,
-} from "../backup/backup-catalog-and-ids.ts";
-import { ignoreNotFound } from "../backup/helper-kubernetes-job.ts";
-import { createProgressPrinter, poll, type ShowProgress } from "../backup/poll-and-print-progress.ts";
-import { findCopies } from "../backup/run-backup-listing-job.ts";
-import { defineCommand } from "../command-definition.ts";
-import { Refused } from "../errors.ts";
-import { namespacedName, readCluster } from "../fetch-clusters.ts";
-import { annotationPatch, editCluster, pausedNotice } from "../patch-cluster.ts";
-import { formatJson } from "../terminal-output-formatting.ts";
+} from "../../backup/backup-catalog-and-ids.ts";
+import { ignoreNotFound } from "../../backup/helper-kubernetes-job.ts";
+import { createProgressPrinter, poll, type ShowProgress } from "../../backup/poll-and-print-progress.ts";
+import { findCopies } from "../../backup/run-backup-listing-job.ts";
+import { defineCommand } from "../../command-definition.ts";
+import { Refused } from "../../errors.ts";
+import { namespacedName, readCluster } from "../../fetch-clusters.ts";
+import { annotationPatch, editCluster, pausedNotice } from "../../patch-cluster.ts";
+import { formatJson } from "../../terminal-output-formatting.ts";
 
 export const backupRestore = defineCommand({
   name: "backup restore",

@@ -8,7 +8,7 @@ import {
   type SelectedMap,
   snapshotMap,
 } from "../cluster/select-archive-contents.ts";
-import { fetchExecutionRecords, type SavedJob } from "./check-suspended-jobs.ts";
+import { fetchExecutionRecords, type SavedJob } from "./read-jobs-and-verify-copies.ts";
 
 /**
  * A stuck job (`busy` in arguments and fields) could not be suspended, because one of its processors blocks or because

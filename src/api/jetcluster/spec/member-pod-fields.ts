@@ -27,7 +27,8 @@ import {
 
 /**
  * The spec fields that each set one aspect of the member pods, such as resources, JVM options or scheduling. None of
- * them can weaken pod security. All other pod settings are in src/api/jetcluster/spec/pod-template.ts.
+ * them can violate the restricted Pod Security Standard.
+ * All other pod settings are in src/api/jetcluster/spec/pod-template.ts.
  */
 
 const rollingUpdateNote = "Changing it triggers a rolling update.";

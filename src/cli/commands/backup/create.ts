@@ -1,19 +1,19 @@
 import type { V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
-import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import {
   archiveContainerName,
   progressLinePrefix,
   uploadContainerName,
-} from "../../api/jetcluster/labels-annotations-and-names.ts";
+} from "../../../api/jetcluster/labels-annotations-and-names.ts";
 
-import type { ArchiveJobFacts } from "../../jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
-import type { ArchiveResult } from "../../jetcluster/core/model/archive/parse-archive-job-result.ts";
-import { backupFacts } from "../../jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
-import { fullBackupId } from "../../jetcluster/core/model/archive/restore-request-annotation.ts";
-import { formatCount, formatSize } from "../../lib/format-numbers.ts";
-import { printableText } from "../../terminal/escape-control-characters.ts";
-import { findCondition } from "../../views/health-and-job-summaries.ts";
-import type { Session } from "../api-server-session.ts";
+import type { ArchiveJobFacts } from "../../../jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
+import type { ArchiveResult } from "../../../jetcluster/core/model/archive/parse-archive-job-result.ts";
+import { backupFacts } from "../../../jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
+import { fullBackupId } from "../../../jetcluster/core/model/archive/restore-request-annotation.ts";
+import { formatCount, formatSize } from "../../../lib/format-numbers.ts";
+import { printableText } from "../../../terminal/escape-control-characters.ts";
+import { findCondition } from "../../../views/health-and-job-summaries.ts";
+import type { Session } from "../../api-server-session.ts";
 import {
   containerState,
   createJob,
@@ -22,12 +22,12 @@ import {
   readBackupCronJob,
   readJob,
   readLog,
-} from "../backup/helper-kubernetes-job.ts";
-import { createProgressPrinter, poll, type ShowProgress } from "../backup/poll-and-print-progress.ts";
-import { defineCommand } from "../command-definition.ts";
-import { Refused } from "../errors.ts";
-import { namespacedName, readCluster } from "../fetch-clusters.ts";
-import { formatJson } from "../terminal-output-formatting.ts";
+} from "../../backup/helper-kubernetes-job.ts";
+import { createProgressPrinter, poll, type ShowProgress } from "../../backup/poll-and-print-progress.ts";
+import { defineCommand } from "../../command-definition.ts";
+import { Refused } from "../../errors.ts";
+import { namespacedName, readCluster } from "../../fetch-clusters.ts";
+import { formatJson } from "../../terminal-output-formatting.ts";
 
 export const backupCreate = defineCommand({
   name: "backup create",

@@ -4,7 +4,7 @@ import {
   checkJobRecords,
   damagedSnapshots,
   type SavedJob,
-} from "../../../../src/archive/save/check-suspended-jobs.ts";
+} from "../../../../src/archive/save/read-jobs-and-verify-copies.ts";
 import { checkEntryCounts } from "../../../../src/archive/save/verify-entry-counts.ts";
 
 const id = "0000-0000-0000-0001";

@@ -8,7 +8,7 @@ import { Refused } from "../errors.ts";
 import { namespacedName } from "../fetch-clusters.ts";
 import { editCluster, pausedNotice } from "../patch-cluster.ts";
 import { printEditResult } from "../print-patch-result.ts";
-import { waitNote } from "./stop.ts";
+import { waitNote } from "./stop-cluster.ts";
 
 export const start = defineCommand({
   name: "start",

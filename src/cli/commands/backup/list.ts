@@ -1,14 +1,14 @@
 import {
   fullBackupId,
   type RestoreSourceKind,
-} from "../../jetcluster/core/model/archive/restore-request-annotation.ts";
-import { formatSize } from "../../lib/format-numbers.ts";
-import { printableText } from "../../terminal/escape-control-characters.ts";
-import { buildCatalog, type CatalogEntry, fromOption, parsePlace } from "../backup/backup-catalog-and-ids.ts";
-import { findCopies } from "../backup/run-backup-listing-job.ts";
-import { defineCommand } from "../command-definition.ts";
-import { namespacedName, readCluster } from "../fetch-clusters.ts";
-import { formatJson, formatTable } from "../terminal-output-formatting.ts";
+} from "../../../jetcluster/core/model/archive/restore-request-annotation.ts";
+import { formatSize } from "../../../lib/format-numbers.ts";
+import { printableText } from "../../../terminal/escape-control-characters.ts";
+import { buildCatalog, type CatalogEntry, fromOption, parsePlace } from "../../backup/backup-catalog-and-ids.ts";
+import { findCopies } from "../../backup/run-backup-listing-job.ts";
+import { defineCommand } from "../../command-definition.ts";
+import { namespacedName, readCluster } from "../../fetch-clusters.ts";
+import { formatJson, formatTable } from "../../terminal-output-formatting.ts";
 
 const columns = ["ID", "TIME", "WHERE", "ENGINE", "JOBS", "ENTRIES", "SIZE"];
 

@@ -1,8 +1,8 @@
 import type { V1Job } from "@kubernetes/client-node";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { parseStorageTask } from "../../../../src/archive/object-storage/arguments.ts";
-import { naming } from "../../../naming.ts";
-import { type ApiServer, apiServer } from "../fake-api-server.ts";
+import { parseStorageTask } from "../../../../../src/archive/object-storage/arguments.ts";
+import { naming } from "../../../../naming.ts";
+import { type ApiServer, apiServer } from "../../fake-api-server.ts";
 import {
   currentJob,
   finishListing,
@@ -11,7 +11,7 @@ import {
   setPod,
   terminatedState,
   withBucket,
-} from "./backup-fixture.ts";
+} from "../backup-fixture.ts";
 
 let api: ApiServer;
 beforeEach(async () => {

@@ -17,7 +17,11 @@ import {
 } from "../cluster/select-archive-contents.ts";
 import { type ArchivedMap, type ArchivedStructure, type Manifest, versionedFields } from "../format/manifest.ts";
 import type { Generation } from "../volume/generation-directories.ts";
-import type { FileProcessor } from "../worker/file-processor.ts";
+import type { FileProcessor } from "../worker/file-processor-interface.ts";
+import type { SizedMap } from "./copy-maps.ts";
+import { checkStructureSizes, nonEmptyStructures, type SizedStructure } from "./copy-non-map-structures.ts";
+import { disconnectClients, requireNoClients } from "./disconnect-clients.ts";
+import { Copier } from "./map-and-structure-copier.ts";
 import {
   type CopiedMaps,
   checkJobRecords,
@@ -25,17 +29,13 @@ import {
   lightJobs,
   type RecordedJob,
   readJobsToSave,
-} from "./check-suspended-jobs.ts";
-import type { SizedMap } from "./copy-maps.ts";
-import { checkStructureSizes, nonEmptyStructures, type SizedStructure } from "./copy-non-map-structures.ts";
-import { disconnectClients, requireNoClients } from "./disconnect-clients.ts";
-import { Copier } from "./map-and-structure-copier.ts";
+} from "./read-jobs-and-verify-copies.ts";
 import {
   checkSnapshotsUnchanged,
   markRecordsSuspended,
   stuckJobNotes,
   withoutUnfinishedSnapshots,
-} from "./stuck-jobs.ts";
+} from "./save-stuck-jobs.ts";
 import { type CountedMap, checkEntryCounts } from "./verify-entry-counts.ts";
 
 /** The options that are common to copying a quiesced cluster and a running one. */
@@ -62,7 +62,7 @@ export interface SaveRequest extends CopyRequest {
    */
   readonly clients: "Gone" | "Any";
   /**
-   * The stuck jobs, which need not be suspended (src/archive/save/stuck-jobs.ts). A cluster with such a job cannot
+   * The stuck jobs, which need not be suspended (src/archive/save/save-stuck-jobs.ts). A cluster with such a job cannot
    * become PASSIVE, so it is saved in NO_MIGRATION.
    */
   readonly busy: readonly JobId[];

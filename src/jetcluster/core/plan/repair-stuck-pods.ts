@@ -25,7 +25,7 @@ import { allNodesReachable, evictionsBlocked, noRestartBehindStuckPods } from ".
 import { replacesOnlyWorkingMembers } from "./lifecycle/choose-restart-or-rolling-update.ts";
 import { beginRollingUpdate } from "./scaling/rolling-update.ts";
 import { scaleDown, sizeToKeep } from "./scaling/scale-down.ts";
-import { planEffect } from "./step/effect.ts";
+import { planEffect } from "./step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "./step/step.ts";
 
 /**

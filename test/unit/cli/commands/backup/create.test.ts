@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { naming } from "../../../naming.ts";
-import { clusterWithLostState } from "../cluster-fixture.ts";
-import { type ApiServer, apiServer } from "../fake-api-server.ts";
-import { currentJob, install, setPod, terminatedState, withBucket, writes } from "./backup-fixture.ts";
+import { naming } from "../../../../naming.ts";
+import { clusterWithLostState } from "../../cluster-fixture.ts";
+import { type ApiServer, apiServer } from "../../fake-api-server.ts";
+import { currentJob, install, setPod, terminatedState, withBucket, writes } from "../backup-fixture.ts";
 
 let api: ApiServer;
 beforeEach(async () => {

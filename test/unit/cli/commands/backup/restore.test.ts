@@ -1,15 +1,15 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { JetCluster } from "../../../../src/api/jetcluster/jet-cluster.ts";
-import { annotation } from "../../../../src/api/jetcluster/labels-annotations-and-names.ts";
-import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
-import { writeLedger } from "../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
-import { currentRestoreRequest } from "../../../../src/jetcluster/core/model/archive/restore-request-annotation.ts";
-import { naming } from "../../../naming.ts";
-import { savedArchive } from "../../jetcluster/core/archive-fixture.ts";
-import { formedLedger } from "../../jetcluster/core/observation-fixture.ts";
-import { clusterWithLostState, condition } from "../cluster-fixture.ts";
-import { type ApiServer, apiServer, bumpVersion } from "../fake-api-server.ts";
-import { currentJob, finishListing, install, inventoryItem, withBucket, writes } from "./backup-fixture.ts";
+import type { JetCluster } from "../../../../../src/api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import type { Ledger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { writeLedger } from "../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
+import { currentRestoreRequest } from "../../../../../src/jetcluster/core/model/archive/restore-request-annotation.ts";
+import { naming } from "../../../../naming.ts";
+import { savedArchive } from "../../../jetcluster/core/archive-fixture.ts";
+import { formedLedger } from "../../../jetcluster/core/observation-fixture.ts";
+import { clusterWithLostState, condition } from "../../cluster-fixture.ts";
+import { type ApiServer, apiServer, bumpVersion } from "../../fake-api-server.ts";
+import { currentJob, finishListing, install, inventoryItem, withBucket, writes } from "../backup-fixture.ts";
 
 let api: ApiServer;
 beforeEach(async () => {
