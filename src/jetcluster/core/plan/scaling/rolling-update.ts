@@ -46,8 +46,8 @@ export function beginRollingUpdate(context: LedgerContext): Step {
   // new template may be the only way to bring the missing members back. The same applies to a template that reverts a
   // serialization change, which may be the only way to make the jobs readable.
   const jobListGates = revertsSerialization || (hasIdlePod && context.jobs === undefined) ? [] : [jobsKnown];
-  // Wait for jobs that the previous operation has just resumed. The engine rejects a request to suspend a job that is
-  // still starting, and a member that leaves meanwhile can make the job hang (see `jobsStarted`).
+  // Wait for jobs that the previous operation has just resumed. The operator does not suspend a job that is still
+  // starting, and a member that leaves meanwhile can make the job hang (see `jobsStarted`).
   const jobStartGates = hasIdlePod ? [] : [jobsStarted];
   const gates = noPodRuns(context)
     ? []

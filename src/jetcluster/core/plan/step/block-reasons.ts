@@ -2,8 +2,8 @@
  * How a block reason is resolved.
  * - `Transient`: it clears on its own, and the operator waits.
  * - `NeedsUser`: the user must act, and waiting does not help.
- * - `RefusedEdit`: a change of the spec is refused until the user acts. The running cluster has no problem, so drains,
- * rolling updates and resuming jobs continue.
+ * - `RefusedEdit`: a change that the user requested is refused until the user acts. The running cluster has no problem,
+ * so drains, rolling updates and resuming jobs continue.
  * - `StatusOnly`: the user must act, and until then the operator writes nothing but the status.
  */
 type Resolution = "Transient" | "NeedsUser" | "RefusedEdit" | "StatusOnly";
