@@ -21,7 +21,7 @@ export const defaultRetryPolicy: RetryPolicy = { attempts: 12, firstPauseMillis:
 
 /**
  * The attempt limit until a first request has succeeded. At that point a wrong endpoint is more likely than an outage,
- * and a user may be waiting. The attempts still span at least 8 seconds, because a new pod may not have network access
+ * and a user may be waiting. The attempts still span about 8 seconds or more, because a new pod may not have network access
  * immediately.
  */
 const maxInitialAttempts = 6;

@@ -56,13 +56,17 @@ function addressedTo({ name, partition }: StructureTarget) {
   return { ...(partition !== undefined && { partition }), fields: [Buffer.from(name)] };
 }
 
-/** Counts the entries. For a multimap, it counts the values. Does not create a proxy. */
+/**
+ * Counts the entries. For a multimap, it counts the values. Unlike the official client, it does not register the
+ * structure in the cluster's list of objects (Hazelcast calls that creating a proxy).
+ */
 export function structureSize(target: StructureTarget): Message<number> {
   return { type: kinds[target.kind].size, ...addressedTo(target), read: intResult };
 }
 
 /**
- * Requests the entire content in one response of unbounded length. Use it with `streamList`. Does not create a proxy.
+ * Requests the entire content in one response of unbounded length. Use it with `streamList`. It does not register
+ * the structure in the cluster's list of objects.
  */
 export function structureContent(target: StructureTarget): Message<undefined> {
   return { type: kinds[target.kind].content, ...addressedTo(target), read: () => undefined };

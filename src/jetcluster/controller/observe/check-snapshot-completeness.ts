@@ -15,7 +15,7 @@ import {
 } from "../../core/model/jobs/snapshot-completeness.ts";
 import type { Millis } from "../../core/model/millis.ts";
 import type { SnapshotCompleteness } from "../../core/model/observation.ts";
-import { type BackgroundWork, beginBackgroundWork, type WorkOwner } from "./abortable-background-work.ts";
+import { type BackgroundWork, beginBackgroundWork, type WorkOwner } from "./background-work-abort-signal.ts";
 
 /**
  * Checks in the background whether the large snapshots of running jobs are complete. A reconcile reads the latest

@@ -8,7 +8,7 @@ import { memberIp } from "../../core/model/membership/group-members-by-view.ts";
 import { underReplicatedStructures } from "../../core/model/membership/under-replicated-structures.ts";
 import type { ConfigFacts, KnownMember } from "../../core/model/observation.ts";
 import type { Engine } from "../../core/model/spec/engine-capabilities.ts";
-import { beginBackgroundWork, type WorkOwner } from "./abortable-background-work.ts";
+import { beginBackgroundWork, type WorkOwner } from "./background-work-abort-signal.ts";
 
 /**
  * Measures how much data would have to be saved if the cluster were stopped. Members are queried rarely, and only while

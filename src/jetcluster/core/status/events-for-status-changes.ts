@@ -7,7 +7,7 @@ export interface StatusEvent {
   readonly message: string;
 }
 
-/** Reasons for routine waits, which end without intervention before a requested operation begins. */
+/** Reasons for which Ready is expected to be False although no operation is in progress. */
 const routineWaitReasons = ["Suspended", "BudgetOpen", "Starting", "ArchiveBusy"];
 
 /** Returns the events for a status update: every change of Ready, a stalled operation, and new risks. */
@@ -29,8 +29,8 @@ function partialLossEvent(before: JetClusterStatus | undefined, after: JetCluste
 }
 
 /**
- * Reports a change of Ready. It is not a warning if the operator's own operation caused it. An action that is only
- * planned is reported after it is done.
+ * Reports a change of Ready. It is not a warning if the operator's own operation caused it. The reason Reconciling
+ * gets no event, because it only announces an effect, and the effect has its own event.
  */
 function readyEvent(before: JetClusterStatus | undefined, after: JetClusterStatus): StatusEvent | undefined {
   const now = findCondition(after, "Ready");

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { JetCluster } from "../../../../src/api/jetcluster/jet-cluster.ts";
 import { createHealthPoller } from "../../../../src/jetcluster/controller/health-poller.ts";
-import { beginBackgroundWork } from "../../../../src/jetcluster/controller/observe/abortable-background-work.ts";
+import { beginBackgroundWork } from "../../../../src/jetcluster/controller/observe/background-work-abort-signal.ts";
 import { type PerClusterState, splitSideState } from "../../../../src/jetcluster/controller/per-cluster-state.ts";
 import { classifyEvent } from "../../../../src/jetcluster/controller/predicates.ts";
 import type { ReconcilerDependencies } from "../../../../src/jetcluster/controller/reconcile-context.ts";

@@ -9,8 +9,8 @@ import { detectTotalLoss } from "./total-loss.ts";
 
 /**
  * Records the members in the ledger whenever all of them are present. `detectTotalLoss` plans that write, and reports a
- * total loss if they are a different cluster. Pods that hold no data are left out, so that they neither count as lost
- * later nor delay a backup.
+ * total loss if they are a different cluster. In Archive mode, `readyToSave` does not wait for pods that are not members
+ * and hold no data. They stay out of the record, so that they neither count as lost later nor delay a scheduled backup.
  */
 export function recordMembers(context: LedgerContext): Step | undefined {
   const isComplete = usesArchive(context)
