@@ -19,7 +19,7 @@ const staleCacheRequeueMillis = 200;
 
 /**
  * Creates the reconcile function. One reconcile observes the cluster, plans a step, writes status if it changed,
- * updates the non-disruptive children and executes at most one effect. Everything is derived anew each time, and the
+ * updates the non-disruptive children and executes at most one effect. Everything is recomputed each time, and the
  * ledger is the only persistent state.
  * A write that the API server rejects does not fail the reconcile. The next reconcile reports it in status.
  * @throws the errors of src/kube/errors.ts. The key is then requeued with backoff.
