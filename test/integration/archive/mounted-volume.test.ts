@@ -8,7 +8,7 @@ import { runScenarioOnTmpfs } from "./file-system.ts";
 
 const parent = temporaryDirectory();
 /** The Job neither contacted the cluster nor reported that it is ready. */
-const nothingStarted = { ready: false, asked: 0 };
+const nothingStarted = { ready: false, requests: 0 };
 
 interface ScenarioResult {
   readonly save: Attempt;
@@ -22,7 +22,7 @@ describe("when a volume that was usable at first", () => {
     const { save: saving, restore } = await runScenarioOnTmpfs<ScenarioResult>(directory, "workReadOnly", "size=64m");
     expect(saving).toMatchObject(nothingStarted);
     expect(saving.message).toEqual(naming(`${directory}/probe: `, "EROFS"));
-    expect(restore).toMatchObject({ ready: true, asked: 0 });
+    expect(restore).toMatchObject({ ready: true, requests: 0 });
   });
 
   test.each([
@@ -38,7 +38,7 @@ describe("when a volume that was usable at first", () => {
     expect(saving).toMatchObject(nothingStarted);
     const size = "spec.losslessRestart.archive.storage.size";
     expect(saving.message).toEqual(naming(`${directory}/probe: `, "ENOSPC", size));
-    expect(restore).toMatchObject({ ready: true, asked: 0 });
+    expect(restore).toMatchObject({ ready: true, requests: 0 });
   });
 
   test("has too little free space, a save is refused until fewer archives are kept, and never removes the current archive", async () => {
