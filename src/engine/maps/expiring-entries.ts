@@ -136,13 +136,10 @@ function groupByExpiry(
   const [permanent, expiring]: [RawEntry[], ExpiringEntry[]] = [[], []];
   for (const view of views) {
     if (!view || view.endsAt <= now) continue;
-    const { key, value, expiry, updatedAt } = view;
+    const { key, value, expiry } = view;
     const { ttlMillis, maxIdleMillis } = expiry;
     if (ttlMillis === 0 && maxIdleMillis === 0 && !expiresByDefault) permanent.push({ key, value });
-    else {
-      const left = ttlMillis === 0 ? 0 : Math.max(1, updatedAt + ttlMillis - now);
-      expiring.push({ key, value, expiry: { ttlMillis: left, maxIdleMillis } });
-    }
+    else expiring.push({ key, value, expiry: { ttlMillis: remainingTtlMillis(view, now), maxIdleMillis } });
   }
   const dispose = () => {
     // The key and the value are views of the same response buffer.
@@ -150,4 +147,16 @@ function groupByExpiry(
   };
   const expired = views.length - permanent.length - expiring.length;
   return { permanent, expiring, expired, [Symbol.dispose]: dispose };
+}
+
+/** Returns 0 for an entry without a time to live. */
+function remainingTtlMillis(
+  { expiry: { ttlMillis, maxIdleMillis }, updatedAt, endsAt }: EntryView,
+  now: number,
+): number {
+  if (ttlMillis === 0) return 0;
+  if (updatedAt > 0) return Math.max(1, updatedAt + ttlMillis - now);
+  // Without the time of the last update, only the expiration time is left. An idle timeout may have set it, and then the
+  // time to live starts again, because keeping an entry too long is better than losing it.
+  return maxIdleMillis === 0 ? Math.min(ttlMillis, endsAt - now) : ttlMillis;
 }

@@ -17,6 +17,7 @@ export interface Expiry {
 /** An entry with the engine's timestamps, in milliseconds since the epoch on the member's clock. */
 export interface EntryView extends RawEntry {
   readonly expiry: Expiry;
+  /** The time of the last update. Jet 4.5 reports -1 unless the map has per-entry statistics. */
   readonly updatedAt: number;
   /** The expiration time, or Infinity if the entry never expires. */
   readonly endsAt: number;

@@ -47,7 +47,9 @@ final class Settings {
                 config.addMultiMapConfig(with(new MultiMapConfig(name), settings));
                 break;
             case "replicatedMap":
-                config.addReplicatedMapConfig(with(new ReplicatedMapConfig(name), settings));
+                // A client's request always has a list of listeners. Jet 4.5 treats an empty list and none as different.
+                ReplicatedMapConfig replicated = new ReplicatedMapConfig(name).setListenerConfigs(new java.util.ArrayList<>());
+                config.addReplicatedMapConfig(with(replicated, settings));
                 break;
             case "ringbuffer":
                 config.addRingBufferConfig(with(new RingbufferConfig(name), settings));

@@ -22,3 +22,20 @@ test("in a running cluster, the remaining TTL of an entry counts from the time i
     clock += 3_600_000;
   }
 });
+
+test.each([
+  ["counts from its expiration time", { maxIdleMillis: 0, expected: 20_000 }],
+  ["starts again if an idle timeout may have set the expiration time", { maxIdleMillis: 30_000, expected: 60_000 }],
+])("when the engine reports no update time, the TTL of an entry %s", async (_, { maxIdleMillis, expected }) => {
+  const [now, key] = [1_000_000, Buffer.from("k")];
+  const view = { key, value: key, expiry: { ttlMillis: 60_000, maxIdleMillis }, updatedAt: -1, endsAt: now + 20_000 };
+  const member = {
+    request: async (): Promise<KeyBatch> => ({ keys: [key], next: undefined }),
+    requestAll: async () => [view],
+  } as unknown as Channel;
+  const target = { name: "sessions", partitionCount: 1, channelFor: () => member, batchBytes: 1_000 };
+  const { value: batch } = await mapExpiry({ ...target, now: async () => now })
+    .partition(0)
+    .next();
+  expect(batch?.expiring).toMatchObject([{ expiry: { ttlMillis: expected, maxIdleMillis } }]);
+});
