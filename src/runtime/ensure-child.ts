@@ -82,7 +82,7 @@ export async function getUncached(
 
 /**
  * Creates the child, or returns the live object if the name exists. An existing object that is not in the cache lacks
- * the operator's label, whoever owns it.
+ * the operator's label. It may belong to this operator or to another controller.
  */
 async function createOrGet(
   { client, applier, signal }: ChildOwner,
