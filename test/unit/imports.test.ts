@@ -10,7 +10,7 @@ const allowed: Record<string, readonly string[]> = {
   "kubectl-jet": ["cli"],
   "kubectl-complete-jet": ["cli"],
   main: ["operator", "config", "http", "observability"],
-  operator: ["jetcluster/controller", "runtime"],
+  operator: ["jetcluster/controller", "jetjob/controller", "runtime"],
   runtime: ["config", "kube", "observability"],
   config: ["api"],
   hazelcast: [],
@@ -27,11 +27,25 @@ const allowed: Record<string, readonly string[]> = {
     "observability",
     "runtime",
   ],
+  "jetjob/core": ["api", "jetcluster/core"],
+  "jetjob/metrics": ["api", "observability"],
+  "jetjob/controller": [
+    "api",
+    "config",
+    "engine",
+    "jetcluster/controller",
+    "jetcluster/core",
+    "jetjob/core",
+    "jetjob/metrics",
+    "kube",
+    "observability",
+    "runtime",
+  ],
   kube: [],
   engine: ["hazelcast"],
   archive: ["api", "engine", "hazelcast", "terminal"],
   terminal: [],
-  cli: ["api", "config", "jetcluster/core", "kube", "observability", "terminal", "views"],
+  cli: ["api", "config", "jetcluster/core", "jetjob/core", "kube", "observability", "terminal", "views"],
   views: ["api", "jetcluster/core"],
   http: ["observability"],
   observability: ["kube"],
@@ -40,7 +54,7 @@ const allowed: Record<string, readonly string[]> = {
 const files = readdirSync(source, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
 
 function partForFile(file: string): string {
-  return /^(?:jetcluster\/)?[^/.]+/.exec(file)?.[0] ?? "";
+  return /^(?:jet(?:cluster|job)\/)?[^/.]+/.exec(file)?.[0] ?? "";
 }
 
 function readImports(file: string): { specifier: string; typeOnly: boolean }[] {
@@ -56,7 +70,9 @@ test("only one file compares the lossless restart mode; all others use its deriv
   expect(comparing).toEqual(["api/jetcluster/spec/lossless-restart.ts"]);
 });
 
-const pureFiles = files.filter((file) => ["jetcluster/core", "lib", "views"].includes(partForFile(file)));
+const pureFiles = files.filter((file) =>
+  ["jetcluster/core", "jetjob/core", "lib", "views"].includes(partForFile(file)),
+);
 
 test("every listed part exists", () => {
   expect([...new Set(files.map(partForFile))].sort()).toEqual(Object.keys(allowed).sort());

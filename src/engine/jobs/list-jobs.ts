@@ -56,6 +56,10 @@ export interface Job {
   readonly failure: string | undefined;
   /** The CREATE JOB statement of an SQL job that has not ended. */
   readonly statement?: string;
+  /** The marker of an SQL job that the operator submitted, also after the job has ended. See `SqlSubmission`. */
+  readonly marker?: string;
+  /** When the job ended, in milliseconds since the epoch. */
+  readonly endedAt?: number;
 }
 
 export interface JobList {

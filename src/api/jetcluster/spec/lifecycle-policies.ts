@@ -24,6 +24,12 @@ export const jobs = z
       .describe(
         "How a scale-down treats jobs with split-brain protection, which need more than half of the largest cluster size they have run on. Refuse blocks scaling below that. Automatic suspends these jobs, resets their quorum for the new size and resumes them, if the Hazelcast version supports it.",
       ),
+    allowJetJobs: z
+      .boolean()
+      .describe(
+        "Whether JetJobs in this namespace may run in the cluster. Anyone who can write a JetJob can then run code in the members and read the namespace's Secrets. If you turn it off, existing jobs keep running but are no longer managed.",
+      )
+      .exactOptional(),
   })
   .describe("How the operator handles streaming jobs.");
 

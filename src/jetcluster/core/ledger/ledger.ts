@@ -138,6 +138,8 @@ export const ledgerSchema = z.object({
    */
   accepted: z.string().optional(),
   jobs: jobRecordsSchema.optional(),
+  /** The JetJob that may replace its job now, and the token of its `status.lockRequest`. */
+  jobLock: z.object({ name: z.string(), uid: z.string(), token: z.string() }).optional(),
   changing: membershipChangeSchema.optional(),
   operation: operationSchema.optional(),
   lastOperation: finishedOperationSchema.optional(),

@@ -1,0 +1,47 @@
+/** The names of the JetJob API that users and other programs depend on. Never rename or remove one. */
+
+import { group, kindNames } from "../common/api-group-and-kind-names.ts";
+
+export const jetJobKind = kindNames({ kind: "JetJob", version: "v1beta1", plural: "jetjobs", shortNames: ["jj"] });
+
+/** How the Kubernetes client addresses JetJobs. */
+export const jetJobResource = {
+  group,
+  version: jetJobKind.version,
+  plural: jetJobKind.plural,
+  kind: jetJobKind.kind,
+  namespaced: true,
+} as const;
+
+export const jobLabel = {
+  /** On every child of a JetJob, and on its helper pods: the JetJob's name. */
+  job: `${group}/job`,
+  /** On helper pods: the name of the cluster whose NetworkPolicy admits them. */
+  helperOf: `${group}/job-helper-of`,
+  /** On helper Jobs and their pods: `prepare` or `copy`. */
+  task: `${group}/task`,
+} as const;
+
+export const jobFinalizer = `${group}/cancel-job`;
+
+/** The container of a helper pod that does the work. */
+export const helperContainerName = "main";
+/** The init container of a preparation pod that copies the jar from its image, or downloads it. */
+export const jarContainerName = "jar";
+
+export type HelperTask = "prepare" | "copy";
+
+/** Names of the objects that the operator creates for the JetJob `name`. */
+export const jobChildNames = (name: string) => ({
+  ledger: `${name}-job-ledger`,
+  launcher: `${name}-job-launcher`,
+  /** Each attempt has its own Kubernetes Job, so that the result of an earlier one is never mistaken for it. */
+  helperJob: (task: HelperTask, attempt: number | string) => `${name}-${task}-${attempt}`,
+});
+
+/** The exported snapshot that holds the state from which the revision started. */
+export const snapshotCopyName = (name: string, revision: number) => `${name}.r${revision}`;
+
+export function isSnapshotCopyOf(name: string, snapshot: string): boolean {
+  return snapshot.startsWith(`${name}.r`) && /^\d+$/.test(snapshot.slice(name.length + 2));
+}

@@ -1,0 +1,87 @@
+/** The spec fields that define what a job runs. A change of any of them creates a new revision. */
+
+import * as z from "zod";
+import { atomic, dataKey, objectName, rules, text } from "../common/reusable-field-schemas.ts";
+
+export const jar = z
+  .object({
+    image: text(512, "^[a-z0-9][-\\w.:/@]*$")
+      .describe(
+        "Image that contains the jar, with a tag or digest. The image must contain `cp`. Use a new tag for new content, because pushing to the same tag does not create a revision.",
+      )
+      .exactOptional(),
+    path: text(512, "^(/[-+\\w][-+.\\w]*)+$")
+      .describe("Absolute path of the jar in the image, such as /jobs/fraud.jar.")
+      .exactOptional(),
+    url: text(2_048, "^https?://[^\\s/@]+/\\S+$")
+      .describe("URL of a jar that needs no authentication.")
+      .exactOptional(),
+    sha256: text(64, "^[0-9a-fA-F]{64}$")
+      .describe("SHA-256 checksum of the jar, as printed by `sha256sum`. Required with url, and optional otherwise.")
+      .exactOptional(),
+    configMap: z
+      .object({
+        name: objectName().describe("Name of the ConfigMap."),
+        key: dataKey().describe("Key that holds the jar."),
+      })
+      .describe(
+        "ConfigMap that holds the jar (at most 1 MiB). Use a new name or key for new content, because editing the ConfigMap does not create a revision, and a rollback needs the previous jar.",
+      )
+      .exactOptional(),
+    mainClass: text(512, "^[A-Za-z_$][\\w$]*(\\.[A-Za-z_$][\\w$]*)*$")
+      .describe("Class whose `main` method defines the job. Defaults to `Main-Class` in the jar's manifest.")
+      .exactOptional(),
+    arguments: z
+      .array(z.string().max(2_048))
+      .max(64)
+      .meta({ ...atomic, description: "Arguments for `main`. They are passed unchanged, without a shell." })
+      .exactOptional(),
+  })
+  .meta({
+    description:
+      "A Java program whose `main` method submits exactly one job through `Hazelcast.bootstrappedInstance()`, or `Jet.bootstrappedInstance()` on Jet 4.5.",
+    ...rules(
+      {
+        rule: "[has(self.image), has(self.url), has(self.configMap)].filter(x, x).size() == 1",
+        message: "exactly one of image, url and configMap must be given",
+      },
+      { rule: "has(self.image) == has(self.path)", message: "path must be given with image, and only then" },
+      { rule: "!has(self.url) || has(self.sha256)", message: "sha256 must be given with url" },
+    ),
+  });
+
+export const sql = z
+  .object({
+    mappings: z
+      .array(text(4_096))
+      .max(32)
+      .meta({
+        ...atomic,
+        description:
+          "Statements that begin with `CREATE OR REPLACE` and define the mappings, views, types and data connections that the job uses. They run in order before each submission. Inside a string literal, `${NAME}` is replaced with that variable of `pod.env`, so that a password can come from a Secret.",
+      })
+      .exactOptional(),
+    statement: text(16_384).describe("The `SINK INTO` or `INSERT INTO` statement that the job runs."),
+  })
+  .describe("An SQL job. It needs Hazelcast 5.");
+
+export const config = z
+  .object({
+    processingGuarantee: z
+      .enum(["ExactlyOnce", "AtLeastOnce", "None"])
+      .describe("The job's processing guarantee. With None, the job takes no snapshots. SQL jobs use ExactlyOnce.")
+      .exactOptional(),
+    splitBrainProtection: z
+      .boolean()
+      .describe("Whether the job runs only on the majority side of a split. SQL jobs use true.")
+      .exactOptional(),
+    snapshotIntervalSeconds: z
+      .int()
+      .min(1)
+      .max(86_400)
+      .describe("Time between two snapshots. SQL jobs use 10.")
+      .exactOptional(),
+  })
+  .describe(
+    "Overrides of the job's configuration. For an omitted field, a jar's own `JobConfig` applies, and an SQL job uses the value that the field names. Metrics and suspend-on-failure are always enabled.",
+  );

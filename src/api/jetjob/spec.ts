@@ -1,0 +1,89 @@
+import * as z from "zod";
+import { listSet, rules, text } from "../common/reusable-field-schemas.ts";
+import { maxNameLength, namePattern } from "../common/validation-limits.ts";
+import { pod } from "./preparation-pod.ts";
+import { config, jar, sql } from "./program.ts";
+
+const startFrom = z
+  .object({
+    snapshot: text(253, "^[!-~]+$")
+      .describe("Name of an exported snapshot in the cluster, such as one from status.snapshotCopies.")
+      .exactOptional(),
+    empty: z.boolean().describe("Set it to true to start without state.").exactOptional(),
+    token: text(63).describe("Any text. Change it to start from the same state again."),
+  })
+  .meta({
+    description:
+      "Replaces the job's state, once for each value of this field. Output that the job has produced since that state is produced again.",
+    ...rules({
+      rule: "has(self.snapshot) != (has(self.empty) && self.empty)",
+      message: "exactly one of snapshot and empty: true must be given",
+    }),
+  });
+
+const upgrade = z
+  .object({
+    mode: z
+      .enum(["KeepState", "FromScratch"])
+      .default("KeepState")
+      .describe(
+        "KeepState starts a new revision from the last snapshot of the previous one, which needs a processing guarantee. FromScratch starts each new revision without state.",
+      ),
+    dropStateOf: z
+      .array(text(512))
+      .max(64)
+      .meta({
+        ...listSet,
+        description:
+          "Names of the stages (vertices) whose state may be dropped because the new revision no longer has them. Without it, such an upgrade is refused.",
+      })
+      .default([]),
+    progressDeadlineSeconds: z
+      .int()
+      .min(10)
+      .max(86_400)
+      .default(600)
+      .describe(
+        "Time that a new revision has to complete its first snapshot, in addition to one snapshot interval. After that, it is rolled back. The time starts again when the cluster has been unavailable.",
+      ),
+  })
+  .describe("How the job moves to a new revision.");
+
+export const spec = z
+  .object({
+    cluster: text(maxNameLength, namePattern).meta({
+      description: "Name of the JetCluster, in the same namespace. It must set `spec.jobs.allowJetJobs`.",
+      ...rules({
+        rule: "self == oldSelf",
+        message: "cluster cannot be changed, because the job's state is in that cluster: create another JetJob",
+      }),
+    }),
+    jar: jar.exactOptional(),
+    sql: sql.exactOptional(),
+    pod: pod.exactOptional(),
+    config: config.exactOptional(),
+    suspend: z
+      .boolean()
+      .default(false)
+      .describe(
+        "Whether the job is suspended with a final snapshot. Other changes of the spec are applied when it is resumed.",
+      ),
+    startFrom: startFrom.exactOptional(),
+    upgrade: upgrade.prefault({}),
+    adopt: z
+      .boolean()
+      .default(false)
+      .describe(
+        "Whether to take over a job of the same name that was submitted in another way. The job is upgraded to this spec from its last snapshot, and cannot be rolled back.",
+      ),
+    deletionPolicy: z
+      .enum(["Cancel", "Orphan"])
+      .default("Cancel")
+      .describe(
+        "What deleting the JetJob does. Cancel cancels the job and deletes its state. Orphan leaves the job and its snapshot copies in the cluster.",
+      ),
+  })
+  .meta({
+    description: "Desired state of the job. The JetJob's name is also the job's name in Hazelcast.",
+    ...rules({ rule: "has(self.jar) != has(self.sql)", message: "exactly one of jar and sql must be given" }),
+  });

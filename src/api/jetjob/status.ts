@@ -1,0 +1,111 @@
+import * as z from "zod";
+import { atomic, listMap } from "../common/reusable-field-schemas.ts";
+import { blockedBy, condition, longText, name, shortText, time } from "../common/shared-status-schemas.ts";
+import { statusLimit } from "../common/validation-limits.ts";
+
+export const jobPhases = [
+  "Pending",
+  "Deploying",
+  "Stable",
+  "Upgrading",
+  "RollingBack",
+  "RolledBack",
+  "Suspended",
+  "Restarting",
+  "Completed",
+  "Failed",
+  "Deleting",
+] as const;
+
+export type JobPhase = (typeof jobPhases)[number];
+
+/** The number of revisions that the ledger and the status keep. */
+export const maxRevisions = 10;
+
+const amount = () => z.int().min(0).max(Number.MAX_SAFE_INTEGER);
+
+const rollout = z.object({
+  kind: shortText().describe("Deploy, Upgrade, Rollback, or Resubmit after a change of the cluster's version."),
+  revision: amount().describe("The revision that is being rolled out."),
+  step: shortText().describe("Preparing, Copying, Canceling, Submitting or Verifying."),
+  startedAt: time().describe("When the rollout started."),
+  stepStartedAt: time().describe("When the current step started."),
+  waitingFor: longText().describe("What the step is waiting for.").exactOptional(),
+});
+
+const revision = z.object({
+  revision: amount().describe("Number of the revision."),
+  jobId: shortText().describe("Hazelcast job ID."),
+  source: name().describe("Where the jar came from, or `SQL`.").exactOptional(),
+  startedFrom: name().describe("The exported snapshot that it started from, if any.").exactOptional(),
+  submittedAt: time().describe("When the job was submitted."),
+});
+
+export const status = z
+  .object({
+    observedGeneration: z
+      .int()
+      .min(-1)
+      .describe("The metadata.generation that this status is based on, or -1 until the operator has seen the JetJob.")
+      .exactOptional(),
+    phase: shortText()
+      .describe(`One of ${jobPhases.join(", ")}.`)
+      .exactOptional(),
+    jobStatus: shortText()
+      .describe("Job status as Hazelcast reports it, such as RUNNING, or UNKNOWN if the cluster cannot be queried.")
+      .exactOptional(),
+    jobId: shortText().describe("Hazelcast job ID of the current revision.").exactOptional(),
+    revision: amount().describe("Number of the revision that runs or ran last.").exactOptional(),
+    programHash: shortText()
+      .describe("Hash of that revision's jar or SQL, environment and configuration.")
+      .exactOptional(),
+    lastSnapshot: z
+      .object({
+        completedAt: time().describe("When the snapshot was completed."),
+        bytes: amount().describe("Size of the snapshot."),
+        durationMillis: amount().describe("Time that the snapshot took."),
+      })
+      .describe("The job's last snapshot. While the job runs, this field is refreshed every five minutes.")
+      .exactOptional(),
+    lastError: z
+      .object({
+        at: time().describe("When the operator saw the failure."),
+        revision: amount().describe("The revision that failed."),
+        message: longText().describe("The error."),
+      })
+      .describe("The most recent failure of the job. It stays after the job has recovered.")
+      .exactOptional(),
+    restarts: amount().describe("How often the operator has resumed this revision after a failure.").exactOptional(),
+    rollout: rollout.describe("The deployment, upgrade or rollback in progress.").exactOptional(),
+    revisions: z
+      .array(revision)
+      .max(maxRevisions)
+      .meta({ ...atomic, description: "The last ten submitted jobs, newest first." })
+      .exactOptional(),
+    snapshotCopies: z
+      .array(name())
+      .max(statusLimit.jobs)
+      .meta({ ...atomic, description: "Exported snapshots of this job that `spec.startFrom` can name." })
+      .exactOptional(),
+    lockRequest: z
+      .object({
+        token: shortText().describe("Identifies the request. The JetJob never uses a token twice."),
+        since: time().describe("When the lock was requested. The oldest request is granted first."),
+      })
+      .describe("Set while the JetJob needs the cluster's lock, which holds back scaling, restarts and backups.")
+      .exactOptional(),
+    blockedBy: z
+      .array(blockedBy)
+      .max(statusLimit.blockedBy)
+      .meta({ ...atomic, description: "Failed checks that block the operator's next step." })
+      .exactOptional(),
+    acceptance: name()
+      .describe("The value of the accept annotation that confirms the risk in blockedBy, if it can be accepted.")
+      .exactOptional(),
+    conditions: z
+      .array(condition)
+      .max(statusLimit.conditions)
+      .meta({ ...listMap("type"), description: "The conditions Ready, Reconciling and Stalled." })
+      .exactOptional(),
+  })
+  .describe("Observed state of the job.");

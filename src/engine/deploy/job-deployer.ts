@@ -1,0 +1,52 @@
+import type { MemberTarget } from "../jobs/client.ts";
+import type { JobId } from "../jobs/job-id.ts";
+import type { Answer } from "../known-or-unknown.ts";
+import type { CopyReport, PreparationReport } from "./staging-reports.ts";
+
+/** A job's own snapshot, or an exported one. */
+export type SnapshotLocation = { readonly jobId: JobId; readonly dataMapIndex: number } | { readonly exported: string };
+
+export interface JarSubmission {
+  /** The preparation's key in the staging map. */
+  readonly key: string;
+  readonly jobId: JobId;
+  /** The exported snapshot to start from. */
+  readonly snapshot: string | undefined;
+}
+
+export interface SqlSubmission {
+  readonly name: string;
+  readonly statement: string;
+  /** Letters, digits, `-` and `/` that identify this submission. The job list reports it as `Job.marker`. */
+  readonly marker: string;
+  readonly guarantee: PreparationReport["guarantee"];
+  readonly splitBrainProtection: boolean;
+  readonly snapshotIntervalMillis: number;
+  readonly snapshot: string | undefined;
+}
+
+/**
+ * Submits, cancels and inspects the jobs that the operator manages. Like `EngineJobs`, no method throws, and an unknown
+ * result does not mean that the request had no effect.
+ */
+export interface JobDeployer {
+  /** A known `undefined` means that there is no report, because none was written or it has expired. */
+  preparation(target: MemberTarget, key: string, signal: AbortSignal): Promise<Answer<PreparationReport | undefined>>;
+  copy(target: MemberTarget, key: string, signal: AbortSignal): Promise<Answer<CopyReport | undefined>>;
+  /** Removes a helper's entries from the staging map. */
+  discard(target: MemberTarget, key: string, signal: AbortSignal): Promise<Answer<"Done">>;
+  /** Lists the vertices that have state in a snapshot. */
+  statefulVertices(target: MemberTarget, of: SnapshotLocation, signal: AbortSignal): Promise<Answer<readonly string[]>>;
+  /**
+   * Sends the submission exactly once. Never call it twice with one ID: the engine rejects the second request, and then
+   * deletes the record and the jar of the job that is running.
+   */
+  submitJar(target: MemberTarget, submission: JarSubmission, signal: AbortSignal): Promise<Answer<"Done">>;
+  submitSql(target: MemberTarget, submission: SqlSubmission, signal: AbortSignal): Promise<Answer<"Done">>;
+  /** Requests that a RUNNING job be suspended without a final snapshot. */
+  suspendForcefully(target: MemberTarget, id: JobId, signal: AbortSignal): Promise<Answer<"Asked">>;
+  /** Requests that a job be canceled, in any status. The engine then deletes its snapshots. */
+  cancel(target: MemberTarget, id: JobId, signal: AbortSignal): Promise<Answer<"Asked">>;
+  /** Deletes an exported snapshot and its entry in the engine's list. It succeeds if neither exists. */
+  deleteSnapshot(target: MemberTarget, name: string, signal: AbortSignal): Promise<Answer<"Done">>;
+}

@@ -1,0 +1,31 @@
+/**
+ * The reports that helper pods leave for the operator in a map of the cluster. A map is used because a pipeline does
+ * not fit into a termination message, and because the operator sees an entry sooner than a pod's status.
+ */
+
+import * as z from "zod";
+
+/** Each report is a JSON string under the helper's key. Other entries of the helper have keys that begin with `KEY/`. */
+export const stagingMap = "__jet.operator.staging";
+
+/** What the launcher found out about a program. The serialized pipeline and configuration are separate entries. */
+export const preparationReport = z.object({
+  kind: z.literal("Prepared"),
+  /** The ID under which the jar was uploaded. It may be submitted only once. An SQL job gets its ID from the engine. */
+  jobId: z.string().optional(),
+  vertices: z.array(z.string()),
+  guarantee: z.enum(["NONE", "AT_LEAST_ONCE", "EXACTLY_ONCE"]),
+  snapshotIntervalMillis: z.number(),
+  jarSha256: z.string().optional(),
+  /** The kinds of state in an SQL job whose meaning depends on the statement. */
+  sqlState: z.array(z.enum(["KeyedWindow", "UnkeyedWindow", "Join"])).optional(),
+});
+
+/** `Connected` means that the pod is ready to copy as soon as the job is suspended. */
+export const copyReport = z.discriminatedUnion("kind", [
+  z.object({ kind: z.literal("Connected") }),
+  z.object({ kind: z.literal("Copied"), snapshotId: z.number(), bytes: z.number() }),
+]);
+
+export type PreparationReport = z.output<typeof preparationReport>;
+export type CopyReport = z.output<typeof copyReport>;

@@ -1,0 +1,34 @@
+import type { JetJob } from "../../../api/jetjob/jet-job.ts";
+import type { DesiredContext } from "../../../jetcluster/core/desired/desired-state-inputs.ts";
+import type { Program } from "../model/program.ts";
+
+/** What every helper pod of a JetJob is built from. */
+export interface HelperContext {
+  readonly job: JetJob;
+  /** The job's cluster. Its `engine` is the version that the members run. */
+  readonly cluster: DesiredContext;
+  /** The Hazelcast cluster name that the members use. */
+  readonly clusterName: string;
+}
+
+/** Runs the program without starting a job, and leaves the result in the cluster's staging map. */
+export interface PrepareTask {
+  readonly task: "prepare";
+  readonly attempt: number;
+  /** For a rollback, `jar.sha256` is the checksum of the jar that the revision ran with. */
+  readonly program: Program;
+}
+
+/** Waits until the job is suspended, and copies its last snapshot to an exported snapshot. */
+export interface CopyTask {
+  readonly task: "copy";
+  readonly attempt: number;
+  readonly jobId: string;
+  /** The name of the exported snapshot. */
+  readonly snapshot: string;
+}
+
+/** The key under which a helper reports in the staging map. The UID separates JetJobs that had the same name. */
+export function stagingKey({ metadata }: JetJob, attempt: number): string {
+  return `${metadata.uid}/${attempt}`;
+}

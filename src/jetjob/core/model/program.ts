@@ -1,0 +1,32 @@
+import type { JetJobSpec } from "../../../api/jetjob/jet-job.ts";
+import { contentHash } from "../../../jetcluster/core/desired/hash.ts";
+
+/** The part of the spec that defines what a revision runs. */
+export interface Program {
+  readonly jar?: JetJobSpec["jar"] | undefined;
+  readonly sql?: JetJobSpec["sql"] | undefined;
+  readonly env?: NonNullable<JetJobSpec["pod"]>["env"] | undefined;
+  readonly config?: JetJobSpec["config"] | undefined;
+}
+
+/** Empty lists and objects are left out, so that a tool that adds or drops them does not create a revision. */
+export function programOf({ jar, sql, pod, config }: JetJobSpec): Program {
+  const { arguments: args = [], ...source } = jar ?? {};
+  return {
+    ...(jar && { jar: { ...source, ...(args.length > 0 && { arguments: args }) } }),
+    ...(sql && { sql: sql.mappings?.length ? sql : { statement: sql.statement } }),
+    ...(pod?.env?.length ? { env: pod.env } : {}),
+    ...(config && Object.keys(config).length > 0 && { config }),
+  };
+}
+
+/** The hash is stored in the ledger. Changing how it is computed would upgrade every job. */
+export function programHash(program: Program): string {
+  return contentHash(program);
+}
+
+/** Describes where the program comes from, for status and events. */
+export function describeSource({ jar }: Program): string {
+  if (!jar) return "SQL";
+  return jar.image ?? jar.url?.replace(/\?.*/, "") ?? `configmap/${jar.configMap?.name}/${jar.configMap?.key}`;
+}
