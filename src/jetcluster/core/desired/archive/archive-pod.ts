@@ -35,10 +35,10 @@ export function archivePod(
   ...steps: readonly [...ArchiveStep[], ArchiveStep]
 ): V1PodTemplateSpec {
   const { cluster } = context;
-  const { labels, annotations } = podAdmission(cluster.spec);
+  const { labels } = podAdmission(cluster.spec);
   return {
     metadata: {
-      annotations: { ...withoutContainerAnnotations(annotations), ...doNotDisruptAnnotations },
+      annotations: shortLivedPodAnnotations(cluster.spec),
       // Omit the cluster label, because every selector treats a pod with that label as a member.
       labels: {
         ...labels,
@@ -50,6 +50,11 @@ export function archivePod(
     },
     spec: podSpec(context, steps),
   };
+}
+
+/** Returns the annotations of a pod that runs one task for the cluster and then ends. */
+export function shortLivedPodAnnotations(spec: DesiredContext["cluster"]["spec"]): Record<string, string> {
+  return { ...withoutContainerAnnotations(podAdmission(spec).annotations), ...doNotDisruptAnnotations };
 }
 
 /**

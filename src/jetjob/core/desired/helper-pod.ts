@@ -1,0 +1,125 @@
+/** Builds what the helper pods of a JetJob have in common: their Job, labels, scheduling and security settings. */
+
+import type { V1Container, V1Job, V1ObjectMeta, V1PodSpec, V1Volume } from "@kubernetes/client-node";
+import { label, managedBy } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { JetJob } from "../../../api/jetjob/jet-job.ts";
+import {
+  type HelperTask,
+  jetJobKind,
+  jobChildNames,
+  jobLabel,
+} from "../../../api/jetjob/labels-annotations-and-names.ts";
+import { shortLivedPodAnnotations } from "../../../jetcluster/core/desired/archive/archive-pod.ts";
+import { podAdmission } from "../../../jetcluster/core/desired/pod/shared-scheduling-and-security.ts";
+import type { HelperContext } from "./helper-inputs.ts";
+
+type Strings = Readonly<Record<string, string>>;
+
+/** What distinguishes one kind of helper pod from another. */
+export interface HelperPodParts {
+  /** It gets a restricted security context, a writable `/tmp`, and default resources unless it has its own. */
+  readonly container: V1Container;
+  /** They get the same additions, and the resources of the main container. */
+  readonly initContainers?: readonly V1Container[];
+  readonly volumes?: readonly V1Volume[];
+  readonly annotations?: Strings;
+  /** They are used in addition to the cluster's. */
+  readonly imagePullSecrets?: readonly { readonly name: string }[];
+  /** The user and group ID, unless the cluster sets others. Defaults to the user of the operator's image. */
+  readonly userId?: number;
+  readonly activeDeadlineSeconds?: number;
+}
+
+const operatorImageUserId = 65_532;
+const defaultResources = { requests: { cpu: "100m", memory: "256Mi" }, limits: { memory: "512Mi" } };
+
+/**
+ * Returns the name, labels and owner reference of a JetJob's child. The cluster label is left out, because every
+ * selector treats a pod with that label as a member.
+ */
+export function jobChildMetadata({ metadata }: JetJob, name: string, extraLabels: Strings = {}): V1ObjectMeta {
+  const { apiVersion, kind } = jetJobKind;
+  return {
+    name,
+    namespace: metadata.namespace,
+    labels: { ...extraLabels, [label.managedBy]: managedBy, [jobLabel.job]: metadata.name },
+    ownerReferences: [
+      { apiVersion, kind, name: metadata.name, uid: metadata.uid, controller: true, blockOwnerDeletion: true },
+    ],
+  };
+}
+
+/** Builds the Job of one attempt. Kubernetes does not retry it, because the planner decides what follows a failure. */
+export function helperJob(context: HelperContext, task: HelperTask, attempt: number, parts: HelperPodParts): V1Job {
+  const { job } = context;
+  const { spec, metadata: cluster } = context.cluster.cluster;
+  // The Job has the user's pod labels too, because a Job queueing system selects its Jobs by label.
+  const metadata = jobChildMetadata(job, jobChildNames(job.metadata.name).helperJob(task, attempt), {
+    ...podAdmission(spec).labels,
+    [label.name]: "hazelcast-jet",
+    [label.component]: "job-helper",
+    [jobLabel.task]: task,
+    [jobLabel.helperOf]: cluster.name,
+  });
+  const annotations = { ...shortLivedPodAnnotations(spec), ...parts.annotations };
+  return {
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata,
+    spec: {
+      backoffLimit: 0,
+      completions: 1,
+      parallelism: 1,
+      ...(parts.activeDeadlineSeconds !== undefined && { activeDeadlineSeconds: parts.activeDeadlineSeconds }),
+      template: { metadata: { labels: { ...metadata.labels }, annotations }, spec: podSpec(context, parts) },
+    },
+  };
+}
+
+/** Escapes `$` in an argument or a variable's value, in which Kubernetes would otherwise expand `$(NAME)`. */
+export function withoutExpansion(text: string): string {
+  return text.replaceAll("$", () => "$$");
+}
+
+function podSpec(context: HelperContext, parts: HelperPodParts): V1PodSpec {
+  const { podSpec: shared, identity } = podAdmission(context.cluster.cluster.spec);
+  const { userId = operatorImageUserId, initContainers = [] } = parts;
+  const pullSecrets = [...(shared.imagePullSecrets ?? []), ...(parts.imagePullSecrets ?? [])].flatMap(
+    ({ name }) => name ?? [],
+  );
+  const complete = (container: V1Container): V1Container => ({
+    resources: parts.container.resources ?? defaultResources,
+    terminationMessagePolicy: "FallbackToLogsOnError",
+    ...container,
+    securityContext: {
+      ...identity.containerSecurityContext,
+      allowPrivilegeEscalation: false,
+      readOnlyRootFilesystem: true,
+      capabilities: { drop: ["ALL"] },
+    },
+    volumeMounts: [{ name: "tmp", mountPath: "/tmp" }, ...(container.volumeMounts ?? [])],
+  });
+  return {
+    restartPolicy: "Never",
+    automountServiceAccountToken: false,
+    enableServiceLinks: false,
+    // The work of an interrupted helper is discarded, so a long grace period gains nothing.
+    terminationGracePeriodSeconds: 5,
+    ...shared,
+    ...(pullSecrets.length > 0 && { imagePullSecrets: [...new Set(pullSecrets)].map((name) => ({ name })) }),
+    ...(identity.serviceAccountName !== undefined && { serviceAccountName: identity.serviceAccountName }),
+    ...(identity.hostUsers !== undefined && { hostUsers: identity.hostUsers }),
+    securityContext: {
+      runAsNonRoot: true,
+      runAsUser: userId,
+      runAsGroup: userId,
+      fsGroup: userId,
+      fsGroupChangePolicy: "OnRootMismatch",
+      seccompProfile: { type: "RuntimeDefault" },
+      ...identity.podSecurityContext,
+    },
+    ...(initContainers.length > 0 && { initContainers: initContainers.map(complete) }),
+    containers: [complete(parts.container)],
+    volumes: [{ name: "tmp", emptyDir: {} }, ...(parts.volumes ?? [])],
+  };
+}
