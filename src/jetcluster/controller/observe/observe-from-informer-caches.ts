@@ -15,7 +15,12 @@ import {
   statefulSetFacts,
 } from "../../core/model/pods/kubernetes-objects-to-facts.ts";
 import { memberServiceFacts } from "../../core/model/pods/pod-zone-and-public-address.ts";
-import { type Engine, engineCapabilities, newestVersion } from "../../core/model/spec/engine-capabilities.ts";
+import {
+  desiredEdition,
+  type Engine,
+  engineCapabilities,
+  newestVersion,
+} from "../../core/model/spec/engine-capabilities.ts";
 import type { Caches } from "../informer-caches.ts";
 import type { PerClusterState } from "../per-cluster-state.ts";
 import { type ComputeHashes, cachedHashes } from "./desired-hashes-cache.ts";
@@ -91,8 +96,6 @@ function resolveDesiredEngine({ spec, status }: JetCluster, statefulSet: Statefu
     desiredEdition(spec),
   );
 }
-
-const desiredEdition = (spec: JetCluster["spec"]) => (spec.licenseKeySecretRef ? "Enterprise" : "OpenSource");
 
 const parsedStatefulSets = new WeakMap<object, StatefulSetFacts>();
 

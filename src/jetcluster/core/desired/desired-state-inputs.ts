@@ -4,7 +4,7 @@ import type { MapStores } from "../../../api/jetcluster/maps/detect-map-stores.t
 import { usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
 import type { IpFamily } from "../../../api/jetcluster/spec/network-service-and-metrics.ts";
 import type { DeclaredNames } from "../../../hazelcast/data-structure-config.ts";
-import type { Engine } from "../model/spec/engine-capabilities.ts";
+import { desiredEdition, type Engine, engineCapabilities } from "../model/spec/engine-capabilities.ts";
 
 /** All inputs from which the child objects of a cluster are built. Equal contexts produce byte-identical objects. */
 export interface DesiredContext {
@@ -71,6 +71,15 @@ export type OperatorSettings = Omit<
   DesiredContext,
   "cluster" | "engine" | "runningFamily" | "clientAccess" | "worksOnArchive" | "disruptionsAllowed" | "backups"
 >;
+
+/**
+ * Returns the context from which a JetJob's helper pods are built. They need the engine that the members run, which may
+ * not be the one in the spec. The fields that describe an operation affect only the cluster's own children.
+ */
+export function helperPodContext(cluster: JetCluster, version: string, settings: OperatorSettings): DesiredContext {
+  const engine = engineCapabilities(version, desiredEdition(cluster.spec));
+  return { ...settings, cluster, engine, clientAccess: "open", worksOnArchive: false, disruptionsAllowed: 0 };
+}
 
 interface EngineImages {
   readonly platform: string;

@@ -149,6 +149,7 @@ export const ledgerSchema = z.object({
 export type WrittenLedger = z.output<typeof ledgerSchema>;
 
 export type Ledger = Omit<WrittenLedger, "operation"> & { operation?: LedgerOperation | undefined };
+export type JobLock = NonNullable<Ledger["jobLock"]>;
 export type MembershipChange = z.output<typeof membershipChangeSchema>;
 
 /** Returns whether no operation or membership change is in progress. */

@@ -1,4 +1,5 @@
 import { versionPattern } from "../../../../api/common/validation-limits.ts";
+import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 
 /** The capabilities of an engine version and edition. Other code checks these flags instead of comparing versions. */
 export interface Engine {
@@ -20,6 +21,10 @@ export interface Engine {
 
 /** The default for `spec.version`. It is resolved once and then kept in the ledger. */
 export const newestVersion = "5.7.0";
+
+export function desiredEdition(spec: JetClusterSpec): Engine["edition"] {
+  return spec.licenseKeySecretRef ? "Enterprise" : "OpenSource";
+}
 
 const supportedVersion = new RegExp(versionPattern);
 

@@ -1,0 +1,116 @@
+/**
+ * What the JetJob planner may know about a cluster. It is computed from the spec and the ledger, and never from the
+ * status, which can lag behind. To build helper pods, use `helperPodContext` in desired/desired-state-inputs.ts.
+ */
+
+import type { V1StatefulSet } from "@kubernetes/client-node";
+import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { type JobLock, type Ledger, suspendedJobs } from "../../ledger/ledger.ts";
+import { majorityOf } from "../membership/majority-arithmetic.ts";
+import { observedLedger } from "../observed-ledger.ts";
+import { statefulSetFacts } from "../pods/kubernetes-objects-to-facts.ts";
+import { minorVersion } from "../spec/compare-minor-versions.ts";
+import { runningClusterName } from "../spec/stop-or-restart-needed.ts";
+
+export interface ClusterUnavailable {
+  /**
+   * Busy means that an operation or a membership change is recorded. StateLost means a total or partial loss that the
+   * user must still restore from or acknowledge. A cluster whose ledger cannot be read is Forming.
+   */
+  readonly kind: "Deleting" | "Paused" | "Forming" | "Stopped" | "Busy" | "StateLost";
+  /** A clause that completes a message, such as "the cluster is stopped". */
+  readonly detail: string;
+}
+
+export interface ClusterForJobs {
+  readonly ledgerEpoch: number | undefined;
+  /** The engine version that the members run. */
+  readonly version: string | undefined;
+  /** The Hazelcast cluster name that the members use. */
+  readonly clusterName: string;
+  /** The size of the last complete view. */
+  readonly size: number | undefined;
+  /** The members' UUIDs when the cluster was last seen complete. */
+  readonly members: readonly string[];
+  readonly clusterId: string | undefined;
+  readonly unavailable: ClusterUnavailable | undefined;
+  /** `spec.version`, if it is another minor version than the one that the members run. */
+  readonly pendingVersion: string | undefined;
+  readonly lock: JobLock | undefined;
+  /**
+   * The IDs of the jobs that a JetJob must not resume. The cluster's planner resumes them itself, or they wait for the
+   * user because `jobs.resume` is Manual or a majority of their former cluster size is missing.
+   */
+  readonly heldJobs: readonly string[];
+  /** The jobs that were not carried over to another minor version. Their state is in a snapshot of the same name. */
+  readonly awaitingResubmission: readonly { readonly name: string; readonly hasState: boolean }[];
+}
+
+/** @param statefulSet The StatefulSet that this JetCluster owns, and not one of an earlier cluster of the same name. */
+export function describeClusterForJobs(cluster: JetCluster, statefulSet: V1StatefulSet | undefined): ClusterForJobs {
+  const facts = statefulSet && statefulSetFacts(statefulSet);
+  const ledger = facts?.deleting ? undefined : observedLedger({ statefulSet: facts });
+  const { version } = cluster.spec;
+  const changesMinorVersion = ledger && version !== undefined && minorVersion(version) !== minorVersion(ledger.version);
+  return {
+    ledgerEpoch: ledger?.epoch,
+    version: ledger?.version,
+    clusterName: runningClusterName({ cluster, statefulSet: facts }),
+    size: ledger?.formedSize,
+    members: ledger?.members ?? [],
+    clusterId: ledger?.clusterId,
+    unavailable: whyUnavailable(cluster, ledger),
+    pendingVersion: changesMinorVersion ? version : undefined,
+    lock: ledger?.jobLock,
+    heldJobs: ledger ? heldJobs(cluster, ledger) : [],
+    awaitingResubmission: (ledger?.toSubmit ?? []).map((name) => ({
+      name,
+      hasState: !ledger?.withoutState?.includes(name),
+    })),
+  };
+}
+
+function whyUnavailable({ metadata }: JetCluster, ledger: Ledger | undefined): ClusterUnavailable | undefined {
+  if (metadata.deletionTimestamp !== undefined) return { kind: "Deleting", detail: "the cluster is being deleted" };
+  if ((metadata.annotations?.[annotation.paused] ?? "false") !== "false") {
+    return { kind: "Paused", detail: `the cluster has the annotation ${annotation.paused}` };
+  }
+  const forming = { kind: "Forming", detail: "the cluster has not formed yet" } as const;
+  if (!ledger || ledger.operation?.kind === "Form") return forming;
+  if (ledger.operation) {
+    return { kind: "Busy", detail: `the cluster is ${ledger.operation.kind === "Stop" ? "stopping" : "starting"}` };
+  }
+  if (ledger.stopped) return { kind: "Stopped", detail: "the cluster is stopped" };
+  if (ledger.changing) return { kind: "Busy", detail: "the cluster is adding, removing or replacing members" };
+  if (ledger.formedSize === undefined) return forming;
+  const loss = describeUnresolvedLoss(ledger);
+  return loss === undefined ? undefined : { kind: "StateLost", detail: loss };
+}
+
+/**
+ * Describes a loss after which the user may still restore an archive. A restore would discard whatever a JetJob has
+ * deployed in the meantime.
+ */
+export function describeUnresolvedLoss({ stateLost, partLost, jobs }: Ledger): string | undefined {
+  const decision = "and the loss has been neither restored nor acknowledged";
+  if (stateLost) return `the cluster has lost its state, ${decision}`;
+  if (partLost) return `the cluster ${partLost.certain ? "has" : "may have"} lost part of its state, ${decision}`;
+  return jobs?.vanished.length ? `the cluster has lost jobs, ${decision}` : undefined;
+}
+
+/**
+ * The cluster's planner resumes a JetJob's waiting job even if the cause of the suspension is unknown, once the member
+ * list has settled. The exception is the job of the lock's holder, which may have been suspended for a copy.
+ */
+function heldJobs({ spec }: JetCluster, ledger: Ledger): string[] {
+  const { jobs, jobLock, quorumBase, formedSize = 0 } = ledger;
+  const waiting = (jobs?.waiting ?? []).filter(
+    ({ name, size }) =>
+      jobLock === undefined ||
+      name !== jobLock.name ||
+      spec.jobs.resume === "Manual" ||
+      formedSize < majorityOf(Math.max(quorumBase, size)),
+  );
+  return [...new Set([...suspendedJobs(ledger), ...waiting].map(({ id }) => id))];
+}
