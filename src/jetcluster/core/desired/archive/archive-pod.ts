@@ -144,7 +144,8 @@ const readiness = {
   },
 };
 
-function container(context: DesiredContext, { name, args, storage }: ArchiveStep): V1Container {
+/** Builds a container that runs the archive program. The caller adds the security context and the volume mounts. */
+export function archiveProgramContainer(context: DesiredContext, { name, args, storage }: ArchiveStep): V1Container {
   const { archive } = context.cluster.spec.losslessRestart;
   return {
     name,
@@ -170,6 +171,13 @@ function container(context: DesiredContext, { name, args, storage }: ArchiveStep
       storage,
     ),
     resources: { ...archive.resources } as NonNullable<V1Container["resources"]>,
+  };
+}
+
+function container(context: DesiredContext, step: ArchiveStep): V1Container {
+  const { storage } = step;
+  return {
+    ...archiveProgramContainer(context, step),
     securityContext: {
       ...archivePodIdentity(context).containerSecurityContext,
       allowPrivilegeEscalation: false,

@@ -1,0 +1,29 @@
+import type { V1Job } from "@kubernetes/client-node";
+import { port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { helperContainerName } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import { archiveProgramContainer } from "../../../jetcluster/core/desired/archive/archive-pod.ts";
+import { discoveryDnsName } from "../../../jetcluster/core/desired/engine-config/member-discovery-config.ts";
+import { type CopyTask, type HelperContext, stagingKey } from "./helper-inputs.ts";
+import { helperJob } from "./helper-pod.ts";
+
+/**
+ * Builds the Job that copies a job's last snapshot to an exported snapshot. It runs the archive program with the
+ * resources of the cluster's archive pods. It has no deadline, because it waits for as long as the suspension takes.
+ *
+ * A pod that is interrupted while it copies deletes its partial copy. The pod of an earlier attempt must therefore have
+ * ended before another attempt copies to the same name.
+ */
+export function copyJob(context: HelperContext, task: CopyTask): V1Job {
+  const { job, cluster, clusterName } = context;
+  const args = [
+    "copy-snapshot",
+    `--cluster-name=${clusterName}`,
+    `--members-of=${discoveryDnsName(cluster)}:${port.member}`,
+    `--backup-count=${cluster.cluster.spec.backupCount}`,
+    `--job-id=${task.jobId}`,
+    `--snapshot=${task.snapshot}`,
+    `--report-key=${stagingKey(job, task.attempt)}`,
+  ];
+  const container = archiveProgramContainer(cluster, { name: helperContainerName, args });
+  return helperJob(context, task.task, task.attempt, { container });
+}
