@@ -923,6 +923,9 @@ spec:
                       enum:
                         - Refuse
                         - Automatic
+                    allowJetJobs:
+                      type: boolean
+                      description: Whether JetJobs in this namespace may run in the cluster. Anyone who can write a JetJob can then run code in the members and read the namespace's Secrets. If you turn it off, existing jobs keep running but are no longer managed.
                 splitBrain:
                   type: object
                   description: How the operator handles a split brain, in which members form separate clusters.

@@ -938,6 +938,9 @@ spec:
                       enum:
                         - Refuse
                         - Automatic
+                    allowJetJobs:
+                      type: boolean
+                      description: Whether JetJobs in this namespace may run in the cluster. Anyone who can write a JetJob can then run code in the members and read the namespace's Secrets. If you turn it off, existing jobs keep running but are no longer managed.
                 splitBrain:
                   type: object
                   description: How the operator handles a split brain, in which members form separate clusters.
@@ -5238,6 +5241,666 @@ spec:
               fieldPath: .spec.config.hazelcastJet.instance['lossless-restart-enabled']
 
 ---
+# Source: jet-operator/crds/jet-operator.io_jetjobs.yaml
+# Made from src/api by `npm run generate`; edit that.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: jetjobs.jet-operator.io
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
+spec:
+  group: jet-operator.io
+  scope: Namespaced
+  names:
+    kind: JetJob
+    listKind: JetJobList
+    plural: jetjobs
+    singular: jetjob
+    shortNames:
+      - jj
+  versions:
+    - name: v1beta1
+      served: true
+      storage: true
+      additionalPrinterColumns:
+        - name: Cluster
+          type: string
+          jsonPath: .spec.cluster
+          description: The JetCluster that runs the job.
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
+          description: The phase of the JetJob.
+        - name: Status
+          type: string
+          jsonPath: .status.jobStatus
+          description: The job's status in Hazelcast.
+        - name: Revision
+          type: integer
+          jsonPath: .status.revision
+          description: The current revision.
+        - name: Restarts
+          type: integer
+          jsonPath: .status.restarts
+          description: How often this revision was resumed after a failure.
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          description: The reason of the Ready condition.
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+          description: Time since creation.
+      subresources:
+        status: {}
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: A streaming job in a JetCluster. The operator submits it, and upgrades it from its last snapshot when the spec changes.
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+              description: Always jet-operator.io/v1beta1.
+            kind:
+              type: string
+              description: Always JetJob.
+            metadata:
+              type: object
+            spec:
+              type: object
+              description: Desired state of the job. The JetJob's name is also the job's name in Hazelcast.
+              required:
+                - cluster
+              x-kubernetes-validations:
+                - rule: has(self.jar) != has(self.sql)
+                  message: exactly one of jar and sql must be given
+              properties:
+                cluster:
+                  type: string
+                  description: Name of the JetCluster, in the same namespace. It must set `spec.jobs.allowJetJobs`.
+                  pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
+                  minLength: 1
+                  maxLength: 40
+                  x-kubernetes-validations:
+                    - rule: self == oldSelf
+                      message: "cluster cannot be changed, because the job's state is in that cluster: create another JetJob"
+                jar:
+                  type: object
+                  description: A Java program whose `main` method submits exactly one job through `Hazelcast.bootstrappedInstance()`, or `Jet.bootstrappedInstance()` on Jet 4.5.
+                  x-kubernetes-validations:
+                    - rule: "[has(self.image), has(self.url), has(self.configMap)].filter(x, x).size() == 1"
+                      message: exactly one of image, url and configMap must be given
+                    - rule: has(self.image) == has(self.path)
+                      message: path must be given with image, and only then
+                    - rule: "!has(self.url) || has(self.sha256)"
+                      message: sha256 must be given with url
+                  properties:
+                    image:
+                      type: string
+                      description: Image that contains the jar, with a tag or digest. The image must contain `cp`. Use a new tag for new content, because pushing to the same tag does not create a revision.
+                      pattern: ^[a-z0-9][-\w.:/@]*$
+                      minLength: 1
+                      maxLength: 512
+                    path:
+                      type: string
+                      description: Absolute path of the jar in the image, such as /jobs/fraud.jar.
+                      pattern: ^(\/[-+\w][-+.\w]*)+$
+                      minLength: 1
+                      maxLength: 512
+                    url:
+                      type: string
+                      description: URL of a jar that needs no authentication.
+                      pattern: ^https?:\/\/[^\s/@]+\/\S+$
+                      minLength: 1
+                      maxLength: 2048
+                    sha256:
+                      type: string
+                      description: SHA-256 checksum of the jar, as printed by `sha256sum`. Required with url, and optional otherwise.
+                      pattern: ^[0-9a-fA-F]{64}$
+                      minLength: 1
+                      maxLength: 64
+                    configMap:
+                      type: object
+                      description: ConfigMap that holds the jar (at most 1 MiB). Use a new name or key for new content, because editing the ConfigMap does not create a revision, and a rollback needs the previous jar.
+                      required:
+                        - name
+                        - key
+                      properties:
+                        name:
+                          type: string
+                          description: Name of the ConfigMap.
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                          minLength: 1
+                          maxLength: 253
+                        key:
+                          type: string
+                          description: Key that holds the jar.
+                          pattern: ^[-._a-zA-Z0-9]+$
+                          minLength: 1
+                          maxLength: 253
+                    mainClass:
+                      type: string
+                      description: Class whose `main` method defines the job. Defaults to `Main-Class` in the jar's manifest.
+                      pattern: ^[A-Za-z_$][\w$]*(\.[A-Za-z_$][\w$]*)*$
+                      minLength: 1
+                      maxLength: 512
+                    arguments:
+                      type: array
+                      description: Arguments for `main`. They are passed unchanged, without a shell.
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: string
+                        maxLength: 2048
+                sql:
+                  type: object
+                  description: An SQL job. It needs Hazelcast 5.
+                  required:
+                    - statement
+                  properties:
+                    mappings:
+                      type: array
+                      description: Statements that begin with `CREATE OR REPLACE` and define the mappings, views, types and data connections that the job uses. They run in order before each submission. Inside a string literal, `${NAME}` is replaced with that variable of `pod.env`, so that a password can come from a Secret.
+                      maxItems: 32
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 4096
+                    statement:
+                      type: string
+                      description: The `SINK INTO` or `INSERT INTO` statement that the job runs.
+                      minLength: 1
+                      maxLength: 16384
+                pod:
+                  type: object
+                  description: The short-lived pod that runs `main` or creates the SQL mappings before a revision is submitted.
+                  properties:
+                    env:
+                      type: array
+                      description: Environment variables for `main` and for SQL mappings. The job's stages run in the members and cannot read them. Changing the list creates a revision; editing a referenced Secret or ConfigMap does not.
+                      maxItems: 64
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      items:
+                        type: object
+                        required:
+                          - name
+                        x-kubernetes-validations:
+                          - rule: has(self.value) != has(self.valueFrom)
+                            message: exactly one of value and valueFrom must be given
+                        properties:
+                          name:
+                            type: string
+                            description: Name of the variable. Must be unique.
+                            pattern: ^[_a-zA-Z][_a-zA-Z0-9]*$
+                            minLength: 1
+                            maxLength: 253
+                          value:
+                            type: string
+                            description: Literal value.
+                            maxLength: 2048
+                          valueFrom:
+                            type: object
+                            description: Source of the value.
+                            x-kubernetes-validations:
+                              - rule: has(self.secretKeyRef) != has(self.configMapKeyRef)
+                                message: exactly one of secretKeyRef and configMapKeyRef must be given
+                            properties:
+                              secretKeyRef:
+                                type: object
+                                description: Selects a key of a Secret.
+                                required:
+                                  - name
+                                  - key
+                                properties:
+                                  name:
+                                    type: string
+                                    description: Name of the Secret, in the JetJob's namespace.
+                                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                    minLength: 1
+                                    maxLength: 253
+                                  key:
+                                    type: string
+                                    description: Key to read.
+                                    pattern: ^[-._a-zA-Z0-9]+$
+                                    minLength: 1
+                                    maxLength: 253
+                              configMapKeyRef:
+                                type: object
+                                description: Selects a key of a ConfigMap.
+                                required:
+                                  - name
+                                  - key
+                                properties:
+                                  name:
+                                    type: string
+                                    description: Name of the ConfigMap, in the JetJob's namespace.
+                                    pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                    minLength: 1
+                                    maxLength: 253
+                                  key:
+                                    type: string
+                                    description: Key to read.
+                                    pattern: ^[-._a-zA-Z0-9]+$
+                                    minLength: 1
+                                    maxLength: 253
+                    resources:
+                      type: object
+                      description: Compute resources of the pod.
+                      properties:
+                        requests:
+                          type: object
+                          description: Resources reserved for the pod.
+                          maxProperties: 16
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$'))
+                              message: every key must be a name of at most 63 letters, digits, "-", "_" and ".", with or without a DNS name and "/" before it
+                            - rule: "self.all(key, type(self[key]) == int ? self[key] >= 0 : isQuantity(self[key]) && !self[key].startsWith('-'))"
+                              message: no amount may be below 0, and each must be written as 500m, 2 or 1.5Gi (not 1.5GB)
+                          additionalProperties:
+                            pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]+)?$
+                            maxLength: 40
+                            x-kubernetes-int-or-string: true
+                        limits:
+                          type: object
+                          description: Resource limits of the pod.
+                          maxProperties: 16
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches(r'^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$'))
+                              message: every key must be a name of at most 63 letters, digits, "-", "_" and ".", with or without a DNS name and "/" before it
+                            - rule: "self.all(key, type(self[key]) == int ? self[key] >= 0 : isQuantity(self[key]) && !self[key].startsWith('-'))"
+                              message: no amount may be below 0, and each must be written as 500m, 2 or 1.5Gi (not 1.5GB)
+                          additionalProperties:
+                            pattern: ^[+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]+)?$
+                            maxLength: 40
+                            x-kubernetes-int-or-string: true
+                    imagePullSecrets:
+                      type: array
+                      description: Secrets used to pull the jar's image, in addition to the cluster's.
+                      maxItems: 16
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      items:
+                        type: object
+                        required:
+                          - name
+                        properties:
+                          name:
+                            type: string
+                            description: Name of a Secret of type dockerconfigjson.
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                            minLength: 1
+                            maxLength: 253
+                config:
+                  type: object
+                  description: Overrides of the job's configuration. For an omitted field, a jar's own `JobConfig` applies, and an SQL job uses the value that the field names. Metrics and suspend-on-failure are always enabled.
+                  properties:
+                    processingGuarantee:
+                      type: string
+                      description: The job's processing guarantee. With None, the job takes no snapshots. SQL jobs use ExactlyOnce.
+                      enum:
+                        - ExactlyOnce
+                        - AtLeastOnce
+                        - None
+                    splitBrainProtection:
+                      type: boolean
+                      description: Whether the job runs only on the majority side of a split. SQL jobs use true.
+                    snapshotIntervalSeconds:
+                      type: integer
+                      description: Time between two snapshots. SQL jobs use 10.
+                      minimum: 1
+                      maximum: 86400
+                      format: int32
+                suspend:
+                  type: boolean
+                  description: Whether the job is suspended with a final snapshot. Other changes of the spec are applied when it is resumed.
+                  default: false
+                startFrom:
+                  type: object
+                  description: Replaces the job's state, once for each value of this field. Output that the job has produced since that state is produced again.
+                  required:
+                    - token
+                  x-kubernetes-validations:
+                    - rule: has(self.snapshot) != (has(self.empty) && self.empty)
+                      message: "exactly one of snapshot and empty: true must be given"
+                  properties:
+                    snapshot:
+                      type: string
+                      description: Name of an exported snapshot in the cluster, such as one from status.snapshotCopies.
+                      pattern: ^[!-~]+$
+                      minLength: 1
+                      maxLength: 253
+                    empty:
+                      type: boolean
+                      description: Set it to true to start without state.
+                    token:
+                      type: string
+                      description: Any text. Change it to start from the same state again.
+                      minLength: 1
+                      maxLength: 63
+                upgrade:
+                  type: object
+                  description: How the job moves to a new revision.
+                  default:
+                    mode: KeepState
+                    dropStateOf: []
+                    progressDeadlineSeconds: 600
+                  properties:
+                    mode:
+                      type: string
+                      description: KeepState starts a new revision from the last snapshot of the previous one, which needs a processing guarantee. FromScratch starts each new revision without state.
+                      default: KeepState
+                      enum:
+                        - KeepState
+                        - FromScratch
+                    dropStateOf:
+                      type: array
+                      description: Names of the stages (vertices) whose state may be dropped because the new revision no longer has them. Without it, such an upgrade is refused.
+                      default: []
+                      maxItems: 64
+                      x-kubernetes-list-type: set
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 512
+                    progressDeadlineSeconds:
+                      type: integer
+                      description: Time that a new revision has to complete its first snapshot, in addition to one snapshot interval. After that, it is rolled back. The time starts again when the cluster has been unavailable.
+                      default: 600
+                      minimum: 10
+                      maximum: 86400
+                      format: int32
+                adopt:
+                  type: boolean
+                  description: Whether to take over a job of the same name that was submitted in another way. The job is upgraded to this spec from its last snapshot, and cannot be rolled back.
+                  default: false
+                deletionPolicy:
+                  type: string
+                  description: What deleting the JetJob does. Cancel cancels the job and deletes its state. Orphan leaves the job and its snapshot copies in the cluster.
+                  default: Cancel
+                  enum:
+                    - Cancel
+                    - Orphan
+            status:
+              type: object
+              description: Observed state of the job.
+              properties:
+                observedGeneration:
+                  type: integer
+                  description: The metadata.generation that this status is based on, or -1 until the operator has seen the JetJob.
+                  minimum: -1
+                  format: int64
+                phase:
+                  type: string
+                  description: One of Pending, Deploying, Stable, Upgrading, RollingBack, RolledBack, Suspended, Restarting, Completed, Failed, Deleting.
+                  maxLength: 128
+                jobStatus:
+                  type: string
+                  description: Job status as Hazelcast reports it, such as RUNNING, or UNKNOWN if the cluster cannot be queried.
+                  maxLength: 128
+                jobId:
+                  type: string
+                  description: Hazelcast job ID of the current revision.
+                  maxLength: 128
+                revision:
+                  type: integer
+                  description: Number of the revision that runs or ran last.
+                  minimum: 0
+                  format: int64
+                programHash:
+                  type: string
+                  description: Hash of that revision's jar or SQL, environment and configuration.
+                  maxLength: 128
+                lastSnapshot:
+                  type: object
+                  description: The job's last snapshot. While the job runs, this field is refreshed every five minutes.
+                  required:
+                    - completedAt
+                    - bytes
+                    - durationMillis
+                  properties:
+                    completedAt:
+                      type: string
+                      description: When the snapshot was completed.
+                      format: date-time
+                      maxLength: 64
+                    bytes:
+                      type: integer
+                      description: Size of the snapshot.
+                      minimum: 0
+                      format: int64
+                    durationMillis:
+                      type: integer
+                      description: Time that the snapshot took.
+                      minimum: 0
+                      format: int64
+                lastError:
+                  type: object
+                  description: The most recent failure of the job. It stays after the job has recovered.
+                  required:
+                    - at
+                    - revision
+                    - message
+                  properties:
+                    at:
+                      type: string
+                      description: When the operator saw the failure.
+                      format: date-time
+                      maxLength: 64
+                    revision:
+                      type: integer
+                      description: The revision that failed.
+                      minimum: 0
+                      format: int64
+                    message:
+                      type: string
+                      description: The error.
+                      maxLength: 4096
+                restarts:
+                  type: integer
+                  description: How often the operator has resumed this revision after a failure.
+                  minimum: 0
+                  format: int64
+                rollout:
+                  type: object
+                  description: The deployment, upgrade or rollback in progress.
+                  required:
+                    - kind
+                    - revision
+                    - step
+                    - startedAt
+                    - stepStartedAt
+                  properties:
+                    kind:
+                      type: string
+                      description: Deploy, Upgrade, Rollback, or Resubmit after a change of the cluster's version.
+                      maxLength: 128
+                    revision:
+                      type: integer
+                      description: The revision that is being rolled out.
+                      minimum: 0
+                      format: int64
+                    step:
+                      type: string
+                      description: Preparing, Copying, Canceling, Submitting or Verifying.
+                      maxLength: 128
+                    startedAt:
+                      type: string
+                      description: When the rollout started.
+                      format: date-time
+                      maxLength: 64
+                    stepStartedAt:
+                      type: string
+                      description: When the current step started.
+                      format: date-time
+                      maxLength: 64
+                    waitingFor:
+                      type: string
+                      description: What the step is waiting for.
+                      maxLength: 4096
+                revisions:
+                  type: array
+                  description: The last ten submitted jobs, newest first.
+                  maxItems: 10
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: object
+                    required:
+                      - revision
+                      - jobId
+                      - submittedAt
+                    properties:
+                      revision:
+                        type: integer
+                        description: Number of the revision.
+                        minimum: 0
+                        format: int64
+                      jobId:
+                        type: string
+                        description: Hazelcast job ID.
+                        maxLength: 128
+                      source:
+                        type: string
+                        description: Where the jar came from, or `SQL`.
+                        maxLength: 1024
+                      startedFrom:
+                        type: string
+                        description: The exported snapshot that it started from, if any.
+                        maxLength: 1024
+                      submittedAt:
+                        type: string
+                        description: When the job was submitted.
+                        format: date-time
+                        maxLength: 64
+                snapshotCopies:
+                  type: array
+                  description: Exported snapshots of this job that `spec.startFrom` can name.
+                  maxItems: 100
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: string
+                    maxLength: 1024
+                lockRequest:
+                  type: object
+                  description: Set while the JetJob needs the cluster's lock, which holds back scaling, restarts and backups.
+                  required:
+                    - token
+                    - since
+                  properties:
+                    token:
+                      type: string
+                      description: Identifies the request. The JetJob never uses a token twice.
+                      maxLength: 128
+                    since:
+                      type: string
+                      description: When the lock was requested. The oldest request is granted first.
+                      format: date-time
+                      maxLength: 64
+                blockedBy:
+                  type: array
+                  description: Failed checks that block the operator's next step.
+                  maxItems: 64
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: object
+                    required:
+                      - check
+                      - observed
+                      - needed
+                      - remedy
+                      - since
+                    properties:
+                      check:
+                        type: string
+                        description: Name of the check that failed.
+                        maxLength: 128
+                      observed:
+                        type: string
+                        description: What the operator observed.
+                        maxLength: 4096
+                      needed:
+                        type: string
+                        description: What the check requires.
+                        maxLength: 4096
+                      remedy:
+                        type: string
+                        description: What you can do to resolve it.
+                        maxLength: 4096
+                      command:
+                        type: string
+                        description: "Complete command for the remedy. Read the remedy first: it explains when to run the command and what may be lost."
+                        maxLength: 4096
+                      since:
+                        type: string
+                        description: When the check first failed.
+                        format: date-time
+                        maxLength: 64
+                acceptance:
+                  type: string
+                  description: The value of the accept annotation that confirms the risk in blockedBy, if it can be accepted.
+                  maxLength: 1024
+                conditions:
+                  type: array
+                  description: The conditions Ready, Reconciling and Stalled.
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    required:
+                      - type
+                      - status
+                      - lastTransitionTime
+                      - reason
+                      - message
+                    properties:
+                      type:
+                        type: string
+                        description: Type of the condition, for example Ready.
+                        pattern: ^([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*\/)?(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])$
+                        maxLength: 316
+                      status:
+                        type: string
+                        description: Status of the condition.
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      observedGeneration:
+                        type: integer
+                        description: The metadata.generation that the condition is based on.
+                        minimum: 0
+                        format: int64
+                      lastTransitionTime:
+                        type: string
+                        description: When `status` last changed.
+                        format: date-time
+                        maxLength: 64
+                      reason:
+                        type: string
+                        description: Machine-readable reason for the status, in CamelCase.
+                        pattern: ^[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?$
+                        minLength: 1
+                        maxLength: 1024
+                      message:
+                        type: string
+                        description: Human-readable explanation of the status.
+                        maxLength: 32768
+              default:
+                observedGeneration: -1
+          x-kubernetes-validations:
+            - rule: self.metadata.name.size() <= 40 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
+              message: 'metadata.name must have at most 40 characters, begin with a letter a-z, contain only a-z, 0-9 and "-", and not end with "-": the names of helper pods are derived from it'
+
+---
 # Source: jet-operator/templates/networkpolicy.yaml
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -5310,6 +5973,19 @@ rules:
   - apiGroups: [jet-operator.io]
     resources: [jetclusters/finalizers]
     verbs: [update]
+  - apiGroups: [jet-operator.io]
+    resources: [jetjobs]
+    verbs: [list, watch, patch]
+  - apiGroups: [jet-operator.io]
+    resources: [jetjobs/status]
+    verbs: [patch]
+  # OwnerReferencesPermissionEnforcement requires this for owner references with blockOwnerDeletion.
+  - apiGroups: [jet-operator.io]
+    resources: [jetjobs/finalizers]
+    verbs: [update]
+  - apiGroups: [jet-operator.io]
+    resources: [jetjobs, jetjobs/status]
+    verbs: [get]
   - apiGroups: [apps]
     resources: [statefulsets]
     verbs: [get, list, watch, create, patch]
@@ -5332,7 +6008,7 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [list, watch, create, patch]
-  # Jobs save and restore archives.
+  # Jobs save and restore archives, prepare the revisions of JetJobs and copy their snapshots.
   - apiGroups: [batch]
     resources: [jobs]
     verbs: [get, list, watch, create, delete]

@@ -13,7 +13,8 @@ groups:
             Clusters keep running, but they are not managed. For example, jobs are not resumed after a member failure.
             Check the operator's pods and logs.
       - alert: JetOperatorReconcileErrors
-        expr: sum by (controller) (increase(controller_runtime_reconcile_errors_total{controller="jetcluster"}[15m])) > 3
+        expr: >-
+          sum by (controller) (increase(controller_runtime_reconcile_errors_total{controller=~"jetcluster|jetjob"}[15m])) > 3
         for: 15m
         labels:
           severity: warning
@@ -21,7 +22,7 @@ groups:
           summary: jet-operator reconciles are failing.
           description: >-
             {{ $value | humanize }} reconciles failed in the last 15 minutes. The operator's log shows the JetCluster
-            and the cause.
+            or JetJob and the cause.
       - alert: JetOperatorCannotRead
         expr: sum by (resource) (increase(reflector_failures_total[10m])) > 20
         for: 10m
@@ -160,3 +161,93 @@ groups:
           description: >-
             The current step started {{ $value | humanizeDuration }} ago. `status.operation` shows what it is waiting
             for.
+  - name: jet-jobs
+    rules:
+      # A job does not run while its cluster is stopped on request. Rules that would fire then exclude this series.
+      - record: jetcluster:suspended
+        expr: >-
+          max by (namespace, jetcluster) (label_replace(
+          jetcluster_condition{condition="Suspended",status="True"} == 1, "jetcluster", "$1", "name", "(.*)"))
+      - alert: JetJobNotReady
+        # A stalled job has a more specific alert.
+        expr: >-
+          jetjob_condition{condition="Ready",status="True"} == 0
+          unless on (namespace, name) jetjob_phase{phase=~"Suspended|Completed"} == 1
+          unless on (namespace, name) jetjob_stalled
+          unless on (namespace, jetcluster) jetcluster:suspended
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: JetJob {{ $labels.namespace }}/{{ $labels.name }} is not ready.
+          description: >-
+            The Ready condition has not been True for 15 minutes. Run `kubectl jet why jetjob/{{ $labels.name }}` to see
+            what the job is waiting for.
+      - alert: JetJobStalled
+        # The reason is not a label of the alert, so that a job that alternates between two reasons raises it too.
+        expr: >-
+          jetjob_condition{condition="Stalled",status="True"} == 1
+          unless on (namespace, name) jetjob_phase{phase=~"RolledBack|Failed"} == 1
+          unless on (namespace, jetcluster) jetcluster:suspended
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: JetJob {{ $labels.namespace }}/{{ $labels.name }} is stalled.
+          description: >-
+            The operator cannot apply the spec. An earlier revision may still be running. `status.blockedBy` shows what
+            the operator observed, what it needs and what you can do.
+      - alert: JetJobRolledBack
+        expr: jetjob_phase{phase="RolledBack"} == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: An upgrade of JetJob {{ $labels.namespace }}/{{ $labels.name }} was rolled back.
+          description: >-
+            The new revision failed before its first snapshot, and the previous program was submitted again.
+            `status.lastError` shows the cause. The alert fires until you correct or revert the spec.
+      - alert: JetJobFailed
+        expr: jetjob_phase{phase="Failed"} == 1 unless on (namespace, name) jetjob_stalled{reason="StateLost"}
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: JetJob {{ $labels.namespace }}/{{ $labels.name }} has failed.
+          description: >-
+            The job is not running, and the operator does not restart it. `status.lastError` and `status.blockedBy` show
+            the cause and what you can do.
+      - alert: JetJobStateLost
+        expr: jetjob_stalled{reason="StateLost"} == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: JetJob {{ $labels.namespace }}/{{ $labels.name }} has lost its state.
+          description: >-
+            The job was canceled outside the operator or has disappeared from its cluster. It does not run until you
+            restore a backup or set `spec.startFrom`.
+      - alert: JetJobRestarting
+        # The gauge returns to 0 with each revision, which increase() treats like the reset of a counter.
+        expr: >-
+          sum by (namespace, name, jetcluster) (increase(jetjob_restarts[1h])) > 3
+          unless on (namespace, name) jetjob_phase{phase=~"Suspended|Completed"} == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: JetJob {{ $labels.namespace }}/{{ $labels.name }} fails repeatedly.
+          description: >-
+            The operator has resumed the job {{ $value | printf "%.0f" }} times in the last hour. `status.lastError`
+            shows the most recent failure.
+      - alert: JetJobNoRecentSnapshot
+        expr: >-
+          time() - jetjob_last_snapshot_timestamp_seconds > 900
+          and on (namespace, name) jetjob_phase{phase=~"Stable|RolledBack"} == 1
+          unless time() - jetjob_last_snapshot_timestamp_seconds < 3 * jetjob_snapshot_interval_seconds
+          unless on (namespace, jetcluster) jetcluster:suspended
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: JetJob {{ $labels.namespace }}/{{ $labels.name }} has no recent snapshot.
+          description: >-
+            The last snapshot was completed {{ $value | humanizeDuration }} ago. After a failure, the job would repeat
+            all work since then. A stage that is blocked or overloaded delays snapshots.

@@ -14,7 +14,8 @@ nameOverride: ""
 fullnameOverride: ""
 
 scope:
-  # Namespaces in which the operator manages JetClusters. An empty list means all namespaces and creates a ClusterRole.
+  # Namespaces in which the operator manages JetClusters and JetJobs. An empty list means all namespaces and creates a
+  # ClusterRole.
   # Otherwise the chart creates a Role in each listed namespace, and the operator has no access to other namespaces. The
   # namespaces must already exist.
   namespaces: []
@@ -95,7 +96,7 @@ rbac:
   # Creates the operator's roles and bindings. If false, create them yourself from templates/_rules.tpl,
   # templates/_kind-rules.tpl and templates/rbac.yaml.
   create: true
-  # Adds JetClusters to the built-in view, edit and admin roles. You need permission to create ClusterRoles.
+  # Adds JetClusters and JetJobs to the built-in view, edit and admin roles. You need permission to create ClusterRoles.
   aggregate: true
   # Allows the operator to read a member's node and label the pod with its zone. Required for spec.zoneAware before
   # Kubernetes 1.35, and for spec.externalAccess.nodeAddress: ExternalIP. Creates a ClusterRole, even if

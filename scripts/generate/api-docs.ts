@@ -110,7 +110,11 @@ const hasFields = (schema: Structural) =>
 
 function specPart(spec: Structural): string {
   const top = Object.entries(spec.properties ?? {});
-  const direct = top.map(([name, schema]) => ({ path: name, schema, required: false }));
+  const direct = top.map(([name, schema]) => ({
+    path: name,
+    schema,
+    required: spec.required?.includes(name) ?? false,
+  }));
   const ownRules = (spec["x-kubernetes-validations"] ?? []).map(({ message }) => ({ path: "spec", message }));
   const own = top.filter(([, schema]) => !hasFields(schema)).flatMap(([name, schema]) => collectRules(schema, name));
   return [

@@ -22,6 +22,7 @@ export const dashboardOutputs: readonly Output[] = [
 
 const source = { type: "prometheus", uid: "$datasource" };
 const clusterSelector = 'namespace=~"$namespace",name=~"$cluster"';
+const jobSelector = 'namespace=~"$namespace",jetcluster=~"$cluster"';
 const memberSelector = 'namespace=~"$namespace",jet_operator_io_cluster=~"$cluster"';
 
 interface Query {
@@ -36,7 +37,7 @@ interface Chart {
   readonly unit?: string;
 }
 
-const clusterLegend = "{{namespace}}/{{name}}";
+const objectLegend = "{{namespace}}/{{name}}";
 
 const overview: readonly Chart[] = [
   {
@@ -72,14 +73,14 @@ const clusterCharts: readonly Chart[] = [
     title: "Ready and desired members",
     about: "If the two differ for long, check status.blockedBy.",
     queries: [
-      { expr: `jetcluster_members_ready{${clusterSelector}}`, legend: `${clusterLegend} ready` },
-      { expr: `jetcluster_members_wanted{${clusterSelector}}`, legend: `${clusterLegend} wanted` },
+      { expr: `jetcluster_members_ready{${clusterSelector}}`, legend: `${objectLegend} ready` },
+      { expr: `jetcluster_members_wanted{${clusterSelector}}`, legend: `${objectLegend} wanted` },
     ],
   },
   {
     title: "Quorum margin",
     about: "How many members can fail before jobs can no longer be resumed. Below 0, the quorum is lost.",
-    queries: [{ expr: `jetcluster_quorum_margin{${clusterSelector}}`, legend: clusterLegend }],
+    queries: [{ expr: `jetcluster_quorum_margin{${clusterSelector}}`, legend: objectLegend }],
   },
   {
     title: "Jobs by status",
@@ -102,7 +103,7 @@ const clusterCharts: readonly Chart[] = [
     about: "An archive is saved only when all members stop or restart together.",
     unit: "s",
     queries: [
-      { expr: `time() - jetcluster_archive_saved_timestamp_seconds{${clusterSelector}}`, legend: clusterLegend },
+      { expr: `time() - jetcluster_archive_saved_timestamp_seconds{${clusterSelector}}`, legend: objectLegend },
     ],
   },
   {
@@ -118,6 +119,42 @@ const clusterCharts: readonly Chart[] = [
   },
 ];
 
+const jobCharts: readonly Chart[] = [
+  {
+    title: "JetJobs by phase",
+    about: "Run kubectl get jetjobs to see which job is in which phase.",
+    queries: [{ expr: `sum by (phase) (jetjob_phase{${jobSelector}} == 1)`, legend: "{{phase}}" }],
+  },
+  {
+    title: "Revision",
+    about: "A step marks an upgrade or a rollback.",
+    queries: [{ expr: `jetjob_revision{${jobSelector}}`, legend: objectLegend }],
+  },
+  {
+    title: "Restarts",
+    about: "How often the operator has resumed the current revision after a failure.",
+    queries: [{ expr: `jetjob_restarts{${jobSelector}}`, legend: objectLegend }],
+  },
+  {
+    title: "Age of the last snapshot",
+    about: "After a failure, a job repeats the work of this period.",
+    unit: "s",
+    queries: [{ expr: `time() - jetjob_last_snapshot_timestamp_seconds{${jobSelector}}`, legend: objectLegend }],
+  },
+  {
+    title: "Snapshot size",
+    about: "An upgrade copies the last snapshot while the job is suspended, so larger state means a longer pause.",
+    unit: "bytes",
+    queries: [{ expr: `jetjob_last_snapshot_bytes{${jobSelector}}`, legend: objectLegend }],
+  },
+  {
+    title: "Snapshot duration",
+    about: "The duration grows with the state, and when a stage cannot keep up with its input.",
+    unit: "s",
+    queries: [{ expr: `jetjob_last_snapshot_duration_seconds{${jobSelector}}`, legend: objectLegend }],
+  },
+];
+
 const operatorCharts: readonly Chart[] = [
   {
     title: "Reconciles",
@@ -125,7 +162,7 @@ const operatorCharts: readonly Chart[] = [
     unit: "ops",
     queries: [
       {
-        expr: 'sum by (result) (rate(controller_runtime_reconcile_total{controller="jetcluster"}[$__rate_interval]))',
+        expr: 'sum by (result) (rate(controller_runtime_reconcile_total{controller=~"jetcluster|jetjob"}[$__rate_interval]))',
         legend: "{{result}}",
       },
     ],
@@ -136,14 +173,14 @@ const operatorCharts: readonly Chart[] = [
     unit: "s",
     queries: [
       {
-        expr: 'histogram_quantile(0.99, sum by (le) (rate(controller_runtime_reconcile_time_seconds_bucket{controller="jetcluster"}[$__rate_interval])))',
+        expr: 'histogram_quantile(0.99, sum by (le) (rate(controller_runtime_reconcile_time_seconds_bucket{controller=~"jetcluster|jetjob"}[$__rate_interval])))',
       },
     ],
   },
   {
     title: "Queue",
-    about: "Clusters that wait to be reconciled.",
-    queries: [{ expr: 'workqueue_depth{name="jetcluster"}', legend: "{{pod}}" }],
+    about: "Clusters and jobs that wait to be reconciled.",
+    queries: [{ expr: 'workqueue_depth{name=~"jetcluster|jetjob"}', legend: "{{pod}} {{name}}" }],
   },
   {
     title: "Requests to the API server",
@@ -187,7 +224,7 @@ function labelValues(name: string, label: string, query: string) {
 function dashboard() {
   const builder = new DashboardBuilder("Hazelcast Jet clusters")
     .uid("jet-operator")
-    .description("JetClusters, and the operator that manages them.")
+    .description("JetClusters, their JetJobs, and the operator that manages them.")
     .tags(["hazelcast", "jet-operator"])
     .time({ from: "now-3h", to: "now" })
     .refresh("1m")
@@ -197,6 +234,8 @@ function dashboard() {
   for (const chart of overview) builder.withPanel(stat(chart));
   builder.withRow(new RowBuilder("Clusters"));
   for (const chart of clusterCharts) builder.withPanel(timeSeries(chart));
+  builder.withRow(new RowBuilder("JetJobs"));
+  for (const chart of jobCharts) builder.withPanel(timeSeries(chart));
   builder.withRow(new RowBuilder("Operator"));
   for (const chart of operatorCharts) builder.withPanel(timeSeries(chart));
   return builder.build();

@@ -189,7 +189,9 @@ describe("a real Prometheus with the chart's PodMonitors", () => {
     // The archive query has a series only after a stop, which may not have happened yet.
     const [archives, others] = [true, false].map((is) => queries.filter(({ expr }) => expr.includes("archive") === is));
     expect(archives).toHaveLength(1);
-    for (const { expr } of others ?? []) await untilFound(substituteVariables(expr));
+    // The chart's integration test evaluates the queries about JetJobs.
+    for (const { expr } of (others ?? []).filter((query) => !query.expr.includes("jetjob_")))
+      await untilFound(substituteVariables(expr));
   });
 
   test("is admitted to the metrics by its label, while other pods reach neither a member nor the operator", async () => {

@@ -1,9 +1,10 @@
+import { kindDescriptors } from "../../src/api/kinds.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { chart, helm } from "../cluster/helm.ts";
 import { ApiError, connect, type KubeApi } from "../cluster/kube-watch.ts";
 import { until } from "../cluster/run.ts";
 import { ensureImage } from "../images/images.ts";
-import { waitForJetClusterApi } from "../integration/api/served.ts";
+import { waitForApi } from "../integration/api/served.ts";
 import { type Manifest, parseManifests } from "../unit/chart/manifests.ts";
 import { type RunningOperator, runningOperator } from "./running-operator.ts";
 
@@ -135,10 +136,10 @@ export async function updateDefinitions(): Promise<void> {
   if (known.includes("jetclusters.jet-operator.io")) await applyDefinitions();
 }
 
-/** Applies the CRDs for an operator that is not installed by the chart. Resolves when JetClusters can be created. */
+/** Applies the CRDs for an operator that is not installed by the chart. Resolves when their kinds are served. */
 export async function applyDefinitions(): Promise<void> {
   await clusterHost.kubectl(["apply", "--server-side", "--force-conflicts", "-f", `${chart}/crds`]);
-  await waitForJetClusterApi(clusterHost.kubectl);
+  for (const { names } of kindDescriptors) await waitForApi(clusterHost.kubectl, names);
 }
 
 /**

@@ -12,6 +12,16 @@
 - apiGroups: [jet-operator.io]
   resources: [jetclusters/finalizers]
   verbs: [update]
+- apiGroups: [jet-operator.io]
+  resources: [jetjobs]
+  verbs: [list, watch, patch]
+- apiGroups: [jet-operator.io]
+  resources: [jetjobs/status]
+  verbs: [patch]
+# OwnerReferencesPermissionEnforcement requires this for owner references with blockOwnerDeletion.
+- apiGroups: [jet-operator.io]
+  resources: [jetjobs/finalizers]
+  verbs: [update]
 {{- end -}}
 
 {{/* The permissions that are added to the view role. */}}
@@ -21,6 +31,12 @@
   verbs: [get]
 - apiGroups: [jet-operator.io]
   resources: [jetclusters]
+  verbs: [list, watch]
+- apiGroups: [jet-operator.io]
+  resources: [jetjobs, jetjobs/status]
+  verbs: [get]
+- apiGroups: [jet-operator.io]
+  resources: [jetjobs]
   verbs: [list, watch]
 {{- end -}}
 
@@ -32,4 +48,7 @@
 - apiGroups: [jet-operator.io]
   resources: [jetclusters/scale]
   verbs: [update, patch]
+- apiGroups: [jet-operator.io]
+  resources: [jetjobs]
+  verbs: [create, update, patch, delete]
 {{- end -}}

@@ -1,11 +1,14 @@
 {{/*
-The operator's permissions on JetClusters and the objects it creates for them. By design it cannot access Secrets, exec
-into pods, manage roles or delete StatefulSets. It can delete PVCs only with persistentVolumeClaims.allowDelete.
-When a JetCluster is deleted, the garbage collector removes the objects that it owns.
-The rules for JetClusters themselves are in _kind-rules.tpl.
+The operator's permissions on JetClusters, JetJobs and the objects it creates for them. By design it cannot access
+Secrets, exec into pods, manage roles or delete StatefulSets. It can delete PVCs only with
+persistentVolumeClaims.allowDelete. When a JetCluster or JetJob is deleted, the garbage collector removes the objects
+that it owns. The rules for the two kinds themselves are generated into _kind-rules.tpl.
 */}}
 {{- define "jet-operator.rules" -}}
 {{ include "jet-operator.kindRules" . }}
+- apiGroups: [jet-operator.io]
+  resources: [jetjobs, jetjobs/status]
+  verbs: [get]
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [get, list, watch, create, patch]
@@ -40,7 +43,7 @@ The rules for JetClusters themselves are in _kind-rules.tpl.
 - apiGroups: [""]
   resources: [persistentvolumeclaims]
   verbs: [list, watch, create, patch{{ if .Values.persistentVolumeClaims.allowDelete }}, delete{{ end }}]
-# Jobs save and restore archives.
+# Jobs save and restore archives, prepare the revisions of JetJobs and copy their snapshots.
 - apiGroups: [batch]
   resources: [jobs]
   verbs: [get, list, watch, create, delete]

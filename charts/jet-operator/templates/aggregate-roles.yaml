@@ -1,7 +1,7 @@
 {{- if .Values.rbac.aggregate }}
 {{- $name := printf "%s.%s" (include "jet-operator.fullname" .) .Release.Namespace }}
 ---
-# Users with the view, edit or admin role in a namespace get the same access to its JetClusters.
+# Users with the view, edit or admin role in a namespace get the same access to its JetClusters and JetJobs.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

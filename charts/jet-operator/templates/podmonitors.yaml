@@ -17,7 +17,7 @@ spec:
     - port: metrics
       path: /metrics
       interval: {{ .Values.podMonitor.interval }}
-      # Keeps the JetCluster's namespace label on jetcluster_* metrics instead of replacing it with the pod's.
+      # Keeps the namespace label of jetcluster_* and jetjob_* metrics instead of replacing it with the pod's.
       honorLabels: true
 ---
 apiVersion: monitoring.coreos.com/v1

@@ -58,6 +58,7 @@ export const sql = z
       .meta({
         ...atomic,
         description:
+          // biome-ignore lint/suspicious/noTemplateCurlyInString: The text documents the placeholder syntax.
           "Statements that begin with `CREATE OR REPLACE` and define the mappings, views, types and data connections that the job uses. They run in order before each submission. Inside a string literal, `${NAME}` is replaced with that variable of `pod.env`, so that a password can come from a Secret.",
       })
       .exactOptional(),

@@ -1,13 +1,15 @@
 import type { Registry } from "prom-client";
-import { HighCardinalityGauge, type Sample } from "../../observability/high-cardinality-gauge.ts";
+import type { Sample } from "../../observability/high-cardinality-gauge.ts";
+import {
+  conditionGauge,
+  createPerObjectGauges,
+  oneHot,
+  type PerObjectGauges,
+  singleSample,
+} from "../../observability/per-object-gauges.ts";
 import type { ClusterFacts } from "./metric-values-from-status.ts";
 
-export interface ClusterMetrics {
-  /** Replaces the exported metrics of this cluster. */
-  record(facts: ClusterFacts): void;
-  /** Removes all series of a deleted cluster. */
-  forget(namespace: string, name: string): void;
-}
+export type ClusterMetrics = PerObjectGauges<ClusterFacts>;
 
 /**
  * Defines one exported metric: its labels in addition to namespace and name, and how to compute its samples for a
@@ -25,11 +27,6 @@ interface MetricDefinition {
  * unknown state.
  */
 const clusterStates = ["ACTIVE", "NO_MIGRATION", "FROZEN", "PASSIVE", "IN_TRANSITION"];
-const conditionStatuses = ["True", "False", "Unknown"];
-
-const singleSample = (value: number | undefined): readonly Sample[] => (value === undefined ? [] : [[{}, value]]);
-const oneHot = (label: string, values: readonly string[], chosen: string, more: Record<string, string> = {}) =>
-  values.map((value): Sample => [{ ...more, [label]: value }, value === chosen ? 1 : 0]);
 
 /** The table in docs/metric-names.md contains the same help texts. */
 const metricDefinitions: readonly MetricDefinition[] = [
@@ -98,12 +95,7 @@ const metricDefinitions: readonly MetricDefinition[] = [
     (c, nowMillis) => c.backups.map(({ place, atMillis }) => [{ place }, Math.max(0, (nowMillis - atMillis) / 1_000)]),
     ["place"],
   ),
-  defineMetric(
-    "condition",
-    "Status conditions: 1 for the current status of each condition (True, False or Unknown) and 0 for the others.",
-    conditionSamples,
-    ["condition", "status"],
-  ),
+  defineMetric(conditionGauge.name, conditionGauge.help, conditionGauge.samples, conditionGauge.labels),
   defineMetric(
     "state_lost",
     "Has the value 1 from a `certain` or `possible` loss of jobs or data until you acknowledge it. Absent otherwise.",
@@ -143,28 +135,15 @@ const metricDefinitions: readonly MetricDefinition[] = [
 ];
 
 /**
- * Registers the `jetcluster_*` metrics, which have the labels namespace and name. Each scrape is computed from the
- * latest facts, so no series of an earlier state or a deleted cluster remains.
+ * Registers the `jetcluster_*` metrics, which have the labels namespace and name.
  * @param now Returns milliseconds since the epoch. It is used to compute ages.
  */
 export function createClusterMetrics(registry: Registry, now: () => number): ClusterMetrics {
-  const clusters = new Map<string, ClusterFacts>();
-  for (const { name, help, labels, samples } of metricDefinitions) {
-    new HighCardinalityGauge(registry, {
-      name,
-      help,
-      labelNames: ["namespace", "name", ...labels],
-      *groups() {
-        const at = now();
-        for (const facts of clusters.values())
-          yield [{ namespace: facts.namespace, name: facts.name }, samples(facts, at)];
-      },
-    });
-  }
-  return {
-    record: (facts) => void clusters.set(`${facts.namespace}/${facts.name}`, facts),
-    forget: (namespace, name) => void clusters.delete(`${namespace}/${name}`),
-  };
+  const definitions = metricDefinitions.map((definition) => ({
+    ...definition,
+    samples: (facts: ClusterFacts) => definition.samples(facts, now()),
+  }));
+  return createPerObjectGauges(registry, ["namespace", "name"], definitions);
 }
 
 function defineMetric(
@@ -197,8 +176,4 @@ function snapshotEntrySamples({ incomplete }: ClusterFacts): readonly Sample[] {
     [{ job, kind: "emitted" }, emitted],
     [{ job, kind: "stored" }, stored],
   ]);
-}
-
-function conditionSamples({ conditions }: ClusterFacts): readonly Sample[] {
-  return conditions.flatMap(({ type, status }) => oneHot("status", conditionStatuses, status, { condition: type }));
 }

@@ -2,14 +2,19 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parseAllDocuments, stringify } from "yaml";
 import { group } from "../../../src/api/common/api-group-and-kind-names.ts";
+import { jetClusterSpec } from "../../../src/api/jetcluster/jet-cluster.ts";
 import { jetClusterKind } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { jetJobKind } from "../../../src/api/jetjob/labels-annotations-and-names.ts";
+import { spec as jetJobSpec } from "../../../src/api/jetjob/spec.ts";
 import { codeBlocks, exampleManifests, read, repositoryRoot, userPages } from "../../unit/docs/pages.ts";
 import { type JetClusterServer, jetCluster, startJetClusterServer } from "./jet-cluster-server.ts";
+import { installJetJobCrd } from "./served.ts";
 
 let api: JetClusterServer;
 
 beforeAll(async () => {
   api = await startJetClusterServer();
+  await installJetJobCrd(api.server.kubectl);
 });
 afterAll(() => api?.stop());
 
@@ -47,12 +52,20 @@ describe("the example", () => {
 /** API groups that appear in the documentation but require third-party CRDs. */
 const thirdPartyGroups = /^(argoproj\.io|kustomize\.toolkit\.fluxcd\.io|monitoring\.coreos\.com)\//;
 
-/** The complete objects in the documentation, and the JetCluster fragments, which begin with `spec:`. */
+/** The complete objects in the documentation, and the fragments, which begin with `spec:`. */
 const documentedObjects = userPages
   .flatMap(codeBlocks)
   .filter(({ language }) => language === "yaml")
   .flatMap(({ page, line, code }) => parseManifests(code).map((object) => ({ at: `${page}:${line}`, object })))
   .filter(({ object }) => object.spec !== undefined && !thirdPartyGroups.test(object.apiVersion ?? ""));
+
+/** A fragment belongs to a JetJob if it has a field that only JetJobs have. */
+function completeFragment(spec: NonNullable<Manifest["spec"]>) {
+  const isOfJob = Object.keys(spec).some((key) => key in jetJobSpec.shape && !(key in jetClusterSpec.shape));
+  if (!isOfJob) return jetCluster("documented", spec);
+  const program = "jar" in spec ? {} : { sql: { statement: "SINK INTO a SELECT * FROM b" } };
+  return { ...jetCluster("documented", { cluster: "orders", ...program, ...spec }), kind: jetJobKind.kind };
+}
 
 describe("the manifest in", () => {
   // Use a separate namespace, because the examples are already stored under some of the same names.
@@ -60,7 +73,7 @@ describe("the manifest in", () => {
   beforeAll(() => api.server.kubectl(["create", "namespace", namespace]));
 
   test.each(documentedObjects)("$at is accepted", async ({ object }) => {
-    const whole = object.apiVersion === undefined ? jetCluster("documented", object.spec ?? {}) : object;
+    const whole = object.apiVersion === undefined ? completeFragment(object.spec ?? {}) : object;
     const namespaced = { ...whole, metadata: { ...(whole as Manifest).metadata, namespace } };
     const command = ["create", "--dry-run=server", "--validate=strict", "-f", "-"];
     expect(await api.server.kubectl(command, stringify(namespaced))).toMatch(/ created \(server dry run\)$/m);

@@ -1,10 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Registry } from "prom-client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { createClusterMetrics } from "../../../src/jetcluster/metrics/cluster-metrics.ts";
+import { createJobMetrics } from "../../../src/jetjob/metrics/job-metrics.ts";
 import { createMetrics } from "../../../src/observability/register-shared-metrics.ts";
 import { chart, helm } from "../../cluster/helm.ts";
 import { type PrometheusPrograms, prometheusPrograms } from "../../cluster/prometheus-package.ts";
@@ -65,12 +66,16 @@ const notReady = { [`jetcluster_condition{${orders},condition="Ready",status="Tr
  * `x2` means that the metric grows by 2 every minute.
  */
 async function expectFiring(alerts: readonly string[], changes: Readonly<Record<string, Value>>): Promise<void> {
+  const exp_samples = alerts.map((alertname) => ({ labels: `{alertname="${alertname}"}`, value: 1 }));
+  const expr = 'count by (alertname) (ALERTS{alertstate="firing"})';
+  await expectSamples([{ expr, exp_samples }], changes);
+}
+
+async function expectSamples(queries: readonly object[], changes: Readonly<Record<string, Value>>): Promise<void> {
   const input_series = Object.entries({ ...healthy, ...changes })
     .filter(([, value]) => value !== undefined)
     .map(([series, value]) => ({ series, values: `${seriesNotation(value)}x70` }));
-  const exp_samples = alerts.map((alertname) => ({ labels: `{alertname="${alertname}"}`, value: 1 }));
-  const expr = 'count by (alertname) (ALERTS{alertstate="firing"})';
-  const promql_expr_test = [{ expr, eval_time: "70m", exp_samples }];
+  const promql_expr_test = queries.map((query) => ({ ...query, eval_time: "70m" }));
   const tests = [{ interval: "1m", input_series, promql_expr_test }];
   const file = join(directory, "rules.test.yaml");
   writeFileSync(file, stringify({ rule_files: [rulesFile], evaluation_interval: "1m", tests }));
@@ -188,6 +193,62 @@ test.each<[string, Record<string, Value>, string[]]>([
   await expectFiring(alerts, changes);
 });
 
+const fraud = 'namespace="shop",name="fraud",jetcluster="orders"';
+const snapshotTime = `jetjob_last_snapshot_timestamp_seconds{${fraud}}`;
+const restarts = `jetjob_restarts{${fraud}}`;
+const snapshotInterval = (seconds: number) => ({ [`jetjob_snapshot_interval_seconds{${fraud}}`]: seconds });
+const stoppedCluster = { [`jetcluster_condition{${orders},condition="Suspended",status="True"}`]: 1 };
+
+/** The metrics of a JetJob. Only a job that runs takes snapshots. */
+function jobIn(phase: string, stalledReason?: string): Record<string, Value> {
+  return {
+    [`jetjob_phase{${fraud},phase="${phase}"}`]: 1,
+    [`jetjob_condition{${fraud},condition="Ready",status="True"}`]: phase === "Stable" && !stalledReason ? 1 : 0,
+    [`jetjob_condition{${fraud},condition="Stalled",status="True"}`]: stalledReason ? 1 : 0,
+    [`jetjob_stalled{${fraud},reason="${stalledReason}"}`]: stalledReason ? 1 : undefined,
+    [snapshotTime]: ["Stable", "RolledBack"].includes(phase) ? "x60" : 0,
+    [restarts]: 5,
+  };
+}
+
+test.each<[string, Record<string, Value>, string[]]>([
+  ["is stable", jobIn("Stable"), []],
+  ["was suspended after many restarts", { ...jobIn("Suspended"), [restarts]: "x0.1" }, []],
+  ["has completed", jobIn("Completed"), []],
+  ["does not finish its deployment", jobIn("Deploying"), ["JetJobNotReady"]],
+  ["waits for a stopped cluster", { ...jobIn("Pending"), ...stoppedCluster }, []],
+  ["is stalled by a stopped cluster", { ...jobIn("Pending", "ClusterStopped"), ...stoppedCluster }, []],
+  ["has a refused upgrade", jobIn("Stable", "StateWouldBeDropped"), ["JetJobStalled"]],
+  ["was rolled back", jobIn("RolledBack", "RolledBack"), ["JetJobRolledBack"]],
+  ["has failed", jobIn("Failed", "RollbackFailed"), ["JetJobFailed"]],
+  ["has lost its state", jobIn("Failed", "StateLost"), ["JetJobStateLost"]],
+  ["restarts every ten minutes", { ...jobIn("Stable"), [restarts]: "x0.1" }, ["JetJobRestarting"]],
+  ["takes no more snapshots", { ...jobIn("Stable"), [snapshotTime]: 0 }, ["JetJobNoRecentSnapshot"]],
+  [
+    "has missed many snapshots",
+    { ...jobIn("Stable"), [snapshotTime]: 0, ...snapshotInterval(600) },
+    ["JetJobNoRecentSnapshot"],
+  ],
+  ["has a long snapshot interval", { ...jobIn("Stable"), [snapshotTime]: 0, ...snapshotInterval(3_600) }, []],
+  ["has no processing guarantee", { ...jobIn("Stable"), [snapshotTime]: undefined }, []],
+])("alerts for a JetJob that %s", async (_, changes, alerts) => {
+  await expectFiring(alerts, changes);
+});
+
+test("each dashboard query about JetJobs has a result for the metrics that the operator exports", async () => {
+  const dashboard = readFileSync(join(chart, "dashboards/jet-operator.json"), "utf8");
+  const { panels } = JSON.parse(dashboard) as { panels: { targets?: { expr: string }[] }[] };
+  const queries = panels.flatMap(({ targets = [] }) => targets).filter(({ expr }) => expr.includes("jetjob_"));
+  expect(queries.length).toBeGreaterThan(3);
+  await expectSamples(
+    queries.map(({ expr }) => ({
+      expr: `count(${expr.replaceAll(/\$(namespace|cluster)\b/g, ".*")})`,
+      exp_samples: [{ labels: "{}", value: 1 }],
+    })),
+    Object.fromEntries((await exportedNames()).map((name) => [`${name}{${fraud}}`, 1])),
+  );
+});
+
 test("expectFiring fails on an unexpected or missing alert", async () => {
   await expect(expectFiring([], notReady)).rejects.toThrow("JetClusterNotReady");
   await expect(expectFiring(["JetClusterSplit"], {})).rejects.toThrow("JetClusterSplit");
@@ -195,7 +256,7 @@ test("expectFiring fails on an unexpected or missing alert", async () => {
 
 test("every metric in an alert is exported by the operator", async () => {
   const source = rules.groups.flatMap((group) => group.rules.map(({ expr }) => expr)).join("\n");
-  const used = new Set(source.match(/\b(jetcluster|leader_election|controller_runtime|workqueue)_\w+/g));
+  const used = new Set(source.match(/\b(jetcluster|jetjob|leader_election|controller_runtime|workqueue)_\w+/g));
   const exported = await exportedNames();
   expect(used.size).toBeGreaterThan(5);
   expect([...used].filter((name) => !exported.includes(name))).toEqual([]);
@@ -205,5 +266,6 @@ async function exportedNames(): Promise<string[]> {
   const registry = new Registry();
   createMetrics(registry, { leaseName: "jet-operator", apiServer: "", version: "" });
   createClusterMetrics(registry, () => 0);
+  createJobMetrics(registry);
   return (await registry.getMetricsAsJSON()).map(({ name }) => name);
 }

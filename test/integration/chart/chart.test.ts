@@ -37,6 +37,7 @@ describe("the chart", () => {
     const names = objects.map(({ kind, metadata }) => `${kind} ${metadata.namespace ?? ""}/${metadata.name}`);
     expect(new Set(names).size).toBe(names.length);
     expect(names).toContain("CustomResourceDefinition /jetclusters.jet-operator.io");
+    expect(names).toContain("CustomResourceDefinition /jetjobs.jet-operator.io");
   });
 
   test.each([

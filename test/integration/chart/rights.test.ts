@@ -43,6 +43,9 @@ const requiredPermissions = (namespace: string): Permission[] => [
   ...permissionsOn("jetclusters.jet-operator.io", namespace, "list", "watch", "patch"),
   ...permissionsOn("jetclusters.jet-operator.io/status", namespace, "patch"),
   ...permissionsOn("jetclusters.jet-operator.io/finalizers", namespace, "update"),
+  ...permissionsOn("jetjobs.jet-operator.io", namespace, "get", "list", "watch", "patch"),
+  ...permissionsOn("jetjobs.jet-operator.io/status", namespace, "get", "patch"),
+  ...permissionsOn("jetjobs.jet-operator.io/finalizers", namespace, "update"),
   ...permissionsOn("statefulsets.apps", namespace, "get", "list", "watch", "create", "patch"),
   ...[
     "services",
@@ -72,6 +75,7 @@ const dangerousPermissions = (namespace: string): Permission[] => [
   ...permissionsOn("persistentvolumeclaims", namespace, "deletecollection", "update"),
   ...permissionsOn("jetclusters.jet-operator.io", namespace, "create", "delete", "deletecollection", "update"),
   ...permissionsOn("jetclusters.jet-operator.io/scale", namespace, "patch", "update"),
+  ...permissionsOn("jetjobs.jet-operator.io", namespace, "create", "delete", "deletecollection", "update"),
   ...permissionsOn("serviceaccounts/token", namespace, "create"),
   ...permissionsOn("serviceaccounts", namespace, "impersonate", "delete"),
   ...permissionsOn("roles.rbac.authorization.k8s.io", namespace, "create", "patch", "bind", "escalate"),
@@ -165,7 +169,7 @@ test.each([
   expect(await findMismatches(name, dangerousPermissions("shop"), false)).toEqual(added);
 });
 
-test("the view role reads JetClusters, the edit role changes and scales them, and neither writes the status", async () => {
+test("the view role reads both kinds, the edit role changes them, and neither writes the status", async () => {
   for (const role of ["view", "edit"]) {
     await server.kubectl([
       "create",
@@ -177,16 +181,21 @@ test("the view role reads JetClusters, the edit role changes and scales them, an
     ]);
   }
   const clusters = "jetclusters.jet-operator.io";
-  const readPermissions = permissionsOn(clusters, "shop", "get", "list", "watch");
+  const kinds = [clusters, "jetjobs.jet-operator.io"];
+  const readPermissions = kinds.flatMap((kind) => permissionsOn(kind, "shop", "get", "list", "watch"));
   const writePermissions = [
-    ...permissionsOn(clusters, "shop", "create", "update", "patch", "delete"),
+    ...kinds.flatMap((kind) => permissionsOn(kind, "shop", "create", "update", "patch", "delete")),
     ...permissionsOn(`${clusters}/scale`, "shop", "update", "patch"),
   ];
   // The controller that aggregates the chart's rules into the built-in roles takes some time.
   await expect.poll(() => findMismatches("editer", writePermissions, true), { timeout: 60_000 }).toEqual([]);
   await expect.poll(() => findMismatches("viewer", readPermissions, true), { timeout: 60_000 }).toEqual([]);
   expect(await findMismatches("viewer", writePermissions, false)).toEqual([]);
-  expect(await findMismatches("editer", permissionsOn(`${clusters}/status`, "shop", "update", "patch"), false)).toEqual(
-    [],
-  );
+  expect(
+    await findMismatches(
+      "editer",
+      kinds.flatMap((kind) => permissionsOn(`${kind}/status`, "shop", "update", "patch")),
+      false,
+    ),
+  ).toEqual([]);
 });

@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { crdOutputs, customResourceDefinition, objectSchema } from "../../../scripts/generate/crd.ts";
 import type { Structural } from "../../../scripts/generate/structural.ts";
 import { jetClusterDescriptor } from "../../../src/api/jetcluster/crd-descriptor.ts";
+import { kindDescriptors } from "../../../src/api/kinds.ts";
 
 interface SchemaNode {
   readonly path: string;
@@ -27,8 +28,9 @@ function flattenSchema(schema: Structural, at: Omit<SchemaNode, "schema">): Sche
   return [{ ...at, schema }, ...properties, ...items, ...values];
 }
 
-const root = objectSchema(jetClusterDescriptor);
-const all = flattenSchema(root, { path: "", property: false, uncorrelated: false });
+const all = kindDescriptors.flatMap((descriptor) =>
+  flattenSchema(objectSchema(descriptor), { path: "", property: false, uncorrelated: false }),
+);
 /** The nodes below spec and status. Kubernetes itself bounds and describes the others. */
 const own = all.filter(({ path }) => path.startsWith(".spec") || path.startsWith(".status"));
 /** Whether the node is an untyped value below `config.hazelcast`, which only the engine validates. */
@@ -36,7 +38,7 @@ const isValidatedByEngine = ({ schema }: SchemaNode) =>
   schema["x-kubernetes-preserve-unknown-fields"] === true && schema.type === undefined;
 const nodePaths = (found: readonly SchemaNode[]) => found.map(({ path }) => path);
 
-describe("the schema", () => {
+describe("the schema of each kind", () => {
   test("covers the whole API, with more than 200 fields", () => {
     expect(own.filter(({ property }) => property).length).toBeGreaterThan(200);
   });
@@ -97,7 +99,7 @@ describe("the schema", () => {
 
   test("has no status defaults except observedGeneration -1", () => {
     const withDefault = own.filter(({ path, schema }) => path.startsWith(".status") && "default" in schema);
-    expect(nodePaths(withDefault)).toEqual([".status"]);
+    expect(nodePaths(withDefault)).toEqual(kindDescriptors.map(() => ".status"));
     expect(withDefault[0]?.schema.default).toEqual({ observedGeneration: -1 });
   });
 

@@ -53,7 +53,7 @@ describe.each(installations)("the RBAC rules of the %s operator", (_, objects) =
     expect(verbs.filter((verb) => ["escalate", "bind", "impersonate", "deletecollection"].includes(verb))).toEqual([]);
   });
 
-  test.each(["statefulsets", "persistentvolumeclaims", "jetclusters", "services", "configmaps"])(
+  test.each(["statefulsets", "persistentvolumeclaims", "jetclusters", "jetjobs", "services", "configmaps"])(
     "do not allow deleting %s",
     (resource) => {
       const verbs = verbsOn(rules, resource);
@@ -62,7 +62,7 @@ describe.each(installations)("the RBAC rules of the %s operator", (_, objects) =
     },
   );
 
-  test("allow creating pods only through the archive Job, and do not allow deleting PVCs", () => {
+  test("allow creating pods only through Jobs, and do not allow deleting PVCs", () => {
     expect(verbsOn(rules, "pods")).not.toContain("create");
     expect(verbsOn(rules, "jobs")).toEqual(["get", "list", "watch", "create", "delete"]);
     expect(verbsOn(rules, "persistentvolumeclaims")).not.toContain("delete");
@@ -144,7 +144,7 @@ describe.each(installations)("the pod of the %s operator", (_, objects) => {
   });
 });
 
-test("user permissions for JetClusters are aggregated into the built-in view, edit and admin roles", () => {
+test("user permissions for JetClusters and JetJobs are aggregated into the built-in view, edit and admin roles", () => {
   const roles = filterByKind(readManifests("install"), "ClusterRole");
   const aggregatedTo = (key: string) =>
     roles.filter(({ metadata }) => metadata.labels?.[`rbac.authorization.k8s.io/aggregate-to-${key}`] === "true");
@@ -154,4 +154,6 @@ test("user permissions for JetClusters are aggregated into the built-in view, ed
   const editing = aggregatedTo("edit").flatMap(({ rules = [] }) => rules);
   expect(verbsOn(editing, "jetclusters/scale")).toEqual(["update", "patch"]);
   expect(verbsOn(editing, "jetclusters/status")).toEqual([]);
+  expect(verbsOn(editing, "jetjobs")).toEqual(["create", "update", "patch", "delete"]);
+  expect(verbsOn(editing, "jetjobs/status")).toEqual([]);
 });

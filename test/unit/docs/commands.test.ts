@@ -44,7 +44,9 @@ function hasPath(schema: Schema | undefined, [key, ...rest]: readonly string[]):
   return key === undefined || properties === undefined || hasPath(properties[key], rest);
 }
 
-const jetCluster: Schema = parse(read("crds/jet-operator.io_jetclusters.yaml")).spec.versions[0].schema.openAPIV3Schema;
+const kindSchemas: Schema[] = ["jetclusters", "jetjobs"].map(
+  (plural) => parse(read(`crds/jet-operator.io_${plural}.yaml`)).spec.versions[0].schema.openAPIV3Schema,
+);
 const chartValues: Schema = JSON.parse(read("charts/jet-operator/values.schema.json"));
 
 describe("shell blocks", () => {
@@ -116,12 +118,13 @@ test("every spec and status field that the manual names exists", () => {
   const texts = [...pages.flatMap(inlineCode), ...shellLines];
   const fields = captures(texts, /(?:^|\{\.)((?:spec|status)(?:\.[\w-]+|\[\])+)/g);
   expect(fields).toContain("status.jobs[].reason");
-  expect(fields.filter((field) => !hasPath(jetCluster, field.replaceAll("[]", "").split(".")))).toEqual([]);
+  const exists = (field: string) => kindSchemas.some((kind) => hasPath(kind, field.replaceAll("[]", "").split(".")));
+  expect(fields.filter((field) => !exists(field))).toEqual([]);
 });
 
 test("queries use only operator metrics that exist", () => {
   const queries = blocks.filter(({ language }) => language === "promql").map(({ code }) => code);
-  const used = captures(queries, /\b(jetcluster_\w+)/g);
+  const used = captures(queries, /\b(jet(?:cluster|job)_\w+)/g);
   expect(inlineCode("docs/metric-names.md")).toEqual(expect.arrayContaining(used));
 });
 

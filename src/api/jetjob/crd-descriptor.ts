@@ -1,0 +1,75 @@
+import type { KindDescriptor, PrinterColumn, ReferencePage } from "../common/kind-descriptor-types.ts";
+import { maxNameLength, namePattern } from "../common/validation-limits.ts";
+import { jetJobKind, jobChildNames, snapshotCopyName } from "./labels-annotations-and-names.ts";
+import { spec } from "./spec.ts";
+import { status } from "./status.ts";
+
+/** The names of helper Jobs are derived from the JetJob's name, and must be label values including their suffixes. */
+const nameRule = {
+  rule: `self.metadata.name.size() <= ${maxNameLength} && self.metadata.name.matches('${namePattern}')`,
+  message: `metadata.name must have at most ${maxNameLength} characters, begin with a letter a-z, contain only a-z, 0-9 and "-", and not end with "-": the names of helper pods are derived from it`,
+};
+
+/** The columns of `kubectl get jj`. */
+const printerColumns: readonly PrinterColumn[] = [
+  { name: "Cluster", type: "string", jsonPath: ".spec.cluster", description: "The JetCluster that runs the job." },
+  { name: "Phase", type: "string", jsonPath: ".status.phase", description: "The phase of the JetJob." },
+  { name: "Status", type: "string", jsonPath: ".status.jobStatus", description: "The job's status in Hazelcast." },
+  { name: "Revision", type: "integer", jsonPath: ".status.revision", description: "The current revision." },
+  {
+    name: "Restarts",
+    type: "integer",
+    jsonPath: ".status.restarts",
+    description: "How often this revision was resumed after a failure.",
+  },
+  {
+    name: "Reason",
+    type: "string",
+    jsonPath: '.status.conditions[?(@.type=="Ready")].reason',
+    description: "The reason of the Ready condition.",
+  },
+  { name: "Age", type: "date", jsonPath: ".metadata.creationTimestamp", description: "Time since creation." },
+];
+
+const names = jobChildNames("<name>");
+
+const reference: ReferencePage = {
+  file: "docs/api-jetjob.md",
+  introduction:
+    "This page lists every field with its default and its validation rules. `kubectl explain jetjob.spec --recursive` shows the same fields. Fields are optional unless they are marked as required. The API server rejects an invalid object immediately, with the messages listed here. The [JetCluster API reference](api.md) describes the cluster that runs the job.",
+  example: `metadata:
+  name: fraud
+spec:
+  cluster: orders
+  jar:
+    image: registry.example.com/fraud:1.4
+    path: /jobs/fraud.jar
+    arguments: ["--threshold", "0.9"]
+  config:
+    processingGuarantee: ExactlyOnce
+    splitBrainProtection: true`,
+  children: {
+    title: "Objects of a job",
+    introduction:
+      "The operator creates these objects. The Kubernetes objects are deleted with the JetJob. The job and its snapshot copies in Hazelcast are deleted too, unless `deletionPolicy` is `Orphan`.",
+    objects: [
+      ["ConfigMap with the operator's record of revisions and of the rollout in progress", names.ledger],
+      ["ConfigMap with the classes that run `main` in the preparation pod", names.launcher],
+      ["Job that prepares a revision", names.helperJob("prepare", "<attempt>")],
+      ["Job that copies the last snapshot during an upgrade", names.helperJob("copy", "<attempt>")],
+      ["Job in Hazelcast", "<name>"],
+      ["Exported snapshot from which a revision starts", snapshotCopyName("<name>", 0).replace("0", "<revision>")],
+    ],
+  },
+};
+
+export const jetJobDescriptor: KindDescriptor = {
+  names: jetJobKind,
+  description:
+    "A streaming job in a JetCluster. The operator submits it, and upgrades it from its last snapshot when the spec changes.",
+  spec,
+  status,
+  rules: [nameRule],
+  printerColumns,
+  reference,
+};

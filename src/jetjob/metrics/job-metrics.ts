@@ -1,0 +1,117 @@
+import type { Registry } from "prom-client";
+import type { JetJob, JetJobStatus } from "../../api/jetjob/jet-job.ts";
+import { jobPhases } from "../../api/jetjob/status.ts";
+import {
+  conditionGauge,
+  createPerObjectGauges,
+  type GaugeDefinition,
+  oneHot,
+  singleSample,
+} from "../../observability/per-object-gauges.ts";
+
+/** What the controller has read from the engine and does not write to the status, or writes only now and then. */
+export interface LiveJobFacts {
+  /** When the last snapshot was completed, in milliseconds since the epoch. */
+  readonly lastSnapshotAt?: number | undefined;
+  /** The interval of the running job. A jar may set it in its own `JobConfig`, where the spec does not show it. */
+  readonly snapshotIntervalMillis?: number | undefined;
+}
+
+export interface JobMetrics {
+  /** Replaces the exported metrics of this job. */
+  record(job: JetJob, status: JetJobStatus, live: LiveJobFacts): void;
+  /** Removes all series of a deleted job. */
+  forget(namespace: string, name: string): void;
+}
+
+type JobFacts = ReturnType<typeof jobFacts>;
+
+/** The table in docs/metric-names.md contains the same help texts. */
+const definitions: readonly GaugeDefinition<JobFacts>[] = [
+  {
+    name: "info",
+    help: "Always 1. The label has the type of the job: `jar` or `sql`.",
+    labels: ["type"],
+    samples: ({ type }) => [[{ type }, 1]],
+  },
+  {
+    name: "phase",
+    help: "Phase of the JetJob: 1 for the current phase and 0 for the others.",
+    labels: ["phase"],
+    samples: ({ phase }) => oneHot("phase", jobPhases, phase),
+  },
+  conditionGauge,
+  {
+    name: "stalled",
+    help: "Has the value 1 while the Stalled condition is True, with its reason. Absent otherwise.",
+    labels: ["reason"],
+    samples: ({ stalledReason }) => (stalledReason === undefined ? [] : [[{ reason: stalledReason }, 1]]),
+  },
+  {
+    name: "blocked",
+    help: "Has the value 1 for each check in status.blockedBy.",
+    labels: ["check"],
+    samples: ({ blockedBy }) => blockedBy.map((check) => [{ check }, 1]),
+  },
+  {
+    name: "revision",
+    help: "Number of the revision that runs or ran last. Absent before the first submission.",
+    samples: (job) => singleSample(job.revision),
+  },
+  {
+    name: "restarts",
+    help: "Number of times that the operator has resumed the current revision after a failure.",
+    samples: (job) => singleSample(job.restarts),
+  },
+  {
+    name: "last_snapshot_timestamp_seconds",
+    help: "Unix time at which the last snapshot was completed. Absent if there is none.",
+    samples: (job) => singleSample(seconds(job.lastSnapshotAt)),
+  },
+  {
+    name: "last_snapshot_bytes",
+    help: "Size of the snapshot in status.lastSnapshot.",
+    samples: (job) => singleSample(job.lastSnapshot?.bytes),
+  },
+  {
+    name: "last_snapshot_duration_seconds",
+    help: "Time that the snapshot in status.lastSnapshot took.",
+    samples: (job) => singleSample(seconds(job.lastSnapshot?.durationMillis)),
+  },
+  {
+    name: "snapshot_interval_seconds",
+    help: "Configured time between two snapshots. Absent if it is not known.",
+    samples: (job) => singleSample(job.snapshotIntervalSeconds),
+  },
+];
+
+/**
+ * Registers the `jetjob_*` metrics. The label with the cluster's name is `jetcluster`, because many Prometheus
+ * installations use `cluster` for the Kubernetes cluster.
+ */
+export function createJobMetrics(registry: Registry): JobMetrics {
+  const prefixed = definitions.map((definition) => ({ ...definition, name: `jetjob_${definition.name}` }));
+  const gauges = createPerObjectGauges(registry, ["namespace", "name", "jetcluster"], prefixed);
+  return { record: (job, status, live) => gauges.record(jobFacts(job, status, live)), forget: gauges.forget };
+}
+
+function jobFacts({ metadata, spec }: JetJob, status: JetJobStatus, live: LiveJobFacts) {
+  const { conditions = [], blockedBy = [], lastSnapshot } = status;
+  return {
+    namespace: metadata.namespace,
+    name: metadata.name,
+    jetcluster: spec.cluster,
+    type: spec.sql ? "sql" : "jar",
+    phase: status.phase ?? "Pending",
+    conditions: conditions.map((condition) => ({ type: condition.type, status: condition.status })),
+    stalledReason: conditions.find((condition) => condition.type === "Stalled" && condition.status === "True")?.reason,
+    blockedBy: blockedBy.map(({ check }) => check),
+    revision: status.revision,
+    restarts: status.restarts ?? 0,
+    lastSnapshot,
+    lastSnapshotAt: live.lastSnapshotAt ?? (lastSnapshot && Date.parse(lastSnapshot.completedAt)),
+    snapshotIntervalSeconds: seconds(live.snapshotIntervalMillis) ?? spec.config?.snapshotIntervalSeconds,
+  };
+}
+
+const seconds = (millis: number | undefined) => (millis === undefined ? undefined : millis / 1_000);
