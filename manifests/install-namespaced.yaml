@@ -4844,6 +4844,26 @@ spec:
                         type: string
                         description: "For an SQL job: the CREATE JOB statement that starts it from its state."
                         maxLength: 4096
+                jobLock:
+                  type: object
+                  description: The JetJob that holds the cluster's lock while it replaces its job. Scaling, restarts, stops, scheduled backups and evictions wait until it is released.
+                  required:
+                    - name
+                    - uid
+                    - token
+                  properties:
+                    name:
+                      type: string
+                      description: Name of the JetJob.
+                      maxLength: 1024
+                    uid:
+                      type: string
+                      description: UID of the JetJob.
+                      maxLength: 1024
+                    token:
+                      type: string
+                      description: The token of the JetJob's `status.lockRequest`.
+                      maxLength: 128
                 operation:
                   type: object
                   description: The operation in progress.

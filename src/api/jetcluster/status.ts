@@ -190,6 +190,16 @@ export const status = z
           "Jobs that you must resubmit after a change of the Hazelcast minor version, at most 100. An entry is removed when a job with its name is running.",
       })
       .exactOptional(),
+    jobLock: z
+      .object({
+        name: name().describe("Name of the JetJob."),
+        uid: name().describe("UID of the JetJob."),
+        token: shortText().describe("The token of the JetJob's `status.lockRequest`."),
+      })
+      .describe(
+        "The JetJob that holds the cluster's lock while it replaces its job. Scaling, restarts, stops, scheduled backups and evictions wait until it is released.",
+      )
+      .exactOptional(),
     operation: operation.describe("The operation in progress.").exactOptional(),
     lastOperation: z
       .object({

@@ -39,6 +39,9 @@ export const jobChildNames = (name: string) => ({
   helperJob: (task: HelperTask, attempt: number | string) => `${name}-${task}-${attempt}`,
 });
 
+/** The short-lived job with which a preparation pod validates an SQL statement. */
+export const dryRunJobName = (name: string) => `${name}.check`;
+
 /** The exported snapshot that holds the state from which the revision started. */
 export const snapshotCopyName = (name: string, revision: number) => `${name}.r${revision}`;
 

@@ -7,10 +7,13 @@ import {
   label,
   managedBy,
 } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import type { JetJob } from "../../api/jetjob/jet-job.ts";
+import { jetJobResource } from "../../api/jetjob/labels-annotations-and-names.ts";
 import type { OperatorSettings } from "../../jetcluster/core/desired/desired-state-inputs.ts";
 import type { ClusterObjects } from "../../jetcluster/core/forecast/build-initial-observation.ts";
 import { belongsTo } from "../../jetcluster/core/model/pods/belongs-to-jetcluster.ts";
 import type { KubeClient } from "../../kube/client/client.ts";
+import { ForbiddenError, NotFoundError } from "../../kube/errors.ts";
 import { controllerOf, type KubeObject, type Resource, resources } from "../../kube/resource-types.ts";
 import { getIfExists } from "./dry-run-kubectl-apply.ts";
 
@@ -53,7 +56,20 @@ export async function readClusterObjects(client: KubeClient, cluster: JetCluster
     job ? listOwnedPods(job, label.archiveOf) : [],
   ]);
   const archiveJob = job && { job, pods: archivePods };
-  return { statefulSet, configMap, pods, claims: claims.items, archiveJob, nameConflicts: nameConflicts.sort() };
+  const children = { statefulSet, configMap, pods, claims: claims.items, archiveJob };
+  return { ...children, nameConflicts: nameConflicts.sort(), jetJobs: await readJetJobs(client, cluster) };
+}
+
+/** Without the CRD or the permission to list JetJobs, the forecast treats every job as unmanaged. */
+async function readJetJobs(client: KubeClient, { metadata, spec }: JetCluster): Promise<JetJob[]> {
+  if (!spec.jobs.allowJetJobs) return [];
+  try {
+    const { items } = await client.list<JetJob>(jetJobResource, { namespace: metadata.namespace });
+    return items.filter((jetJob) => jetJob.spec.cluster === metadata.name);
+  } catch (error) {
+    if (error instanceof ForbiddenError || error instanceof NotFoundError) return [];
+    throw error;
+  }
 }
 
 /**

@@ -30,6 +30,7 @@ import { createReconciler } from "./reconciler.ts";
 export interface JetClusterControllerDependencies
   extends Pick<ReconcilerDependencies, "client" | "events" | "settings" | "logger" | "onObserved"> {
   readonly caches: Caches;
+  readonly jetJobs?: ObserverDependencies["jetJobs"];
   readonly engine: EngineClients;
   readonly isLeader: () => boolean;
   readonly enqueue: Controller["enqueue"];
@@ -108,6 +109,7 @@ function buildObserver(deps: JetClusterControllerDependencies): Observer {
   const snapshots = createSnapshotSource(engine.jobs, now, (key) => enqueue(key));
   return createObserver({
     caches,
+    jetJobs: deps.jetJobs,
     members: createMemberSource(engine.rest, elapsed, engine.pooledRest),
     jobs: createJobSource(engine.jobs, snapshots, elapsed, engine.pooledJobs),
     namespaceTerminating: (namespace, signal) => isTerminating(client, namespace, signal),

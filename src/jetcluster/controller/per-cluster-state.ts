@@ -5,6 +5,7 @@
  * The state belongs to a namespace and name. If a JetCluster is recreated before a reconcile has seen it absent, the
  * new one gets the same state object. Fields that it must not inherit therefore record the UID that they apply to.
  */
+
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { createExpectations, type ExpectationCache, type Expectations } from "../../kube/cache/expectations.ts";
 import type { KubeObject } from "../../kube/resource-types.ts";
@@ -13,6 +14,7 @@ import { createStatusCache, type StatusCache } from "../../runtime/status-writer
 import type { HashState } from "./observe/desired-hashes-cache.ts";
 import type { JobState } from "./observe/list-and-cache-jet-jobs.ts";
 import type { StateSizeRequest, StateSizeState } from "./observe/measure-state-size.ts";
+import type { JetJobsState } from "./observe/observe-jet-jobs.ts";
 import type { ProgressState } from "./observe/poll-archive-job-progress.ts";
 import type { MemberState } from "./observe/query-member-health-and-views.ts";
 import type { WarningEventState } from "./observe/read-warning-events.ts";
@@ -26,6 +28,7 @@ export interface PerClusterState
     ProgressState,
     WarningEventState,
     HashState,
+    JetJobsState,
     StatusDebounceState {
   readonly expectations: Expectations;
   readonly statusCache: StatusCache<JetCluster>;

@@ -1,4 +1,5 @@
 /** Connects the JetCluster controller to the manager, the real engine clients and the system clock. */
+
 import type { Config } from "../../config.ts";
 import { createEngineJobs, createPooledJobsClient } from "../../engine/jobs/client.ts";
 import { createMapStatsSource } from "../../engine/metrics/read-map-and-object-stats.ts";
@@ -6,14 +7,16 @@ import { createEngineRest, createPooledRestClient } from "../../engine/rest/clie
 import { systemClock } from "../../kube/clock.ts";
 import type { Controller } from "../../kube/queue/reconcile-workers.ts";
 import { backgroundPriority } from "../../kube/queue/workqueue.ts";
+import { keyOf } from "../../kube/resource-types.ts";
 import type { ControllerContext, ControllerDefinition, ManagedController } from "../../runtime/manager.ts";
 import type { OperatorSettings } from "../core/desired/desired-state-inputs.ts";
 import { createClusterMetrics } from "../metrics/cluster-metrics.ts";
 import { clusterFacts } from "../metrics/metric-values-from-status.ts";
 import { createJetClusterController, type JetClusterController } from "./controller.ts";
-import { allCaches, createCaches } from "./informer-caches.ts";
+import { allCaches, type Caches, createCaches } from "./informer-caches.ts";
 import { enqueueOptions } from "./predicates.ts";
 import type { ReconcilerDependencies } from "./reconcile-context.ts";
+import { clustersAffectedBy, watchJetJobs } from "./watch-jet-jobs.ts";
 
 export const jetClusterController: ControllerDefinition = { name: "jetcluster", startup: "Required", create };
 
@@ -27,20 +30,18 @@ function create(context: ControllerContext): ManagedController {
       if (urgency !== "Never") enqueue(key, initial ? { priority: backgroundPriority } : enqueueOptions[urgency]);
     },
   });
+  const jetJobs = watchJetJobs(context.informers, (change) => {
+    for (const key of clustersAffectedBy(change)) enqueue(key, enqueueOptions.Now);
+  });
   const controller: JetClusterController = createJetClusterController({
     client,
     caches,
+    jetJobs,
     events,
     isLeader,
     logger,
     enqueue,
-    engine: {
-      rest: createEngineRest(),
-      pooledRest: createPooledRestClient(),
-      jobs: createEngineJobs(),
-      pooledJobs: createPooledJobsClient(),
-      mapStats: createMapStatsSource(),
-    },
+    engine: engineClients(),
     settings: settingsFrom(context.config),
     now: Date.now,
     clock: systemClock,
@@ -51,9 +52,31 @@ function create(context: ControllerContext): ManagedController {
   return {
     informers: allCaches(caches),
     async run(signal) {
-      await Promise.all([queue.run(signal), controller.poller.run(signal)]);
+      // Only the signal rejects the wait for the JetJobs.
+      const jetJobsListed = jetJobs.synced(signal).then(
+        () => enqueueClustersWithJetJobs(caches, enqueue),
+        () => {},
+      );
+      await Promise.all([queue.run(signal), controller.poller.run(signal), jetJobsListed]);
       controller.stop();
     },
+  };
+}
+
+/** An empty list of JetJobs causes no change event, although it may release a lock. */
+function enqueueClustersWithJetJobs({ jetClusters }: Caches, enqueue: Controller["enqueue"]): void {
+  for (const cluster of jetClusters.list()) {
+    if (cluster.spec.jobs.allowJetJobs) enqueue(keyOf(cluster), enqueueOptions.Now);
+  }
+}
+
+function engineClients() {
+  return {
+    rest: createEngineRest(),
+    pooledRest: createPooledRestClient(),
+    jobs: createEngineJobs(),
+    pooledJobs: createPooledJobsClient(),
+    mapStats: createMapStatsSource(),
   };
 }
 

@@ -1,4 +1,5 @@
 import type { JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
+import { areJetJobsLoading } from "../core/model/jobs/managed-jobs.ts";
 import type { Observation } from "../core/model/observation.ts";
 import { observedLedger } from "../core/model/observed-ledger.ts";
 import { withRejectedWrites } from "../core/plan/step/block-on-rejected-writes.ts";
@@ -34,7 +35,8 @@ export function computeRequeue(
         : progressRequeueMillis,
     };
   }
-  if (isJobListUnconfirmed(finished)) return { requeueAfterMillis: progressRequeueMillis };
+  if (isJobListUnconfirmed(finished) || areJetJobsLoading(observation))
+    return { requeueAfterMillis: progressRequeueMillis };
   const windowOpensInMillis = millisUntilWindow(finished);
   const isDone = step.kind === "done" && state.rejectedWrites.current().length === 0;
   const cluster = { ...observation.cluster, ...(publishedStatus && { status: publishedStatus }) };

@@ -18,7 +18,7 @@ export function buildDesiredContext(settings: OperatorSettings, observation: Obs
   const { ledger } = context;
   const isDone = step.kind === "done" || withRejectedWrites(observation, step).step.kind === "done";
   const isSettled = isDone || (isRefusedEdit(step) && isHealthy(context) && !ledger?.stateLost);
-  const isSteady = isSettled && (!ledger || isLedgerIdle(ledger));
+  const isSteady = isSettled && (!ledger || (isLedgerIdle(ledger) && !ledger.jobLock));
   return {
     ...settings,
     cluster: observation.cluster,

@@ -2,6 +2,7 @@
  * Builds the part of the observation (the planner's input) that needs no network request. It is read from the informer
  * caches and from the controller's in-memory state of the cluster.
  */
+
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { RejectedWrite } from "../../../runtime/rejected-write-backoff.ts";
@@ -23,8 +24,10 @@ import {
 } from "../../core/model/spec/engine-capabilities.ts";
 import type { Caches } from "../informer-caches.ts";
 import type { PerClusterState } from "../per-cluster-state.ts";
+import type { JetJobCache } from "../watch-jet-jobs.ts";
 import { type ComputeHashes, cachedHashes } from "./desired-hashes-cache.ts";
 import { findClusterPods, findDataPvcs, findOwnedStatefulSet } from "./find-cluster-objects.ts";
+import { observeJetJobs } from "./observe-jet-jobs.ts";
 import { archiveFacts } from "./read-archive-pvc-and-jobs.ts";
 
 export type CachedObservation = Omit<
@@ -41,6 +44,8 @@ export type CachedObservation = Omit<
 
 export interface CacheReaderDependencies {
   readonly caches: Caches;
+  /** Without it, no cluster has JetJobs. */
+  readonly jetJobs?: JetJobCache | undefined;
   /** True if the operator has no image configured for saving and restoring archives. */
   readonly withoutArchiveImage?: boolean;
   readonly hashes: ComputeHashes;
@@ -75,6 +80,7 @@ export function readCaches(
     claims: claimFacts(cluster, findDataPvcs(caches, cluster)),
     placement: { services: memberServiceFacts(name, caches.services.ownedBy(uid)) },
     archive: archiveFacts(caches, cluster, deps.withoutArchiveImage),
+    jetJobs: deps.jetJobs && observeJetJobs(deps.jetJobs, state, cluster, deps.elapsed()),
     nameConflicts: state.nameConflicts,
     rejectedRequests: rejectionFacts(state.rejectedWrites.current()),
     ...cachedHashes(state, deps.hashes, { cluster, engine, files: caches.configMaps.get(namespace, names.config) }),

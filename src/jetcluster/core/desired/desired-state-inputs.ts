@@ -56,7 +56,8 @@ export interface BackupSource {
   readonly declared?: DeclaredNames;
   /**
    * The Hazelcast cluster ID. It is undefined while the cluster is stopped, during an operation, while the operator
-   * has suspended jobs, and after the loss of state that earlier backups contain. Scheduled backups are then suspended.
+   * has suspended jobs or a JetJob replaces its job, and after the loss of state that earlier backups contain.
+   * Scheduled backups are then suspended.
    */
   readonly clusterId: string | undefined;
   /**

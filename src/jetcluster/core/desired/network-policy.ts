@@ -1,5 +1,6 @@
 import type { V1NetworkPolicy, V1NetworkPolicyPeer, V1NetworkPolicyPort } from "@kubernetes/client-node";
 import { childNames, label, port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { jobLabel } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { type DesiredContext, needsArchiveVolume } from "./desired-state-inputs.ts";
 import { childMetadata, selectorLabels } from "./labels-annotations-and-owner.ts";
 
@@ -75,9 +76,17 @@ function memberRule(context: DesiredContext): IngressRule {
       members,
       operatorPods(context),
       ...(needsArchiveVolume(context) ? [archive] : []),
-      ...(context.clientAccess === "open" ? clientPeers(context) : []),
+      ...(context.clientAccess === "open" ? [...jetJobHelpers(context), ...clientPeers(context)] : []),
     ],
   };
+}
+
+/**
+ * Admits the helper pods of JetJobs. They count as clients and are shut out with them, because they write to maps and
+ * create jobs, which would disturb a save or a restore.
+ */
+function jetJobHelpers({ cluster: { metadata, spec } }: DesiredContext): V1NetworkPolicyPeer[] {
+  return spec.jobs.allowJetJobs ? [{ podSelector: { matchLabels: { [jobLabel.helperOf]: metadata.name } } }] : [];
 }
 
 function operatorPods({ operator }: DesiredContext): V1NetworkPolicyPeer {

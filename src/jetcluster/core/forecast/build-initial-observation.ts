@@ -2,18 +2,19 @@ import type { V1ConfigMap, V1Job, V1PersistentVolumeClaim, V1Pod, V1StatefulSet 
 import type { JetCluster, JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { keepsStateWhenStopped, usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
+import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import type { OperatorSettings } from "../desired/desired-state-inputs.ts";
 import { desiredHashes } from "../desired/hashes-and-config-changes.ts";
 import type { Ledger } from "../ledger/ledger.ts";
-
 import type { ArchiveFacts } from "../model/archive/archive-pvc-and-job-types.ts";
 import { archiveClaimFacts, archiveJobFacts } from "../model/archive/read-archive-pvc-and-jobs.ts";
+import { type JetJobsFacts, jetJobFacts } from "../model/jobs/jet-job-facts.ts";
 import { vanishedStatus } from "../model/loss/detect-vanished-jobs.ts";
 import type { Millis } from "../model/millis.ts";
 import type { ClusterState, JobFacts, JobsFacts, MemberFacts, Observation, PodFacts } from "../model/observation.ts";
 import { observedLedger } from "../model/observed-ledger.ts";
 import { claimFacts, podFacts, statefulSetFacts } from "../model/pods/kubernetes-objects-to-facts.ts";
-import { engineCapabilities, newestVersion } from "../model/spec/engine-capabilities.ts";
+import { desiredEdition, engineCapabilities, newestVersion } from "../model/spec/engine-capabilities.ts";
 import { suspendedOnRequestReason } from "../status/job-list-status.ts";
 import { jobFacts } from "./simulate-jobs.ts";
 
@@ -29,6 +30,8 @@ export interface ClusterObjects {
   readonly archiveJob: { readonly job: V1Job; readonly pods: readonly V1Pod[] } | undefined;
   /** Foreign objects that have the name of a child object, as `Kind/name`. */
   readonly nameConflicts: readonly string[];
+  /** The JetJobs that name the cluster. */
+  readonly jetJobs?: readonly JetJob[];
 }
 
 /**
@@ -46,7 +49,7 @@ export function buildInitialObservation(
   const statefulSet = objects.statefulSet && statefulSetFacts(objects.statefulSet);
   const ledger = observedLedger({ statefulSet });
   const { spec, status } = cluster;
-  const edition = spec.licenseKeySecretRef ? "Enterprise" : "OpenSource";
+  const edition = desiredEdition(spec);
   const engine = engineCapabilities(spec.version ?? ledger?.version ?? status?.version ?? newestVersion, edition);
   const pods = podFacts(cluster, objects.pods);
   return {
@@ -63,6 +66,7 @@ export function buildInitialObservation(
     members: membersFromStatus(cluster, pods),
     jobs: pods.length === 0 ? undefined : jobsFromStatus(cluster, ledger),
     sides: [],
+    jetJobs: jetJobsAtRest(objects.jetJobs ?? []),
     budget: { maxUnavailable: 0, observedByController: true },
     deletionSeenAt: undefined,
     namespaceTerminating: false,
@@ -72,6 +76,11 @@ export function buildInitialObservation(
     nameConflicts: objects.nameConflicts,
     ...desiredHashes(operator, cluster, engine, objects.configMap?.data),
   };
+}
+
+/** Assumes that a JetJob that holds or wants the cluster's lock finishes, because the forecast does not simulate it. */
+function jetJobsAtRest(jetJobs: readonly JetJob[]): JetJobsFacts {
+  return { known: true, jobs: jetJobs.map((jetJob) => ({ ...jetJobFacts(jetJob), lockRequest: undefined })) };
 }
 
 function membersFromStatus({ status }: JetCluster, pods: readonly PodFacts[]): MemberFacts[] {

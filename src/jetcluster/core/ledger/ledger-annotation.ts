@@ -2,7 +2,7 @@
 
 import * as z from "zod";
 import { withLegacyOperation, withoutLegacyOperation } from "./convert-legacy-operation.ts";
-import { type Ledger, ledgerSchema, ledgerVersion, rollbackGuardVersion } from "./ledger.ts";
+import { jobLockVersion, type Ledger, ledgerSchema, ledgerVersion, rollbackGuardVersion } from "./ledger.ts";
 
 /** The fields that every version of the ledger has. */
 const anyLedgerSchema = z.object({ v: z.int() });
@@ -23,15 +23,14 @@ export function readLedger(annotation: string | undefined): LedgerReading {
     return { kind: "damaged", detail: "not JSON" };
   }
   const version = anyLedgerSchema.safeParse(json);
-  if (version.success && version.data.v > rollbackGuardVersion) return { kind: "tooNew", version: version.data.v };
-  const parsed = ledgerSchema.safeParse(
-    version.data?.v === rollbackGuardVersion ? { ...Object(json), v: ledgerVersion } : json,
-  );
+  if (version.success && version.data.v > jobLockVersion) return { kind: "tooNew", version: version.data.v };
+  const isGuarded = version.data?.v === rollbackGuardVersion || version.data?.v === jobLockVersion;
+  const parsed = ledgerSchema.safeParse(isGuarded ? { ...Object(json), v: ledgerVersion } : json);
   if (parsed.success) return { kind: "ledger", ledger: withoutLegacyOperation(parsed.data) };
   const issue = parsed.error.issues[0];
   return { kind: "damaged", detail: issue ? `${issue.path.join(".")}: ${issue.message}` : "unreadable" };
 }
 
 export function writeLedger(ledger: Ledger, v: number = ledgerVersion): string {
-  return JSON.stringify({ ...withLegacyOperation(ledger), v });
+  return JSON.stringify({ ...withLegacyOperation(ledger), v: ledger.jobLock ? jobLockVersion : v });
 }

@@ -17,6 +17,12 @@ export const ledgerVersion = 1;
 export const rollbackGuardVersion = 2;
 
 /**
+ * The version number of the same format while a JetJob holds the lock. An operator version without JetJobs would ignore
+ * the lock and might stop the cluster while the job is half replaced.
+ */
+export const jobLockVersion = 3;
+
+/**
  * A membership change, in which members join, leave or are replaced. It has no steps: each field is an independent
  * fact, and every reconcile decides what comes next. The size before the change is `formedSize`.
  */
@@ -82,6 +88,8 @@ export const ledgerSchema = z.object({
   toSubmit: z.array(z.string()).optional(),
   /** The jobs in `toSubmit` that have no state, according to the last restore into another minor version. */
   withoutState: z.array(z.string()).optional(),
+  /** The JetJobs that will resubmit the jobs of the same names in `toSubmit`. */
+  resubmittedBy: z.array(z.object({ name: z.string(), uid: z.string() })).optional(),
   /** The statements of the SQL jobs in `toSubmit`, by job name. */
   statements: z.record(z.string(), z.string()).optional(),
   /**
@@ -140,6 +148,8 @@ export const ledgerSchema = z.object({
   jobs: jobRecordsSchema.optional(),
   /** The JetJob that may replace its job now, and the token of its `status.lockRequest`. */
   jobLock: z.object({ name: z.string(), uid: z.string(), token: z.string() }).optional(),
+  /** When the lock was last released. A backup that began earlier may lack the job that was being replaced. */
+  jobLockReleasedAt: z.string().optional(),
   changing: membershipChangeSchema.optional(),
   operation: operationSchema.optional(),
   lastOperation: finishedOperationSchema.optional(),

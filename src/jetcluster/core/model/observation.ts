@@ -8,6 +8,7 @@ import type { ClaimRecord } from "../ledger/pvc-recovery-annotation.ts";
 import type { ProgressFacts } from "./archive/archive-job-progress.ts";
 import type { ArchiveFacts } from "./archive/archive-pvc-and-job-types.ts";
 import type { StateSizeFacts } from "./archive/state-size-types.ts";
+import type { JetJobsFacts } from "./jobs/jet-job-facts.ts";
 import type { Millis } from "./millis.ts";
 import type { Engine } from "./spec/engine-capabilities.ts";
 
@@ -41,6 +42,8 @@ export interface Observation {
    * The minority sides of a network split, if the user wants their jobs suspended (`splitBrain.minority: SuspendJobs`).
    */
   readonly sides: readonly SplitSideFacts[];
+  /** The JetJobs that name this cluster. Undefined if the cluster does not allow JetJobs. */
+  readonly jetJobs?: JetJobsFacts | undefined;
   /** The PodDisruptionBudget, and whether the disruption controller has observed it. */
   readonly budget: BudgetFacts | undefined;
   /** The per-member Services from which pods get their public addresses. Absent in a forecast. */

@@ -6,9 +6,12 @@ import { deleteUnwantedArchiveJob } from "./archive/manage-archive-job.ts";
 import { restoreAfterPartialLoss } from "./archive/restore-after-partial-loss.ts";
 import { restoreAfterTotalLoss } from "./archive/restore-after-total-loss.ts";
 import { healthy } from "./checks/cluster-health.ts";
+import { lockHolderKnown } from "./checks/jet-jobs-and-lock.ts";
 import { ledgerReadable, namesFree, notPaused, statefulSetNotDeleting } from "./checks/preconditions.ts";
 import { continueOperation } from "./continue-operation.ts";
+import { grantJobLock, releaseJobLock, withJobLockRespected } from "./jobs/grant-and-release-job-lock.ts";
 import { resumeNextWaitingJob } from "./jobs/resume-jobs-after-member-loss.ts";
+import { trackJetJobsToResubmit } from "./jobs/track-jet-jobs-to-resubmit.ts";
 import { applySpecChanges } from "./lifecycle/apply-spec-changes.ts";
 import { bootstrap } from "./lifecycle/bootstrap.ts";
 import { postponeChange } from "./lifecycle/choose-restart-or-rolling-update.ts";
@@ -44,6 +47,8 @@ const rules: readonly Rule[] = [
     enforceReplicas,
     deleteUnwantedArchiveJob,
     detectPartialLoss,
+    releaseJobLock,
+    trackJetJobsToResubmit,
     trackJobs,
     // Continue the operation in progress, or handle a stopped cluster.
     continueOperation,
@@ -54,13 +59,15 @@ const rules: readonly Rule[] = [
     recordNewestBackup,
     restoreAfterTotalLoss,
     restoreAfterPartialLoss,
-    stopIfRequested,
+    withJobLockRespected(stopIfRequested),
     blockOnTotalLoss,
     resumeNextWaitingJob,
-    applySpecChanges,
-    // The cluster matches the spec. Clean up, and report a change that waits for a maintenance window.
+    withJobLockRespected(applySpecChanges),
+    // The cluster matches the spec. Let a JetJob replace its job, clean up, and report a change that waits for a maintenance window.
     requires(healthy),
+    grantJobLock,
     deleteSurplusClaim,
+    requires(lockHolderKnown),
     postponeChange,
   ]),
 ];

@@ -1,7 +1,8 @@
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { withoutSecrets } from "../../../lib/mask-secrets.ts";
-import { jobById, unfinishedJobs } from "../model/jobs/job-status-queries.ts";
+import { jobById } from "../model/jobs/job-status-queries.ts";
+import { jobsWithoutDryRuns } from "../model/jobs/managed-jobs.ts";
 import { type MissingJob, missingJobs, vanishedStatus } from "../model/loss/detect-vanished-jobs.ts";
 import { findLoss } from "../model/loss/list-unresolved-losses.ts";
 import type { Millis } from "../model/millis.ts";
@@ -20,7 +21,7 @@ export function jobsStatus(assessment: Assessment): Pick<JetClusterStatus, "jobs
   if (assessment.keepsPreviousJobs) return previousJobFields(assessment.cluster.status);
   if (!isListFromThisCluster(assessment)) return lastReportedJobs(assessment);
   const jobsListedAt = refreshDaily(assessment.cluster.status?.jobsListedAt, context.now);
-  const active = unfinishedJobs(context);
+  const active = jobsWithoutDryRuns(context);
   const running = active.filter((job) => job.status === "RUNNING").length;
   // Sort the jobs, so that two reconciles with the same jobs produce the same status.
   const shown = [...active.map(jobStatus), ...missingJobEntries(assessment)].sort((x, y) => (x.id < y.id ? -1 : 1));

@@ -4,6 +4,7 @@ import { childNames, port } from "../../../api/jetcluster/labels-annotations-and
 import { unnamedJobsSuffix } from "../ledger/start-transitions.ts";
 import type { ClusterContext } from "../model/cluster-context.ts";
 import { withInitialSnapshot } from "../model/jobs/create-job-sql-statements.ts";
+import { jobsForUserToSubmit } from "../model/jobs/managed-jobs.ts";
 import { runningEngine } from "../model/observed-ledger.ts";
 import { acceptCommand } from "../model/spec/risk-acceptance-annotation.ts";
 import { runningClusterName } from "../model/spec/stop-or-restart-needed.ts";
@@ -14,10 +15,10 @@ import type { Assessment } from "./condition-inputs.ts";
  * statement that resubmits it.
  */
 export function jobsToSubmitStatus({ context, ledger }: Assessment): Pick<JetClusterStatus, "jobsToSubmit"> {
-  const { toSubmit = [], withoutState = [], statements = {}, operation, stopped } = ledger ?? {};
+  const { withoutState = [], statements = {}, operation, stopped } = ledger ?? {};
   // A job that is submitted before its state is fully restored would lose the rest.
   if (operation || stopped) return {};
-  const jobsToSubmit = toSubmit
+  const jobsToSubmit = jobsForUserToSubmit(context)
     .filter((name) => !name.endsWith(unnamedJobsSuffix) && name.length <= statusLimit.name)
     .slice(0, statusLimit.jobs)
     .map((name) => {
@@ -35,7 +36,8 @@ export function jobsToSubmitStatus({ context, ledger }: Assessment): Pick<JetClu
 
 /** Describes the jobs to resubmit for the JobsHealthy condition. */
 export function describeJobsToSubmit({ context, ledger }: Assessment): string | undefined {
-  const { toSubmit = [], withoutState = [] } = ledger ?? {};
+  const { withoutState = [] } = ledger ?? {};
+  const toSubmit = jobsForUserToSubmit(context);
   if (toSubmit.length === 0) return undefined;
   const names = toSubmit.map((name) => (withoutState.includes(name) ? `${name} (has no state)` : name)).join(", ");
   if (ledger?.operation) return `These jobs must be submitted again when the cluster is Ready: ${toSubmit.join(", ")}.`;

@@ -1,9 +1,10 @@
 import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { hasLedger } from "../model/cluster-context.ts";
-import { isRunningOrStarting, jobById, unfinishedJobs } from "../model/jobs/job-status-queries.ts";
+import { isRunningOrStarting, unfinishedJobs } from "../model/jobs/job-status-queries.ts";
+import { jobsForUserToSubmit } from "../model/jobs/managed-jobs.ts";
 import { hasLoss } from "../model/loss/list-unresolved-losses.ts";
 import { type AcceptedAction, requiredAcceptValue } from "../model/spec/risk-acceptance-annotation.ts";
-import { resumeBlocker } from "../plan/checks/job-may-resume.ts";
+import { resumeBlocker, suspendedWaitingJobs } from "../plan/checks/job-may-resume.ts";
 import type { Assessment } from "./condition-inputs.ts";
 import { reportedLoss } from "./conditions/state-lost.ts";
 
@@ -36,10 +37,10 @@ function acceptancesForJobs({ context, cluster, keepsPreviousJobs }: Assessment)
       before.some((each) => each.action === action),
     );
   }
-  const { waiting = [] } = ledger.jobs ?? {};
-  const suspended = waiting.filter(({ id }) => jobById(context, id)?.status === "SUSPENDED");
+  const suspended = suspendedWaitingJobs(context);
   const isMissingJobs =
-    hasLoss(context, "VanishedJobs") || (ledger.toSubmit !== undefined && !ledger.operation && !ledger.stopped);
+    hasLoss(context, "VanishedJobs") ||
+    (jobsForUserToSubmit(context).length > 0 && !ledger.operation && !ledger.stopped);
   const isLosing = unfinishedJobs(context).some(
     (job) => job.completeness.kind === "Incomplete" && isRunningOrStarting(job),
   );

@@ -97,6 +97,7 @@ export function buildStatus(assessment: Assessment): JetClusterStatus {
     }),
     ...jobsStatus(assessment),
     ...jobsToSubmitStatus(assessment),
+    ...jobLockStatus(assessment),
     ...operationStatus(assessment),
     ...notKeptStatus(assessment),
     ...archiveStatus(assessment),
@@ -213,6 +214,12 @@ function reportedClusterStates(assessment: Assessment): string | undefined {
 function clusterIdStatus({ ledger, cluster }: Assessment): Pick<JetClusterStatus, "clusterId"> {
   const clusterId = ledger ? ledger.clusterId : cluster.status?.clusterId;
   return clusterId === undefined ? {} : { clusterId };
+}
+
+/** Without a ledger, the status keeps the lock, so that the rebuilt ledger can record it again. */
+function jobLockStatus({ ledger, cluster }: Assessment): Pick<JetClusterStatus, "jobLock"> {
+  const { jobLock } = ledger ?? cluster.status ?? {};
+  return jobLock ? { jobLock } : {};
 }
 
 function updatedMembers(assessment: Assessment): number {

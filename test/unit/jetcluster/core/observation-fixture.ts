@@ -77,6 +77,7 @@ export interface Case {
   readonly budget?: Partial<BudgetFacts>;
   readonly deletionSeenAt?: number;
   readonly namespaceTerminating?: boolean;
+  readonly jetJobs?: Observation["jetJobs"];
 }
 
 export function observe(scenario: Case = {}): Observation {
@@ -122,6 +123,7 @@ export function observe(scenario: Case = {}): Observation {
         ? { known: true, clusterId: "cluster-id", jobs: [] }
         : buildJobList(scenario.jobs, scenario.otherSerialization),
     sides: (scenario.sides ?? []).map((side) => ({ members: side.of.map(uuidAt), jobs: buildJobList(side.jobs) })),
+    ...(scenario.jetJobs && { jetJobs: scenario.jetJobs }),
     budget: { maxUnavailable: 0, observedByController: true, ...scenario.budget },
     deletionSeenAt: scenario.deletionSeenAt,
     namespaceTerminating: scenario.namespaceTerminating ?? false,

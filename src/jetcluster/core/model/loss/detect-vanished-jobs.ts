@@ -1,6 +1,7 @@
 import type { LedgerJobRecords } from "../../ledger/job-record-schemas.ts";
 import { type ClusterContext, hasLedger, type LedgerContext } from "../cluster-context.ts";
-import { hasDamagedSnapshot, jobById, nameAndId, unfinishedJobs } from "../jobs/job-status-queries.ts";
+import { hasDamagedSnapshot, jobById, nameAndId } from "../jobs/job-status-queries.ts";
+import { jobsWithoutDryRuns } from "../jobs/managed-jobs.ts";
 import type { Millis } from "../millis.ts";
 import { observationTime } from "../observation.ts";
 import { findLoss } from "./list-unresolved-losses.ts";
@@ -66,7 +67,7 @@ const maxStoppedJobs = 100;
 
 /** Returns the jobs that a stopped cluster should have after it starts again. */
 export function jobsExpectedAfterStart(context: LedgerContext): NonNullable<LedgerJobRecords["stopped"]> {
-  const jobs = context.jobs?.known ? [...unfinishedJobs(context), ...missingJobs(context)] : expectedJobs(context);
+  const jobs = context.jobs?.known ? [...jobsWithoutDryRuns(context), ...missingJobs(context)] : expectedJobs(context);
   return jobs.slice(0, maxStoppedJobs).map(({ id, name }) => ({ id, ...(name !== undefined && { name }) }));
 }
 

@@ -6,7 +6,8 @@
 import type { LedgerJobRecords } from "../../ledger/job-record-schemas.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import type { ClusterContext } from "../cluster-context.ts";
-import { hasDamagedSnapshot, unfinishedJobs } from "../jobs/job-status-queries.ts";
+import { hasDamagedSnapshot } from "../jobs/job-status-queries.ts";
+import { jobsWithoutDryRuns } from "../jobs/managed-jobs.ts";
 import type { JobFacts } from "../observation.ts";
 
 type Recorded<Field extends keyof Ledger> = Readonly<NonNullable<Ledger[Field]>>;
@@ -30,7 +31,7 @@ export type Loss =
 /** Returns the losses that are not resolved yet, at most one of each kind, in the order of `Loss`. */
 export function losses(context: ClusterContext): Loss[] {
   const { stateLost, unsaved, partLost, jobs, earlierLoss, lastOperation } = context.ledger ?? {};
-  const damaged = unfinishedJobs(context).filter(hasDamagedSnapshot);
+  const damaged = jobsWithoutDryRuns(context).filter(hasDamagedSnapshot);
   const found: Loss[] = [];
   if (stateLost) found.push({ kind: "Total", ...stateLost });
   if (unsaved) found.push({ kind: "Unsaved", ...unsaved });

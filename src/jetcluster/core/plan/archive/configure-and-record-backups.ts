@@ -14,6 +14,7 @@ import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
 import { runningClusterName } from "../../model/spec/stop-or-restart-needed.ts";
 import { backupBlocker } from "../checks/archive/archive-volume-usable.ts";
+import { nextLockRequest } from "../checks/jet-jobs-and-lock.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
 
@@ -24,11 +25,13 @@ export function backupSource(context: ClusterContext): BackupSource | undefined 
   const isLost = hasLoss(context, "Total") || partialLossSinceArchive(context) !== undefined;
   // Jobs that the operator suspended for a membership change would be copied as if the user had suspended them.
   const isRunningNormally = !ledger.stopped && !ledger.operation && suspendedJobs(ledger).length === 0;
+  // Backups already pause for a request, so that none starts as the lock is granted and none keeps a JetJob waiting.
+  const isJobBeingReplaced = ledger.jobLock !== undefined || nextLockRequest(context) !== undefined;
   return {
     clusterName: runningClusterName(context),
     mapStores: statefulSet.mapStores ?? mapStoresFromSpec(cluster.spec),
     ...(context.config?.running && { declared: context.config.running.declared }),
-    clusterId: isRunningNormally && !isLost ? ledger.clusterId : undefined,
+    clusterId: isRunningNormally && !isLost && !isJobBeingReplaced ? ledger.clusterId : undefined,
     retainedNonce: ledger.archive?.nonce,
   };
 }
@@ -40,6 +43,7 @@ export function recordNewestBackup(context: LedgerContext): Step | undefined {
   const [newest] = (context.archive?.backups ?? [])
     .flatMap(({ phase, result }) => (result && terminalPhases.includes(phase) ? [result] : []))
     .filter((result) => holdsIntactState(context, result.clusterId) && !overlapsOperation(ledger, result))
+    .filter((result) => !overlapsJobLock(ledger, result))
     .sort((a, b) => beganAt(b) - beganAt(a));
   if (!newest || beganAt(newest) <= Date.parse(ledger.archive?.at ?? "1970-01-01")) return undefined;
   const at = new Date(beganAt(newest)).toISOString();
@@ -63,6 +67,11 @@ const beganAt = ({ since = "" }: ArchiveResult) => Date.parse(since) || 0;
  */
 function overlapsOperation({ lastOperation }: Ledger, backup: ArchiveResult): boolean {
   return lastOperation !== undefined && beganAt(backup) < Date.parse(lastOperation.finishedAt);
+}
+
+/** Whether a JetJob may have been replacing its job during the backup, which would then lack that job. */
+function overlapsJobLock({ jobLock, jobLockReleasedAt }: Ledger, backup: ArchiveResult): boolean {
+  return jobLock !== undefined || (jobLockReleasedAt !== undefined && beganAt(backup) < Date.parse(jobLockReleasedAt));
 }
 
 /**

@@ -19,6 +19,7 @@ import { archivedJobs } from "../../model/archive/build-archive-record.ts";
 import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/find-archive-job.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { jobById, nameAndId, unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
+import { isResumeLeftToJetJob } from "../../model/jobs/managed-jobs.ts";
 import { currentIdentity } from "../../model/membership/current-cluster-identity.ts";
 import { observationTime } from "../../model/observation.ts";
 import { isOtherMinorVersion } from "../../model/spec/compare-minor-versions.ts";
@@ -35,7 +36,7 @@ import { healthy } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown, noJobs } from "../checks/job-status-and-quorum.ts";
 import { desiredProtectionMet } from "../checks/split-brain-minimum-size.ts";
-import { archivedJobCount } from "../checks/upgrade/minor-version-compatible.ts";
+import { needsManualResubmission } from "../checks/upgrade/minor-version-compatible.ts";
 import { resumeJobs } from "../jobs/suspend-and-resume-for-operation.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
@@ -64,7 +65,9 @@ export function startFromArchive(context: LedgerContext, archive: Archive): Step
   const next = beginRestore(known, size, { archive, ...accepted }, observationTime(context));
   const fewer = lowered ? `; the quorum of its jobs is lowered to at most ${lowered.mostQuorum}, as accepted` : "";
   const without =
-    asSnapshots && archivedJobCount(archive) > 0 ? "; its jobs must be submitted again, each from its saved state" : "";
+    asSnapshots && needsManualResubmission(context, archive)
+      ? "; its jobs must be submitted again, each from its saved state"
+      : "";
   const message = `starting ${size} members, to restore archive ${archive.generation} into them${fewer}${without}`;
   return planEffect(context, { kind: "Scale", from: 0, to: size, ledger: next }, message);
 }
@@ -134,7 +137,10 @@ function haveMembersChanged(context: LedgerContext): boolean {
  * engine suspends such a job again when members are lost.
  */
 function noJobResumedYet(context: LedgerContext, { jobs = [] }: StartOperation): boolean {
-  const [first] = jobs;
+  // JetJobs can keep jobs out of that order, and their specs may have changed since, so then every job is checked.
+  const isResumed = ({ id }: { id: string }) => (jobById(context, id)?.status ?? "SUSPENDED") !== "SUSPENDED";
+  if (context.cluster.spec.jobs.allowJetJobs && jobs.some(isResumed)) return false;
+  const first = jobs.find(({ id }) => !isResumeLeftToJetJob(context, id)) ?? jobs[0];
   // A job that was submitted in the meantime prevents a restore, and it may already have used the maps.
   if (!first) return unfinishedJobs(context).length === 0;
   const facts = jobById(context, first.id);
@@ -143,7 +149,7 @@ function noJobResumedYet(context: LedgerContext, { jobs = [] }: StartOperation):
   if (!facts) {
     // If the cluster ID has changed, nothing is left that shows whether a job was resumed.
     if (isAnotherCluster(context)) return false;
-    return jobs.every(({ id }) => (jobById(context, id)?.status ?? "SUSPENDED") === "SUSPENDED");
+    return !jobs.some(isResumed);
   }
   return facts.status === "SUSPENDED" && !facts.suspension && facts.autoScaling === true;
 }

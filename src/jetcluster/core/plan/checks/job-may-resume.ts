@@ -4,17 +4,27 @@ import type { WaitingJob } from "../../ledger/job-record-schemas.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { isAtRecordedSnapshot, wasSuspensionRequestedByStop } from "../../model/jobs/infer-suspension-cause.ts";
 import { jobById } from "../../model/jobs/job-status-queries.ts";
+import { isResumeLeftToJetJob, managingJetJob } from "../../model/jobs/managed-jobs.ts";
 import { undividedView } from "../../model/membership/group-members-by-view.ts";
 import { majorityOf, roundUpToOdd } from "../../model/membership/majority-arithmetic.ts";
 import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
 import type { Blocker } from "../step/step.ts";
 import { healthy } from "./cluster-health.ts";
 import { firstBlocker } from "./gates.ts";
+import { jetJobsLoaded } from "./jet-jobs-and-lock.ts";
 import { jobsKnown } from "./job-status-and-quorum.ts";
+
+/** Returns the waiting jobs that are suspended now, except those that only their JetJobs may resume. */
+export function suspendedWaitingJobs(context: LedgerContext): WaitingJob[] {
+  return (context.ledger.jobs?.waiting ?? []).filter(
+    ({ id }) => jobById(context, id)?.status === "SUSPENDED" && !isResumeLeftToJetJob(context, id),
+  );
+}
 
 /** Returns what prevents the job from being resumed, or undefined if nothing does. */
 export function resumeBlocker(context: LedgerContext, job: WaitingJob): Blocker | undefined {
   return (
+    jetJobsLoaded(context) ??
     checkSuspensionCauseKnown(context, job) ??
     checkAutomaticResume(context) ??
     firstBlocker(context, [healthy, jobsKnown]) ??
@@ -24,7 +34,8 @@ export function resumeBlocker(context: LedgerContext, job: WaitingJob): Blocker 
 }
 
 function checkSuspensionCauseKnown(context: ClusterContext, job: WaitingJob): Blocker | undefined {
-  if (wasSuspensionRequestedByStop(job)) return undefined;
+  // The cause does not matter for a managed job, because its JetJob's spec decides whether it runs.
+  if (wasSuspensionRequestedByStop(job) || managingJetJob(context, job.id)) return undefined;
   const facts = jobById(context, job.id);
   if (facts ? isAtRecordedSnapshot(facts, job) : job.snapshots.length > 0) return undefined;
   return {

@@ -1,6 +1,6 @@
 import type { LedgerContext } from "../../model/cluster-context.ts";
-import { jobById, nameAndId } from "../../model/jobs/job-status-queries.ts";
-import { resumeBlocker } from "../checks/job-may-resume.ts";
+import { nameAndId } from "../../model/jobs/job-status-queries.ts";
+import { resumeBlocker, suspendedWaitingJobs } from "../checks/job-may-resume.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
 
@@ -10,9 +10,7 @@ import type { Step } from "../step/step.ts";
  * @returns undefined while no job may be resumed. That blocks nothing else, and the status reports what is missing.
  */
 export function resumeNextWaitingJob(context: LedgerContext): Step | undefined {
-  const next = context.ledger.jobs?.waiting.find(
-    (job) => jobById(context, job.id)?.status === "SUSPENDED" && !resumeBlocker(context, job),
-  );
+  const next = suspendedWaitingJobs(context).find((job) => !resumeBlocker(context, job));
   if (!next) return undefined;
   return planEffect(context, { kind: "ResumeJob", job: next.id }, `resuming job ${nameAndId(next)}`);
 }

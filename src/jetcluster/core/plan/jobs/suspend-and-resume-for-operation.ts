@@ -13,11 +13,13 @@ import {
   nameAndId,
   unfinishedJobs,
 } from "../../model/jobs/job-status-queries.ts";
+import { isResumeLeftToJetJob } from "../../model/jobs/managed-jobs.ts";
 import { majorityOf } from "../../model/membership/majority-arithmetic.ts";
 import { type JobFacts, observationTime } from "../../model/observation.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
 import { healthy } from "../checks/cluster-health.ts";
 import { firstBlocker, type Gate } from "../checks/gates.ts";
+import { jetJobsLoaded } from "../checks/jet-jobs-and-lock.ts";
 import { jobsKnown, quorumUnknown } from "../checks/job-status-and-quorum.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
@@ -155,8 +157,12 @@ export function resumeNextJob(
 ): Step | undefined {
   const blocker = firstBlocker(context, [jobsKnown]);
   if (blocker) return waitFor(blocker);
-  const jobs = listed(context).flatMap(({ facts }) => facts ?? []);
+  const jobs = listed(context).flatMap(({ job, facts }) =>
+    facts && !isResumeLeftToJetJob(context, job.id) ? [facts] : [],
+  );
   const next = jobs.find((job) => job.status === "SUSPENDED" && !job.suspension);
+  const loading = next && jetJobsLoaded(context);
+  if (loading) return waitFor(loading);
   if (next) return planEffect(context, { kind: "ResumeJob", job: next.id }, `resuming job ${nameAndId(next)}`);
   const moving = jobs.find((job) => isBeingSuspended(job) && !isSkipped(job));
   return moving && waitFor(jobInTransition(moving, "SUSPENDED"));

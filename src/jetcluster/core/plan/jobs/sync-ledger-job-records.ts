@@ -16,6 +16,7 @@ import {
   wasSuspendedByMemberLoss,
 } from "../../model/jobs/infer-suspension-cause.ts";
 import { jobById, nameAndId } from "../../model/jobs/job-status-queries.ts";
+import { isSuspendedByJetJob } from "../../model/jobs/managed-jobs.ts";
 import {
   currentVanishedJobs,
   isJobListFromRecordedCluster,
@@ -71,7 +72,9 @@ function currentJobRecords(context: LedgerContext, before: LedgerJobRecords): Le
   const stillWaiting = isClusterHealthy
     ? again.filter((job) => isStillWaiting(job, context))
     : again.slice(0, before.waiting.length);
-  const waiting = [...stillWaiting, ...suspendedByLoss(context, { ...before, waiting: known }, view)];
+  const waiting = [...stillWaiting, ...suspendedByLoss(context, { ...before, waiting: known }, view)].filter(
+    ({ id }) => !isSuspendedByJetJob(context, id),
+  );
   const moved = interruptedByLoss(context, context.ledger.members ?? [], view);
   const unscaled = currentUnscaledJobs(context, before.unscaled ?? moved, view, isClusterHealthy);
   const next: LedgerJobRecords = {

@@ -1,5 +1,6 @@
 import { keepsStateOnMemberVolumes, usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { formatCount } from "../../../../lib/format-numbers.ts";
+import { withRecoveredJobLock } from "../../ledger/job-lock-transitions.ts";
 import { expectedReplicas, type Ledger } from "../../ledger/ledger.ts";
 import type { FormOperation } from "../../ledger/operation.ts";
 import { recordTemplateVersion } from "../../ledger/start-transitions.ts";
@@ -53,7 +54,7 @@ export function bootstrap(context: ClusterContext): Step | undefined {
   if (restored) return restored;
   if (recovered?.stopped) return recreateStopped(context, recovered, start);
   const ledger = recovered
-    ? rebuildLedger(context, recovered, start)
+    ? withRecoveredJobLock(rebuildLedger(context, recovered, start), context.cluster.status)
     : openLedger({ ...start, version: context.engine.version, size: desiredReplicas(context.cluster.spec) });
   const replicas = expectedReplicas(ledger) ?? 1;
   const because = startsWithoutBackup(context) ? ", empty because the bucket has no backup yet" : "";
@@ -93,7 +94,7 @@ function recreateFromVolumes(context: ClusterContext, recovered: RecoveredState,
   const alive = context.pods.length > 0;
   const versionMismatch = alive ? undefined : checkVolumesVersion(context, recovered);
   if (versionMismatch && !userAccepted(context, "lose-data")) return blocked(versionMismatch);
-  const ledger = reopenFromVolumes(recovered, { ...start, alive });
+  const ledger = withRecoveredJobLock(reopenFromVolumes(recovered, { ...start, alive }), context.cluster.status);
   return planEffect(
     context,
     { kind: "CreateStatefulSet", replicas: recovered.size, ledger },

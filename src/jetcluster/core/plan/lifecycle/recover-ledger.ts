@@ -1,4 +1,5 @@
 import { keepsStateOnMemberVolumes, keepsStateWhenStopped } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { withRecoveredJobLock } from "../../ledger/job-lock-transitions.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import {
   openLedger,
@@ -31,7 +32,7 @@ export function recoverLedger(context: ClusterContext): Step | undefined {
   const recovered = recoverState(context);
   if (!recovered && isStopRequested(context)) return done;
   const ledger = recovered
-    ? ledgerFromRecoveredState(context, recovered, start)
+    ? withRecoveredJobLock(ledgerFromRecoveredState(context, recovered, start), context.cluster.status)
     : openLedger({ ...start, version: context.engine.version, size: desiredReplicas(context.cluster.spec) });
   return planEffect(
     context,

@@ -6,9 +6,11 @@ import {
   recordResubmitted,
 } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
+import { areJetJobsLoading, jobsForUserToSubmit } from "../../model/jobs/managed-jobs.ts";
 import { lostAtOnce } from "../../model/loss/detect-simultaneous-member-loss.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
+import type { JobFacts } from "../../model/observation.ts";
 import { isOtherMinorVersion } from "../../model/spec/compare-minor-versions.ts";
 import { lossAcknowledgement, requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
@@ -48,16 +50,18 @@ function acknowledgeWhileSuspended(context: LedgerContext): Step | undefined {
 
 /**
  * Clears the list of jobs to resubmit, once the user has accepted `acknowledge-loss`. The list is kept if the
- * acceptance is needed for another loss, because it then does not apply to these jobs.
+ * acceptance is needed for another loss, because it then does not apply to these jobs. Jobs that JetJobs will resubmit
+ * stay in the list.
  */
 function clearJobsToResubmit(context: LedgerContext): Step | undefined {
-  const { toSubmit } = context.ledger;
-  if (!toSubmit || !userAccepted(context, "acknowledge-loss") || lostAtOnce(context)) return undefined;
-  const next = recordResubmitted(context.ledger, [], requiredAcceptValue(context, "acknowledge-loss"));
+  const givenUp = areJetJobsLoading(context) ? [] : jobsForUserToSubmit(context);
+  if (givenUp.length === 0 || !userAccepted(context, "acknowledge-loss") || lostAtOnce(context)) return undefined;
+  const left = (context.ledger.toSubmit ?? []).filter((name) => !givenUp.includes(name));
+  const next = recordResubmitted(context.ledger, left, requiredAcceptValue(context, "acknowledge-loss"));
   return planEffect(
     context,
     { kind: "WriteLedger", ledger: next },
-    `jobs that no longer need to be submitted again, as accepted: ${toSubmit.join(", ")}`,
+    `jobs that no longer need to be submitted again, as accepted: ${givenUp.join(", ")}`,
   );
 }
 
@@ -77,6 +81,12 @@ function clearResubmitAcceptance(context: LedgerContext): Step | undefined {
  */
 const unconfirmedStatuses: readonly string[] = ["NOT_RUNNING", "STARTING", "COMPLETING", "FAILED"];
 
+/** A JetJob's job is suspended when it fails, so a suspended one counts only if it has taken a snapshot. */
+function isResubmitted(context: LedgerContext, { name, status, snapshot }: JobFacts): boolean {
+  const isManaged = context.ledger.resubmittedBy?.some((jetJob) => jetJob.name === name) ?? false;
+  return isManaged && status === "SUSPENDED" ? snapshot !== undefined : !unconfirmedStatuses.includes(status);
+}
+
 /**
  * Removes the jobs that the user has resubmitted from the ledger's `toSubmit` list, matching them by name. The list
  * holds the jobs that could not be carried over to another minor version of the engine.
@@ -84,7 +94,7 @@ const unconfirmedStatuses: readonly string[] = ["NOT_RUNNING", "STARTING", "COMP
 function trackResubmittedJobs(context: LedgerContext): Step | undefined {
   const { toSubmit = [] } = context.ledger;
   const { jobs } = context;
-  const submitted = jobs?.known ? jobs.jobs.filter(({ status }) => !unconfirmedStatuses.includes(status)) : [];
+  const submitted = jobs?.known ? jobs.jobs.filter((job) => isResubmitted(context, job)) : [];
   const listed = new Set(submitted.map(({ name }) => name));
   const left = toSubmit.filter((name) => !listed.has(name));
   if (left.length === toSubmit.length) return undefined;

@@ -3,11 +3,10 @@ import { type ClusterContext, hasLedger } from "../../model/cluster-context.ts";
 import {
   hasDamagedSnapshot,
   isRunningOrStarting,
-  jobById,
   nameAndId,
   snapshotsStalledSince,
-  unfinishedJobs,
 } from "../../model/jobs/job-status-queries.ts";
+import { jobsWithoutDryRuns } from "../../model/jobs/managed-jobs.ts";
 import { isLongUnchecked } from "../../model/jobs/snapshot-completeness.ts";
 import { findLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
@@ -15,7 +14,7 @@ import { findMasterPod } from "../../model/membership/member-of-pod.ts";
 import type { JobFacts } from "../../model/observation.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
 import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
-import { resumeBlocker } from "../../plan/checks/job-may-resume.ts";
+import { resumeBlocker, suspendedWaitingJobs } from "../../plan/checks/job-may-resume.ts";
 import { describeSnapshotLoss, incompleteSnapshotRemedy } from "../../plan/checks/job-snapshots-complete.ts";
 import { previousCondition } from "../carry-over-previous-status.ts";
 import { type Assessment, capitalizeSentence, explainCheck } from "../condition-inputs.ts";
@@ -46,7 +45,7 @@ export function jobsHealthy(assessment: Assessment): ConditionResult {
     if (gone) return { type, status: "False", reason: "JobsVanished", message: `${gone} ${unknown}` };
     return { type, status: "Unknown", reason: "JobsUnknown", message: unknown };
   }
-  const jobs = unfinishedJobs(context);
+  const jobs = jobsWithoutDryRuns(context);
   const unhealthy = jobProblems(context);
   const losing = describeIncompleteSnapshots(context);
   const waiting = describeWaitingJobs(assessment);
@@ -118,11 +117,11 @@ function isCompletingTooLong({ status, transition }: JobFacts): boolean {
 const sentence = ({ message }: JobProblem) => `${message}.`;
 
 function jobProblems(context: ClusterContext): JobProblem[] {
-  return unfinishedJobs(context).flatMap((job) => statusProblem(job) ?? hangProblem(job, context) ?? []);
+  return jobsWithoutDryRuns(context).flatMap((job) => statusProblem(job) ?? hangProblem(job, context) ?? []);
 }
 
 function describeIncompleteSnapshots(context: ClusterContext): string | undefined {
-  const losing = unfinishedJobs(context).filter((job) => job.completeness.kind === "Incomplete");
+  const losing = jobsWithoutDryRuns(context).filter((job) => job.completeness.kind === "Incomplete");
   if (losing.length === 0) return undefined;
   const message = `${losing.map(incompleteSnapshotMessage).join(" ")} ${capitalizeSentence(incompleteSnapshotRemedy)}.`;
   if (!losing.some(isRunningOrStarting)) return message;
@@ -193,10 +192,7 @@ function describeVanishedJobs({ context }: Assessment): string | undefined {
  */
 function describeWaitingJobs({ context }: Assessment): string[] {
   if (!hasLedger(context)) return [];
-  const waiting = (context.ledger.jobs?.waiting ?? []).filter(
-    (job) => jobById(context, job.id)?.status === "SUSPENDED",
-  );
-  return waiting.map((job) => {
+  return suspendedWaitingJobs(context).map((job) => {
     const blocker = resumeBlocker(context, job);
     return `Job ${nameAndId(job)} is suspended and has not been resumed yet. ${blocker ? explainCheck(blocker) : "The operator is about to resume it."}`;
   });

@@ -1,4 +1,5 @@
-import { nameAndId, unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
+import { nameAndId } from "../../model/jobs/job-status-queries.ts";
+import { jobsWithoutDryRuns } from "../../model/jobs/managed-jobs.ts";
 import { previousCondition } from "../carry-over-previous-status.ts";
 import type { Assessment } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
@@ -16,7 +17,7 @@ export function jobsProtected(assessment: Assessment): ConditionResult {
     if (before) return before;
     return { type, status: "Unknown", reason: "JobsUnknown", message: "The jobs are not known." };
   }
-  const unprotected = unfinishedJobs(context).filter((job) => job.protected === false);
+  const unprotected = jobsWithoutDryRuns(context).filter((job) => job.protected === false);
   const unlisted = unlistedJobs(assessment).map(nameAndId);
   if (unprotected.length === 0 && unlisted.length > 0) {
     const message = `The engine does not list ${unlisted.join(", ")}: see JobsHealthy.`;

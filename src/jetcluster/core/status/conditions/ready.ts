@@ -4,6 +4,7 @@ import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { currentClusterSize, desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { healthy } from "../../plan/checks/cluster-health.ts";
 import type { Step } from "../../plan/step/step.ts";
+import { previousCondition } from "../carry-over-previous-status.ts";
 import { type Assessment, capitalizeSentence, explainCheck, explainCheckWithOperation } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 import { reportedLoss } from "./state-lost.ts";
@@ -89,6 +90,10 @@ function isBookkeepingOnly(assessment: Assessment): boolean {
   if (assessment.step.kind !== "effect" || assessment.step.effect.kind !== "WriteLedger" || !hasDesiredSize(assessment))
     return false;
   const { ledger } = assessment.step.effect;
+  // A change of the spec that waited for the lock, or that is refused, is not fulfilled by granting or releasing it.
+  const movesLock = ledger.jobLock?.token !== assessment.ledger?.jobLock?.token;
+  const wasReady = previousCondition(assessment.cluster, type)?.status !== "False";
+  if (movesLock && !wasReady) return false;
   return isLedgerIdle(ledger) && ledger.stateLost === undefined;
 }
 

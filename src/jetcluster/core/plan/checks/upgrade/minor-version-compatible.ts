@@ -7,12 +7,14 @@ import { keepsStateOnMemberVolumes } from "../../../../../api/jetcluster/spec/lo
 import type { Archive } from "../../../ledger/archive-record-schema.ts";
 import type { ClusterContext, LedgerContext } from "../../../model/cluster-context.ts";
 import { nameAndId, unfinishedJobs } from "../../../model/jobs/job-status-queries.ts";
+import { unmanagedJobs } from "../../../model/jobs/managed-jobs.ts";
 import type { RecoveredState } from "../../../model/reconstruct-lost-ledger.ts";
 import { isOtherMinorVersion, minorVersion } from "../../../model/spec/compare-minor-versions.ts";
 import { canReadVersion } from "../../../model/spec/engine-capabilities.ts";
 import { acceptCommand, userAccepted } from "../../../model/spec/risk-acceptance-annotation.ts";
 import type { Blocker } from "../../step/step.ts";
 import { firstBlocker, type Gate } from "../gates.ts";
+import { jetJobsLoaded } from "../jet-jobs-and-lock.ts";
 import { jobsKnown } from "../job-status-and-quorum.ts";
 import { catalogKnown, lostSqlObjects } from "./sql-catalog-compatible.ts";
 
@@ -28,7 +30,7 @@ export const minorVersionCompatible: Gate<LedgerContext> = (context) => {
 
 /**
  * With another minor version, an archive restores the maps and the state of jobs. The user must then resubmit the jobs
- * from that state.
+ * from that state, except those that JetJobs manage.
  */
 function checkResubmitAccepted(context: LedgerContext): Blocker | undefined {
   const { version: before } = context.ledger;
@@ -38,7 +40,9 @@ function checkResubmitAccepted(context: LedgerContext): Blocker | undefined {
   }
   const unknown = firstBlocker(context, [jobsKnown]);
   if (unknown || isResubmitAccepted(context)) return unknown;
-  const jobs = unfinishedJobs(context);
+  const jobs = unmanagedJobs(context, unfinishedJobs(context));
+  const loading = jobs.length > 0 ? jetJobsLoaded(context) : undefined;
+  if (loading) return loading;
   const { stateSize } = context;
   const catalog = lostSqlObjects(context, before, stateSize?.known ? stateSize.sqlObjects : 0);
   const unread = catalogKnown(context, before);
@@ -127,7 +131,10 @@ export function archiveVersionMatches({ version, generation }: Archive): Gate {
         };
 }
 
-export const archivedJobCount = ({ jobs, live }: Archive) => live?.jobs ?? jobs.length;
+/** Whether the archive may have a job that no JetJob manages. The record of a backup does not have the jobs' IDs. */
+export function needsManualResubmission(context: ClusterContext, { jobs, live }: Archive): boolean {
+  return live ? live.jobs > 0 : unmanagedJobs(context, jobs).length > 0;
+}
 
 /**
  * Whether the user has accepted resubmitting the jobs, either in the current annotation or earlier, as recorded in the
@@ -147,7 +154,10 @@ export function versionAccepted(archive: Archive): Gate<LedgerContext> {
     const other = archiveVersionMatches(archive)(context);
     if (!canReadVersion(context.engine, archive.version)) return other;
     const catalog = lostSqlObjects(context, archive.version, archive.sqlObjects);
-    if (!other || (archivedJobCount(archive) === 0 && !catalog) || isResubmitAccepted(context)) return undefined;
+    const isAutomatic = !needsManualResubmission(context, archive) && !catalog;
+    if (!other || isAutomatic || isResubmitAccepted(context)) return undefined;
+    const loading = jetJobsLoaded(context);
+    if (loading) return loading;
     return {
       ...other,
       observed: catalog === undefined ? other.observed : `${other.observed}. ${catalog}`,

@@ -1,0 +1,36 @@
+/** What the cluster's planner knows about the JetJobs that name the cluster. */
+
+import type { JetJob } from "../../../../api/jetjob/jet-job.ts";
+
+export interface JetJobFacts {
+  /** Also the name of its job in the engine. */
+  readonly name: string;
+  readonly uid: string;
+  readonly suspend: boolean;
+  readonly deleting: boolean;
+  /** The engine's ID of the current revision's job. */
+  readonly jobId: string | undefined;
+  /** The job IDs of the last revisions. A restore can bring one of these jobs back. */
+  readonly revisionJobIds: readonly string[];
+  readonly lockRequest: { readonly token: string; readonly since: string } | undefined;
+}
+
+export type JetJobsFacts =
+  | { readonly known: true; readonly jobs: readonly JetJobFacts[] }
+  /**
+   * `loading` is true for a short time after the operator has started. After that, the CRD or the permission to read
+   * JetJobs is assumed to be missing.
+   */
+  | { readonly known: false; readonly loading: boolean };
+
+export function jetJobFacts({ metadata, spec, status }: JetJob): JetJobFacts {
+  return {
+    name: metadata.name,
+    uid: metadata.uid,
+    suspend: spec.suspend,
+    deleting: metadata.deletionTimestamp !== undefined,
+    jobId: status?.jobId,
+    revisionJobIds: (status?.revisions ?? []).map(({ jobId }) => jobId),
+    lockRequest: status?.lockRequest,
+  };
+}

@@ -1,0 +1,79 @@
+/** Relates the engine's jobs to the JetJobs that manage them. */
+
+import { dryRunJobName } from "../../../../api/jetjob/labels-annotations-and-names.ts";
+import type { ClusterContext } from "../cluster-context.ts";
+import type { JobFacts, Observation } from "../observation.ts";
+import type { JetJobFacts } from "./jet-job-facts.ts";
+import { jobById, unfinishedJobs } from "./job-status-queries.ts";
+
+/** Returns the JetJobs that may manage jobs in this cluster. The list is empty while they are unknown. */
+export function knownJetJobs({ cluster, jetJobs }: Observation): readonly JetJobFacts[] {
+  return cluster.spec.jobs.allowJetJobs && jetJobs?.known ? jetJobs.jobs : [];
+}
+
+export function areJetJobsUnknown({ cluster, jetJobs }: Observation): boolean {
+  return cluster.spec.jobs.allowJetJobs === true && jetJobs?.known === false;
+}
+
+export function areJetJobsLoading(observation: Observation): boolean {
+  const { jetJobs } = observation;
+  return areJetJobsUnknown(observation) && jetJobs?.known === false && jetJobs.loading;
+}
+
+/** Returns the JetJob that manages a job. The name proves nothing, because a user may have submitted a job under it. */
+export function managingJetJob(observation: Observation, id: string): JetJobFacts | undefined {
+  return knownJetJobs(observation).find(({ jobId, revisionJobIds }) => jobId === id || revisionJobIds.includes(id));
+}
+
+export function isSuspendedByJetJob(observation: Observation, id: string): boolean {
+  return managingJetJob(observation, id)?.suspend === true;
+}
+
+/**
+ * Whether only a JetJob may resume the job. Either its spec suspends the job, or it holds the cluster's lock and may be
+ * copying the job's last snapshot.
+ */
+export function isResumeLeftToJetJob(context: ClusterContext, id: string): boolean {
+  const lock = context.ledger?.jobLock;
+  return isSuspendedByJetJob(context, id) || (lock !== undefined && jobById(context, id)?.name === lock.name);
+}
+
+/**
+ * Whether the name belongs to the dry run of an SQL JetJob. The engine suspends that job with an error about a damaged
+ * snapshot, which is the expected result.
+ */
+export function isDryRun(observation: Observation, name: string | undefined): boolean {
+  if (areJetJobsLoading(observation)) return name?.endsWith(dryRunJobName("")) ?? false;
+  return knownJetJobs(observation).some((jetJob) => name === dryRunJobName(jetJob.name));
+}
+
+/** Returns the unfinished jobs that the status reports and whose loss matters. */
+export function jobsWithoutDryRuns(observation: Observation): JobFacts[] {
+  return unfinishedJobs(observation).filter(({ name }) => !isDryRun(observation, name));
+}
+
+/** Returns the jobs that the user would have to submit again after a change of the engine's minor version. */
+export function unmanagedJobs<Job extends { readonly id: string; readonly name?: string | undefined }>(
+  observation: Observation,
+  jobs: readonly Job[],
+): Job[] {
+  return jobs.filter(({ id, name }) => !managingJetJob(observation, id) && !isDryRun(observation, name));
+}
+
+/**
+ * Returns the JetJob that will resubmit an entry of the ledger's `toSubmit`. The entry has only a name, so a JetJob that
+ * has never had a job does not count.
+ */
+export function resubmittingJetJob(context: ClusterContext, name: string): JetJobFacts | undefined {
+  const recorded = context.ledger?.resubmittedBy ?? [];
+  return knownJetJobs(context).find(
+    (jetJob) => jetJob.name === name && (jetJob.jobId !== undefined || recorded.some(({ uid }) => uid === jetJob.uid)),
+  );
+}
+
+/** Returns the entries of the ledger's `toSubmit` that are the user's to submit or to give up. */
+export function jobsForUserToSubmit(context: ClusterContext): string[] {
+  const { toSubmit = [], resubmittedBy = [] } = context.ledger ?? {};
+  const isRecorded = (name: string) => areJetJobsUnknown(context) && resubmittedBy.some((each) => each.name === name);
+  return toSubmit.filter((name) => !resubmittingJetJob(context, name) && !isRecorded(name) && !isDryRun(context, name));
+}

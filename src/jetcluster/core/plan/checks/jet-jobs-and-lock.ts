@@ -1,0 +1,62 @@
+/** Gates on the cluster's JetJobs and on the lock that one of them may hold while it replaces its job. */
+
+import type { JobLock } from "../../ledger/ledger.ts";
+import { isLedgerIdle } from "../../ledger/ledger.ts";
+import type { ClusterContext } from "../../model/cluster-context.ts";
+import { describeUnresolvedLoss } from "../../model/jobs/cluster-for-jet-jobs.ts";
+import { areJetJobsLoading, areJetJobsUnknown, knownJetJobs } from "../../model/jobs/managed-jobs.ts";
+import type { Blocker } from "../step/step.ts";
+import { isHealthy } from "./cluster-health.ts";
+import { type Gate, noActionNeeded } from "./gates.ts";
+
+/** Holds back a decision that depends on the JetJobs for the moment that a new operator process needs to list them. */
+export const jetJobsLoaded: Gate = (context) => {
+  if (!areJetJobsLoading(context)) return undefined;
+  return {
+    check: "JetJobsUnknown",
+    observed: "the operator has not listed the JetJobs yet",
+    needed: "the JetJobs of this cluster",
+    remedy: noActionNeeded,
+  };
+};
+
+/** Reports a lock that cannot be released, because the operator cannot see whether its holder still needs it. */
+export const lockHolderKnown: Gate = (context) => {
+  const lock = context.ledger?.jobLock;
+  if (!lock || !areJetJobsUnknown(context) || areJetJobsLoading(context)) return undefined;
+  return {
+    check: "JetJobsUnknown",
+    observed: `JetJob ${lock.name} holds the cluster's lock, and the operator cannot list JetJobs`,
+    needed: "the JetJob's status, which shows whether it still needs the lock",
+    remedy:
+      "check the operator's log, install the JetJob CRD and let the operator list and watch JetJobs; or, to release the lock, set spec.jobs.allowJetJobs to false",
+  };
+};
+
+export function jobLockHeld(context: ClusterContext, { name }: JobLock): Blocker {
+  const loss = context.ledger && describeUnresolvedLoss(context.ledger);
+  const describe = `kubectl describe jetjob -n ${context.cluster.metadata.namespace} ${name}`;
+  return {
+    check: "JobLockHeld",
+    observed: `JetJob ${name} holds the cluster's lock while it replaces its job`,
+    needed: "the lock released",
+    remedy:
+      loss === undefined
+        ? `wait: the JetJob releases the lock when it has submitted the job; to see its progress: ${describe}`
+        : `see the condition StateLost: the JetJob waits because ${loss}`,
+  };
+}
+
+/**
+ * Returns the oldest request for the lock, if the cluster is in a state to grant it. A running backup or a change of
+ * the spec may still go first.
+ */
+export function nextLockRequest(context: ClusterContext): JobLock | undefined {
+  const { ledger } = context;
+  const [oldest] = knownJetJobs(context)
+    .flatMap(({ name, uid, lockRequest }) => (lockRequest ? [{ name, uid, ...lockRequest }] : []))
+    .sort((a, b) => Date.parse(a.since) - Date.parse(b.since) || (a.name < b.name ? -1 : 1));
+  if (!oldest || !ledger || ledger.jobLock || context.deleting) return undefined;
+  const isAvailable = isLedgerIdle(ledger) && !ledger.stopped && describeUnresolvedLoss(ledger) === undefined;
+  return isAvailable && isHealthy(context) ? { name: oldest.name, uid: oldest.uid, token: oldest.token } : undefined;
+}

@@ -1,0 +1,67 @@
+/**
+ * A JetJob suspends, copies, cancels and submits its job while it holds the cluster's lock, so that no operation and no
+ * backup sees the job half replaced. It asks for the lock in its status, and only this planner writes the lock.
+ */
+
+import { withJobLock, withoutJobLock } from "../../ledger/job-lock-transitions.ts";
+import type { LedgerContext } from "../../model/cluster-context.ts";
+import { jobsStrandedAtSize } from "../../model/jobs/job-status-queries.ts";
+import { areJetJobsUnknown, knownJetJobs } from "../../model/jobs/managed-jobs.ts";
+import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
+import { majorityOf } from "../../model/membership/majority-arithmetic.ts";
+import { observationTime } from "../../model/observation.ts";
+import { cannotReadJobs } from "../../model/spec/stop-or-restart-needed.ts";
+import { isHealthy } from "../checks/cluster-health.ts";
+import { jobLockHeld, lockHolderKnown, nextLockRequest } from "../checks/jet-jobs-and-lock.ts";
+import { planEffect } from "../step/build-effect-step.ts";
+import { type Step, waitFor } from "../step/step.ts";
+import { resumeNextWaitingJob } from "./resume-jobs-after-member-loss.ts";
+
+export function grantJobLock(context: LedgerContext): Step | undefined {
+  const lock = nextLockRequest(context);
+  const isBackupRunning = context.archive?.backups?.some(({ phase }) => phase === "Starting" || phase === "Ready");
+  // A finished backup is recorded only once the jobs are known, and can no longer be recorded after the grant.
+  if (!lock || isBackupRunning || !context.jobs?.known) return undefined;
+  const ledger = withJobLock(context.ledger, lock);
+  return planEffect(context, { kind: "WriteLedger", ledger }, `granting the lock to JetJob ${lock.name}`);
+}
+
+/** Releases the lock in any state of the cluster. It is kept while the JetJobs are unknown. */
+export function releaseJobLock(context: LedgerContext): Step | undefined {
+  const { jobLock } = context.ledger;
+  if (!jobLock || areJetJobsUnknown(context)) return undefined;
+  const holder = knownJetJobs(context).find(({ uid }) => uid === jobLock.uid);
+  if (holder?.lockRequest?.token === jobLock.token) return undefined;
+  const ledger = withoutJobLock(context.ledger, observationTime(context));
+  return planEffect(context, { kind: "WriteLedger", ledger }, `releasing the lock of JetJob ${jobLock.name}`);
+}
+
+/**
+ * Wraps a rule that begins operations. An operation waits while the lock is held, and otherwise goes before any request
+ * for the lock. An operation that is blocked until the user acts does not hold up the JetJobs.
+ */
+export function withJobLockRespected(rule: (context: LedgerContext) => Step | undefined) {
+  return (context: LedgerContext): Step | undefined => {
+    const step = rule(context);
+    if (step?.kind === "blocked") return grantJobLock(context) ?? step;
+    const { jobLock } = context.ledger;
+    if (!step || !jobLock || overridesLock(context, step)) return step;
+    return resumeNextWaitingJob(context) ?? waitFor(lockHolderKnown(context) ?? jobLockHeld(context, jobLock));
+  };
+}
+
+/**
+ * The holder makes progress only in a healthy cluster in which its job can run, so the lock must not hold back a change
+ * that may bring this about. The gates of each operation decide whether it is safe in an unhealthy cluster.
+ */
+function overridesLock(context: LedgerContext, step: Step): boolean {
+  if (context.deleting || hasLoss(context, "Total") || !isHealthy(context) || cannotReadJobs(context)) return true;
+  const addsMembers = step.kind === "effect" && step.effect.kind === "Scale" && step.effect.to > step.effect.from;
+  return addsMembers && jobsNeedMoreMembers(context);
+}
+
+function jobsNeedMoreMembers(context: LedgerContext): boolean {
+  const { replicas, ledger } = context;
+  const lacksMajority = ledger.jobs?.waiting.some(({ size }) => replicas < majorityOf(size)) ?? false;
+  return lacksMajority || jobsStrandedAtSize(context, replicas).length > 0;
+}
