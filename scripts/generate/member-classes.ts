@@ -17,6 +17,8 @@ export const memberClassesOutputs: readonly Output[] = [
   classesOutput("src/member/jetoperator", "src/jetcluster/core/desired/pod/member-classes.json"),
   // This class is part of an init container's command.
   classesOutput("src/member/download", "src/jetcluster/core/desired/pod/downloader-class.json"),
+  // Preparation pods get these classes from their JetJob's ConfigMap.
+  classesOutput("src/launcher", "src/jetjob/core/desired/launcher-classes.json"),
 ];
 
 function classesOutput(sources: string, file: string): Output {

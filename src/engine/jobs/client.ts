@@ -11,7 +11,7 @@ import {
   jobMetrics,
   mapGet,
   resumeJob,
-  suspendJob,
+  terminateJob,
   updateJobConfig,
 } from "../protocol/messages/cluster-and-jobs.ts";
 import { mapKeys, mapSize } from "../protocol/messages/maps.ts";
@@ -136,7 +136,7 @@ export interface EngineJobsOptions {
   readonly limits?: Partial<SessionLimits>;
 }
 
-const defaultLimits: SessionLimits = {
+export const defaultLimits: SessionLimits = {
   connectMillis: 3_000,
   totalMillis: 10_000,
   // The engine retains a thousand ended jobs and, from 5.0, reports each failure with its full stack trace. The job
@@ -168,7 +168,7 @@ export function createEngineJobs(options: EngineJobsOptions = {}): EngineJobs {
       ),
     suspend: (target, id, signal) =>
       ask(target, signal, async (session) => {
-        await session.request(suspendJob(parseJobId(id), isPlatform(session.peer.serverVersion)));
+        await session.request(terminateJob(parseJobId(id), "Suspend", isPlatform(session.peer.serverVersion)));
         return "Asked" as const;
       }),
     resume: (target, id, signal) =>
@@ -274,7 +274,7 @@ async function readJobDetails(session: ProtocolSession, id: bigint): Promise<Job
  * Reads the record directly from the engine's internal map. Using a proxy would create that proxy, which a PASSIVE
  * cluster forbids.
  */
-async function fetchExecutionRecord(session: ProtocolSession, id: bigint): Promise<ExecutionRecord | undefined> {
+export async function fetchExecutionRecord(session: ProtocolSession, id: bigint): Promise<ExecutionRecord | undefined> {
   const key = serializeLong(id);
   const data = await session.request(
     mapGet("__jet.executionRecords", key, partitionForKey(key, session.peer.partitionCount)),

@@ -10,6 +10,8 @@ const configFactory = -10_004;
 const classes = {
   config: 0,
   executionRecord: 11,
+  chunkKey: 23,
+  jobSummary: 29,
   snapshotStats: 30,
   snapshotSummary: 32,
   suspensionCause: 43,
@@ -196,8 +198,53 @@ export function recordToRestore(data: Buffer, maxQuorum = Number.POSITIVE_INFINI
  * state.
  */
 export function isSnapshotSummary(value: Buffer): boolean {
-  if (value.length < 17 || value.readInt32BE(4) !== -2 || value[8] !== 1) return false;
-  return value.readInt32BE(9) === jetFactory && value.readInt32BE(13) === classes.snapshotSummary;
+  return hasClass(value, classes.snapshotSummary);
+}
+
+function hasClass(data: Buffer, classId: number): boolean {
+  if (data.length < 17 || data.readInt32BE(4) !== -2 || data[8] !== 1) return false;
+  return data.readInt32BE(9) === jetFactory && data.readInt32BE(13) === classId;
+}
+
+/** @throws MalformedError */
+export function readSnapshotSummary(data: Buffer): { readonly snapshotId: number; readonly chunks: number } {
+  const reader = objectReader(data);
+  if (!reader.identified(jetFactory, classes.snapshotSummary)) throw new MalformedError("no snapshot summary");
+  return { snapshotId: Number(reader.long()), chunks: Number(reader.long()) };
+}
+
+/**
+ * Reads the key of a chunk of state in a snapshot map. Returns undefined for any other key.
+ * @throws MalformedError
+ */
+export function readChunkKey(key: Buffer): { readonly snapshotId: number; readonly vertex: string } | undefined {
+  if (!hasClass(key, classes.chunkKey)) return undefined;
+  const reader = objectReader(key);
+  reader.identified(jetFactory, classes.chunkKey);
+  reader.int(); // partition key
+  return { snapshotId: Number(reader.long()), vertex: reader.text() ?? "" };
+}
+
+/**
+ * Reads when each ended job ended, by job ID, from the job summaries of standalone Jet 4.x.
+ * @throws MalformedError
+ */
+export function readEndTimes(data: Buffer): Map<bigint, number> {
+  const reader = objectReader(data);
+  reader.int(); // type of the list
+  const endTimes = new Map<bigint, number>();
+  for (let left = reader.count(1); left > 0; left--) {
+    if (!reader.identified(jetFactory, classes.jobSummary)) throw new MalformedError("no job summary");
+    const id = reader.long();
+    reader.long(); // execution ID
+    reader.text(); // name
+    reader.javaEnum(); // status
+    reader.long(); // submission time
+    const endedAt = Number(reader.long());
+    reader.text(); // failure
+    if (endedAt > 0) endTimes.set(id, endedAt);
+  }
+  return endTimes;
 }
 
 function readStats(reader: DataReader): SnapshotStats | undefined {

@@ -12,11 +12,19 @@ import {
   membersEvent,
   membersListener,
   readMembers,
+  serializedJobSummaries,
 } from "../protocol/messages/cluster-and-jobs.ts";
 import { mapInBatches } from "../send-requests-in-batches.ts";
 import { isPlatform, isVersionAtLeast } from "../server-version.ts";
-import { parseSuspension, readJobConfig, readSuspensionCause, type Suspension } from "./job-config-and-record-codec.ts";
-import { formatJobId, type JobId } from "./job-id.ts";
+import {
+  parseSuspension,
+  readEndTimes,
+  readJobConfig,
+  readSuspensionCause,
+  type Suspension,
+} from "./job-config-and-record-codec.ts";
+import { formatJobId, type JobId, parseJobId } from "./job-id.ts";
+import { splitMarker } from "./sql-job-marker.ts";
 
 /**
  * Job statuses in the order of the engine's ordinals. COMPLETING means that the job is changing to another status,
@@ -54,7 +62,7 @@ export interface Job {
   readonly suspension: Suspension | undefined;
   /** The beginning of the engine's error message for a failed job. Available from 5.2. */
   readonly failure: string | undefined;
-  /** The CREATE JOB statement of an SQL job that has not ended. */
+  /** The CREATE JOB statement of an SQL job that has not ended, without the operator's marker. */
   readonly statement?: string;
   /** The marker of an SQL job that the operator submitted, also after the job has ended. See `SqlSubmission`. */
   readonly marker?: string;
@@ -104,12 +112,17 @@ async function listFromSummaries(session: ProtocolSession): Promise<Job[]> {
       userCancelled: summary.userCancelled,
       suspension: status === "SUSPENDED" ? await suspensionFromSummary(session, summary) : undefined,
       failure: status === "FAILED" && summary.failure ? excerpt(summary.failure) : undefined,
-      ...(summary.statement !== undefined &&
-        !summary.light &&
-        summary.completedAt === 0 && { statement: summary.statement }),
+      ...statementAndMarker(summary),
+      ...(summary.completedAt > 0 && { endedAt: summary.completedAt }),
     });
   }
   return jobs;
+}
+
+function statementAndMarker(summary: JobSummary): Pick<Job, "statement" | "marker"> {
+  if (summary.statement === undefined || summary.light) return {};
+  const { statement, marker } = splitMarker(summary.statement);
+  return { ...(summary.completedAt === 0 && { statement }), ...(marker !== undefined && { marker }) };
 }
 
 /** 5.2 does not include the suspension cause in the list, so it needs a separate request. */
@@ -130,7 +143,20 @@ async function fetchSuspension(session: ProtocolSession, id: bigint): Promise<Su
 async function listIndividually(session: ProtocolSession): Promise<Job[]> {
   const ids = await session.request(jobIds);
   const jobs = await mapInBatches(ids, (id) => ignoreExceptions([jobNotFound], () => fetchJob(session, id)));
-  return jobs.filter((job) => job !== undefined);
+  return withEndTimes(
+    session,
+    jobs.filter((job) => job !== undefined),
+  );
+}
+
+async function withEndTimes(session: ProtocolSession, jobs: Job[]): Promise<Job[]> {
+  const hasEnded = ({ status }: Job) => status === "FAILED" || status === "COMPLETED";
+  if (isPlatform(session.peer.serverVersion) || !jobs.some(hasEnded)) return jobs;
+  const endTimes = readEndTimes(await session.request(serializedJobSummaries));
+  return jobs.map((job) => {
+    const endedAt = hasEnded(job) ? endTimes.get(parseJobId(job.id)) : undefined;
+    return endedAt === undefined ? job : { ...job, endedAt };
+  });
 }
 
 async function fetchJob(session: ProtocolSession, id: bigint): Promise<Job> {

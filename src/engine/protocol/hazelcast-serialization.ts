@@ -6,7 +6,7 @@ import { gunzipSync } from "node:zlib";
 import { MalformedError } from "./errors.ts";
 
 /** A serialized object starts with a partition hash (0 for none) and a type ID, both big-endian. */
-const typeIds = { null: 0, identified: -2, long: -8, string: -11, java: -100 } as const;
+const typeIds = { null: 0, identified: -2, long: -8, string: -11, bytes: -12, java: -100 } as const;
 const headerBytes = 8;
 const gzip = Buffer.from([0x1f, 0x8b]);
 /** The size limit for a decompressed Java object. Only enums are decompressed, and they take a few hundred bytes. */
@@ -182,6 +182,17 @@ export function readLong(data: Buffer): bigint {
   const type = reader.int();
   if (type !== typeIds.long) throw new MalformedError(`expected a long, found type ${type}`);
   return reader.long();
+}
+
+/**
+ * Reads a Java `byte[]`.
+ * @throws MalformedError
+ */
+export function readByteArray(data: Buffer): Buffer {
+  const reader = objectReader(data);
+  const type = reader.int();
+  if (type !== typeIds.bytes) throw new MalformedError(`expected a byte array, found type ${type}`);
+  return reader.take(reader.int());
 }
 
 /**

@@ -143,6 +143,9 @@ export const jobIds: Message<bigint[]> = {
   },
 };
 
+/** Returns the serialized summaries of all jobs on standalone Jet 4.x. */
+export const serializedJobSummaries: Message<Buffer> = { type: 0xfe0b00, read: (_, fields) => bytesAt(fields, 0) };
+
 export function jobStatus(id: bigint): Message<number> {
   return { type: 0xfe0300, fixed: [longField(id)], read: (fixed) => intAt(fixed, offset.responseFixed) };
 }
@@ -162,14 +165,14 @@ export function jobSuspensionCause(id: bigint): Message<Buffer | undefined> {
   return { type: 0xfe0e00, fixed: [longField(id)], read: (_, fields) => optionalBytesAt(fields, 0) };
 }
 
-const suspendGracefully = 2;
+/** The engine's ordinals. Only `Suspend` takes a terminal snapshot. */
+const terminationModes = { Suspend: 2, SuspendForcefully: 3, Cancel: 5 } as const;
 
-/**
- * Requests that the job suspend after a terminal snapshot. The response does not indicate whether the suspension
- * completes.
- */
-export function suspendJob(id: bigint, platform: boolean): Message<undefined> {
-  const fixed = [longField(id), intField(suspendGracefully), ...(platform ? [uuidField(undefined)] : [])];
+export type Termination = keyof typeof terminationModes;
+
+/** Requests that the job stop. The response does not indicate whether it does. */
+export function terminateJob(id: bigint, mode: Termination, platform: boolean): Message<undefined> {
+  const fixed = [longField(id), intField(terminationModes[mode]), ...(platform ? [uuidField(undefined)] : [])];
   return { type: 0xfe0200, fixed, read: () => undefined };
 }
 

@@ -7,7 +7,16 @@ import { releaseMemory } from "../../free-buffer-memory.ts";
 import { MalformedError } from "../errors.ts";
 import { flag, headerBytes, offset, writeFrame } from "../frames.ts";
 import type { Incoming, Message } from "../message.ts";
-import { allBytesAt, bytesAt, intField, structListAt, textAt, uuidAt, uuidBytes } from "../message-field-codec.ts";
+import {
+  allBytesAt,
+  bytesAt,
+  intField,
+  longField,
+  structListAt,
+  textAt,
+  uuidAt,
+  uuidBytes,
+} from "../message-field-codec.ts";
 import { FramedEntries, type RawEntry } from "../serialized-entries.ts";
 
 /** A distributed object that the queried member knows, such as a map or a queue. */
@@ -51,6 +60,18 @@ export function mapSize(name: string): Message<number> {
 /** Returns all keys. Does not create a proxy. */
 export function mapKeys(name: string): Message<readonly Buffer[]> {
   return { type: 0x012200, fields: [Buffer.from(name)], read: (_, fields) => allBytesAt(fields, 0) };
+}
+
+/** Removes one entry and returns its serialized value, or undefined if there was none. Does not create a proxy. */
+export function mapRemove(name: string, key: Buffer, partition: number): Message<Buffer | undefined> {
+  const threadId = longField(1n);
+  return {
+    type: 0x010300,
+    partition,
+    fixed: [threadId],
+    fields: [Buffer.from(name), key],
+    read: (_, fields) => (fields[0] === null ? undefined : bytesAt(fields, 0)),
+  };
 }
 
 const evictionPolicyNone = 2;

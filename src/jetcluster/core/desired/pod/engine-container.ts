@@ -40,7 +40,7 @@ export function engineContainer(context: DesiredContext, parts: readonly PodPart
 }
 
 /** Returns the public image for the engine version, unless the spec names another image. */
-function engineImageReference({ cluster, engine, images }: DesiredContext): string {
+export function engineImageReference({ cluster, engine, images }: DesiredContext): string {
   const { repository, tag, digest } = cluster.spec.image ?? {};
   const publicImages = {
     platform: { OpenSource: images.platform, Enterprise: images.platformEnterprise },
@@ -149,7 +149,7 @@ function probes(context: DesiredContext): Record<"startupProbe" | "livenessProbe
 
 type Quantities = Readonly<Record<string, string | number>>;
 
-function resourceRequirements(given: {
+export function resourceRequirements(given: {
   requests?: Quantities | undefined;
   limits?: Quantities | undefined;
 }): V1ResourceRequirements {

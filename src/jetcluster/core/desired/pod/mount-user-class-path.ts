@@ -59,10 +59,17 @@ function fetchContainer(
   spec: JetClusterSpec,
 ): Partial<V1Container> | undefined {
   if (image) return { image: image.reference, command: ["cp", "-RLf", `${image.path}/.`, directory] };
-  if (url === undefined) return undefined;
+  return url === undefined ? undefined : downloadContainer({ url, sha256, file: `${directory}/${name}.jar` }, spec);
+}
+
+/** Returns the command and the proxy settings of a container that downloads a file. It needs the engine's image. */
+export function downloadContainer(
+  { url, sha256, file }: Readonly<Record<"url" | "sha256" | "file", string>>,
+  spec: JetClusterSpec,
+): Partial<V1Container> {
   const env = (spec.env ?? []).filter((variable) => /^(https?|no)_proxy$/i.test(variable.name)) as V1EnvVar[];
   return {
-    command: shellCommand(downloadScript, url, sha256.toLowerCase(), `${directory}/${name}.jar`),
+    command: shellCommand(downloadScript, url, sha256.toLowerCase(), file),
     ...(env.length > 0 && { env }),
   };
 }

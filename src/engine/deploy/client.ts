@@ -1,0 +1,71 @@
+/** Implements `JobDeployer` over the engine's client protocol. Each call opens one connection and retries nothing. */
+
+import { podAddressPolicy } from "../allowed-address-policy.ts";
+import {
+  defaultLimits,
+  type EngineJobsOptions,
+  exportedSnapshotsList,
+  type MemberTarget,
+  requester,
+} from "../jobs/client.ts";
+import { type JobId, parseJobId } from "../jobs/job-id.ts";
+import type { ProtocolSession } from "../protocol/authenticated-session.ts";
+import { EngineError } from "../protocol/errors.ts";
+import { type Termination, terminateJob } from "../protocol/messages/cluster-and-jobs.ts";
+import { mapRemove, mapService } from "../protocol/messages/maps.ts";
+import { destroyProxy } from "../protocol/messages/non-map-structures.ts";
+import { executeSql, submitJob } from "../protocol/messages/submit-jobs.ts";
+import { isPlatform } from "../server-version.ts";
+import { createJobStatement } from "./create-job-statement.ts";
+import type { JarSubmission, JobDeployer, SqlSubmission } from "./job-deployer.ts";
+import { discardEntries, readReport, requestEntry, takePreparedJob } from "./staged-entries.ts";
+import { copyReport, preparationReport } from "./staging-reports.ts";
+import { exportedSnapshotMapName, readStatefulVertices } from "./stateful-vertices.ts";
+
+/** Before it responds to a submission, a member loads the job's classes, or the SQL optimizer on its first use. */
+const submissionMillis = 60_000;
+
+export function createJobDeployer(options: EngineJobsOptions = {}): JobDeployer {
+  const ask = requester(options.addresses ?? podAddressPolicy(), { ...defaultLimits, ...options.limits });
+  const submissionLimits = { totalMillis: submissionMillis, ...options.limits };
+  const terminate = (mode: Termination) => (target: MemberTarget, id: JobId, signal: AbortSignal) =>
+    ask(target, signal, async (session) => {
+      await session.request(terminateJob(parseJobId(id), mode, isPlatform(session.peer.serverVersion)));
+      return "Asked" as const;
+    });
+  return {
+    preparation: (target, key, signal) => ask(target, signal, (session) => readReport(session, key, preparationReport)),
+    copy: (target, key, signal) => ask(target, signal, (session) => readReport(session, key, copyReport)),
+    discard: (target, key, signal) =>
+      ask(target, signal, async (session) => {
+        await discardEntries(session, key);
+        return "Done" as const;
+      }),
+    statefulVertices: (target, of, signal) => ask(target, signal, (session) => readStatefulVertices(session, of)),
+    submitJar: (target, job, signal) => ask(target, signal, (session) => submitJar(session, job), submissionLimits),
+    submitSql: (target, job, signal) => ask(target, signal, (session) => submitSql(session, job), submissionLimits),
+    suspendForcefully: terminate("SuspendForcefully"),
+    cancel: terminate("Cancel"),
+    deleteSnapshot: (target, name, signal) => ask(target, signal, (session) => deleteSnapshot(session, name)),
+  };
+}
+
+async function submitJar(session: ProtocolSession, submission: JarSubmission): Promise<"Done"> {
+  await session.request(submitJob(await takePreparedJob(session, submission)));
+  return "Done";
+}
+
+async function submitSql(session: ProtocolSession, submission: SqlSubmission): Promise<"Done"> {
+  if (!isPlatform(session.peer.serverVersion)) {
+    throw new EngineError("UnsupportedOperationException", "SQL jobs need Hazelcast 5");
+  }
+  await session.request(executeSql(createJobStatement(submission)));
+  return "Done";
+}
+
+/** Removes the list's entry last, so that an interrupted deletion leaves a name by which it can be repeated. */
+async function deleteSnapshot(session: ProtocolSession, name: string): Promise<"Done"> {
+  await session.request(destroyProxy({ service: mapService, name: exportedSnapshotMapName(name) }));
+  await requestEntry(session, mapRemove, exportedSnapshotsList, name);
+  return "Done";
+}

@@ -1,0 +1,115 @@
+/** Builds the command that runs the launcher in the engine's image. `Options.java` reads its arguments. */
+
+import { port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { at } from "../../../jetcluster/core/desired/config-tree.ts";
+import type { DesiredContext } from "../../../jetcluster/core/desired/desired-state-inputs.ts";
+import { ipFamilyJvmOptions } from "../../../jetcluster/core/desired/engine-config/ip-family-settings.ts";
+import { discoveryDnsName } from "../../../jetcluster/core/desired/engine-config/member-discovery-config.ts";
+import { terminationLog } from "../../../jetcluster/core/desired/pod/member-start-script.ts";
+import { partsDirectory } from "../../../jetcluster/core/desired/pod/pod-template-fragment.ts";
+import type { Program } from "../model/program.ts";
+import { type HelperContext, type PrepareTask, stagingKey } from "./helper-inputs.ts";
+import { withoutExpansion } from "./helper-pod.ts";
+
+export const jarDirectory = `${partsDirectory}/job`;
+export const jarFileName = "job.jar";
+
+/** The launcher's exit codes. After `clusterUnavailable`, another attempt with the same program may succeed. */
+export const launcherExitCode = { invalidProgram: 1, clusterUnavailable: 75 } as const;
+
+const maxMainSeconds = 120;
+const guaranteeName = { ExactlyOnce: "EXACTLY_ONCE", AtLeastOnce: "AT_LEAST_ONCE", None: "NONE" } as const;
+
+/**
+ * Sets `engine` to the class path that the image's start script gives a member. The installation is found through that
+ * script, because it is all that the operator requires of a custom image.
+ */
+const engineClassPath = {
+  platform: `
+script=$(type -P hz) || { echo "The engine image has no hz command on its PATH."; exit 1; }
+home="\${HZ_HOME:-\${script%/*}/..}"
+engine="$home/lib:$home/lib/*:$home/bin/user-lib:$home/bin/user-lib/*"`,
+  jet: `
+script=$(type -P jet-start) || { echo "The engine image has no jet-start command on its PATH."; exit 1; }
+home="\${JET_HOME:-\${script%/*}/..}"
+engine="$home/lib:$home/lib/*"
+for module in \${JET_MODULES//,/ }; do engine="$engine:$home/opt/hazelcast-jet-$module.jar"; done`,
+};
+
+/** `$0` is the class path that the pod's volumes provide. */
+const runJava = `
+exec "\${JAVA_HOME:+$JAVA_HOME/bin/}java" \\
+  -cp "$0:$engine\${CLASSPATH_DEFAULT:+:$CLASSPATH_DEFAULT}\${CLASSPATH:+:$CLASSPATH}" "$@"`;
+
+const javaOptions = [
+  // The JVM runs for a few seconds, so the optimizing compiler and a parallel collector would only slow it down.
+  "-XX:TieredStopAtLevel=1",
+  "-XX:+UseSerialGC",
+  "-XX:-UsePerfData",
+  "-XX:MaxRAMPercentage=70.0",
+  "-Dfile.encoding=UTF-8",
+  // Java 8 does not know the module options, which give the engine the access that its own scripts give it.
+  "-XX:+IgnoreUnrecognizedVMOptions",
+  "--add-opens=java.base/java.lang=ALL-UNNAMED",
+  "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+  "--add-opens=java.management/sun.management=ALL-UNNAMED",
+  "--add-opens=jdk.management/com.sun.management.internal=ALL-UNNAMED",
+];
+
+export function launcherCommand({ cluster }: HelperContext, classPath: readonly string[]): string[] {
+  const script = `${engineClassPath[cluster.engine.line]}${runJava}`.trim();
+  const options = [...javaOptions, ...ipFamilyJvmOptions(cluster)];
+  return ["bash", "-c", script, classPath.join(":"), ...options, "jetlauncher.Launcher"];
+}
+
+export function launcherArguments(context: HelperContext, { attempt, program }: PrepareTask): string[] {
+  const { job, cluster, clusterName } = context;
+  const { processingGuarantee, splitBrainProtection, snapshotIntervalSeconds } = program.config ?? {};
+  const variables = program.env ?? [];
+  const options: Options = {
+    "termination-log": terminationLog,
+    "members-of": discoveryDnsName(cluster),
+    port: port.member,
+    "cluster-name": clusterName,
+    ...serializationOptions(cluster),
+    name: job.metadata.name,
+    key: stagingKey(job, attempt),
+    guarantee: processingGuarantee && guaranteeName[processingGuarantee],
+    "split-brain-protection": splitBrainProtection,
+    "snapshot-interval-seconds": snapshotIntervalSeconds,
+    variable: variables.map(({ name }) => name),
+    secret: variables.filter(({ valueFrom }) => valueFrom?.secretKeyRef).map(({ name }) => name),
+    ...(program.jar && jarOptions(context, program.jar)),
+    mapping: program.sql?.mappings,
+    statement: program.sql?.statement,
+  };
+  return Object.entries(options).flatMap(([name, values]) =>
+    [values ?? []].flat().map((value) => withoutExpansion(`--${name}=${value}`)),
+  );
+}
+
+/** A list repeats the option, and undefined leaves it out. */
+type Options = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;
+
+function jarOptions({ job, cluster }: HelperContext, jar: NonNullable<Program["jar"]>): Options {
+  const { configMap, path } = jar;
+  return {
+    jar: `${jarDirectory}/${jarFileName}`,
+    "jar-source": configMap ? `key ${configMap.key} of ConfigMap ${configMap.name}` : (path ?? "spec.jar.url"),
+    sha256: jar.sha256?.toLowerCase(),
+    "main-class": jar.mainClass,
+    "main-seconds": Math.min(maxMainSeconds, job.spec.upgrade.progressDeadlineSeconds),
+    // Jet 4.5 always accepts uploads.
+    "resource-upload": cluster.engine.line === "jet" || cluster.cluster.spec.resourceUpload,
+    argument: jar.arguments,
+  };
+}
+
+/** These settings change the format of Java-serialized objects, so the launcher must share them with the members. */
+function serializationOptions({ cluster }: DesiredContext): Options {
+  const setting = (key: string) => {
+    const value = at(cluster.spec.config?.hazelcast, ["serialization", key]);
+    return [key, value === undefined ? undefined : /^(true|yes|on)$/i.test(String(value))];
+  };
+  return Object.fromEntries(["enable-compression", "enable-shared-object"].map(setting));
+}

@@ -1,0 +1,102 @@
+import type { V1Container, V1EnvVar, V1Job } from "@kubernetes/client-node";
+import { operatorNamePrefix } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { helperContainerName, jarContainerName } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import { engineImageReference, resourceRequirements } from "../../../jetcluster/core/desired/pod/engine-container.ts";
+import { defaultMemberId, passwdPart } from "../../../jetcluster/core/desired/pod/mount-etc-passwd.ts";
+import { classPathParts, downloadContainer } from "../../../jetcluster/core/desired/pod/mount-user-class-path.ts";
+import { type PodPart, partsDirectory } from "../../../jetcluster/core/desired/pod/pod-template-fragment.ts";
+import type { Program } from "../model/program.ts";
+import type { HelperContext, PrepareTask } from "./helper-inputs.ts";
+import { helperJob, withoutExpansion } from "./helper-pod.ts";
+import { jarDirectory, jarFileName, launcherArguments, launcherCommand } from "./launcher-command.ts";
+import { launcherVolumeSource } from "./launcher-config-map.ts";
+
+/** The limit leaves room for a large jar, which the engine's client holds in memory while it uploads it. */
+const defaultResources = { requests: { cpu: "100m", memory: "256Mi" }, limits: { memory: "1Gi" } };
+
+/** The members' variables that add to their class path. */
+const classPathVariables = ["CLASSPATH", "JET_MODULES"];
+
+/**
+ * Builds the Job that runs the launcher. It uses the engine's image and the members' class path, so that the program
+ * sees the classes that its job will see.
+ */
+export function prepareJob(context: HelperContext, task: PrepareTask): V1Job {
+  const { job, cluster } = context;
+  const { resources = defaultResources, imagePullSecrets = [] } = job.spec.pod ?? {};
+  const engineImage = {
+    image: engineImageReference(cluster),
+    imagePullPolicy: cluster.cluster.spec.image?.pullPolicy ?? "IfNotPresent",
+  };
+  const parts = [
+    launcherPart(context),
+    task.program.jar && jarPart(context, task.program.jar),
+    ...classPathParts(cluster),
+    passwdPart(cluster),
+  ].filter((part) => part !== undefined);
+  const classPath = parts.flatMap((part) => part.classPath ?? []);
+  return helperJob(context, task.task, task.attempt, {
+    container: {
+      name: helperContainerName,
+      ...engineImage,
+      command: launcherCommand(context, classPath),
+      args: launcherArguments(context, task),
+      env: environment(context, task.program),
+      resources: resourceRequirements(resources),
+      volumeMounts: parts.flatMap((part) => part.mounts ?? []),
+    },
+    initContainers: parts
+      .flatMap((part) => part.initContainers ?? [])
+      .map((container) => (container.image === undefined ? { ...container, ...engineImage } : container)),
+    volumes: parts.flatMap((part) => part.volumes ?? []),
+    annotations: Object.assign({}, ...parts.map((part) => part.annotations)),
+    imagePullSecrets,
+    userId: defaultMemberId,
+  });
+}
+
+function launcherPart(context: HelperContext): PodPart {
+  const [name, mountPath] = [`${operatorNamePrefix}launcher`, `${partsDirectory}/launcher`];
+  return {
+    volumes: [{ name, ...launcherVolumeSource(context) }],
+    mounts: [{ name, mountPath, readOnly: true }],
+    classPath: [mountPath],
+  };
+}
+
+function jarPart({ cluster }: HelperContext, jar: NonNullable<Program["jar"]>): PodPart {
+  const mount = { name: `${operatorNamePrefix}job`, mountPath: jarDirectory };
+  const mounts = [{ ...mount, readOnly: true }];
+  if (jar.configMap) {
+    // The volume is optional, so that the launcher reports a missing jar. Otherwise the pod would stay pending.
+    const configMap = {
+      name: jar.configMap.name,
+      items: [{ key: jar.configMap.key, path: jarFileName }],
+      optional: true,
+    };
+    return { volumes: [{ name: mount.name, configMap }], mounts };
+  }
+  const { image, path = "", url = "", sha256 = "" } = jar;
+  const file = `${jarDirectory}/${jarFileName}`;
+  const fetch: Partial<V1Container> =
+    image === undefined
+      ? downloadContainer({ url, sha256, file }, cluster.cluster.spec)
+      : { image, command: ["cp", "-L", path, file] };
+  return {
+    volumes: [{ name: mount.name, emptyDir: {} }],
+    mounts,
+    initContainers: [{ name: jarContainerName, volumeMounts: [mount], ...fetch }],
+  };
+}
+
+function environment({ cluster }: HelperContext, { env = [] }: Program): V1EnvVar[] {
+  const isInherited = ({ name }: { name: string }) =>
+    classPathVariables.includes(name) && !env.some((variable) => variable.name === name);
+  return [
+    // The cast is safe, because the API server has validated the value, and absent and undefined are the same in JSON.
+    ...((cluster.cluster.spec.env ?? []) as V1EnvVar[]).filter(isInherited),
+    ...env.map((variable) =>
+      variable.value === undefined ? variable : { name: variable.name, value: withoutExpansion(variable.value) },
+    ),
+  ];
+}
