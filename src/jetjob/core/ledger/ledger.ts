@@ -1,0 +1,186 @@
+/**
+ * The ledger of a JetJob holds what the operator must remember about it. It is stored in a ConfigMap that the JetJob
+ * owns, and it is written before the step that it describes. All times are in ISO 8601.
+ */
+
+import * as z from "zod";
+import { isPlainObject } from "../../../jetcluster/core/desired/hash.ts";
+import type { Program } from "../model/program.ts";
+
+export const jobLedgerVersion = 1;
+
+/** The key of the ConfigMap that holds the ledger as JSON. */
+export const ledgerKey = "ledger";
+
+const revisionSchema = z.object({
+  number: z.int().min(0),
+  /** The hash of the program, and its key in `programs`. It is `unknownProgram` for an adopted job. */
+  hash: z.string(),
+  /** The following fields are known once the revision has been prepared. */
+  jarSha256: z.string().optional(),
+  /** The jar's image with its digest, so that a rollback does not depend on the tag. */
+  pinnedImage: z.string().optional(),
+  vertices: z.array(z.string()).optional(),
+  takesSnapshots: z.boolean().optional(),
+});
+
+export const unknownProgram = "unknown";
+
+/** A submission that was sent, or was about to be sent. */
+const submissionSchema = z.object({
+  /** The staging key of its preparation. An SQL job is recognized by it. */
+  marker: z.string(),
+  jobId: z.string().optional(),
+  revision: revisionSchema,
+  snapshot: z.string().optional(),
+  clusterId: z.string(),
+  at: z.string(),
+  /** Set once the job has been missing from the engine's list for so long that another submission may follow. */
+  abandoned: z.literal(true).optional(),
+});
+
+/** The job in the engine that belongs to the JetJob. It holds the state. */
+const ownedJobSchema = z.object({
+  id: z.string(),
+  revision: revisionSchema,
+  /** The exported snapshot that holds the job's state until it has a snapshot of its own. */
+  startedFrom: z.string().optional(),
+  /** The engine's cluster ID when the job was submitted. */
+  clusterId: z.string().optional(),
+  /** Set once the job has taken a snapshot or, without a processing guarantee, has run for a minute. */
+  verified: z.literal(true).optional(),
+  /** It is recorded because the engine forgets a completed job, which would then look lost. */
+  completed: z.literal(true).optional(),
+  restarts: z.int().min(0).optional(),
+  failure: z
+    .object({
+      at: z.string(),
+      /** The number of failures in a row, which determines the delay before the job is resumed. */
+      count: z.int().min(1),
+      /** The timestamp of the execution record when the resume was requested. A later one means a new failure. */
+      resumedAt: z.number().optional(),
+    })
+    .optional(),
+});
+
+/** Where a revision takes its state from. `Current` is the state of the previous job. */
+const startSchema = z.discriminatedUnion("kind", [
+  z.object({ kind: z.literal("Current") }),
+  z.object({ kind: z.literal("Empty") }),
+  z.object({ kind: z.literal("Snapshot"), name: z.string() }),
+]);
+
+const rolloutSchema = z.object({
+  kind: z.enum(["Deploy", "Upgrade", "Rollback", "Resubmit"]),
+  revision: revisionSchema,
+  step: z.enum(["Preparing", "Copying", "Canceling", "Submitting", "Verifying"]),
+  startedAt: z.string(),
+  stepStartedAt: z.string(),
+  start: startSchema,
+  /** The hash of the `spec.startFrom` that this rollout applies. */
+  startFrom: z.string().optional(),
+  /** The attempts of the helpers. Each is the epoch of the write that began it, so none is used twice. */
+  preparation: z.int(),
+  copy: z.int().optional(),
+  /** The request for the cluster's lock. */
+  lock: z.object({ token: z.string(), since: z.string() }).optional(),
+  /** The vertices that had state in a copy. A window has state only while it is open, so a later check may miss it. */
+  statefulVertices: z.array(z.string()).optional(),
+  /** The old job's state: the exported snapshot that holds it, and the ID of the job's own snapshot that was copied. */
+  copied: z.object({ snapshot: z.string().optional(), snapshotId: z.number().optional() }).optional(),
+  /** Where the stable revision starts if this one is rolled back. Absent if a rollback is not possible. */
+  fallback: startSchema.optional(),
+  /** The last failed attempt. It stays until an attempt gets past the step that failed. */
+  failure: z
+    .object({
+      reason: z.enum(["PreparationFailed", "CopyFailed", "SubmissionFailed"]),
+      message: z.string(),
+      at: z.string(),
+      count: z.int().min(1),
+      /** An edit of the spec ends the back-off. */
+      generation: z.int().optional(),
+      /** The preparation that was current at the failure. */
+      preparation: z.int(),
+    })
+    .optional(),
+});
+
+const historyEntrySchema = z.object({
+  id: z.string(),
+  revision: revisionSchema.omit({ vertices: true }),
+  source: z.string().optional(),
+  startedFrom: z.string().optional(),
+  submittedAt: z.string(),
+});
+
+const ledgerSchema = z.object({
+  v: z.literal(jobLedgerVersion),
+  /** Incremented with each write. */
+  epoch: z.int().min(1),
+  lastRevision: z.int().min(0),
+  /** The programs that the other fields refer to, by hash. */
+  programs: z.record(z.string(), z.custom<Program>(isPlainObject)),
+  job: ownedJobSchema.optional(),
+  /**
+   * Set instead of `job` between two jobs. It names the exported snapshot that holds the state, if there is any state,
+   * and the revision that wrote it.
+   */
+  saved: z.object({ snapshot: z.string().optional(), revision: revisionSchema.optional() }).optional(),
+  /** The last verified revision, to which a failed one is rolled back. */
+  stable: revisionSchema.optional(),
+  rollout: rolloutSchema.optional(),
+  /** The submissions whose job has not been seen yet, oldest first. */
+  sent: z.array(submissionSchema).optional(),
+  /** The revision that was rolled back. It does not run again while the spec has this `request` hash. */
+  rejected: z
+    .object({ request: z.string(), revision: z.int(), message: z.string(), startFrom: z.string().optional() })
+    .optional(),
+  /** The hashes of the last values of `spec.startFrom` that were applied. */
+  usedStartFrom: z.array(z.string()).optional(),
+  /** The exported snapshots that belong to the JetJob, oldest first. A discarded one may be incomplete. */
+  copies: z.array(z.object({ name: z.string(), at: z.string(), discarded: z.literal(true).optional() })).optional(),
+  /** The last submitted jobs, newest first. A restored backup can bring one of them back. */
+  history: z.array(historyEntrySchema).optional(),
+  lastError: z.object({ at: z.string(), revision: z.int(), message: z.string() }).optional(),
+});
+
+export type JobLedger = z.output<typeof ledgerSchema>;
+export type Revision = z.output<typeof revisionSchema>;
+export type Submission = z.output<typeof submissionSchema>;
+export type OwnedJob = z.output<typeof ownedJobSchema>;
+export type Rollout = z.output<typeof rolloutSchema>;
+export type RolloutFailure = NonNullable<Rollout["failure"]>;
+export type Start = z.output<typeof startSchema>;
+
+export type JobLedgerReading =
+  | { readonly kind: "ledger"; readonly ledger: JobLedger }
+  /** The ledger does not exist or is damaged. */
+  | { readonly kind: "absent" }
+  /** The ledger was written by a newer operator, so no decision may be based on it. */
+  | { readonly kind: "tooNew"; readonly version: number }
+  /** The ConfigMap of that name belongs to another owner, such as an earlier JetJob. */
+  | { readonly kind: "foreign" };
+
+const anyLedgerSchema = z.object({ v: z.int() });
+
+export function readJobLedger(text: string | undefined): JobLedgerReading {
+  let json: unknown;
+  try {
+    json = JSON.parse(text ?? "");
+  } catch {
+    return { kind: "absent" };
+  }
+  const version = anyLedgerSchema.safeParse(json).data?.v;
+  if (version !== undefined && version > jobLedgerVersion) return { kind: "tooNew", version };
+  const { data } = ledgerSchema.safeParse(json);
+  return data ? { kind: "ledger", ledger: data } : { kind: "absent" };
+}
+
+/** Returns the ledger to write next. It drops the programs that nothing refers to, because a ConfigMap is small. */
+export function nextLedger(ledger: JobLedger, change: Partial<JobLedger>): JobLedger {
+  const next = { ...ledger, ...change, epoch: ledger.epoch + 1 };
+  const { job, saved, stable, rollout, sent = [] } = next;
+  const revisions = [job?.revision, saved?.revision, stable, rollout?.revision, ...sent.map((one) => one.revision)];
+  const used = new Set(revisions.map((revision) => revision?.hash));
+  return { ...next, programs: Object.fromEntries(Object.entries(next.programs).filter(([hash]) => used.has(hash))) };
+}

@@ -1,0 +1,36 @@
+import type { JetJob } from "../../../api/jetjob/jet-job.ts";
+import { contentHash } from "../../../jetcluster/core/desired/hash.ts";
+import type { Millis } from "../../../jetcluster/core/model/millis.ts";
+import { programHash, programOf } from "../model/program.ts";
+import { type JobLedger, jobLedgerVersion, unknownProgram } from "./ledger.ts";
+
+/**
+ * Returns the first ledger of a JetJob. If an earlier one was deleted or damaged, it is rebuilt from the status, so that
+ * the job is still recognized and a lost job is not taken for a new one. A rollout in progress is not recovered.
+ */
+export function recoverLedger({ spec, status = {} }: JetJob, now: Millis): JobLedger {
+  const { jobId: id, revision: number = 0, revisions = [], snapshotCopies = [], rollout } = status;
+  // The attempts of the lost ledger must not be used again, and its epoch was far below the time in seconds.
+  const epoch = id === undefined && !rollout ? 1 : Math.floor(now / 1_000);
+  const lastRevision = Math.max(number, rollout?.revision ?? 0, ...revisions.map(({ revision }) => revision));
+  const empty: JobLedger = { v: jobLedgerVersion, epoch, lastRevision, programs: {} };
+  if (id === undefined) return empty;
+  const program = programOf(spec);
+  const revision = { number, hash: status.programHash ?? unknownProgram };
+  const startedFrom = revisions.find(({ jobId }) => jobId === id)?.startedFrom;
+  return {
+    ...empty,
+    programs: revision.hash === programHash(program) ? { [revision.hash]: program } : {},
+    job: { id, revision, startedFrom, ...(status.phase === "Completed" && { completed: true }) },
+    // Applying `startFrom` a second time would discard state, whereas a new token is easy to set.
+    usedStartFrom: spec.startFrom && [contentHash(spec.startFrom)],
+    copies: snapshotCopies.map((name) => ({ name, at: new Date(now).toISOString() })),
+    history: revisions.map((entry) => ({
+      id: entry.jobId,
+      revision: entry.jobId === id ? revision : { number: entry.revision, hash: unknownProgram },
+      source: entry.source,
+      startedFrom: entry.startedFrom,
+      submittedAt: entry.submittedAt,
+    })),
+  };
+}

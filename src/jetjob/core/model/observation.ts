@@ -1,0 +1,117 @@
+import type { JetJob } from "../../../api/jetjob/jet-job.ts";
+import type { HelperTask } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import type { ClusterForJobs } from "../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
+import type { Millis } from "../../../jetcluster/core/model/millis.ts";
+import type { JobLedgerReading } from "../ledger/ledger.ts";
+
+/** Everything that one reconcile of a JetJob observed. It is plain data, and decisions may depend on nothing else. */
+export interface JobObservation {
+  readonly now: Millis;
+  readonly jetJob: JetJob;
+  readonly ledger: JobLedgerReading;
+  /** Undefined if the JetCluster does not exist. */
+  readonly cluster: ClusterFacts | undefined;
+  readonly engine: EngineFacts;
+  /** The helper Jobs. They are read before `engine`, so the report of a helper that has succeeded is never missed. */
+  readonly helpers: readonly HelperFacts[];
+  /** The engine's rejection of the last submission, if this process sent it. */
+  readonly refusal: { readonly marker: string; readonly message: string } | undefined;
+  /** The writes and engine commands that were rejected on their last attempt. */
+  readonly rejectedRequests: readonly { readonly object: string; readonly message: string }[];
+}
+
+export interface ClusterFacts extends ClusterForJobs {
+  readonly allowsJetJobs: boolean;
+  /** How long the member list must be unchanged before a job is resumed. */
+  readonly settleMillis: Millis;
+  /** Whether the operator knows its own image, which the pod that copies a snapshot runs. */
+  readonly hasOperatorImage: boolean;
+  /** The number of the cluster's JetJobs that are older than this one. */
+  readonly olderJetJobs: number;
+  /** The IDs of the jobs with large state whose snapshots are not known to be complete. */
+  readonly doubtfulSnapshots: Readonly<Record<string, "Incomplete" | "Unchecked">>;
+}
+
+export type EngineFacts = { readonly known: false; readonly reason: string } | KnownEngine;
+
+/** What a member on the majority side reported. */
+export interface KnownEngine {
+  readonly known: true;
+  readonly clusterId: string;
+  /**
+   * Why the operator must not act on these facts: a member is missing, the cluster is not safe, or the job list is
+   * unconfirmed. A job that is listed is still real, but the absence of a job proves nothing.
+   */
+  readonly problem: string | undefined;
+  /** Since when this process has seen the same members without interruption. */
+  readonly stableSince: Millis;
+  /** The jobs that have the JetJob's name, including ended ones. At most one of them has not ended. */
+  readonly jobs: readonly EngineJob[];
+  /** The names of the exported snapshots. Undefined if they were not needed. They are always read before an effect. */
+  readonly snapshots: readonly string[] | undefined;
+  /** The reports of the rollout's current helpers. */
+  readonly preparation: Preparation | undefined;
+  readonly copy: CopyProgress | undefined;
+  /** The vertices with state in the snapshot that `snapshotToCheck` names. */
+  readonly statefulVertices: readonly string[];
+}
+
+export interface EngineJob {
+  readonly id: string;
+  /** RUNNING, SUSPENDED, COMPLETED, FAILED, or one of the engine's transitional statuses. */
+  readonly status: string;
+  readonly marker: string | undefined;
+  readonly submittedAt: Millis;
+  readonly endedAt: Millis | undefined;
+  readonly wasCanceled: boolean;
+  /** The error with which the job ended, or after which the engine suspended it. */
+  readonly error: string | undefined;
+  /** Undefined for a job that has ended. */
+  readonly details: JobDetails | undefined;
+}
+
+export interface JobDetails {
+  readonly takesSnapshots: boolean;
+  readonly snapshotIntervalMillis: Millis;
+  /** The job's last complete snapshot. It is read after the status, so for a SUSPENDED job it is the final one. */
+  readonly snapshot: JobSnapshot | undefined;
+  /** When the execution record last changed, by the master's clock. */
+  readonly recordedAt: Millis;
+}
+
+export interface JobSnapshot {
+  readonly id: number;
+  readonly dataMapIndex: number;
+  readonly stats: { readonly startedAt: Millis; readonly endedAt: Millis; readonly bytes: number } | undefined;
+}
+
+export interface Preparation {
+  readonly jobId?: string | undefined;
+  readonly vertices: readonly string[];
+  readonly guarantee: "NONE" | "AT_LEAST_ONCE" | "EXACTLY_ONCE";
+  readonly snapshotIntervalMillis: Millis;
+  readonly jarSha256?: string | undefined;
+  readonly sqlState?: readonly ("KeyedWindow" | "UnkeyedWindow" | "Join")[] | undefined;
+}
+
+export type CopyProgress = { readonly kind: "Connected" } | { readonly kind: "Copied"; readonly snapshotId: number };
+
+/** A Kubernetes Job that prepares a revision or copies a snapshot. */
+export interface HelperFacts {
+  readonly name: string;
+  readonly uid: string;
+  readonly task: HelperTask;
+  /** Undefined if the helper belongs to an earlier JetJob of the same name. */
+  readonly attempt: number | undefined;
+  readonly deleting: boolean;
+  readonly createdAt: Millis;
+  readonly succeeded: boolean;
+  /** Why the helper has failed or cannot start. */
+  readonly failure: string | undefined;
+  /** The jar's image with the digest that the node pulled. */
+  readonly pinnedImage: string | undefined;
+}
+
+export function hasEnded({ status }: Pick<EngineJob, "status">): boolean {
+  return status === "COMPLETED" || status === "FAILED";
+}

@@ -1,0 +1,59 @@
+/** Compares what the spec asks for with what the ledger records. */
+
+import { annotation } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { JetJob } from "../../../api/jetjob/jet-job.ts";
+import { contentHash } from "../../../jetcluster/core/desired/hash.ts";
+import type { JobLedger, Start } from "../ledger/ledger.ts";
+import { type Program, programHash, programOf } from "./program.ts";
+
+export interface RequestedRevision {
+  readonly program: Program;
+  readonly hash: string;
+  readonly start: Start;
+  /** The hash of `spec.startFrom`, unless it has been applied. */
+  readonly startFrom: string | undefined;
+  /** The hash of everything that decides whether the revision can run. A change of it ends a rejection. */
+  readonly request: string;
+  /** Whether this request was rolled back. */
+  readonly isRejected: boolean;
+  /** Whether the spec asks for something other than the revision that runs or ran last. */
+  readonly differs: boolean;
+}
+
+export function requestedRevision({ spec, metadata }: JetJob, ledger: JobLedger): RequestedRevision {
+  const program = programOf(spec);
+  const hash = programHash(program);
+  const given = spec.startFrom && contentHash(spec.startFrom);
+  const startFrom = given !== undefined && !ledger.usedStartFrom?.includes(given) ? given : undefined;
+  const request = contentHash([hash, startFrom, spec.upgrade, metadata.annotations?.[annotation.accept]]);
+  const isSameProgram = hash === (ledger.job ?? ledger.saved)?.revision?.hash;
+  const keepsState = isSameProgram || spec.upgrade.mode === "KeepState";
+  const snapshot = startFrom === undefined ? undefined : spec.startFrom?.snapshot;
+  const withoutSnapshot: Start = startFrom === undefined && keepsState ? { kind: "Current" } : { kind: "Empty" };
+  return {
+    program,
+    hash,
+    start: snapshot === undefined ? withoutSnapshot : { kind: "Snapshot", name: snapshot },
+    startFrom,
+    request,
+    isRejected: ledger.rejected?.request === request,
+    differs: !isSameProgram || startFrom !== undefined,
+  };
+}
+
+/** Returns the value of the accept annotation that confirms a risk. It is valid for one revision or job only. */
+export function acceptanceValue(action: "keep-sql-state" | "lose-snapshot-entries", scope: number | string): string {
+  return `${action}:${scope}`;
+}
+
+/** The annotation may list several values, separated by commas. */
+export function isAccepted({ metadata }: JetJob, value: string): boolean {
+  return (metadata.annotations?.[annotation.accept] ?? "").split(",").some((given) => given.trim() === value);
+}
+
+/** Returns the annotation that adds an acceptance to the others that are valid for the same scope. */
+export function withAcceptance({ metadata }: JetJob, value: string): string {
+  const scope = value.slice(value.indexOf(":"));
+  const given = (metadata.annotations?.[annotation.accept] ?? "").split(",").map((one) => one.trim());
+  return [...given.filter((one) => one.endsWith(scope) && /^[-\w:]+$/.test(one)), value].join(",");
+}

@@ -1,0 +1,70 @@
+/** The gates on the JetJob's cluster. Nothing is submitted, resumed, copied or canceled while one of them fails. */
+
+import { statusLimit } from "../../../../api/common/validation-limits.ts";
+import { patchCommand } from "../../../../jetcluster/core/messages/kubectl-commands.ts";
+import type { ClusterUnavailable } from "../../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
+import type { JobObservation } from "../../model/observation.ts";
+import type { JobBlockReason } from "../step/block-reasons.ts";
+import { explainClusterCommand } from "../step/kubectl-commands.ts";
+import type { JobBlocker } from "../step/step.ts";
+
+type Observed = Pick<JobObservation, "jetJob" | "cluster" | "engine">;
+
+export function clusterAcceptsJobs({ jetJob, cluster }: Observed): JobBlocker | undefined {
+  const { namespace } = jetJob.metadata;
+  const name = jetJob.spec.cluster;
+  if (!cluster || cluster.unavailable?.kind === "Deleting") {
+    return {
+      check: "ClusterNotFound",
+      observed: `spec.cluster is "${name}", but that JetCluster ${cluster ? "is being deleted" : `does not exist in the namespace ${namespace}`}`,
+      needed: "a JetCluster of that name in the JetJob's namespace",
+      remedy: "create the JetCluster, or create the JetJob again with the name of an existing one",
+      command: `kubectl get jetclusters -n ${namespace}`,
+    };
+  }
+  if (cluster.allowsJetJobs) return undefined;
+  return {
+    check: "JetJobsNotAllowed",
+    observed: `the JetCluster ${name} does not allow JetJobs`,
+    needed: "spec.jobs.allowJetJobs: true in the JetCluster",
+    remedy: "set it, if everyone who can write a JetJob in this namespace may run code in the members",
+    command: patchCommand({ namespace, name }, { jobs: { allowJetJobs: true } }),
+  };
+}
+
+const unavailableReasons: Record<ClusterUnavailable["kind"], readonly [JobBlockReason, remedy: string]> = {
+  Busy: ["ClusterBusy", "wait until the cluster's operation has finished"],
+  Deleting: ["ClusterUnavailable", "wait"],
+  Forming: ["ClusterUnavailable", "wait until the cluster has formed"],
+  Paused: ["ClusterUnavailable", "remove the annotation from the JetCluster"],
+  StateLost: ["ClusterStateLost", "restore the cluster from a backup, or acknowledge the loss on the JetCluster"],
+  Stopped: ["ClusterStopped", "start the cluster"],
+};
+
+/** Requires an idle cluster whose members are all in one safe view, and a confirmed list of its jobs. */
+export function clusterAvailable({ jetJob, cluster, engine }: Observed): JobBlocker | undefined {
+  const command = explainClusterCommand(jetJob);
+  const needed = `an idle cluster ${jetJob.spec.cluster} with all its members connected`;
+  if (cluster?.unavailable) {
+    const [check, remedy] = unavailableReasons[cluster.unavailable.kind];
+    const isStoppedDuringDeletion = check === "ClusterStopped" && jetJob.metadata.deletionTimestamp !== undefined;
+    const alternative = isStoppedDuringDeletion
+      ? ", because its archive would bring the job back, or set spec.deletionPolicy to Orphan"
+      : "";
+    return { check, observed: cluster.unavailable.detail, needed, remedy: remedy + alternative, command };
+  }
+  const observed = engine.known ? engine.problem : engine.reason;
+  if (observed === undefined) return undefined;
+  return { check: "ClusterUnavailable", observed, needed, remedy: "wait, or find out what the cluster needs", command };
+}
+
+/** Applies only to a JetJob that has never been deployed, so that no running job becomes unmanaged. */
+export function clusterHasRoom({ jetJob, cluster }: Observed): JobBlocker | undefined {
+  if ((cluster?.olderJetJobs ?? 0) < statusLimit.jobs) return undefined;
+  return {
+    check: "TooManyJetJobs",
+    observed: `the cluster ${jetJob.spec.cluster} already has ${cluster?.olderJetJobs} JetJobs`,
+    needed: `at most ${statusLimit.jobs} JetJobs for each cluster`,
+    remedy: "delete JetJobs that are no longer needed, or use another cluster",
+  };
+}

@@ -1,0 +1,43 @@
+import type { JobContext } from "../../model/job-context.ts";
+import type { EngineJob } from "../../model/observation.ts";
+import { acceptanceValue, isAccepted } from "../../model/requested-revision.ts";
+import { offerAcceptance, patchJobCommand } from "../step/kubectl-commands.ts";
+import type { JobBlocker } from "../step/step.ts";
+
+/**
+ * The engine can silently lose entries of a large snapshot (decision 0013). A running job still has them in memory, so
+ * suspending it would turn that into a loss of state.
+ */
+export function snapshotsComplete({ jetJob, cluster, ledger }: JobContext, job: EngineJob): JobBlocker | undefined {
+  const doubt = job.status === "RUNNING" ? cluster.doubtfulSnapshots[job.id] : undefined;
+  const value = acceptanceValue("lose-snapshot-entries", ledger.lastRevision);
+  if (doubt === undefined || isAccepted(jetJob, value)) return undefined;
+  const common = { needed: "complete snapshots before the job is suspended", ...offerAcceptance(jetJob, value) };
+  if (doubt === "Incomplete") {
+    return {
+      check: "SnapshotIncomplete",
+      observed: "Hazelcast is losing entries of the job's snapshots, because the state is too large for the members",
+      remedy: "add members, or accept losing the missing entries",
+      ...common,
+    };
+  }
+  return {
+    check: "SnapshotUnchecked",
+    observed: "the job's state is large, and its snapshots have not been checked for lost entries yet",
+    remedy: "wait for a few snapshots, or accept that entries may be lost",
+    ...common,
+  };
+}
+
+/** The engine reports a damaged snapshot when it starts a job from it, with one of these phrases. */
+export function snapshotUndamaged({ jetJob, ledger }: JobContext, { error }: EngineJob): JobBlocker | undefined {
+  if (error === undefined || !/State for job|is corrupted|is damaged/.test(error)) return undefined;
+  return {
+    check: "SnapshotDamaged",
+    observed: `the job cannot start from its snapshot: ${error}`,
+    needed: "an undamaged snapshot",
+    remedy:
+      "restore the cluster from a backup, or set spec.startFrom to one of status.snapshotCopies; the command starts the job without state",
+    command: patchJobCommand(jetJob, { startFrom: { snapshot: null, empty: true, token: String(ledger.epoch) } }),
+  };
+}

@@ -1,0 +1,137 @@
+/**
+ * Checks that a new revision would take over all state. The engine matches state to vertices by name alone, and it runs
+ * a job even if some state has no vertex or goes to the wrong one.
+ */
+
+import type { Revision } from "../../ledger/ledger.ts";
+import { type RolloutContext, snapshotToCheck } from "../../model/job-context.ts";
+import type { Preparation } from "../../model/observation.ts";
+import { acceptanceValue, isAccepted } from "../../model/requested-revision.ts";
+import { offerAcceptance, patchJobCommand } from "../step/kubectl-commands.ts";
+import type { JobBlocker } from "../step/step.ts";
+import { snapshotsComplete, snapshotUndamaged } from "./snapshots-complete.ts";
+
+/** A rollback is not checked, because the stable revision wrote the state that it starts from. */
+export function stateFitsRevision(context: RolloutContext, preparation: Preparation): JobBlocker | undefined {
+  const { rollout, active } = context;
+  const missing = startSnapshotExists(context);
+  if (missing || rollout.start.kind === "Empty" || rollout.kind === "Rollback") return missing;
+  const old = rollout.start.kind === "Current" ? active : undefined;
+  return (
+    keepsGuarantee(context, preparation) ??
+    (old && snapshotUndamaged(context, old)) ??
+    everyVertexIsKept(context, preparation) ??
+    generatedNamesAreStable(context, preparation) ??
+    sqlStateIsAccepted(context, preparation) ??
+    (old && snapshotsComplete(context, old))
+  );
+}
+
+export function startSnapshotExists({ rollout: { start }, engine }: RolloutContext): JobBlocker | undefined {
+  if (start.kind !== "Snapshot" || (engine.snapshots?.includes(start.name) ?? true)) return undefined;
+  return {
+    check: "SnapshotNotFound",
+    observed: `the job is to start from the exported snapshot "${start.name}", which the cluster does not have`,
+    needed: engine.snapshots?.length ? `one of ${quoted(engine.snapshots)}` : "an exported snapshot, but there is none",
+    remedy: "correct spec.startFrom",
+  };
+}
+
+function keepsGuarantee(context: RolloutContext, preparation: Preparation): JobBlocker | undefined {
+  const observed = missingGuarantee(context, preparation);
+  if (observed === undefined) return undefined;
+  const isFromSnapshot = context.rollout.start.kind === "Snapshot";
+  return {
+    check: "NoGuarantee",
+    observed,
+    needed: "a snapshot of the old revision and a processing guarantee in the new one, in order to keep the state",
+    remedy: isFromSnapshot
+      ? "set spec.config.processingGuarantee"
+      : "set spec.config.processingGuarantee for future upgrades; to start this revision without state, set spec.upgrade.mode to FromScratch",
+    command: isFromSnapshot ? undefined : patchJobCommand(context.jetJob, { upgrade: { mode: "FromScratch" } }),
+  };
+}
+
+function missingGuarantee(context: RolloutContext, { guarantee }: Preparation): string | undefined {
+  const { ledger, active, rollout } = context;
+  const old = rollout.start.kind === "Current" ? active : undefined;
+  if (old?.details?.takesSnapshots === false)
+    return "the running job has no processing guarantee, so it has no snapshot";
+  const hasState = snapshotToCheck(ledger, active) !== undefined;
+  // An adopted job may have started from an exported snapshot that the ledger does not know.
+  if (old?.status === "SUSPENDED" && !hasState && ledger.job?.verified) return "the suspended job has no snapshot";
+  return guarantee === "NONE" && (hasState || old) ? "the new revision has no processing guarantee" : undefined;
+}
+
+function statefulVertices({ engine, rollout }: RolloutContext): string[] {
+  return [...new Set([...engine.statefulVertices, ...(rollout.statefulVertices ?? [])])].sort();
+}
+
+function everyVertexIsKept(context: RolloutContext, { vertices }: Preparation): JobBlocker | undefined {
+  const { dropStateOf } = context.jetJob.spec.upgrade;
+  const known = new Set([...vertices, ...dropStateOf]);
+  const dropped = statefulVertices(context).filter((name) => !known.has(name));
+  if (dropped.length === 0) return undefined;
+  return {
+    check: "StateWouldBeDropped",
+    observed: `the new revision has no stage for the state of ${quoted(dropped)}; its stages are ${quoted(vertices)}`,
+    needed: "a stage of the same name for each stage that has state",
+    remedy: "give the stages their previous names with setName, or allow the loss in spec.upgrade.dropStateOf",
+    command: patchJobCommand(context.jetJob, { upgrade: { dropStateOf: [...dropStateOf, ...dropped] } }),
+  };
+}
+
+/**
+ * The engine numbers stages that have the same name: `map-stateful`, `map-stateful-2`. If one is added, the others may
+ * get new numbers and thus each other's state. A removal is covered by `everyVertexIsKept`, since a name disappears.
+ */
+function generatedNamesAreStable(context: RolloutContext, { vertices }: Preparation): JobBlocker | undefined {
+  const stateful = statefulVertices(context);
+  const before = previousRevision(context)?.vertices ?? stateful;
+  const family = (names: readonly string[], name: string) => names.filter((one) => withoutNumber(one) === name);
+  const name = stateful
+    .map(withoutNumber)
+    .find((one) => before.includes(one) && family(vertices, one).length > family(before, one).length);
+  if (name === undefined) return undefined;
+  return {
+    check: "StagesAmbiguous",
+    observed: `the stages ${quoted(family(before, name))} would become ${quoted(family(vertices, name))}, so their state could go to the wrong stage`,
+    needed: "the same number of stages with this generated name",
+    remedy: "give the added stage a different name with setName",
+  };
+}
+
+/** The first vertex of a two-stage aggregation has the suffix `-prepare` after the number. */
+function withoutNumber(name: string): string {
+  return name.replace(/-\d+(-prepare)?$/, "$1");
+}
+
+/** An SQL job's vertices keep their names when the statement changes, even if the state no longer fits. */
+function sqlStateIsAccepted(context: RolloutContext, { sqlState = [] }: Preparation): JobBlocker | undefined {
+  const { jetJob, ledger, rollout, active } = context;
+  const statementOf = (revision: Revision | undefined) => revision && ledger.programs[revision.hash]?.sql?.statement;
+  const hasChanged = statementOf(previousRevision(context)) !== statementOf(rollout.revision);
+  const hasState = snapshotToCheck(ledger, active) !== undefined || (active && rollout.start.kind === "Current");
+  const isUnkeyed = sqlState.includes("UnkeyedWindow");
+  const value = acceptanceValue("keep-sql-state", rollout.revision.number);
+  if (!hasState || !(isUnkeyed || (hasChanged && sqlState.length > 0)) || isAccepted(jetJob, value)) return undefined;
+  return {
+    check: "SqlStateUnverified",
+    observed: isUnkeyed
+      ? "the statement has a window without a grouping key, so each open window would be emitted twice, in parts"
+      : "the statement has changed and has window or join state, and the operator cannot tell whether that state still fits",
+    needed: "your decision",
+    remedy: `accept it${isUnkeyed ? "" : " if the keys, windows and aggregates are unchanged"}, or start without state by setting spec.startFrom`,
+    ...offerAcceptance(jetJob, value),
+  };
+}
+
+/** Returns the revision that wrote the state, if it is known. */
+function previousRevision({ ledger, rollout }: RolloutContext): Revision | undefined {
+  return rollout.start.kind === "Current" ? (ledger.job ?? ledger.saved)?.revision : undefined;
+}
+
+function quoted(names: readonly string[]): string {
+  const shown = names.slice(0, 20).map((name) => JSON.stringify(name));
+  return shown.join(", ") + (names.length > shown.length ? ` and ${names.length - shown.length} more` : "");
+}

@@ -1,0 +1,55 @@
+/** Deletes the helpers and snapshot copies that are no longer needed. */
+
+import type { Millis } from "../../../jetcluster/core/model/millis.ts";
+import { type JobLedger, nextLedger } from "../ledger/ledger.ts";
+import type { JobContext } from "../model/job-context.ts";
+import type { JobObservation } from "../model/observation.ts";
+import { requestedRevision } from "../model/requested-revision.ts";
+import { act, type JobStep, record } from "./step/step.ts";
+
+/** The newest copy is kept for this long, so that the user can return to it with `startFrom`. */
+const copyRetentionMillis: Millis = 24 * 3_600_000;
+
+/** A failed helper stays until the next attempt, so that its log can be read. */
+export function deleteUnusedHelper(
+  { helpers }: Pick<JobObservation, "helpers">,
+  rollout: JobLedger["rollout"],
+): JobStep | undefined {
+  const used: readonly (number | undefined)[] = [rollout?.preparation, rollout?.copy];
+  const unused = helpers.find(
+    ({ attempt, deleting }) => !deleting && (attempt === undefined || !used.includes(attempt)),
+  );
+  if (!unused) return undefined;
+  const { name, uid, attempt } = unused;
+  return act({ kind: "DeleteHelper", name, uid, attempt }, `deleting the Job ${name}`);
+}
+
+export function deleteUnusedCopy(context: JobContext): JobStep | undefined {
+  const { ledger, jetJob, helpers } = context;
+  const { copies = [], rollout } = ledger;
+  // A pod that is still terminating could write to a copy after its deletion.
+  if (helpers.some(({ task }) => task === "copy")) return undefined;
+  const { start } = requestedRevision(jetJob, ledger);
+  const starts = [start, rollout?.start].map((one) => (one?.kind === "Snapshot" ? one.name : undefined));
+  const unused = copies.find((copy) => copy.discarded || (!starts.includes(copy.name) && hasExpired(context, copy)));
+  if (!unused) return undefined;
+  const next = nextLedger(ledger, { copies: copies.filter((copy) => copy !== unused) });
+  return act({ kind: "DeleteSnapshot", name: unused.name, ledger: next }, `deleting the snapshot copy ${unused.name}`);
+}
+
+/** No copy expires until the job has its own snapshot, because the job restarts from the copy until then. */
+function hasExpired({ ledger, active, now }: JobContext, copy: NonNullable<JobLedger["copies"]>[number]): boolean {
+  const { job, copies } = ledger;
+  const isStateless = job?.verified && active?.details?.takesSnapshots === false;
+  const needsNoCopy = job?.completed || (job?.verified && active?.details?.snapshot !== undefined) || isStateless;
+  if (!needsNoCopy) return false;
+  const isNewest = copy === copies?.findLast(({ discarded }) => !discarded);
+  return !isNewest || now - Date.parse(copy.at) > copyRetentionMillis;
+}
+
+/** Forgets a rollback once the spec has changed, so that the same revision can be requested again later. */
+export function clearRejection(context: JobContext): JobStep | undefined {
+  const { ledger, jetJob } = context;
+  if (!ledger.rejected || requestedRevision(jetJob, ledger).isRejected) return undefined;
+  return record(context, { rejected: undefined }, `revision ${ledger.rejected.revision} is no longer requested`);
+}

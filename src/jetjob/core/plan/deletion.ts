@@ -1,0 +1,43 @@
+import { jobFinalizer } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import type { JobLedger } from "../ledger/ledger.ts";
+import { type JobContext, jobContext } from "../model/job-context.ts";
+import type { JobObservation } from "../model/observation.ts";
+import { clusterAcceptsJobs, clusterAvailable } from "./checks/cluster-available.ts";
+import { deleteUnusedHelper } from "./clean-up.ts";
+import { isJobOf } from "./identify-job.ts";
+import { awaitArrival, pendingSubmission } from "./rollout/submit.ts";
+import { act, done, inProgress, type JobStep, normal, waitFor } from "./step/step.ts";
+
+/**
+ * Cancels the job and deletes its snapshot copies, and then removes the finalizer. It never writes the ledger, because
+ * the garbage collector may already have deleted it.
+ */
+export function planDeletion(observation: JobObservation, ledger: JobLedger): JobStep {
+  const { metadata, spec } = observation.jetJob;
+  if (!metadata.finalizers?.includes(jobFinalizer)) return done;
+  const release = act({ kind: "RemoveFinalizer" }, "removing the finalizer");
+  const hasUsedCluster = ledger.job ?? ledger.saved ?? ledger.sent;
+  if (spec.deletionPolicy === "Orphan" || !hasUsedCluster || clusterAcceptsJobs(observation)) return release;
+  const blocker = clusterAvailable(observation);
+  const context = jobContext(observation, ledger);
+  if (blocker || !context) return blocker ? waitFor(blocker) : done;
+  return cancelOwnJob(context) ?? deleteUnusedHelper(context, undefined) ?? deleteCopy(context) ?? release;
+}
+
+function cancelOwnJob(context: JobContext): JobStep | undefined {
+  const { active, ledger, engine } = context;
+  const ids = [ledger.job, ...(ledger.history ?? [])].map((job) => job?.id);
+  if (active && (ids.includes(active.id) || ledger.sent?.some((sent) => isJobOf(sent, active)))) {
+    return act({ kind: "Cancel", jobId: active.id }, `canceling job ${active.id}`, normal("Canceling"));
+  }
+  const pending = pendingSubmission(context);
+  return pending && !engine.jobs.some((job) => isJobOf(pending, job)) ? awaitArrival(context, pending) : undefined;
+}
+
+function deleteCopy({ ledger, engine, helpers, cluster, jetJob }: JobContext): JobStep | undefined {
+  const copying = helpers.find(({ task, succeeded }) => task === "copy" && !succeeded);
+  if (copying) return inProgress("Copying", `the pod of the Job ${copying.name} is still terminating`, "its end");
+  const carriedOver = cluster.awaitingResubmission.filter(({ name }) => name === jetJob.metadata.name);
+  const name = [...(ledger.copies ?? []), ...carriedOver].find((copy) => engine.snapshots?.includes(copy.name))?.name;
+  return name === undefined ? undefined : act({ kind: "DeleteSnapshot", name }, `deleting the snapshot copy ${name}`);
+}

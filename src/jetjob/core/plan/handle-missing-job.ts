@@ -1,0 +1,133 @@
+/**
+ * Handles a job that has ended or is gone. A loss is never recorded: it is derived in each reconcile, so it ends by
+ * itself when a restore brings the job back.
+ */
+
+import type { JobLedger } from "../ledger/ledger.ts";
+import { type JobContext, timeOf } from "../model/job-context.ts";
+import { requestedRevision } from "../model/requested-revision.ts";
+import { nameInUse } from "./identify-job.ts";
+import { pendingSubmission } from "./rollout/submit.ts";
+import { withoutUnfinishedCopy } from "./rollout/transitions.ts";
+import { finished, recoverFromFailedStart } from "./rollout/verify.ts";
+import { patchJobCommand } from "./step/kubectl-commands.ts";
+import { type JobBlocker, type JobStep, normal, record, waitFor, warning } from "./step/step.ts";
+
+export function handleMissingJob(context: JobContext): JobStep | undefined {
+  const { ledger, active, owned, jetJob } = context;
+  const { rollout } = ledger;
+  if (active) return undefined;
+  const carriedOver = recordCarriedOverState(context);
+  if (carriedOver) return carriedOver;
+  if (ledger.job && !ledger.job.completed && owned?.status === "COMPLETED") {
+    const ended = rollout?.step === "Verifying" ? finished(context) : { rollout: undefined };
+    const change = { ...ended, job: { ...ledger.job, completed: true as const }, stable: undefined };
+    const copies = withoutUnfinishedCopy(context);
+    return record(context, { ...change, copies }, `job ${owned.id} has completed`, normal("Completed"));
+  }
+  const restart = rollout?.step === "Verifying" && owned && recoverFromFailedStart({ ...context, rollout }, owned);
+  if (restart) return restart;
+  const loss = findLoss(context);
+  if (!loss) return undefined;
+  const { startFrom } = requestedRevision(jetJob, ledger);
+  // A `startFrom` that the lost job has applied does not apply again.
+  const wasApplied = rollout?.startFrom === startFrom && (rollout?.step === "Verifying" || pendingSubmission(context));
+  if (startFrom !== undefined && !wasApplied) {
+    const change = { job: undefined, saved: {}, stable: undefined, rollout: undefined, sent: undefined };
+    const message = `${loss.observed}, so spec.startFrom applies`;
+    return record(context, { ...change, copies: withoutUnfinishedCopy(context) }, message, warning("StateReplaced"));
+  }
+  return waitFor(loss);
+}
+
+/** Returns the blocker if the job's state no longer exists. It needs a confirmed job list from a whole cluster. */
+export function findLoss(context: JobContext): JobBlocker | undefined {
+  const observed = context.active ? undefined : describeLoss(context);
+  if (observed === undefined) return undefined;
+  const { jetJob, ledger } = context;
+  const copy = ledger.copies?.findLast(({ name, discarded }) => !discarded && context.engine.snapshots?.includes(name));
+  const source = copy ? { snapshot: copy.name, empty: null } : { snapshot: null, empty: true };
+  const effect = copy
+    ? `starts from the copy of ${copy.at}, and repeats the output since then`
+    : "starts without state";
+  return {
+    check: "StateLost",
+    observed,
+    needed: "the job's state, or your decision where to start",
+    remedy: `restore the cluster from a backup, or set spec.startFrom; the command ${effect}`,
+    command: patchJobCommand(jetJob, { startFrom: { ...source, token: String(ledger.epoch) } }),
+  };
+}
+
+function describeLoss(context: JobContext): string | undefined {
+  const { ledger, owned, engine } = context;
+  const { job, saved, rollout } = ledger;
+  const pending = pendingSubmission(context);
+  if (pending && pending.clusterId !== engine.clusterId) {
+    return `revision ${pending.revision.number} was submitted to members that no longer exist, and may have run there`;
+  }
+  if (saved?.snapshot !== undefined && engine.snapshots?.includes(saved.snapshot) === false) {
+    return `the exported snapshot ${saved.snapshot}, which held the job's state, no longer exists`;
+  }
+  if (!job || job.completed || rollout?.step === "Canceling") return undefined;
+  if (!owned) return `Hazelcast no longer knows job ${job.id}`;
+  const ending = owned.wasCanceled ? "was canceled" : `has ended${owned.error ? ` with ${owned.error}` : ""}`;
+  return `job ${job.id} ${ending}, and Hazelcast has deleted its snapshots`;
+}
+
+/**
+ * A restore into another minor version of the engine brings back no jobs. It leaves each job's state in an exported
+ * snapshot with the job's name, from which the job is submitted again.
+ */
+function recordCarriedOverState(context: JobContext): JobStep | undefined {
+  const { ledger, cluster, engine, jetJob } = context;
+  const { name } = jetJob.metadata;
+  const awaited = cluster.awaitingResubmission.find((job) => job.name === name);
+  const pending = pendingSubmission(context);
+  const previous = pending ?? ledger.job;
+  if (!awaited || previous?.clusterId === engine.clusterId) return undefined;
+  if (!previous) return awaited.hasState ? takeOverSnapshot(context) : undefined;
+  // A job that never took a snapshot still has the state that it started from.
+  const startedFrom = pending ? pending.snapshot : ledger.job?.startedFrom;
+  const hadOwnState = !pending && ledger.job?.verified && previous.revision.takesSnapshots !== false;
+  if (!awaited.hasState && hadOwnState) return undefined;
+  const hasRun = awaited.hasState && (pending !== undefined || ledger.rollout?.step === "Verifying");
+  // The job that a rollback replaces may have started from something other than the stable revision's state.
+  const rollbackStart = ledger.rollout?.kind === "Rollback" ? ledger.rollout.start : undefined;
+  const original = rollbackStart?.kind === "Snapshot" ? rollbackStart.name : startedFrom;
+  const snapshot = awaited.hasState ? name : previous.revision.takesSnapshots === false ? undefined : original;
+  const change = {
+    ...(hasRun ? finished(context) : { rollout: undefined }),
+    ...savedIn(context, snapshot),
+    ...(awaited.hasState && { stable: previous.revision }),
+  };
+  const message = `the cluster now runs ${cluster.version}, so the job is submitted again`;
+  return record(
+    context,
+    { ...change, saved: { snapshot, revision: previous.revision } },
+    message,
+    normal("Resubmitting"),
+  );
+}
+
+/** Handles carried-over state for which the ledger has no job. */
+function takeOverSnapshot(context: JobContext): JobStep | undefined {
+  const { ledger, jetJob, engine } = context;
+  const { name } = jetJob.metadata;
+  const { saved } = ledger;
+  const hasOwnState = saved && (saved.snapshot === undefined || (engine.snapshots?.includes(saved.snapshot) ?? true));
+  if (hasOwnState || saved?.snapshot === name || requestedRevision(jetJob, ledger).startFrom !== undefined)
+    return undefined;
+  if (!saved && !jetJob.spec.adopt) {
+    return waitFor(nameInUse(context, "a job of this name awaits resubmission after an engine upgrade"));
+  }
+  const change = { ...savedIn(context, name), saved: { snapshot: name }, rollout: undefined, stable: undefined };
+  return record(context, change, `continuing from the exported snapshot ${name}`, normal("Adopted"));
+}
+
+function savedIn(context: JobContext, snapshot: string | undefined): Partial<JobLedger> {
+  const copies = withoutUnfinishedCopy(context) ?? [];
+  const name = context.jetJob.metadata.name;
+  const withCarriedOver = [...copies.filter((copy) => copy.name !== name), { name, at: timeOf(context) }];
+  return { job: undefined, sent: undefined, copies: snapshot === name ? withCarriedOver : copies };
+}

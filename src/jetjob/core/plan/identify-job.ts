@@ -1,0 +1,83 @@
+/** Works out whose job has the JetJob's name, and records it in the ledger. */
+
+import { maxRevisions } from "../../../api/jetjob/status.ts";
+import { type JobLedger, type OwnedJob, type Submission, unknownProgram } from "../ledger/ledger.ts";
+import { type JobContext, timeOf } from "../model/job-context.ts";
+import type { EngineJob } from "../model/observation.ts";
+import { describeSource } from "../model/program.ts";
+import { withoutUnfinishedCopy } from "./rollout/transitions.ts";
+import { patchJobCommand } from "./step/kubectl-commands.ts";
+import { type JobBlocker, type JobStep, normal, record, waitFor, warning } from "./step/step.ts";
+
+export function isJobOf({ jobId, marker }: Submission, job: EngineJob): boolean {
+  return job.id === jobId || job.marker === marker;
+}
+
+/** Records the job of a submission once it is listed. Whichever submission has arrived is accepted. */
+export function recordSubmittedJob(context: JobContext): JobStep | undefined {
+  const { ledger, engine, active } = context;
+  const candidates = active ? [active] : engine.jobs;
+  const submission = ledger.sent?.findLast((sent) => candidates.some((job) => isJobOf(sent, job)));
+  const listed = submission && candidates.find((job) => isJobOf(submission, job));
+  if (!submission || !listed) return undefined;
+  const { revision, snapshot: startedFrom, clusterId } = submission;
+  const job = { id: listed.id, revision, startedFrom, clusterId };
+  const isCurrent = ledger.rollout?.revision.number === revision.number;
+  const verifying = { step: "Verifying", stepStartedAt: timeOf(context), lock: undefined } as const;
+  const rollout = ledger.rollout && isCurrent ? { ...ledger.rollout, ...verifying } : undefined;
+  const change = { ...owning(context, job, listed), rollout, sent: undefined };
+  return record(context, change, `revision ${revision.number} is job ${listed.id}`, normal("Submitted"));
+}
+
+/**
+ * Handles a job that has the name but is not the one in the ledger. It is an earlier revision if a backup was restored,
+ * and otherwise it was submitted in another way.
+ */
+export function identifyOtherJob(context: JobContext): JobStep | undefined {
+  const { ledger, active, jetJob } = context;
+  if (!active) return undefined;
+  if (active.id === ledger.job?.id) {
+    if (!ledger.job.completed) return undefined;
+    const change = { job: { ...ledger.job, completed: undefined }, ...withoutRollout(context) };
+    return record(context, change, `the completed job ${active.id} was restored`, warning("JobRestored"));
+  }
+  const earlier = ledger.history?.find(({ id }) => id === active.id);
+  if (earlier) {
+    const job = { id: active.id, revision: earlier.revision, startedFrom: earlier.startedFrom };
+    const message = `the earlier revision ${job.revision.number} was restored as job ${job.id}`;
+    return record(context, { job, saved: undefined, ...withoutRollout(context) }, message, warning("JobRestored"));
+  }
+  if (!jetJob.spec.adopt) return waitFor(nameInUse(context, `the job ${active.id} has this name`));
+  const revision = { number: ledger.lastRevision + 1, hash: unknownProgram };
+  const job = { id: active.id, revision, verified: true } as const;
+  const change = { ...owning(context, job, active), ...withoutRollout(context), lastRevision: revision.number };
+  return record(context, change, `adopting job ${job.id}`, normal("Adopted"));
+}
+
+/** The stable revision is forgotten too, because the state may no longer be one that it can start from. */
+function withoutRollout(context: JobContext): Partial<JobLedger> {
+  return { rollout: undefined, sent: undefined, stable: undefined, copies: withoutUnfinishedCopy(context) };
+}
+
+function owning({ ledger }: JobContext, job: OwnedJob, { submittedAt }: EngineJob): Partial<JobLedger> {
+  const { vertices: _, ...revision } = job.revision;
+  const program = ledger.programs[revision.hash];
+  const entry = {
+    id: job.id,
+    revision,
+    source: program && describeSource(program),
+    startedFrom: job.startedFrom,
+    submittedAt: new Date(submittedAt).toISOString(),
+  };
+  return { job, saved: undefined, history: [entry, ...(ledger.history ?? [])].slice(0, maxRevisions) };
+}
+
+export function nameInUse({ jetJob }: JobContext, what: string): JobBlocker {
+  return {
+    check: "NameInUse",
+    observed: `${what}, and this JetJob did not submit it`,
+    needed: "a name that no other job has, or spec.adopt",
+    remedy: "cancel that job or use another name; or adopt it, which upgrades it to this spec from its last snapshot",
+    command: patchJobCommand(jetJob, { adopt: true }),
+  };
+}

@@ -1,0 +1,105 @@
+import { jobChildNames, jobFinalizer } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import { recoverLedger } from "../ledger/recover-ledger.ts";
+import { type JobContext, jobContext } from "../model/job-context.ts";
+import type { JobObservation } from "../model/observation.ts";
+import { requestedRevision } from "../model/requested-revision.ts";
+import { clusterAcceptsJobs, clusterAvailable } from "./checks/cluster-available.ts";
+import { clearRejection, deleteUnusedCopy, deleteUnusedHelper } from "./clean-up.ts";
+import { planDeletion } from "./deletion.ts";
+import { findLoss, handleMissingJob } from "./handle-missing-job.ts";
+import { identifyOtherJob, recordSubmittedJob } from "./identify-job.ts";
+import { beginRollout } from "./rollout/begin.ts";
+import { continueRollout } from "./rollout/continue-rollout.ts";
+import { releaseLock } from "./rollout/lock.ts";
+import { jobLogsCommand } from "./step/kubectl-commands.ts";
+import { act, done, type JobBlocker, type JobStep, waitFor } from "./step/step.ts";
+import { recordLateVerification, suspendOrResume } from "./suspend-and-resume.ts";
+
+/**
+ * Decides the next step for a JetJob: one effect, a reason to wait, or nothing. The function is pure and total, so the
+ * same observation always gives the same step.
+ */
+export function planJob(observation: JobObservation): JobStep {
+  const { jetJob, ledger: reading, now } = observation;
+  const { deletionTimestamp, finalizers } = jetJob.metadata;
+  const ledger = reading.kind === "ledger" ? reading.ledger : recoverLedger(jetJob, now);
+  const unusable = ledgerUsable(observation);
+  if (deletionTimestamp !== undefined && (reading.kind !== "tooNew" || jetJob.spec.deletionPolicy === "Orphan")) {
+    return planDeletion(observation, ledger);
+  }
+  if (unusable) return waitFor(unusable);
+  if (!finalizers?.includes(jobFinalizer)) return act({ kind: "AddFinalizer" }, "adding the finalizer");
+  if (reading.kind === "absent") return act({ kind: "WriteLedger", ledger }, "creating the ledger");
+  const refused = clusterAcceptsJobs(observation);
+  const first = deleteUnusedHelper(observation, ledger.rollout) ?? (refused && waitFor(refused));
+  if (first) return first;
+  const blocker = clusterAvailable(observation);
+  const context = jobContext(observation, ledger);
+  if (!blocker && context) return planWithCluster(context);
+  return (context && reportWithoutCluster(context)) ?? (blocker ? waitFor(blocker) : done);
+}
+
+/** The rules for an available cluster, in order. They first find out what exists, and then compare it with the spec. */
+function planWithCluster(context: JobContext): JobStep {
+  const { rollout } = context.ledger;
+  const found = recordSubmittedJob(context) ?? identifyOtherJob(context) ?? handleMissingJob(context);
+  if (found) return (found.kind === "wait" && rollout && releaseLock({ ...context, rollout })) || found;
+  const change = rollout
+    ? continueRollout({ ...context, rollout })
+    : (recordLateVerification(context) ?? clearRejection(context) ?? beginRollout(context));
+  if (change?.kind === "effect") return change;
+  // A rollout that waits in its first step may do so for days, so the job that is running is looked after meanwhile.
+  const isJobInUse =
+    !rollout || rollout.step === "Verifying" || (rollout.step === "Preparing" && rollout.kind !== "Rollback");
+  if (change && !isJobInUse) return change;
+  const upkeep = suspendOrResume(context);
+  if (upkeep?.kind === "effect") return upkeep;
+  return deleteUnusedCopy(context) ?? change ?? upkeep ?? reportRollback(context) ?? done;
+}
+
+/** Reports what is certain even though the cluster is not available. It never returns an effect. */
+function reportWithoutCluster(context: JobContext): JobStep | undefined {
+  const { cluster, engine, ledger, jetJob, active, owned } = context;
+  const kind = cluster.unavailable?.kind;
+  const loss = kind === "StateLost" && engine.problem === undefined ? findLoss(context) : undefined;
+  if (loss) return waitFor(loss);
+  const { differs, isRejected } = requestedRevision(jetJob, ledger);
+  const isAsRequested = active && active === owned && active.status === (jetJob.spec.suspend ? "SUSPENDED" : "RUNNING");
+  const hasWork = ledger.rollout !== undefined || (differs && !isRejected && !jetJob.spec.suspend);
+  if (hasWork || !(isAsRequested || (ledger.job?.completed && !active))) return undefined;
+  return reportRollback(context) ?? done;
+}
+
+function reportRollback({ jetJob, ledger }: JobContext): JobStep | undefined {
+  const { rejected, job } = ledger;
+  if (!rejected || jetJob.spec.suspend || !requestedRevision(jetJob, ledger).isRejected) return undefined;
+  return waitFor({
+    check: "RolledBack",
+    observed: `revision ${rejected.revision} was rolled back to revision ${job?.revision.number}: ${rejected.message}`,
+    needed: "a revision that completes its first snapshot",
+    remedy: "correct the program or the spec, or set the spec back; the same spec is not tried again",
+    command: jobLogsCommand(jetJob),
+  });
+}
+
+function ledgerUsable({ ledger, jetJob }: JobObservation): JobBlocker | undefined {
+  const { namespace, name } = jetJob.metadata;
+  const configMap = jobChildNames(name).ledger;
+  if (ledger.kind === "tooNew") {
+    return {
+      check: "LedgerTooNew",
+      observed: `a newer operator has written version ${ledger.version} of the ledger in the ConfigMap ${configMap}`,
+      needed: "an operator that can read it",
+      remedy: "upgrade the operator again; the job keeps running meanwhile",
+    };
+  }
+  if (ledger.kind !== "foreign") return undefined;
+  return {
+    check: "LedgerNameTaken",
+    observed: `the ConfigMap ${configMap} exists and belongs to something else`,
+    needed: "that name for the JetJob's ledger",
+    remedy:
+      "wait if an earlier JetJob of this name was just deleted; otherwise delete the ConfigMap or use another name",
+    command: `kubectl describe configmap -n ${namespace} ${configMap}`,
+  };
+}

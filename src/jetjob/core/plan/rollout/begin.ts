@@ -1,0 +1,102 @@
+import { isSnapshotCopyOf } from "../../../../api/jetjob/labels-annotations-and-names.ts";
+import { sameJson } from "../../../../lib/same-json.ts";
+import type { Rollout } from "../../ledger/ledger.ts";
+import type { JobContext, RolloutContext } from "../../model/job-context.ts";
+import { describeSource } from "../../model/program.ts";
+import { type RequestedRevision, requestedRevision } from "../../model/requested-revision.ts";
+import { clusterHasRoom } from "../checks/cluster-available.ts";
+import { explainClusterCommand } from "../step/kubectl-commands.ts";
+import { type JobBlocker, type JobStep, normal, record, waitFor } from "../step/step.ts";
+import { newRollout } from "./transitions.ts";
+
+/** Begins a rollout if the spec asks for another revision, or if no job holds the state. */
+export function beginRollout(context: JobContext): JobStep | undefined {
+  const { jetJob, ledger } = context;
+  const requested = requestedRevision(jetJob, ledger);
+  if (jetJob.spec.suspend) return undefined;
+  if (requested.isRejected) {
+    if (!ledger.saved || !ledger.stable) return ledger.saved && startRequested(context, requested);
+    const rollout = newRollout(context, "Rollback", ledger.stable, { kind: "Current" });
+    return record(context, { rollout }, `submitting the stable revision ${ledger.stable.number} again`);
+  }
+  return requested.differs || !ledger.job ? startRequested(context, requested) : undefined;
+}
+
+function startRequested(context: JobContext, requested: RequestedRevision): JobStep {
+  const { ledger } = context;
+  const { hash, program, start, startFrom } = requested;
+  const isFirst = !ledger.job && !ledger.saved;
+  const blocker =
+    waitsForEngineUpgrade(context) ?? supportsSql(context) ?? (isFirst ? clusterHasRoom(context) : undefined);
+  if (blocker) return waitFor(blocker);
+  const unchanged = requested.differs ? undefined : ledger.saved?.revision;
+  const revision = unchanged ?? { number: nextRevisionNumber(context), hash };
+  const kind = unchanged ? "Resubmit" : kindOfNewRevision(context);
+  const change = {
+    rollout: { ...newRollout(context, kind, revision, start), startFrom },
+    programs: { ...ledger.programs, [hash]: program },
+    lastRevision: Math.max(ledger.lastRevision, revision.number),
+    rejected: undefined,
+  };
+  const message = `preparing revision ${revision.number} from ${describeSource(program)}`;
+  return record(context, change, message, normal("Preparing"));
+}
+
+function kindOfNewRevision({ ledger, active }: JobContext): Rollout["kind"] {
+  return active || ledger.saved?.revision ? "Upgrade" : "Deploy";
+}
+
+/** Skips the numbers of the copies that an earlier JetJob of this name has left, so that none is overwritten. */
+function nextRevisionNumber({ jetJob, ledger, engine }: JobContext): number {
+  const { name } = jetJob.metadata;
+  const copies = (engine.snapshots ?? []).filter((snapshot) => isSnapshotCopyOf(name, snapshot));
+  const taken = new Set(copies.map((snapshot) => Number(snapshot.slice(name.length + 2))));
+  let number = ledger.lastRevision + 1;
+  while (taken.has(number)) number++;
+  return number;
+}
+
+/** A jar that is changed together with the cluster's version is probably built for the new version. */
+function waitsForEngineUpgrade({ jetJob, cluster, ledger }: JobContext): JobBlocker | undefined {
+  if (cluster.pendingVersion === undefined || ledger.saved) return undefined;
+  return {
+    check: "EngineUpgradePending",
+    observed: `the cluster is about to change from ${cluster.version} to ${cluster.pendingVersion}`,
+    needed: "the new version, with which the revision is prepared",
+    remedy: "wait until the cluster has been upgraded",
+    command: explainClusterCommand(jetJob),
+  };
+}
+
+function supportsSql({ jetJob, cluster }: JobContext): JobBlocker | undefined {
+  if (!jetJob.spec.sql || !cluster.version?.startsWith("4.")) return undefined;
+  return {
+    check: "SqlNotSupported",
+    observed: `spec.sql is set, but the cluster runs Jet ${cluster.version}, which has no SQL jobs`,
+    needed: "Hazelcast 5.2 or later",
+    remedy: "upgrade the cluster, or use spec.jar",
+  };
+}
+
+/**
+ * Drops a rollout that the spec no longer asks for. It applies only to the first step, in which nothing has been
+ * changed or no job exists. A rollback goes first, unless it cannot proceed.
+ */
+export function dropOutdatedRollout(context: RolloutContext): JobStep | undefined {
+  const { jetJob, ledger, rollout } = context;
+  const requested = requestedRevision(jetJob, ledger);
+  const { hash, start, startFrom } = requested;
+  const isRequested =
+    hash === rollout.revision.hash && startFrom === rollout.startFrom && sameJson(start, rollout.start);
+  const hasOtherRequest = !requested.isRejected && (hash !== rollout.revision.hash || startFrom !== undefined);
+  const isOutdated =
+    rollout.kind === "Rollback"
+      ? hasOtherRequest && (rollout.failure !== undefined || startFrom !== undefined)
+      : !isRequested || jetJob.spec.suspend || waitsForEngineUpgrade(context) !== undefined;
+  if (!isOutdated) return undefined;
+  return record(
+    context,
+    { rollout: undefined },
+    `the rollout of revision ${rollout.revision.number} is no longer requested`,
+  );
+}

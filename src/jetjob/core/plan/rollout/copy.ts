@@ -1,0 +1,78 @@
+/** Suspends the old job and copies its last snapshot, because the engine deletes the snapshots of a canceled job. */
+
+import { snapshotCopyName } from "../../../../api/jetjob/labels-annotations-and-names.ts";
+import type { Rollout } from "../../ledger/ledger.ts";
+import { availableMillisSince, findHelper, type RolloutContext } from "../../model/job-context.ts";
+import type { EngineJob } from "../../model/observation.ts";
+import { stateFitsRevision } from "../checks/state-fits-revision.ts";
+import { act, type EffectStep, inProgress, type JobStep, normal, record, warning } from "../step/step.ts";
+import { unusedPreparation } from "./prepare.ts";
+import { atStep, backToPreparing, helperDeadlineMillis, newFailure, withoutUnfinishedCopy } from "./transitions.ts";
+
+export function copy(context: RolloutContext, job: EngineJob): JobStep {
+  const { rollout, engine, jetJob } = context;
+  const snapshot = job.details?.snapshot;
+  if (job.status === "SUSPENDED" && !snapshot) return proceedWithoutCopy(context, job, context.ledger.job?.startedFrom);
+  if (rollout.copy === undefined) {
+    if (rollout.start.kind !== "Current") return proceedWithoutCopy(context, job, undefined);
+    return record(context, backToPreparing(context), "the old job was resumed before it could be replaced");
+  }
+  const name = snapshotCopyName(jetJob.metadata.name, rollout.revision.number);
+  if (engine.copy?.kind === "Copied") {
+    const isCurrent = job.status === "SUSPENDED" && snapshot?.id === engine.copy.snapshotId;
+    return isCurrent
+      ? checkCopy(context, name, snapshot.id)
+      : fail(context, job, "the job was resumed during the copy");
+  }
+  const helper = findHelper(context, rollout.copy);
+  const cause = helper?.failure ?? (helper?.succeeded ? "the pod's report was lost" : overdue(context, job));
+  if (cause !== undefined) return fail(context, job, cause);
+  if (!helper) {
+    const task = { task: "copy", attempt: rollout.copy, jobId: job.id, snapshot: name } as const;
+    return act({ kind: "CreateHelper", task }, "starting the pod that copies the snapshot");
+  }
+  // The job keeps running until the pod is ready, so that the pod's start does not pause the output.
+  if (!engine.copy) return inProgress("Copying", `the pod of the Job ${helper.name} is starting`, "its connection");
+  if (job.status === "RUNNING") {
+    return act({ kind: "Suspend", jobId: job.id }, `suspending job ${job.id} to copy its state`, normal("Suspending"));
+  }
+  if (job.status !== "SUSPENDED") return inProgress("Suspending", `the old job is ${job.status}`, "its final snapshot");
+  return inProgress("Copying", `the snapshot is being copied to ${name}`, "a complete copy");
+}
+
+function overdue(context: RolloutContext, { status }: EngineJob): string | undefined {
+  const limit = helperDeadlineMillis(context);
+  if (availableMillisSince(context, context.rollout.stepStartedAt) <= limit) return undefined;
+  const subject = status === "SUSPENDED" || status === "RUNNING" ? "the copy" : "the suspension of the job";
+  return `${subject} did not finish within ${limit / 1_000} s (spec.upgrade.progressDeadlineSeconds)`;
+}
+
+/** The checks are repeated, because the final snapshot can have state that the earlier one did not have. */
+function checkCopy(context: RolloutContext, snapshot: string, snapshotId: number): JobStep {
+  const preparation = unusedPreparation(context);
+  if (!preparation) return record(context, backToPreparing(context), "the preparation has expired");
+  const refusal = stateFitsRevision(context, preparation);
+  if (refusal) {
+    const statefulVertices = [...context.engine.statefulVertices];
+    return record(context, backToPreparing(context, { statefulVertices }), refusal.observed, warning(refusal.check));
+  }
+  const rollout = atStep(context, "Canceling", { copied: { snapshot, snapshotId }, failure: undefined });
+  return record(context, { rollout }, `the job's state is copied to ${snapshot}`, normal("SnapshotCopied"));
+}
+
+/** @param snapshot The exported snapshot that still holds the job's state, if any. */
+function proceedWithoutCopy(context: RolloutContext, job: EngineJob, snapshot: string | undefined): EffectStep {
+  const copied: Rollout["copied"] = { snapshot, snapshotId: job.details?.snapshot?.id };
+  const rollout = atStep(context, "Canceling", { copy: undefined, copied });
+  return record(context, { rollout, copies: withoutUnfinishedCopy(context) }, "the old job is replaced without a copy");
+}
+
+/** The old job is resumed during the back-off. */
+function fail(context: RolloutContext, job: EngineJob, cause: string): JobStep {
+  const message = `the job's snapshot could not be copied: ${cause}`;
+  if (context.rollout.start.kind !== "Current") {
+    return { ...proceedWithoutCopy(context, job, undefined), message, event: warning("CopyFailed") };
+  }
+  const failure = newFailure(context, "CopyFailed", message);
+  return record(context, backToPreparing(context, { failure }), message, warning("CopyFailed"));
+}

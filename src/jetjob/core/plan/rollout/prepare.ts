@@ -1,0 +1,156 @@
+/** The first step of a rollout prepares and checks the revision. It does not touch the job that is running. */
+
+import { snapshotCopyName } from "../../../../api/jetjob/labels-annotations-and-names.ts";
+import { toApiTimestamp } from "../../../../jetcluster/core/status/truncate-text-and-format-time.ts";
+import { stagingKey } from "../../desired/helper-inputs.ts";
+import type { Revision, RolloutFailure } from "../../ledger/ledger.ts";
+import { findHelper, type RolloutContext, timeOf } from "../../model/job-context.ts";
+import type { EngineJob, Preparation } from "../../model/observation.ts";
+import type { Program } from "../../model/program.ts";
+import { stateFitsRevision } from "../checks/state-fits-revision.ts";
+import { jobLogsCommand } from "../step/kubectl-commands.ts";
+import { act, inProgress, type JobBlocker, type JobStep, record, waitFor, warning } from "../step/step.ts";
+import { dropOutdatedRollout } from "./begin.ts";
+import { acquireLock, releaseLock } from "./lock.ts";
+import { atStep, helperDeadlineMillis, newFailure, nextAttempt, retryTime, rollBackIfIdle } from "./transitions.ts";
+
+export function prepare(context: RolloutContext): JobStep {
+  const outdated = dropOutdatedRollout(context);
+  if (outdated) return outdated;
+  const preparation = unusedPreparation(context);
+  const step = preparation ? proceedIfReady(context, preparation) : runPreparation(context);
+  const waitsForLock = step.kind === "wait" && step.for.check === "WaitingForLock";
+  return (step.kind === "wait" && !waitsForLock && releaseLock(context)) || step;
+}
+
+/** Returns the current preparation, unless its job ID has been sent. Sending an ID twice destroys the running job. */
+export function unusedPreparation(context: RolloutContext): Preparation | undefined {
+  const { preparation, jobs } = context.engine;
+  const isKnownId = (job: { readonly id: string }) => job.id === preparation?.jobId;
+  const isKnown = jobs.some(isKnownId) || context.ledger.history?.some(isKnownId);
+  return wasSent(context) || isKnown ? undefined : preparation;
+}
+
+function wasSent({ jetJob, ledger, rollout }: RolloutContext): boolean {
+  return ledger.sent?.some(({ marker }) => marker === stagingKey(jetJob, rollout.preparation)) ?? false;
+}
+
+function runPreparation(context: RolloutContext): JobStep {
+  const { rollout, engine, now } = context;
+  const { failure, preparation: attempt, revision } = rollout;
+  const helper = findHelper(context, attempt);
+  const isOverdue = helper !== undefined && now - helper.createdAt > helperDeadlineMillis(context);
+  const isUsedUp = helper?.succeeded || engine.preparation !== undefined || wasSent(context);
+  const hasRecovered = helper !== undefined && !isUsedUp && helper.failure === undefined && !isOverdue;
+  if (failure?.preparation === attempt && !hasRecovered) return waitForRetry(context, failure) ?? prepareAgain(context);
+  if (isUsedUp) return prepareAgain(context);
+  if (!helper) {
+    const task = { task: "prepare", attempt, program: pinnedProgram(context) } as const;
+    return act({ kind: "CreateHelper", task }, `starting the pod that prepares revision ${revision.number}`);
+  }
+  const cause = helper.failure ?? (isOverdue ? "the pod did not finish in time" : undefined);
+  if (cause !== undefined) return recordFailure(context, cause);
+  if (failure) return waitFor(describeFailure(context, failure, "the operator is trying again"));
+  return inProgress("Preparing", `the pod of the Job ${helper.name} is preparing the revision`, "its result");
+}
+
+/** A preparation expires after an hour, and it does not survive a stop of the cluster. */
+function prepareAgain(context: RolloutContext): JobStep {
+  const rollout = { ...context.rollout, preparation: nextAttempt(context) };
+  return record(context, { rollout }, `preparing revision ${rollout.revision.number} again`);
+}
+
+/** A revision that has run before is prepared from the same jar, even if its tag or ConfigMap has changed since. */
+function pinnedProgram({ ledger, rollout: { revision, kind } }: RolloutContext): Program {
+  const program = ledger.programs[revision.hash] ?? {};
+  const { jarSha256: sha256, pinnedImage: image } = revision;
+  if (!program.jar || (kind !== "Rollback" && kind !== "Resubmit")) return program;
+  return {
+    ...program,
+    jar: { ...program.jar, ...(sha256 && { sha256 }), ...(image && program.jar.image && { image }) },
+  };
+}
+
+function recordFailure(context: RolloutContext, cause: string): JobStep {
+  const rollout = { ...context.rollout, lock: undefined, failure: newFailure(context, "PreparationFailed", cause) };
+  const message = `revision ${rollout.revision.number} could not be prepared: ${cause}`;
+  return rollBackIfIdle(context, message) ?? record(context, { rollout }, message, warning("PreparationFailed"));
+}
+
+/** @returns undefined once the back-off has ended, or the spec has been edited. */
+function waitForRetry(context: RolloutContext, failure: RolloutFailure): JobStep | undefined {
+  const at = retryTime(failure);
+  if (context.now >= at || context.jetJob.metadata.generation !== failure.generation) return undefined;
+  return waitFor(describeFailure(context, failure, `the operator tries again at ${toApiTimestamp(at)}`));
+}
+
+const failureTexts: Record<RolloutFailure["reason"], { readonly needed: string; readonly remedy: string }> = {
+  PreparationFailed: { needed: "a program that defines exactly one job", remedy: "correct the spec or the program" },
+  CopyFailed: { needed: "a complete copy of the job's last snapshot", remedy: "remove the cause" },
+  SubmissionFailed: { needed: "a job that the members accept", remedy: "correct the program" },
+};
+
+function describeFailure({ jetJob }: RolloutContext, { reason, message }: RolloutFailure, retry: string): JobBlocker {
+  const { needed, remedy } = failureTexts[reason];
+  return { check: reason, observed: message, needed, remedy: `${remedy}; ${retry}`, command: jobLogsCommand(jetJob) };
+}
+
+function proceedIfReady(context: RolloutContext, preparation: Preparation): JobStep {
+  const { rollout, active } = context;
+  const refusal = stateFitsRevision(context, preparation);
+  // An acceptance is asked for only once, so it is awaited instead of being replaced by a rollback.
+  if (refusal) return (!refusal.acceptance && rollBackIfIdle(context, refusal.observed)) || waitFor(refusal);
+  const backOff = rollout.failure?.reason === "CopyFailed" ? waitForRetry(context, rollout.failure) : undefined;
+  const next = backOff ?? (active && oldJobCanBeCopied(context, active)) ?? acquireLock(context);
+  if (next) return next;
+  const failure = rollout.failure?.reason === "PreparationFailed" ? undefined : rollout.failure;
+  const prepared = { revision: preparedRevision(context, preparation), failure };
+  if (!active) return record(context, { rollout: atStep(context, "Submitting", prepared) }, "the revision is prepared");
+  if (!needsCopy(context, active)) {
+    return record(context, { rollout: atStep(context, "Copying", prepared) }, "the revision is prepared");
+  }
+  const name = snapshotCopyName(context.jetJob.metadata.name, rollout.revision.number);
+  const copies = [...(context.ledger.copies ?? []).filter((copy) => copy.name !== name), { name, at: timeOf(context) }];
+  const copying = atStep(context, "Copying", { ...prepared, copy: nextAttempt(context) });
+  return record(context, { rollout: copying, copies }, "the revision is prepared and has passed its checks");
+}
+
+/**
+ * A revision that does not start from the job's state gets a copy too, for a rollback. A job that cannot be copied
+ * must not keep such a revision from replacing it.
+ */
+function needsCopy({ rollout, cluster }: RolloutContext, { details, status }: EngineJob): boolean {
+  if (rollout.kind === "Rollback" || !details?.takesSnapshots) return false;
+  if (status === "SUSPENDED" && !details.snapshot) return false;
+  return (
+    rollout.start.kind === "Current" || (cluster.hasOperatorImage && (status === "RUNNING" || status === "SUSPENDED"))
+  );
+}
+
+/** These conditions are awaited without the lock, because the job may need a change of the cluster in order to run. */
+function oldJobCanBeCopied(context: RolloutContext, job: EngineJob): JobStep | undefined {
+  if (!needsCopy(context, job)) return undefined;
+  if (!context.cluster.hasOperatorImage) {
+    return waitFor({
+      check: "OperatorImageUnknown",
+      observed: "the operator does not know its own image, which the pod that copies the snapshot runs",
+      needed: "the flag --archive-image",
+      remedy: "install the operator with its chart, or pass the flag",
+    });
+  }
+  if (context.cluster.heldJobs.includes(job.id)) {
+    return inProgress("HeldByCluster", "the job waits to be resumed after a loss of members", "a running job");
+  }
+  if (job.status !== "RUNNING" && job.status !== "SUSPENDED") {
+    return inProgress("JobNotRunning", `the old job is ${job.status}`, "a running or suspended job to copy");
+  }
+  // Two pods must never write to the same exported snapshot.
+  const earlier = context.helpers.find(({ task }) => task === "copy");
+  return earlier && inProgress("Copying", `the pod of the Job ${earlier.name} is still terminating`, "its end");
+}
+
+function preparedRevision(context: RolloutContext, { vertices, jarSha256, guarantee }: Preparation): Revision {
+  const { revision, preparation } = context.rollout;
+  const pinnedImage = findHelper(context, preparation)?.pinnedImage ?? revision.pinnedImage;
+  return { ...revision, vertices: [...vertices], jarSha256, pinnedImage, takesSnapshots: guarantee !== "NONE" };
+}

@@ -1,0 +1,79 @@
+/**
+ * Submits the prepared revision. The engine allows one unfinished job of a name, so two versions never run together,
+ * even if an earlier submission arrives late.
+ */
+
+import type { Millis } from "../../../../jetcluster/core/model/millis.ts";
+import { stagingKey } from "../../desired/helper-inputs.ts";
+import { nextLedger, type Start, type Submission } from "../../ledger/ledger.ts";
+import { availableMillisSince, type JobContext, type RolloutContext, timeOf } from "../../model/job-context.ts";
+import { startSnapshotExists } from "../checks/state-fits-revision.ts";
+import { act, inProgress, type JobStep, normal, record, warning } from "../step/step.ts";
+import { acquireLock } from "./lock.ts";
+import { unusedPreparation } from "./prepare.ts";
+import { backToPreparing, newFailure, rollBack } from "./transitions.ts";
+
+/** A submission that is not listed after this long has not arrived. It exceeds the timeout of the request. */
+const arrivalMillis: Millis = 20_000;
+
+export function submit(context: RolloutContext): JobStep {
+  const { rollout, ledger, jetJob, engine } = context;
+  const pending = pendingSubmission(context);
+  if (pending) return awaitArrival(context, pending) ?? abandon(context, pending);
+  const preparation = unusedPreparation(context);
+  if (!preparation || startSnapshotExists(context)) {
+    return record(context, backToPreparing(context), "the revision must be prepared again");
+  }
+  const waiting = acquireLock(context);
+  if (waiting) return waiting;
+  const { start, revision } = rollout;
+  const snapshot =
+    start.kind === "Current" ? ledger.saved?.snapshot : start.kind === "Snapshot" ? start.name : undefined;
+  const marker = stagingKey(jetJob, rollout.preparation);
+  const submission = {
+    marker,
+    jobId: preparation.jobId,
+    revision,
+    snapshot,
+    clusterId: engine.clusterId,
+    at: timeOf(context),
+  };
+  const sent = [...(ledger.sent ?? []).slice(-9), submission];
+  const next = nextLedger(ledger, { sent, rollout: { ...rollout, fallback: fallback(context) } });
+  const message = `submitting revision ${revision.number} ${snapshot === undefined ? "without state" : `from ${snapshot}`}`;
+  return act({ kind: "Submit", ledger: next, submission, preparation }, message, normal("Submitting"));
+}
+
+/** Without the old job's state, the stable revision starts as the user asked the new one to. */
+function fallback({ ledger: { saved }, rollout: { start } }: RolloutContext): Start | undefined {
+  if (!saved) return undefined;
+  if (saved.snapshot !== undefined) return { kind: "Snapshot", name: saved.snapshot };
+  return start.kind === "Snapshot" ? start : { kind: "Empty" };
+}
+
+/** Returns the submission whose outcome is still unknown. */
+export function pendingSubmission({ ledger }: Pick<JobContext, "ledger">): Submission | undefined {
+  return ledger.sent?.find(({ abandoned }) => !abandoned);
+}
+
+/** @returns undefined once the submission has been missing for long enough. */
+export function awaitArrival(context: JobContext, { at, revision }: Submission): JobStep | undefined {
+  if (availableMillisSince(context, at) >= arrivalMillis) return undefined;
+  return inProgress("Submitting", `revision ${revision.number} was submitted and is not listed yet`, "its job");
+}
+
+/** The next attempt needs a new job ID, and thus a new preparation. */
+function abandon(context: RolloutContext, pending: Submission): JobStep {
+  const sent = context.ledger.sent?.map((one) => ({ ...one, abandoned: true as const }));
+  const refusal = context.refusal?.marker === pending.marker ? context.refusal.message : undefined;
+  // The name can stay taken for a moment after the old job has ended, which is not the revision's fault.
+  if (refusal === undefined || refusal.includes("JobAlreadyExists")) {
+    return record(context, { ...backToPreparing(context), sent }, "the submission has not arrived");
+  }
+  const message = `Hazelcast rejected revision ${pending.revision.number}: ${refusal}`;
+  const failure = newFailure(context, "SubmissionFailed", message);
+  return (
+    rollBack(context, context.rollout.fallback, message, { sent }) ??
+    record(context, { ...backToPreparing(context, { failure }), sent }, message, warning("SubmissionFailed"))
+  );
+}

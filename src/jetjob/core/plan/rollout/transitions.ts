@@ -1,0 +1,96 @@
+/** The changes of the ledger that several steps of a rollout make. */
+
+import type { Millis } from "../../../../jetcluster/core/model/millis.ts";
+import { exponentialDelay } from "../../../../lib/backoff.ts";
+import type { JobLedger, Revision, Rollout, RolloutFailure, Start } from "../../ledger/ledger.ts";
+import { type JobContext, type RolloutContext, timeOf } from "../../model/job-context.ts";
+import { requestedRevision } from "../../model/requested-revision.ts";
+import { type EffectStep, record, warning } from "../step/step.ts";
+
+/** Returns a number that no earlier helper or lock request of this JetJob has had. */
+export function nextAttempt({ ledger }: JobContext): number {
+  return ledger.epoch + 1;
+}
+
+export function newRollout(context: JobContext, kind: Rollout["kind"], revision: Revision, start: Start): Rollout {
+  const now = timeOf(context);
+  return {
+    kind,
+    revision,
+    start,
+    step: "Preparing",
+    startedAt: now,
+    stepStartedAt: now,
+    preparation: nextAttempt(context),
+  };
+}
+
+export function atStep(context: RolloutContext, step: Rollout["step"], change: Partial<Rollout> = {}): Rollout {
+  return { ...context.rollout, step, stepStartedAt: timeOf(context), ...change };
+}
+
+/** Returns to the first step. It releases the lock, and gives up a copy of a job that still exists. */
+export function backToPreparing(context: RolloutContext, change: Partial<Rollout> = {}): Partial<JobLedger> {
+  const rollout = atStep(context, "Preparing", { lock: undefined, copy: undefined, copied: undefined, ...change });
+  return { rollout, copies: withoutUnfinishedCopy(context) };
+}
+
+/** Marks the copy that the current step has begun as discarded. It is always the newest one. */
+export function withoutUnfinishedCopy({ ledger: { rollout, copies } }: JobContext): JobLedger["copies"] {
+  const isUnfinished = rollout?.copy !== undefined && (rollout.step === "Copying" || rollout.step === "Canceling");
+  return isUnfinished ? copies?.map((copy) => (copy === copies.at(-1) ? { ...copy, discarded: true } : copy)) : copies;
+}
+
+export function newFailure(context: RolloutContext, reason: RolloutFailure["reason"], message: string): RolloutFailure {
+  const { rollout, jetJob } = context;
+  const count = (rollout.failure?.count ?? 0) + 1;
+  const { generation } = jetJob.metadata;
+  return { reason, message, count, generation, at: timeOf(context), preparation: rollout.preparation };
+}
+
+const firstRetryMillis: Millis = 30_000;
+const maxRetryMillis: Millis = 600_000;
+
+export function retryTime({ at, count }: RolloutFailure): Millis {
+  return Date.parse(at) + exponentialDelay(firstRetryMillis, count - 1, maxRetryMillis);
+}
+
+/** The time that a helper gets. It includes pulling images, so a short progress deadline does not shorten it. */
+export function helperDeadlineMillis({ jetJob }: JobContext): Millis {
+  return Math.max(600, jetJob.spec.upgrade.progressDeadlineSeconds) * 1_000;
+}
+
+/**
+ * Replaces the rollout with one of the stable revision.
+ * @returns undefined if there is no stable revision, or if it would only repeat what has just failed.
+ */
+export function rollBack(
+  context: RolloutContext,
+  start: Start | undefined,
+  cause: string,
+  change: Partial<JobLedger> = {},
+): EffectStep | undefined {
+  const { ledger, rollout, jetJob } = context;
+  const { stable } = ledger;
+  if (!stable || !start || rollout.kind === "Rollback" || !ledger.programs[stable.hash]) return undefined;
+  if (stable.hash === rollout.revision.hash && rollout.startFrom === undefined) return undefined;
+  const requested = requestedRevision(jetJob, ledger);
+  const revision = rollout.revision.number;
+  // The spec may have moved on, and that request has not failed.
+  const isStillRequested = requested.hash === rollout.revision.hash && requested.startFrom === rollout.startFrom;
+  const next = {
+    ...change,
+    rollout: newRollout(context, "Rollback", stable, start),
+    rejected: isStillRequested
+      ? { request: requested.request, revision, message: cause, startFrom: rollout.startFrom }
+      : undefined,
+    lastError: { at: timeOf(context), revision, message: cause },
+  };
+  const message = `rolling back from revision ${revision} to revision ${stable.number}: ${cause}`;
+  return record(context, next, message, warning("RollingBack"));
+}
+
+/** Rolls back if no job is running, because waiting for a fix would then pause the output. */
+export function rollBackIfIdle(context: RolloutContext, cause: string): EffectStep | undefined {
+  return context.ledger.saved && rollBack(context, { kind: "Current" }, cause);
+}

@@ -1,0 +1,86 @@
+/**
+ * Watches a new job until its first snapshot. Until then it has committed no output, so it can be rolled back without
+ * repeating any.
+ */
+
+import { maxRevisions } from "../../../../api/jetjob/status.ts";
+import type { Millis } from "../../../../jetcluster/core/model/millis.ts";
+import type { JobLedger } from "../../ledger/ledger.ts";
+import { availableMillisSince, type JobContext, type RolloutContext } from "../../model/job-context.ts";
+import type { EngineJob } from "../../model/observation.ts";
+import { act, inProgress, type JobStep, normal, record, warning } from "../step/step.ts";
+import { backToPreparing, newFailure, rollBack } from "./transitions.ts";
+
+/** A job without a processing guarantee is stable after it has run for this long. */
+const stableRunMillis: Millis = 60_000;
+
+export function verify(context: RolloutContext, job: EngineJob): JobStep {
+  const { rollout, jetJob } = context;
+  if (hasProvenItself(context, job, rollout.stepStartedAt)) {
+    const [reason, verb] = rollout.kind === "Rollback" ? ["RolledBack", "runs again"] : ["Stable", "is stable"];
+    const change = { ...verified(context), ...finished(context) };
+    return record(context, change, `revision ${rollout.revision.number} ${verb} as job ${job.id}`, normal(reason));
+  }
+  const deadline = jetJob.spec.upgrade.progressDeadlineSeconds;
+  const { takesSnapshots = true, snapshotIntervalMillis = 0 } = job.details ?? {};
+  const needed = takesSnapshots ? "its first snapshot" : "a minute of running";
+  const allowedMillis = deadline * 1_000 + (takesSnapshots ? snapshotIntervalMillis : stableRunMillis);
+  const isLate = availableMillisSince(context, rollout.stepStartedAt) > allowedMillis;
+  const late = `the job did not complete ${needed} within ${deadline} s (spec.upgrade.progressDeadlineSeconds)`;
+  const cause = (job.status === "SUSPENDED" ? job.error : undefined) ?? (isLate ? late : undefined);
+  if (cause === undefined) return inProgress("Verifying", `job ${job.id} is ${job.status}`, needed);
+  // Without a revision to go back to, the job stays and is restarted like any other.
+  return rollBack(context, rollout.fallback, cause) ?? record(context, finished(context), cause, warning("NotStable"));
+}
+
+export function hasProvenItself(context: JobContext, { details, status }: EngineJob, since: string): boolean {
+  if (details?.takesSnapshots !== false) return details?.snapshot !== undefined;
+  return status === "RUNNING" && availableMillisSince(context, since) >= stableRunMillis;
+}
+
+export function verified({ ledger: { job } }: JobContext): Partial<JobLedger> {
+  return job ? { job: { ...job, verified: true }, stable: job.revision } : {};
+}
+
+/** Ends the rollout with its job in place, which uses up the `startFrom` that it applied. */
+export function finished({ ledger: { rollout, usedStartFrom } }: JobContext): Partial<JobLedger> {
+  if (rollout?.startFrom === undefined) return { rollout: undefined };
+  return { rollout: undefined, usedStartFrom: [rollout.startFrom, ...(usedStartFrom ?? [])].slice(0, maxRevisions) };
+}
+
+/**
+ * Handles a new job that the engine ended instead of suspending it. Its record is gone, so it must be certain from
+ * other facts that it took no snapshot: the members could not load it, or it ended within one snapshot interval.
+ * @returns undefined if the job may have had state of its own.
+ */
+export function recoverFromFailedStart(context: RolloutContext, job: EngineJob): JobStep | undefined {
+  const { rollout, ledger, engine, now } = context;
+  const isShortLived = (job.endedAt ?? now) - job.submittedAt < (engine.preparation?.snapshotIntervalMillis ?? 0);
+  const wasNotLoaded = /deserializ|ClassNotFound|NoClassDefFound|UnsupportedClassVersion/.test(job.error ?? "");
+  if (job.wasCanceled || !(isShortLived || wasNotLoaded)) return undefined;
+  const message = `revision ${rollout.revision.number} failed to start: ${job.error ?? "see the members' logs"}`;
+  const { fallback } = rollout;
+  const snapshot = fallback?.kind === "Snapshot" ? fallback.name : ledger.job?.startedFrom;
+  const change = { job: undefined, saved: { snapshot, revision: ledger.stable } };
+  const retry = backToPreparing(context, { failure: newFailure(context, "SubmissionFailed", message) });
+  return (
+    rollBack(context, fallback, message, change) ??
+    record(context, { ...retry, ...change }, message, warning("SubmissionFailed"))
+  );
+}
+
+/**
+ * Stops the job that is being rolled back. If it has taken a snapshot after all, its output is committed, and starting
+ * from the copy would repeat that output. The job is then kept.
+ */
+export function stopFailedRevision(context: RolloutContext, job: EngineJob): JobStep | undefined {
+  if (job.details?.snapshot) {
+    const message = `revision ${context.ledger.job?.revision.number} has taken a snapshot, so it is not rolled back`;
+    const { startFrom } = context.ledger.rejected ?? {};
+    const usedStartFrom = [...(startFrom === undefined ? [] : [startFrom]), ...(context.ledger.usedStartFrom ?? [])];
+    const change = { ...verified(context), rollout: undefined, rejected: undefined, usedStartFrom };
+    return record(context, change, message, warning("RollbackCanceled"));
+  }
+  if (job.status !== "RUNNING") return undefined;
+  return act({ kind: "SuspendForcefully", jobId: job.id }, `suspending job ${job.id} without a snapshot`);
+}

@@ -1,0 +1,46 @@
+/**
+ * Every reason that can appear in a JetJob's `status.blockedBy`. A `Transient` reason clears on its own. For a
+ * `NeedsUser` reason, the JetJob is Stalled. docs/jet-jobs-troubleshooting.md explains each of them.
+ */
+export const jobBlockReasons = {
+  Canceling: "Transient",
+  ClusterBusy: "Transient",
+  ClusterNotFound: "NeedsUser",
+  ClusterStateLost: "NeedsUser",
+  ClusterStopped: "Transient",
+  ClusterUnavailable: "Transient",
+  CopyFailed: "NeedsUser",
+  Copying: "Transient",
+  EngineUpgradePending: "Transient",
+  HeldByCluster: "Transient",
+  JetJobsNotAllowed: "NeedsUser",
+  JobFailed: "Transient",
+  JobNotRunning: "Transient",
+  LedgerNameTaken: "NeedsUser",
+  LedgerTooNew: "NeedsUser",
+  NameInUse: "NeedsUser",
+  NoGuarantee: "NeedsUser",
+  OperatorImageUnknown: "NeedsUser",
+  PreparationFailed: "NeedsUser",
+  Preparing: "Transient",
+  RequestRejected: "NeedsUser",
+  RolledBack: "NeedsUser",
+  SnapshotDamaged: "NeedsUser",
+  SnapshotIncomplete: "NeedsUser",
+  SnapshotNotFound: "NeedsUser",
+  SnapshotUnchecked: "Transient",
+  SqlNotSupported: "NeedsUser",
+  SqlStateUnverified: "NeedsUser",
+  StagesAmbiguous: "NeedsUser",
+  StateLost: "NeedsUser",
+  StateWouldBeDropped: "NeedsUser",
+  SubmissionFailed: "NeedsUser",
+  Submitting: "Transient",
+  Suspending: "Transient",
+  TooManyJetJobs: "NeedsUser",
+  Verifying: "Transient",
+  ViewSettling: "Transient",
+  WaitingForLock: "Transient",
+} as const satisfies Record<string, "Transient" | "NeedsUser">;
+
+export type JobBlockReason = keyof typeof jobBlockReasons;

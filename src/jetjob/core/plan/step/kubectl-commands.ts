@@ -1,0 +1,30 @@
+/** Builds the commands that a JetJob's status suggests. */
+
+import { annotation } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { JetJob } from "../../../../api/jetjob/jet-job.ts";
+import { withAcceptance } from "../../model/requested-revision.ts";
+import type { JobBlocker } from "./step.ts";
+
+/** @param spec The fields to merge into the JetJob's spec. Stage names are the user's text, so they are quoted. */
+export function patchJobCommand({ metadata: { namespace, name } }: JetJob, spec: object): string {
+  const patch = JSON.stringify({ spec }).replaceAll("'", String.raw`'\''`);
+  return `kubectl patch jetjob -n ${namespace} ${name} --type=merge --patch='${patch}'`;
+}
+
+export function jobLogsCommand({ metadata: { namespace, name } }: JetJob): string {
+  return `kubectl jet logs -n ${namespace} jetjob/${name}`;
+}
+
+export function explainClusterCommand({ metadata, spec }: JetJob): string {
+  return `kubectl jet why -n ${metadata.namespace} jetcluster/${spec.cluster}`;
+}
+
+/** Returns the fields of a blocker that offer an acceptance. */
+export function offerAcceptance(jetJob: JetJob, value: string): Pick<JobBlocker, "acceptance" | "command"> {
+  const { namespace, name } = jetJob.metadata;
+  const acceptance = withAcceptance(jetJob, value);
+  return {
+    acceptance,
+    command: `kubectl annotate jetjob -n ${namespace} ${name} --overwrite ${annotation.accept}=${acceptance}`,
+  };
+}

@@ -1,0 +1,82 @@
+/** The result types of the JetJob planner, and the functions that build them. */
+
+import type { CopyTask, PrepareTask } from "../../desired/helper-inputs.ts";
+import { type JobLedger, nextLedger, type Submission } from "../../ledger/ledger.ts";
+import type { Preparation } from "../../model/observation.ts";
+import type { JobBlockReason } from "./block-reasons.ts";
+
+export type JobEffect =
+  | { readonly kind: "AddFinalizer" }
+  | { readonly kind: "RemoveFinalizer" }
+  /** Every write of the ledger is conditional on the version that was observed. */
+  | { readonly kind: "WriteLedger"; readonly ledger: JobLedger }
+  | { readonly kind: "CreateHelper"; readonly task: PrepareTask | CopyTask }
+  | { readonly kind: "DeleteHelper"; readonly name: string; readonly uid: string; readonly attempt: number | undefined }
+  | { readonly kind: "Suspend" | "SuspendForcefully" | "Cancel"; readonly jobId: string }
+  /** The ledger is written first. */
+  | { readonly kind: "Resume"; readonly jobId: string; readonly ledger?: JobLedger }
+  /**
+   * Writes the ledger, which records the submission, and then sends it. No later step sends it again, even if this
+   * process dies in between.
+   */
+  | {
+      readonly kind: "Submit";
+      readonly ledger: JobLedger;
+      readonly submission: Submission;
+      readonly preparation: Preparation;
+    }
+  /** The ledger is written afterwards, so that a snapshot is never forgotten while it exists. */
+  | { readonly kind: "DeleteSnapshot"; readonly name: string; readonly ledger?: JobLedger };
+
+/** Why the next step cannot be taken now, and the remedy. */
+export interface JobBlocker {
+  readonly check: JobBlockReason;
+  readonly observed: string;
+  readonly needed: string;
+  readonly remedy: string;
+  readonly command?: string | undefined;
+  /** The value of the accept annotation that confirms the risk instead. */
+  readonly acceptance?: string;
+}
+
+export interface JobEvent {
+  readonly type: "Normal" | "Warning";
+  readonly reason: string;
+}
+
+export interface EffectStep {
+  readonly kind: "effect";
+  readonly effect: JobEffect;
+  readonly message: string;
+  readonly event?: JobEvent | undefined;
+}
+
+/** A wait can be for the user. `jobBlockReasons` says which it is. */
+export type JobStep = EffectStep | { readonly kind: "wait"; readonly for: JobBlocker } | { readonly kind: "done" };
+
+export const done: JobStep = { kind: "done" };
+
+export function waitFor(blocker: JobBlocker): JobStep {
+  return { kind: "wait", for: blocker };
+}
+
+/** Returns a wait that needs nothing from the user. */
+export function inProgress(check: JobBlockReason, observed: string, needed: string): JobStep {
+  return waitFor({ check, observed, needed, remedy: "wait" });
+}
+
+export function act(effect: JobEffect, message: string, event?: JobEvent): EffectStep {
+  return { kind: "effect", effect, message, event };
+}
+
+export function record(
+  { ledger }: { readonly ledger: JobLedger },
+  change: Partial<JobLedger>,
+  message: string,
+  event?: JobEvent,
+): EffectStep {
+  return act({ kind: "WriteLedger", ledger: nextLedger(ledger, change) }, message, event);
+}
+
+export const normal = (reason: string): JobEvent => ({ type: "Normal", reason });
+export const warning = (reason: string): JobEvent => ({ type: "Warning", reason });

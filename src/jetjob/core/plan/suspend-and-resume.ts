@@ -1,0 +1,110 @@
+/** Keeps the job running or suspended, as the spec says, and resumes it after a failure. */
+
+import type { Millis } from "../../../jetcluster/core/model/millis.ts";
+import { toApiTimestamp } from "../../../jetcluster/core/status/truncate-text-and-format-time.ts";
+import { exponentialDelay } from "../../../lib/backoff.ts";
+import { nextLedger, type OwnedJob } from "../ledger/ledger.ts";
+import { type JobContext, timeOf } from "../model/job-context.ts";
+import type { EngineJob } from "../model/observation.ts";
+import { snapshotsComplete, snapshotUndamaged } from "./checks/snapshots-complete.ts";
+import { hasProvenItself, verified } from "./rollout/verify.ts";
+import { explainClusterCommand, jobLogsCommand } from "./step/kubectl-commands.ts";
+import { act, inProgress, type JobStep, normal, record, waitFor, warning } from "./step/step.ts";
+
+const firstRestartMillis: Millis = 10_000;
+const maxRestartMillis: Millis = 600_000;
+/** A failure starts a new series if the previous one is this long ago. */
+const seriesMillis: Millis = 3 * maxRestartMillis;
+
+export function suspendOrResume(context: JobContext): JobStep | undefined {
+  const { active, ledger, jetJob } = context;
+  if (!active || !ledger.job) return undefined;
+  // A change of `suspend` waits until a new revision has been verified, but the verification needs a running job.
+  const suspends = jetJob.spec.suspend && ledger.rollout?.step !== "Verifying";
+  if (active.status === "SUSPENDED") return suspends ? undefined : resume(context, active, ledger.job);
+  if (active.status !== "RUNNING") {
+    return inProgress(
+      suspends ? "Suspending" : "JobNotRunning",
+      `job ${active.id} is ${active.status}`,
+      suspends ? "its final snapshot" : "a running job",
+    );
+  }
+  if (!suspends) return undefined;
+  const blocker = snapshotsComplete(context, active);
+  if (blocker) return waitFor(blocker);
+  return act({ kind: "Suspend", jobId: active.id }, `suspending job ${active.id}`, normal("Suspending"));
+}
+
+function resume(context: JobContext, job: EngineJob, owned: OwnedJob): JobStep {
+  const { ledger } = context;
+  const { failure } = owned;
+  const recordedAt = job.details?.recordedAt ?? 0;
+  const isRecorded = failure !== undefined && (failure.resumedAt ?? recordedAt) === recordedAt;
+  if (job.error !== undefined && !isRecorded) return recordFailure(context, owned, job.error);
+  const damage = snapshotUndamaged(context, job);
+  const waiting = (damage && waitFor(damage)) ?? awaitBackOff(context, job, owned) ?? awaitSettledCluster(context, job);
+  if (waiting) return waiting;
+  const effect = { kind: "Resume", jobId: job.id } as const;
+  if (job.error === undefined || !failure || failure.resumedAt !== undefined) {
+    return act(effect, `resuming job ${job.id}`, normal("Resuming"));
+  }
+  const restarts = (owned.restarts ?? 0) + 1;
+  const next = nextLedger(ledger, { job: { ...owned, restarts, failure: { ...failure, resumedAt: recordedAt } } });
+  return act({ ...effect, ledger: next }, `resuming job ${job.id} after its failure`, normal("Restarting"));
+}
+
+function recordFailure(context: JobContext, job: OwnedJob, message: string): JobStep {
+  const at = timeOf(context);
+  const earlier = job.failure && context.now - Date.parse(job.failure.at) < seriesMillis ? job.failure.count : 0;
+  const change = {
+    job: { ...job, failure: { at, count: earlier + 1 } },
+    lastError: { at, revision: job.revision.number, message },
+  };
+  return record(context, change, `job ${job.id} failed: ${message}`, warning("JobFailed"));
+}
+
+function awaitBackOff({ now, jetJob }: JobContext, { error }: EngineJob, { failure }: OwnedJob): JobStep | undefined {
+  if (error === undefined || !failure) return undefined;
+  const at = Date.parse(failure.at) + exponentialDelay(firstRestartMillis, failure.count - 1, maxRestartMillis);
+  if (now >= at) return undefined;
+  return waitFor({
+    check: "JobFailed",
+    observed: `the job failed: ${error}`,
+    needed: "a running job",
+    remedy: `remove the cause, or change the spec; the operator resumes the job at ${toApiTimestamp(at)}`,
+    command: jobLogsCommand(jetJob),
+  });
+}
+
+/** All members are connected at this point. They must also have been so for a while, as for any other job. */
+function awaitSettledCluster({ cluster, engine, now, jetJob }: JobContext, job: EngineJob): JobStep | undefined {
+  if (cluster.heldJobs.includes(job.id)) {
+    return waitFor({
+      check: "HeldByCluster",
+      observed: "the job was suspended by a loss of members or a split",
+      needed: "the cluster's conditions for resuming jobs (spec.jobs.resume and spec.splitBrain of the JetCluster)",
+      remedy: "wait, or find out what the cluster needs",
+      command: explainClusterCommand(jetJob),
+    });
+  }
+  if (now - engine.stableSince >= cluster.settleMillis) return undefined;
+  return inProgress(
+    "ViewSettling",
+    `the operator has seen the same members since ${toApiTimestamp(engine.stableSince)}`,
+    `${cluster.settleMillis / 1_000} s without a change (spec.splitBrain.settleSeconds of the JetCluster)`,
+  );
+}
+
+/** Makes a job the stable revision if it has recovered from a failure before its first snapshot, or was restored. */
+export function recordLateVerification(context: JobContext): JobStep | undefined {
+  const { active, ledger } = context;
+  const { job } = ledger;
+  const since = job?.failure?.at ?? ledger.history?.[0]?.submittedAt ?? timeOf(context);
+  if (!active || !job || job.verified || !hasProvenItself(context, active, since)) return undefined;
+  return record(
+    context,
+    verified(context),
+    `revision ${job.revision.number} is stable as job ${job.id}`,
+    normal("Stable"),
+  );
+}

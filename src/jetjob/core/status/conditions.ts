@@ -1,0 +1,88 @@
+/** The conditions of a JetJob. Reconciling and Stalled follow the kstatus convention that True is the abnormal state. */
+
+import type { BlockedBy, Condition } from "../../../api/common/shared-status-schemas.ts";
+import { statusLimit } from "../../../api/common/validation-limits.ts";
+import type { JobPhase } from "../../../api/jetjob/status.ts";
+import { waitDeadlineMillis } from "../../../jetcluster/core/status/conditions/stalled.ts";
+import { toApiTimestamp, truncateText } from "../../../jetcluster/core/status/truncate-text-and-format-time.ts";
+import { jobBlockReasons } from "../plan/step/block-reasons.ts";
+import type { JobStep } from "../plan/step/step.ts";
+import type { PhaseInputs } from "./phase.ts";
+
+interface ConditionInputs extends PhaseInputs {
+  readonly step: JobStep;
+  readonly phase: JobPhase;
+  readonly blocker: BlockedBy | undefined;
+}
+
+type Result = Pick<Condition, "status" | "reason" | "message">;
+
+export function jobConditions(inputs: ConditionInputs): Condition[] {
+  const { jetJob, now } = inputs.observation;
+  const isStalled = stalled(inputs);
+  const results = { Ready: ready(inputs), Reconciling: reconciling(inputs, isStalled), Stalled: isStalled };
+  return Object.entries(results).map(([type, result]) => {
+    const previous = jetJob.status?.conditions?.find((condition) => condition.type === type);
+    return {
+      type,
+      ...result,
+      message: truncateText(result.message, statusLimit.message),
+      observedGeneration: jetJob.metadata.generation ?? 0,
+      lastTransitionTime: previous?.status === result.status ? previous.lastTransitionTime : toApiTimestamp(now),
+    };
+  });
+}
+
+/** Whether the job is as the spec asks, or does not run only because its cluster was stopped on purpose. */
+function isAtRest({ step, phase, blockedBy }: ConditionInputs): boolean {
+  if (blockedBy === "ClusterStopped") return phase === "Suspended" || phase === "Completed";
+  return step.kind === "done" && (phase === "Stable" || phase === "Suspended" || phase === "Completed");
+}
+
+function ready(inputs: ConditionInputs): Result {
+  const { phase, ledger, owned, blockedBy } = inputs;
+  if (isAtRest(inputs)) {
+    if (phase === "Stable") {
+      return { status: "True", reason: "Running", message: `Revision ${ledger.job?.revision.number} is running.` };
+    }
+    if (phase === "Completed") return { status: "False", reason: phase, message: "The job has completed." };
+    const cause = blockedBy === "ClusterStopped" ? "the cluster is stopped" : "spec.suspend is set";
+    return { status: "False", reason: phase, message: `The job is suspended, because ${cause}.` };
+  }
+  const isUnknown = phase === "Stable" && !owned;
+  return { status: isUnknown ? "Unknown" : "False", ...explain(inputs) };
+}
+
+function reconciling(inputs: ConditionInputs, { status }: Result): Result {
+  if (status === "True") return { status: "False", reason: "Stalled", message: "The JetJob cannot make progress." };
+  if (isAtRest(inputs)) return { status: "False", reason: "UpToDate", message: "Nothing is in progress." };
+  return { status: "True", ...explain(inputs) };
+}
+
+function stalled(inputs: ConditionInputs): Result {
+  const { blockedBy, blocker, phase, observation } = inputs;
+  const needsUser = blockedBy !== undefined && jobBlockReasons[blockedBy] === "NeedsUser";
+  // A verification has its own deadline.
+  const hasWaitedLong =
+    blocker !== undefined &&
+    blockedBy !== "Verifying" &&
+    observation.now - Date.parse(blocker.since) > waitDeadlineMillis;
+  if (!isAtRest(inputs) && (needsUser || hasWaitedLong || phase === "Failed"))
+    return { status: "True", ...explain(inputs) };
+  return { status: "False", reason: "Progressing", message: "Nothing is blocking progress." };
+}
+
+function explain({ step, blocker, phase }: ConditionInputs): Omit<Result, "status"> {
+  if (blocker) {
+    const remedy = blocker.remedy === "wait" ? "" : ` ${sentence(blocker.remedy)}`;
+    return { reason: blocker.check, message: `${sentence(blocker.observed)}${remedy}` };
+  }
+  const reason = phase === "Stable" ? "Reconciling" : phase;
+  return { reason, message: sentence(step.kind === "effect" ? step.message : "the job has not taken a snapshot yet") };
+}
+
+/** A field path, such as `spec.cluster`, keeps its case at the start of a sentence. */
+function sentence(text: string): string {
+  const capitalized = /^\w+\./.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
+  return capitalized.endsWith(".") ? capitalized : `${capitalized}.`;
+}

@@ -1,0 +1,41 @@
+import type { JobPhase } from "../../../api/jetjob/status.ts";
+import type { JobLedger } from "../ledger/ledger.ts";
+import type { EngineJob, JobObservation } from "../model/observation.ts";
+import type { JobBlockReason } from "../plan/step/block-reasons.ts";
+
+export interface PhaseInputs {
+  readonly observation: JobObservation;
+  readonly ledger: JobLedger;
+  /** The job that the ledger names, if it is listed. */
+  readonly owned: EngineJob | undefined;
+  readonly blockedBy: JobBlockReason | undefined;
+}
+
+export function jobPhase(inputs: PhaseInputs): JobPhase {
+  const { observation, ledger, blockedBy } = inputs;
+  const { metadata, spec } = observation.jetJob;
+  const { rollout, job, saved } = ledger;
+  if (metadata.deletionTimestamp !== undefined) return "Deleting";
+  if (blockedBy === "StateLost" || blockedBy === "SnapshotDamaged") return "Failed";
+  if (blockedBy === "ClusterNotFound" || blockedBy === "JetJobsNotAllowed" || blockedBy === "NameInUse")
+    return "Pending";
+  if (blockedBy === "ClusterStopped" && (job ?? saved)) return job?.completed ? "Completed" : "Suspended";
+  if (rollout) {
+    // A failure with no job running has stopped the output, unlike one that has left the old job untouched.
+    const hasNoJobRunning = rollout.kind === "Rollback" || (saved?.revision !== undefined && !job);
+    if (rollout.failure && hasNoJobRunning && rollout.step === "Preparing") return "Failed";
+    return rollout.kind === "Rollback" ? "RollingBack" : rollout.kind === "Deploy" ? "Deploying" : "Upgrading";
+  }
+  if (!job) return spec.suspend ? "Suspended" : saved ? "Upgrading" : "Pending";
+  return job.completed ? "Completed" : phaseOfJob(inputs);
+}
+
+function phaseOfJob({ observation, ledger, owned, blockedBy }: PhaseInputs): JobPhase {
+  const { spec, status } = observation.jetJob;
+  const running = ledger.job?.verified ? "Stable" : ledger.job?.failure ? "Restarting" : "Deploying";
+  // Nothing is known about the job, so the phase stays. Ready is Unknown meanwhile.
+  if (!owned) return (status?.phase as JobPhase | undefined) ?? "Pending";
+  if (spec.suspend) return owned.status === "SUSPENDED" ? "Suspended" : running;
+  if (owned.status === "RUNNING") return blockedBy === "RolledBack" ? "RolledBack" : running;
+  return owned.error !== undefined && !ledger.job?.verified ? "Failed" : "Restarting";
+}

@@ -1,0 +1,117 @@
+import type { BlockedBy } from "../../../api/common/shared-status-schemas.ts";
+import { statusLimit } from "../../../api/common/validation-limits.ts";
+import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
+import type { Millis } from "../../../jetcluster/core/model/millis.ts";
+import { toApiTimestamp, truncateText } from "../../../jetcluster/core/status/truncate-text-and-format-time.ts";
+import type { JobLedger } from "../ledger/ledger.ts";
+import { recoverLedger } from "../ledger/recover-ledger.ts";
+import type { EngineJob, JobObservation } from "../model/observation.ts";
+import type { JobBlocker, JobStep } from "../plan/step/step.ts";
+import { jobConditions } from "./conditions.ts";
+import { jobPhase } from "./phase.ts";
+
+/** A job takes a snapshot every few seconds. Writing each into the status would load the API server for nothing. */
+const snapshotRefreshMillis: Millis = 300_000;
+
+/** Builds the status from the observation and the planned step. It does not change while nothing happens. */
+export function buildJobStatus(observation: JobObservation, step: JobStep): JetJobStatus {
+  const { jetJob, engine, now } = observation;
+  const ledger = observation.ledger.kind === "ledger" ? observation.ledger.ledger : recoverLedger(jetJob, now);
+  const owned = engine.known ? engine.jobs.find(({ id }) => id === ledger.job?.id) : undefined;
+  const waitingFor = rejectedRequest(observation, step) ?? (step.kind === "wait" ? step.for : undefined);
+  const blocker = waitingFor && describeBlocker(observation, waitingFor);
+  const inputs = { observation, ledger, owned, blockedBy: waitingFor?.check };
+  const phase = jobPhase(inputs);
+  const lastSnapshot = describeSnapshot(observation, ledger, owned);
+  const lock = jetJob.metadata.deletionTimestamp === undefined ? ledger.rollout?.lock : undefined;
+  const jobStatus = owned?.status ?? (ledger.job?.completed ? "COMPLETED" : ledger.job && "UNKNOWN");
+  return {
+    observedGeneration: jetJob.metadata.generation ?? 0,
+    phase,
+    ...(jobStatus && { jobStatus }),
+    ...describeLedger(ledger),
+    ...(lastSnapshot && { lastSnapshot }),
+    ...describeRollout(ledger, blocker),
+    ...(lock && { lockRequest: { token: lock.token, since: apiTime(lock.since) } }),
+    ...(blocker && { blockedBy: [blocker] }),
+    ...(waitingFor?.acceptance !== undefined && { acceptance: waitingFor.acceptance }),
+    conditions: jobConditions({ ...inputs, step, phase, blocker }),
+  };
+}
+
+function rejectedRequest({ rejectedRequests: [rejected] }: JobObservation, step: JobStep): JobBlocker | undefined {
+  if (!rejected || step.kind !== "effect") return undefined;
+  return {
+    check: "RequestRejected",
+    observed: `a request for ${rejected.object} was rejected: ${rejected.message}`,
+    needed: `permission for this step: ${step.message}`,
+    remedy: "remove the cause, such as a quota or an admission policy; the operator keeps trying",
+  };
+}
+
+function describeBlocker({ jetJob, now }: JobObservation, blocker: JobBlocker): BlockedBy {
+  const { check, observed, needed, remedy, command } = blocker;
+  const text = (whole: string) => truncateText(whole, statusLimit.text);
+  return {
+    check,
+    observed: text(observed),
+    needed: text(needed),
+    remedy: text(remedy),
+    // A truncated command would do something else.
+    ...(command !== undefined && command.length <= statusLimit.text && { command }),
+    since: jetJob.status?.blockedBy?.find((previous) => previous.check === check)?.since ?? toApiTimestamp(now),
+  };
+}
+
+function describeLedger({ job, history = [], copies = [], lastError, rollout }: JobLedger): JetJobStatus {
+  const current = job ?? history[0];
+  const unfinished = rollout?.step === "Copying" && rollout.copy !== undefined ? copies.at(-1) : undefined;
+  const snapshotCopies = copies.filter((copy) => !copy.discarded && copy !== unfinished).map(({ name }) => name);
+  const revisions = history.map(({ id, revision, source, startedFrom, submittedAt }) => ({
+    revision: revision.number,
+    jobId: id,
+    ...(source !== undefined && { source: truncateText(source, statusLimit.name) }),
+    ...(startedFrom !== undefined && { startedFrom }),
+    submittedAt: apiTime(submittedAt),
+  }));
+  return {
+    ...(current && { jobId: current.id, revision: current.revision.number, programHash: current.revision.hash }),
+    ...(current && { restarts: job?.restarts ?? 0 }),
+    ...(lastError && {
+      lastError: {
+        ...lastError,
+        at: apiTime(lastError.at),
+        message: truncateText(lastError.message, statusLimit.text),
+      },
+    }),
+    ...(revisions.length > 0 && { revisions }),
+    ...(snapshotCopies.length > 0 && { snapshotCopies: snapshotCopies.slice(-statusLimit.jobs) }),
+  };
+}
+
+function describeRollout({ rollout }: JobLedger, blocker: BlockedBy | undefined): JetJobStatus {
+  if (!rollout) return {};
+  const { kind, step, revision, startedAt, stepStartedAt } = rollout;
+  const times = { startedAt: apiTime(startedAt), stepStartedAt: apiTime(stepStartedAt) };
+  return {
+    rollout: { kind, step, revision: revision.number, ...times, ...(blocker && { waitingFor: blocker.needed }) },
+  };
+}
+
+function describeSnapshot(
+  { jetJob: { status } }: JobObservation,
+  { job }: JobLedger,
+  owned: EngineJob | undefined,
+): JetJobStatus["lastSnapshot"] {
+  const previous = job && status?.jobId === job.id ? status.lastSnapshot : undefined;
+  const stats = owned?.details?.snapshot?.stats;
+  if (!stats) return previous;
+  const isRecent = previous && Math.abs(stats.endedAt - Date.parse(previous.completedAt)) < snapshotRefreshMillis;
+  if (isRecent && owned?.status === "RUNNING") return previous;
+  const durationMillis = Math.max(0, stats.endedAt - stats.startedAt);
+  return { completedAt: toApiTimestamp(stats.endedAt), bytes: stats.bytes, durationMillis };
+}
+
+function apiTime(time: string): string {
+  return toApiTimestamp(Date.parse(time));
+}
