@@ -39,9 +39,9 @@ export const backupCreate = defineCommand({
   accepts: { json: true },
   async run({ connect, positionals: [word = ""], terminal, json }) {
     const session = connect();
-    const { cluster, cronJob } = await waitUntilReadyForBackup(session, word);
-    const job = await createJob(session, jobFromCronJob(cronJob));
     const show = createProgressPrinter(terminal);
+    const { cluster, cronJob } = await waitUntilReadyForBackup(session, word, show);
+    const job = await createJob(session, jobFromCronJob(cronJob));
     show(`Started the Job ${job.name}.`);
     const result = await followBackup(session, job, show);
     const { generation: number, nonce, entries, jobs, storedBytes, location, since: time } = result;
@@ -60,15 +60,31 @@ export const backupCreate = defineCommand({
 
 /** How long to wait for the operator to update the CronJob after a spec edit or the end of an operation. */
 const cronJobUpdateMillis = 15_000;
+/** How long to wait for JetJobs to release the cluster's lock. */
+const jobLockMillis = 600_000;
 
-function waitUntilReadyForBackup(session: Session, word: string): Promise<{ cluster: JetCluster; cronJob: V1CronJob }> {
+function waitUntilReadyForBackup(
+  session: Session,
+  word: string,
+  show: ShowProgress,
+): Promise<{ cluster: JetCluster; cronJob: V1CronJob }> {
+  let lastLockedMillis = 0;
   return poll(session, async (waitedMillis) => {
     const cluster = await readCluster(session, word);
     rejectIfStoppedOrStateLost(session, cluster);
+    const holder = cluster.status?.jobLock?.name;
+    if (holder !== undefined) {
+      const cause = `JetJob ${holder} is replacing its job`;
+      if (waitedMillis >= jobLockMillis)
+        throw new Refused(`${namespacedName(cluster)} cannot be backed up while ${cause}`);
+      show(`Waiting, because ${cause}`);
+      lastLockedMillis = waitedMillis;
+      return undefined;
+    }
     const isObserved = cluster.status?.observedGeneration === cluster.metadata.generation;
     const cronJob = isObserved || !cluster.spec.backup ? await readBackupCronJob(session, cluster) : undefined;
     if (cronJob && makesCompleteBackups(cronJob, cluster)) return { cluster, cronJob };
-    if (waitedMillis < cronJobUpdateMillis) return undefined;
+    if (waitedMillis - lastLockedMillis < cronJobUpdateMillis) return undefined;
     const cause = isObserved
       ? findCondition(cluster, "Ready")?.message
       : "The operator has not processed the spec yet.";

@@ -66,8 +66,9 @@ export function unmanagedJobs<Job extends { readonly id: string; readonly name?:
  */
 export function resubmittingJetJob(context: ClusterContext, name: string): JetJobFacts | undefined {
   const recorded = context.ledger?.resubmittedBy ?? [];
+  const hasHadJob = ({ jobId, revisionJobIds }: JetJobFacts) => jobId !== undefined || revisionJobIds.length > 0;
   return knownJetJobs(context).find(
-    (jetJob) => jetJob.name === name && (jetJob.jobId !== undefined || recorded.some(({ uid }) => uid === jetJob.uid)),
+    (jetJob) => jetJob.name === name && (hasHadJob(jetJob) || recorded.some(({ uid }) => uid === jetJob.uid)),
   );
 }
 

@@ -55,6 +55,15 @@ test("prints the full ID as JSON", async () => {
   expect(JSON.parse(printed)).toMatchObject({ id: "backup-7-0123456789abcdef", entries: 20 });
 });
 
+test("waits until a JetJob has released the cluster's lock", async () => {
+  const locked = install(api, { backup: {} }, "busy");
+  locked.status = { ...locked.status, jobLock: { name: "fraud", uid: "u1", token: "t1" } };
+  const stillLocked = Array.from({ length: 20 }, () => () => expect(writes(api)).toEqual([]));
+  const released = () => void install(api, { backup: {} });
+  const outcome = await create([...stillLocked, released, () => setPod(api, { archive: copied })]);
+  expect(outcome).toMatchObject({ code: 0, printed: naming("backup-7"), errors: naming("fraud") });
+});
+
 test("reports why the copy failed", async () => {
   install(api);
   const outcome = await create([() => failJob({ archive: terminatedState(1, "no space left") })]);

@@ -7,7 +7,7 @@ import {
   networkPolicy,
 } from "../../../../../src/jetcluster/core/desired/network-policy.ts";
 import { type LabelSelector, type Labels, selects } from "../../../../cluster/selectors.ts";
-import { desiredContext } from "./desired-fixture.ts";
+import { childObjects, desiredContext } from "./desired-fixture.ts";
 
 interface Pod {
   readonly namespace: string;
@@ -32,6 +32,9 @@ const pods = {
   "its look-alike elsewhere": { namespace: "monitoring", labels: { role: "client" } },
   "client declared by namespace": { namespace: "apps", labels: { app: "reports" } },
   prometheus: { namespace: "monitoring", labels: { "app.kubernetes.io/name": "prometheus" } },
+  "JetJob helper": { namespace: "shop", labels: { "jet-operator.io/job-helper-of": "orders" } },
+  "JetJob helper elsewhere": { namespace: "apps", labels: { "jet-operator.io/job-helper-of": "orders" } },
+  "JetJob helper of another cluster": { namespace: "shop", labels: { "jet-operator.io/job-helper-of": "invoices" } },
   stranger: { namespace: "shop", labels: { app: "web" } },
 } satisfies Record<string, Pod>;
 
@@ -82,6 +85,17 @@ describe("the NetworkPolicy", () => {
     "admits only Prometheus, from any namespace, to the metrics port while client access is %s",
     (_, context) => expect(admitted(context, 8080)).toEqual(["prometheus"]),
   );
+
+  test("admits the helpers of this cluster's JetJobs like clients, if the cluster allows JetJobs", () => {
+    const spec = { jobs: { allowJetJobs: true } };
+    expect(admitted(desiredContext({ spec }), 5701)).toEqual([...always, "JetJob helper"].sort());
+    expect(admitted(desiredContext({ spec, clientAccess: "closed" }), 5701)).toEqual([...always].sort());
+  });
+
+  test("is the only child that allowing JetJobs changes, so no member restarts", () => {
+    const others = (context: DesiredContext) => childObjects(context).filter(({ kind }) => kind !== "NetworkPolicy");
+    expect(others(desiredContext({ spec: { jobs: { allowJetJobs: true } } }))).toEqual(others(desiredContext()));
+  });
 
   test("follows the metrics port of the spec", () => {
     const context = desiredContext({ spec: { monitoring: { engineMetricsPort: 9404 } } });

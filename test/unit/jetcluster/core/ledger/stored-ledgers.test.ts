@@ -4,6 +4,7 @@ import { describe, expect, test } from "vitest";
 import { finalizer } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { forecast } from "../../../../../src/jetcluster/core/forecast/predict-operator-steps.ts";
 import { withoutLegacyOperation } from "../../../../../src/jetcluster/core/ledger/convert-legacy-operation.ts";
+import { withoutJobLock } from "../../../../../src/jetcluster/core/ledger/job-lock-transitions.ts";
 import { type Ledger, suspendedJobs, type WrittenLedger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { readLedger, writeLedger } from "../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
 import { archiveMode, claim } from "../archive-fixture.ts";
@@ -80,5 +81,21 @@ describe.each(["f63df2d", "5c62112"])("a ledger written by %s", (commit) => {
     // Only the user can decide how a cluster continues after a total loss.
     const isLost = one.ledger.stateLost !== undefined;
     expect([ends, ...obstacles.map(({ check }) => check)]).toEqual(isLost ? ["Blocked", "StateLost"] : ["Done"]);
+  });
+});
+
+describe.each(readStoredLedgers("5c58f26"))("a ledger with a JetJob's lock: $story", (one) => {
+  const text = JSON.stringify(one.ledger);
+
+  test("is written back with version 3, and with the version of the spec once the lock is released", () => {
+    const reading = readLedger(text);
+    if (reading.kind !== "ledger") throw new Error(`the ledger is ${reading.kind}`);
+    expect(JSON.parse(writeLedger(reading.ledger))).toEqual({ ...one.ledger, v: 3 });
+    const released = withoutJobLock(reading.ledger, "2026-01-01T12:00:00.000Z");
+    expect([1, 2].map((v) => JSON.parse(writeLedger(released, v)).v)).toEqual([1, 2]);
+  });
+
+  test("converges when the JetJob is gone", () => {
+    expect(forecast(observeStored(one)).ends).toBe("Done");
   });
 });

@@ -1,0 +1,76 @@
+import { expect, test } from "vitest";
+import { annotation } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { writeLedger } from "../../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
+import { describeClusterForJobs } from "../../../../../../src/jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
+import { at } from "../../backup-fixture.ts";
+import { lock, managedJob } from "../../jet-job-fixture.ts";
+import { type Case, formedLedger, observe, uuidAt } from "../../observation-fixture.ts";
+
+function described(more: Partial<Ledger>, scenario: Case = {}) {
+  const annotations = { [annotation.ledger]: writeLedger(formedLedger(3, more)), [annotation.clusterName]: "running" };
+  return describeClusterForJobs(observe(scenario).cluster, { metadata: { annotations } });
+}
+
+test("describes the running members instead of the spec", () => {
+  const ledger = { jobLock: lock, toSubmit: ["fraud", "alerts"], withoutState: ["alerts"] };
+  expect(described(ledger, { spec: { version: "5.8.0", clusterName: "edited", replicas: 5 } })).toEqual({
+    ledgerEpoch: 4,
+    version: "5.7.0",
+    clusterName: "running",
+    size: 3,
+    members: [0, 1, 2].map(uuidAt),
+    clusterId: "cluster-id",
+    unavailable: undefined,
+    pendingVersion: "5.8.0",
+    lock,
+    heldJobs: [],
+    awaitingResubmission: [
+      { name: "fraud", hasState: true },
+      { name: "alerts", hasState: false },
+    ],
+  });
+});
+
+test("does not report another patch version as pending", () => {
+  expect(described({}, { spec: { version: "5.7.1" } }).pendingVersion).toBeUndefined();
+});
+
+const joining = { from: 0, to: 3, replicas: 3, step: "Joining", startedAt: at } as const;
+
+test.each<[string, string, Partial<Ledger>, Case?]>([
+  ["Deleting", "a deletion", {}, { metadata: { deletionTimestamp: at } }],
+  ["Paused", "the paused annotation", {}, { metadata: { annotations: { [annotation.paused]: "yes" } } }],
+  ["Forming", "a bootstrap", { operation: { kind: "Form", ...joining } }],
+  ["Stopped", "a finished stop", { stopped: { lossless: true, at } }],
+  ["Busy", "a start", { operation: { kind: "Start", ...joining } }],
+  ["Busy", "a membership change", { changing: { since: at, at, replicas: 5, to: 5 } }],
+  ["StateLost", "a total loss", { stateLost: { at, jobs: [] } }],
+  ["StateLost", "a partial loss", { partLost: { at, says: "two members were lost", certain: false } }],
+  ["StateLost", "a vanished job", { jobs: { waiting: [], vanished: [{ id: "v", at }] } }],
+])("reports %s for %s", (kind, _, ledger, scenario = {}) => {
+  expect(described(ledger, scenario).unavailable?.kind).toBe(kind);
+});
+
+test("reports Forming without a readable ledger", () => {
+  for (const statefulSet of [undefined, { metadata: { annotations: { [annotation.ledger]: '{"v":99}' } } }]) {
+    expect(describeClusterForJobs(observe().cluster, statefulSet).unavailable?.kind).toBe("Forming");
+  }
+});
+
+test("holds the jobs that an operation has suspended", () => {
+  const changing = { since: at, at, replicas: 3, to: 3, suspended: [{ id: "f1", refresh: false }] };
+  expect(described({ changing }).heldJobs).toEqual(["f1"]);
+});
+
+test("holds a waiting job, unless its JetJob has the lock and the job may be resumed", () => {
+  const waiting = (size: number) => ({
+    jobs: { waiting: [{ ...managedJob, by: "MemberLoss" as const, size, snapshots: [] }], vanished: [] },
+  });
+  expect(described(waiting(3)).heldJobs).toEqual(["f1"]);
+  expect(described({ ...waiting(3), jobLock: lock }).heldJobs).toEqual([]);
+  expect(described({ ...waiting(7), jobLock: lock }).heldJobs).toEqual(["f1"]);
+  expect(described({ ...waiting(3), jobLock: lock }, { spec: { jobs: { resume: "Manual" } } }).heldJobs).toEqual([
+    "f1",
+  ]);
+});
