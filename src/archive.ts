@@ -22,7 +22,8 @@ const storageProgramUrl = new URL(
 
 /**
  * Entry point of the archive program, which the image contains in addition to the operator. It inspects an archive
- * volume, does the work of the save and restore Jobs, and transfers archives to and from object storage.
+ * volume, does the work of the Jobs that save, restore and copy snapshots, and transfers archives to and from object
+ * storage.
  */
 async function main(argv: readonly string[]): Promise<number> {
   const [first, ...rest] = argv;

@@ -3,6 +3,7 @@
 import { structures } from "../../api/jetcluster/archivable-data-structures.ts";
 import { hasMapStore, type MapStores } from "../../api/jetcluster/maps/detect-map-stores.ts";
 import { matchesAnyPattern } from "../../api/jetcluster/maps/match-name-patterns.ts";
+import { stagingMap } from "../../engine/deploy/staging-reports.ts";
 import type { JobId } from "../../engine/jobs/job-id.ts";
 import { type DistributedObject, isStructureKind, type NamedStructure } from "../../engine/maps/client.ts";
 import type { DeclaredNames } from "../../hazelcast/data-structure-config.ts";
@@ -18,6 +19,10 @@ export function snapshotMap(id: JobId, index: number): string {
   return `__jet.snapshot.${id}.${index}`;
 }
 
+export function isJobSnapshot(map: string): boolean {
+  return map.startsWith("__jet.snapshot.");
+}
+
 /** Returns the name of the map with the classes, JARs and files that the job was submitted with. */
 function resourcesMap(id: JobId): string {
   return `__jet.resources.${id}`;
@@ -31,6 +36,11 @@ const exportedPrefix = "__jet.exportedSnapshot.";
  */
 export function exportedSnapshotMap(snapshot: string): string {
   return `${exportedPrefix}${snapshot}`;
+}
+
+/** Returns the name of the snapshot that an exported snapshot's map holds. */
+export function exportedSnapshotName(map: string): string {
+  return map.slice(exportedPrefix.length);
 }
 
 export function isExportedSnapshot(map: string): boolean {
@@ -52,7 +62,7 @@ export function jobMaps(id: JobId): SelectedMap[] {
  * itself when the job starts.
  */
 export function needsProxyOnRestore(map: string): boolean {
-  return !(map.startsWith("__jet.snapshot.") || map.startsWith("__jet.resources."));
+  return !(isJobSnapshot(map) || map.startsWith("__jet.resources."));
 }
 
 /** The settings that determine which maps and configurations are archived. */
@@ -120,9 +130,12 @@ export function selectContents(
   return { maps, structures: selectedStructures, leftOut };
 }
 
-/** Returns undefined for a map of a job that no longer has a record. The engine deletes such maps itself. */
+/**
+ * Returns undefined for a map that holds no state. The engine itself deletes the maps of a job that no longer has a
+ * record, and the entries of the staging map describe work in progress that is repeated after a restore.
+ */
 function classifyMap(name: string): MapKind | undefined {
-  if (!needsProxyOnRestore(name)) return undefined;
+  if (!needsProxyOnRestore(name) || name === stagingMap) return undefined;
   if (name.startsWith("__sql.")) return "sql";
   if (isExportedSnapshot(name)) return "snapshot";
   return name.startsWith("__jet.") ? "results" : "user";

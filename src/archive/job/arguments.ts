@@ -25,6 +25,7 @@ import {
 } from "../command-line/shared-flag-schemas.ts";
 import type { RestoredAs } from "../restore/restore.ts";
 import { defaultDrainTimeoutMillis } from "../save/drain-write-behind-queues.ts";
+import type { SnapshotCopyRequest } from "../snapshot/copy-snapshot.ts";
 import type { VolumeOwner } from "../volume/volume-ownership.ts";
 
 export interface MemberService {
@@ -109,7 +110,16 @@ export interface RestoreTask extends Common {
   readonly unrestorable: "Fail" | "Skip";
 }
 
-export type Task = SaveTask | BackupTask | RestoreTask;
+/** The arguments for copying a job's last snapshot within its cluster. No volume is involved. */
+export interface CopySnapshotTask extends SnapshotCopyRequest {
+  readonly kind: "copy-snapshot";
+  readonly clusterName: string;
+  readonly members: readonly MemberAddress[];
+  /** A DNS name that resolves to all members. It takes precedence over `members`. */
+  readonly membersOf?: MemberService;
+}
+
+export type Task = SaveTask | BackupTask | RestoreTask | CopySnapshotTask;
 
 const addressFlag = matchingFlag(/^(\[[0-9a-f:]+\]|[0-9.]+):\d{1,5}$/, "must be an IP address with a port").transform(
   (given): MemberAddress => {
@@ -179,6 +189,16 @@ function withOwnerAndMembers<Values extends FlagValues<typeof commonFlags>>({
   return { ...values, owner: { namespace, name }, members: member };
 }
 
+function requireMembers(
+  command: Task["kind"],
+  { member, membersOf }: { readonly member: readonly MemberAddress[]; readonly membersOf?: MemberService },
+): void {
+  if (member.length > 0 || membersOf) return;
+  throw new UsageError(
+    `${command}: missing --members-of: must be the DNS name that resolves to the members, with their port, unless there is one --member for each member`,
+  );
+}
+
 const jobCommands: CommandTable<Task> = {
   title: "commands for a Job",
   commands: {
@@ -211,11 +231,7 @@ const jobCommands: CommandTable<Task> = {
         "cluster-id": textFlag.exactOptional(),
       },
       toTask(values) {
-        if (values.member.length === 0 && !values.membersOf) {
-          throw new UsageError(
-            "backup: missing --members-of: must be the DNS name that resolves to the members, with their port, unless there is one --member for each member",
-          );
-        }
+        requireMembers("backup", values);
         return { kind: "backup", ...withOwnerAndMembers(values), size: values.size ?? values.member.length };
       },
     }),
@@ -227,6 +243,22 @@ const jobCommands: CommandTable<Task> = {
       // Members are optional, because a cluster that is going back to its archive may have none that respond.
       flags: { ...restoreFlags, member: optionalMembersFlag },
       toTask: (values) => ({ kind: "check", ...withOwnerAndMembers(values) }),
+    }),
+    "copy-snapshot": defineCommand({
+      flags: {
+        "cluster-name": textFlag,
+        member: optionalMembersFlag,
+        "members-of": serviceFlag.exactOptional(),
+        "backup-count": integerFlag(0, 6),
+        "job-id": matchingFlag(/^[0-9a-f]{4}(-[0-9a-f]{4}){3}$/, "must be four groups of four hexadecimal digits"),
+        snapshot: textFlag,
+        "report-key": textFlag,
+      },
+      toTask(values) {
+        requireMembers("copy-snapshot", values);
+        const { member: members, ...others } = values;
+        return { kind: "copy-snapshot", members, ...others };
+      },
     }),
   },
 };

@@ -3,6 +3,7 @@ import type { Output } from "../command/inspect-volume.ts";
 import { UsageError } from "../command-line/parse-command-line.ts";
 import { type BackupTask, parseTask, type Task } from "./arguments.ts";
 import { runBackupTask } from "./backup-task.ts";
+import { runCopySnapshotTask } from "./copy-snapshot-task.ts";
 import { serveHealth } from "./health-server.ts";
 import { progressLog } from "./progress-log.ts";
 import { resolveMembers } from "./resolve-member-addresses.ts";
@@ -20,8 +21,8 @@ export interface ArchiveJobOptions {
 }
 
 /**
- * Runs `archive save`, `archive backup`, `archive restore` or `archive check` in the operator's Job. The result or the
- * error is written to the pod's termination message.
+ * Runs `archive save`, `backup`, `restore`, `check` or `copy-snapshot` in the operator's Job. The result or the error is
+ * written to the pod's termination message.
  * @returns the exit code: 0 on success, 1 on failure, 2 for invalid arguments
  */
 export async function runArchiveJob(
@@ -44,6 +45,7 @@ export async function runArchiveJob(
 }
 
 async function runTask(given: Task, { output, signal, addresses }: ArchiveJobOptions) {
+  if (given.kind === "copy-snapshot") return await runCopySnapshotTask(given, { output, signal, addresses });
   const log = given.kind === "backup" ? progressLog(output.printError) : undefined;
   await using health = await serveHealth(given.healthPort, log);
   const task = given.kind === "backup" ? await withResolvedMembers(given) : given;
@@ -55,6 +57,6 @@ async function runTask(given: Task, { output, signal, addresses }: ArchiveJobOpt
 
 async function withResolvedMembers(task: BackupTask): Promise<BackupTask> {
   if (!task.membersOf) return task;
-  const members = await resolveMembers(task.membersOf);
+  const members = await resolveMembers(task.membersOf, "the next backup runs when members are running");
   return { ...task, members, size: members.length };
 }

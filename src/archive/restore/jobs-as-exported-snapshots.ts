@@ -3,12 +3,15 @@
  * read the archived job records.
  */
 
-import { exportedSnapshotsList } from "../../engine/jobs/client.ts";
-import { isSnapshotSummary } from "../../engine/jobs/job-config-and-record-codec.ts";
 import type { ClusterMaps, RawEntries } from "../../engine/maps/client.ts";
-import { serializeString } from "../../engine/protocol/hazelcast-serialization.ts";
 import { decodeExecutionRecords } from "../cluster/decode-job-records.ts";
-import { executionRecordsMap, exportedSnapshotMap, isExportedSnapshot } from "../cluster/select-archive-contents.ts";
+import { findSnapshotSummary, registerExportedSnapshot } from "../cluster/exported-snapshots.ts";
+import {
+  executionRecordsMap,
+  exportedSnapshotMap,
+  exportedSnapshotName,
+  isExportedSnapshot,
+} from "../cluster/select-archive-contents.ts";
 import type { ArchivedMap, Manifest } from "../format/manifest.ts";
 import { describeSnapshotDamage, lastSnapshotMap } from "../save/read-jobs-and-verify-copies.ts";
 import type { VerifiedGeneration } from "../volume/verified-generations.ts";
@@ -50,7 +53,7 @@ export async function snapshotsToExport(generation: VerifiedGeneration): Promise
   }
   for (const map of maps) {
     if (!isExportedSnapshot(map.name) || map.entries === 0 || outdated.has(map.name)) continue;
-    exported.set(map.name, { name: map.name.slice(exportedSnapshotMap("").length), map, job: false });
+    exported.set(map.name, { name: exportedSnapshotName(map.name), map, job: false });
   }
   return [...exported.values()];
 }
@@ -74,19 +77,15 @@ export async function loadSnapshots(
   snapshots: readonly ExportedSnapshot[],
   options: LoadOptions,
 ): Promise<void> {
-  if (snapshots.length > 0) await maps.createProxy(exportedSnapshotsList);
   for (const { name, map } of snapshots) {
     const target = exportedSnapshotMap(name);
     // Remove leftovers of another archive or of a partial restore.
     if ((await maps.size(target)) > 0) await maps.remove(target);
     let summary: Buffer | undefined;
     const onEntries = (entries: RawEntries) => {
-      for (const { value } of entries) if (isSnapshotSummary(value)) summary = Buffer.from(value);
+      summary ??= findSnapshotSummary(entries);
     };
     await loadMap(maps, map, options, { name: target, onEntries });
-    if (!summary) continue;
-    const list = maps.writer(exportedSnapshotsList);
-    await list.add([{ key: serializeString(name), value: summary }]);
-    await list.finish();
+    if (summary) await registerExportedSnapshot(maps, name, summary);
   }
 }

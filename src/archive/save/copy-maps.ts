@@ -26,7 +26,7 @@ const prefetchedPartitions = { small: 8, large: 2 };
  * Job's memory limit.
  */
 const largeBatchBytes = 8 * 1024 * 1024;
-const largeBatchesAtOnce = 2;
+export const largeBatchesAtOnce = 2;
 
 export interface CopiedMap {
   /** One file for each stream. An empty map has no files. */
@@ -106,7 +106,7 @@ export async function copyMaps(
  * Yields all batches of the partitions. A batch that may be large is requested only when a slot is free, and holds that
  * slot until the next batch is requested.
  */
-async function* readBatches<T>(
+export async function* readBatches<T>(
   partitions: readonly AsyncGenerator<T, void, void>[],
   reader: { readonly largestBatch: number },
   { ahead, large }: { readonly ahead: number; readonly large: Semaphore },
@@ -142,7 +142,7 @@ async function nonEmptyPartitions(
   return count === size ? partitions : undefined;
 }
 
-function partitionsForStream(stream: number, streams: number, count: number): number[] {
+export function partitionsForStream(stream: number, streams: number, count: number): number[] {
   const result: number[] = [];
   for (let partition = stream; partition < count; partition += streams) result.push(partition);
   return result;

@@ -219,7 +219,7 @@ function describeArchivedJob({ id, name, status }: Job, { quorumSize: quorum, sn
  * Reads a job's execution record over the existing connections, because it is polled several times a second.
  * @returns undefined if the job has ended
  */
-async function fetchExecutionRecord(maps: ClusterMaps, id: JobId): Promise<RawEntry | undefined> {
+export async function fetchExecutionRecord(maps: ClusterMaps, id: JobId): Promise<RawEntry | undefined> {
   const partition = partitionForKey(serializeLong(parseJobId(id)), maps.partitionCount);
   for await (using entries of maps.reader(executionRecordsMap).partition(partition)) {
     for (const { key, value } of entries) {

@@ -1,3 +1,4 @@
+import { exportedSnapshotsList } from "../../engine/jobs/client.ts";
 import { formatJobId, type JobId } from "../../engine/jobs/job-id.ts";
 import type { ClusterMaps, ClusterView } from "../../engine/maps/client.ts";
 import { NoAnswerError } from "../../engine/protocol/errors.ts";
@@ -11,6 +12,8 @@ import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 import {
   type ContentSelection,
   executionRecordsMap,
+  isExportedSnapshot,
+  isJobSnapshot,
   jobMaps,
   type OmittedItem,
   recordsMap,
@@ -20,6 +23,7 @@ import {
 } from "../cluster/select-archive-contents.ts";
 import { type ArchivedMap, type ArchivedStructure, type Manifest, versionedFields } from "../format/manifest.ts";
 import type { Generation } from "../volume/generation-directories.ts";
+import { copyLiveExportedSnapshots } from "./copy-live-exported-snapshots.ts";
 import { copyLiveMaps } from "./copy-live-maps.ts";
 import { nonEmptyStructures } from "./copy-non-map-structures.ts";
 import { type CopyRequest, checkClusterUnchanged, manifestHeader, withMapSizes } from "./copy-quiesced-cluster.ts";
@@ -198,10 +202,14 @@ async function copyDataAndResults(
   const contents = selectContents(await maps.objects(), ids, choice);
   const copied = new Set(jobs.map(({ snapshot }) => snapshot?.name));
   const isOther = ({ name, kind }: SelectedMap) =>
-    !(copied.has(name) || name.startsWith("__jet.snapshot.") || name === resultsMap) &&
+    !(copied.has(name) || isJobSnapshot(name) || name === resultsMap) &&
     kind !== "records" &&
     kind !== "executionRecords";
-  const copies = await copyLiveMaps(maps, await withMapSizes(maps, contents.maps.filter(isOther)), options);
+  const others = contents.maps.filter(isOther);
+  const isExported = ({ name }: SelectedMap) => isExportedSnapshot(name) || name === exportedSnapshotsList;
+  const exported = await copyLiveExportedSnapshots(maps, others.filter(isExported), copier);
+  const remaining = others.filter((map) => !isExported(map));
+  const copies = await copyLiveMaps(maps, await withMapSizes(maps, remaining), options);
   const filled = await nonEmptyStructures(maps.structures, contents.structures);
   const structures = await copier.structures(filled.chosen);
   // The engine writes a job's result before it removes the job's maps and record. Results are copied last, so any job
@@ -213,7 +221,7 @@ async function copyDataAndResults(
     },
   });
   return {
-    maps: [...copies, ...results].map(({ archived }) => archived),
+    maps: [...exported, ...[...copies, ...results].map(({ archived }) => archived)],
     structures: [...structures, ...copies.map(({ expiring }) => expiring)],
     leftOut: [...contents.leftOut, ...filled.leftOut],
     ended,

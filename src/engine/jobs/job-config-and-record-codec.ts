@@ -3,6 +3,7 @@
 import { excerpt } from "../known-or-unknown.ts";
 import { MalformedError } from "../protocol/errors.ts";
 import { type DataReader, objectReader } from "../protocol/hazelcast-serialization.ts";
+import { formatJobId, type JobId } from "./job-id.ts";
 
 /** The serialization factory and class IDs of the Jet engine. They are the same in 4.5.4 and 5.7.0. */
 const jetFactory = -10_002;
@@ -206,11 +207,21 @@ function hasClass(data: Buffer, classId: number): boolean {
   return data.readInt32BE(9) === jetFactory && data.readInt32BE(13) === classId;
 }
 
+interface SnapshotSummary {
+  readonly snapshotId: number;
+  /** The number of entries in the snapshot's map, not counting the summary. */
+  readonly chunks: number;
+  readonly bytes: number;
+  readonly jobId: JobId;
+}
+
 /** @throws MalformedError */
-export function readSnapshotSummary(data: Buffer): { readonly snapshotId: number; readonly chunks: number } {
+export function readSnapshotSummary(data: Buffer): SnapshotSummary {
   const reader = objectReader(data);
   if (!reader.identified(jetFactory, classes.snapshotSummary)) throw new MalformedError("no snapshot summary");
-  return { snapshotId: Number(reader.long()), chunks: Number(reader.long()) };
+  const counts = { snapshotId: Number(reader.long()), chunks: Number(reader.long()), bytes: Number(reader.long()) };
+  reader.long(); // start time
+  return { ...counts, jobId: formatJobId(reader.long()) };
 }
 
 /**

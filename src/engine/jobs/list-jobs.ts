@@ -139,6 +139,14 @@ async function fetchSuspension(session: ProtocolSession, id: bigint): Promise<Su
   return data && readSuspensionCause(data);
 }
 
+/** Returns the status of one job, or undefined if the engine does not know the job. */
+export async function readJobStatus(
+  session: Pick<ProtocolSession, "request">,
+  id: bigint,
+): Promise<JobStatus | undefined> {
+  return await ignoreExceptions([jobNotFound], async () => statuses[await session.request(jobStatus(id))] ?? "UNKNOWN");
+}
+
 /** Queries each job separately, as standalone Jet 4.x requires. A job that disappears in the meantime is omitted. */
 async function listIndividually(session: ProtocolSession): Promise<Job[]> {
   const ids = await session.request(jobIds);

@@ -1,12 +1,14 @@
 import type { IndexDefinition, RestorableConfig, StructureConfig } from "../../hazelcast/data-structure-config.ts";
 import { type AddressPolicy, type MemberAddress, podAddressPolicy } from "../allowed-address-policy.ts";
 import { type JobId, parseJobId } from "../jobs/job-id.ts";
+import { type JobStatus, readJobStatus } from "../jobs/list-jobs.ts";
 import { type SessionRequest, withSession } from "../protocol/authenticated-session.ts";
 import { NoAnswerError } from "../protocol/errors.ts";
 import { partitionForKey } from "../protocol/hazelcast-serialization.ts";
 import { type Channel, openChannel } from "../protocol/long-lived-member-connection.ts";
+import type { Message } from "../protocol/message.ts";
 import { addConfig, addIndex, mapIndexes } from "../protocol/messages/add-config-and-indexes.ts";
-import { clusterMetadata, joinJob, ping } from "../protocol/messages/cluster-and-jobs.ts";
+import { clusterMetadata, joinJob, mapGet, ping } from "../protocol/messages/cluster-and-jobs.ts";
 import { type CompactSchema, fetchSchema, sendSchema } from "../protocol/messages/compact-schemas.ts";
 import {
   createProxy,
@@ -15,6 +17,7 @@ import {
   flushMap,
   mapExpiresOrEvicts,
   mapKeys,
+  mapRemove,
   mapService,
   mapSize,
 } from "../protocol/messages/maps.ts";
@@ -29,6 +32,7 @@ import { findExpiringMapConfigs } from "./find-store-and-expiry-configs.ts";
 import { type ClusterStructures, clusterStructures } from "./non-map-structures.ts";
 import { parseStructureConfigs } from "./parse-structure-config-xml.ts";
 import { type ClusterView, readClusterView } from "./read-agreed-cluster-view.ts";
+import { type MemberHeap, readMemberHeaps } from "./read-member-heaps.ts";
 import { createMapReader, type MapReader } from "./reader.ts";
 import { createMapWriter, type MapWriter } from "./writer.ts";
 
@@ -72,6 +76,9 @@ export interface ClusterMaps {
   /** Lists all distributed objects that any member knows, by kind and name. */
   objects(): Promise<readonly DistributedObject[]>;
   size(name: string): Promise<number>;
+  /** Returns the serialized value of one entry, or undefined if there is none. */
+  get(name: string, key: Buffer): Promise<Buffer | undefined>;
+  delete(name: string, key: Buffer): Promise<void>;
   /** Returns the number of keys of a small map and the partitions that they are in. Expired entries may be missing. */
   keys(name: string): Promise<{ readonly count: number; readonly partitions: ReadonlySet<number> }>;
   /** Returns true if the map's configuration expires or evicts entries. */
@@ -93,6 +100,8 @@ export interface ClusterMaps {
   /** Resolves to false if the map's MapStore has not written its queue in time. The cluster must not be PASSIVE. */
   flush(name: string, withinMillis: number): Promise<boolean>;
   dirtyEntries(): Promise<DirtyEntries>;
+  /** Returns the heap usage of the members that collect metrics. It can be a few seconds old. */
+  heaps(): Promise<readonly MemberHeap[]>;
   /** Creates the map's proxy on every member, so that its configuration applies and its name is listed. */
   createProxy(name: string): Promise<void>;
   /** Destroys the map and its entries on every member. */
@@ -106,6 +115,8 @@ export interface ClusterMaps {
    * list.
    */
   joinJobs(ids: readonly JobId[]): Promise<void>;
+  /** Returns undefined if the engine does not know the job. Unlike a job list, it is cheap enough to call often. */
+  jobStatus(id: JobId): Promise<JobStatus | undefined>;
   /** Access to data structures other than maps. */
   readonly structures: ClusterStructures;
   close(): void;
@@ -178,6 +189,10 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
       return [...new Map(lists.flat().map((object) => [`${object.service} ${object.name}`, object])).values()];
     },
     size: (name) => channels.any.request(mapSize(name)),
+    get: (name, key) => requestByKey(channels, key, (partition) => mapGet(name, key, partition)),
+    async delete(name, key) {
+      await requestByKey(channels, key, (partition) => mapRemove(name, key, partition));
+    },
     async keys(name) {
       const keys = await channels.any.request(mapKeys(name));
       return { count: keys.length, partitions: new Set(keys.map((key) => partitionForKey(key, partitionCount))) };
@@ -198,6 +213,7 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
     addIndex: (name, index) => channels.any.request(addIndex(name, index)),
     flush: (name, withinMillis) => flush(sessionRequest(cluster, channels.any.address), name, withinMillis),
     dirtyEntries: () => dirtyEntries(channels.all),
+    heaps: () => readMemberHeaps(channels.all),
     async createProxy(name) {
       await Promise.all(channels.all.map((channel) => channel.request(createProxy({ service: mapService, name }))));
     },
@@ -207,6 +223,7 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
     },
     addSchema: (schema) => channels.any.request(sendSchema(schema)),
     joinJobs: (ids) => joinAll(cluster, ids),
+    jobStatus: (id) => readJobStatus(channels.any, parseJobId(id)),
     structures: clusterStructures({
       ...{
         partitionCount,
@@ -218,6 +235,11 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
       streaming: { ...cluster, batchBytes },
     }),
   };
+}
+
+function requestByKey<T>(channels: Channels, key: Buffer, message: (partition: number) => Message<T>): Promise<T> {
+  const partition = partitionForKey(key, channels.any.peer.partitionCount);
+  return channels.of(partition).request(message(partition));
 }
 
 function ifNotTrusted<T>(fallback: T): (error: unknown) => T {

@@ -21,7 +21,8 @@ export async function dirtyEntries(channels: readonly Channel[]): Promise<DirtyE
   return { entries, collectedAt: collected.map((each) => each?.collectedAt) };
 }
 
-async function metricsIfEnabled(channel: Channel) {
+/** Returns the metrics that the member collected most recently, or undefined if it collects none. */
+export async function metricsIfEnabled(channel: Channel) {
   try {
     return await channel.request(newestMetrics(channel.peer.memberUuid));
   } catch (error) {

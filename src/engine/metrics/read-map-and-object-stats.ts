@@ -1,4 +1,5 @@
 import { type AddressPolicy, podAddressPolicy } from "../allowed-address-policy.ts";
+import { stagingMap } from "../deploy/staging-reports.ts";
 import { type MemberTarget, requester, toAnswer } from "../jobs/client.ts";
 import { type Answer, known, unknown } from "../known-or-unknown.ts";
 import type { ProtocolSession, SessionLimits } from "../protocol/authenticated-session.ts";
@@ -23,7 +24,7 @@ interface NonMapStats extends Pick<ClusterInventory, "lightJobs" | "configs" | "
 }
 
 export interface ClusterStats {
-  /** Every map that the engine keeps statistics for, including its internal maps. */
+  /** Every map that the engine keeps statistics for, including its internal maps, except for the staging map. */
   readonly maps: readonly MapStats[];
   readonly others: Answer<NonMapStats>;
 }
@@ -145,7 +146,7 @@ async function readMeasurements(session: ProtocolSession): Promise<Measurements 
 
 function extractMapStats(measurements: Measurements): MapStats[] {
   return measurements.flatMap(({ prefix, metric, subject, value }): MapStats[] => {
-    if (prefix !== "map") return [];
+    if (prefix !== "map" || subject === stagingMap) return [];
     if (metric === "ownedEntryCount") return [{ name: subject, entries: value, ownedBytes: 0 }];
     return metric === "ownedEntryMemoryCost" ? [{ name: subject, entries: 0, ownedBytes: value }] : [];
   });

@@ -12,6 +12,7 @@ import type {
   OwnedEntries,
   RawEntry,
 } from "../../../src/engine/maps/client.ts";
+import type { MemberHeap } from "../../../src/engine/maps/read-member-heaps.ts";
 import { partitionForKey, readLong, serializeLong } from "../../../src/engine/protocol/hazelcast-serialization.ts";
 import { structureServiceName } from "../../../src/engine/protocol/messages/non-map-structures.ts";
 import type { StructureConfig } from "../../../src/hazelcast/data-structure-config.ts";
@@ -50,6 +51,7 @@ export class FakeCluster {
   meanwhile: (call: number) => void = () => {};
   readonly configs: StructureConfig[] = [];
   forgets = false;
+  heaps: MemberHeap[] = [];
   /** The expiry of each expiring entry, by map name and hexadecimal key. */
   readonly expiry = new Map<string, Map<string, Expiry>>();
   readonly #giveUp = new AbortController();
@@ -170,6 +172,19 @@ export class FakeCluster {
       size: async (name) => {
         called();
         return this.map(name).size;
+      },
+      get: async (name, key) => {
+        called();
+        return this.map(name).get(key.toString("hex"))?.value;
+      },
+      delete: async (name, key) => {
+        called();
+        this.map(name).delete(key.toString("hex"));
+      },
+      heaps: async () => this.heaps,
+      jobStatus: async (id) => {
+        called();
+        return this.jobs.get(id);
       },
       configs: async () => this.configs,
       addConfig: async (config) => void this.configs.push(config),
