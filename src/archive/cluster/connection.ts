@@ -33,14 +33,23 @@ export async function openCluster(access: ClusterAccess, signal: AbortSignal): P
  * Returns the jobs that have not ended, as listed by the first member.
  * @throws if the list cannot be retrieved
  */
-export async function liveJobs({ access, jobs, signal }: OpenCluster): Promise<readonly Job[]> {
+export async function liveJobs(cluster: OpenCluster): Promise<readonly Job[]> {
+  return (await allJobs(cluster)).filter((job) => !hasEnded(job));
+}
+
+/** Like `liveJobs`, but includes the ended jobs that the engine still retains. */
+export async function allJobs({ access, jobs, signal }: OpenCluster): Promise<readonly Job[]> {
   const [address] = access.members;
   if (!address) throw new RangeError("no member address was given; at least one is required");
   const { jobs: listed } = unwrap(
     await jobs.list({ address, clusterName: access.clusterName }, signal),
     "list of jobs",
   );
-  return listed.filter(({ status }) => status !== "FAILED" && status !== "COMPLETED");
+  return listed;
+}
+
+export function hasEnded({ status }: Pick<Job, "status">): boolean {
+  return status === "FAILED" || status === "COMPLETED";
 }
 
 /**

@@ -14,7 +14,7 @@ export interface CopyOptions {
   readonly meter: ProgressMeter;
   /** Limits the copy rate. By default it is unlimited. */
   readonly throttle?: Throttle;
-  /** Transforms entries before they are archived. It must not change their keys. */
+  /** Transforms entries before they are archived. It may leave some out, but must not change their keys. */
   readonly archived?: (name: string, entries: RawEntries) => RawEntries;
   /** Called with every batch of entries. */
   readonly onEntries: (name: string, entries: RawEntries) => Promise<void>;

@@ -13,7 +13,7 @@ import type { ArchivedMap } from "../format/manifest.ts";
 import type { Copier } from "./map-and-structure-copier.ts";
 
 /**
- * @param chosen the maps of the snapshots. Other maps are ignored.
+ * @param chosen the maps to copy. Those that hold no exported snapshot are ignored.
  * @returns the complete snapshots, and the engine's list with the entries of only those
  * @throws the same errors as `Copier.maps`
  */

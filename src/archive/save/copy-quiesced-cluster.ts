@@ -21,6 +21,7 @@ import type { FileProcessor } from "../worker/file-processor-interface.ts";
 import type { SizedMap } from "./copy-maps.ts";
 import { checkStructureSizes, nonEmptyStructures, type SizedStructure } from "./copy-non-map-structures.ts";
 import { disconnectClients, requireNoClients } from "./disconnect-clients.ts";
+import { unsavableDryRuns, withoutRecordsOf } from "./leave-out-dry-runs.ts";
 import { Copier } from "./map-and-structure-copier.ts";
 import {
   type CopiedMaps,
@@ -89,13 +90,14 @@ export async function copyFrom(cluster: OpenCluster, request: SaveRequest, gener
   const before = await requireQuiesced(maps, request);
   const acceptsWrites = before.state !== "PASSIVE";
   if (acceptsWrites) await disconnectClients(cluster, request.clients);
-  const jobs = await readJobsToSave(cluster, request.recordedJobs, request.busy);
+  const dryRuns = await unsavableDryRuns(cluster, request.busy);
+  const jobs = await readJobsToSave(cluster, request.recordedJobs, request.busy, dryRuns);
   const ids = jobs.map(({ archived }) => archived.id);
   const { maps: all, structures, leftOut } = selectContents(await maps.objects(), ids, request.choice);
   const chosen = withoutUnfinishedSnapshots(all, jobs);
   const sizes = await withMapSizes(maps, chosen);
   const filled = await nonEmptyStructures(maps.structures, structures);
-  const copied = await copySelected(maps, { maps: sizes, structures: filled.chosen }, { request, generation });
+  const copied = await copySelected(maps, { maps: sizes, structures: filled.chosen }, { request, generation, dryRuns });
   checkClusterUnchanged(before, await requireQuiesced(maps, request));
   // A stuck job may write to maps and all other structures. It repeats those writes when it resumes from its snapshot.
   const writableKinds = acceptsWrites ? ["user", "results"] : [];
@@ -193,15 +195,20 @@ interface Copied extends CopiedMaps {
 async function copySelected(
   maps: ClusterMaps,
   chosen: { readonly maps: readonly SizedMap[]; readonly structures: readonly SizedStructure[] },
-  { request, generation }: { request: SaveRequest; generation: Generation },
+  { request, generation, dryRuns }: { request: SaveRequest; generation: Generation; dryRuns: ReadonlySet<JobId> },
 ): Promise<Copied> {
   const total = [...chosen.maps, ...chosen.structures].reduce((sum, { size }) => sum + size, 0);
   const meter = new ProgressMeter("copying", total, request.onProgress);
   const jobIds = new Map([recordsMap, executionRecordsMap].map((name) => [name, new Set<JobId>()]));
   const { files, streams, signal } = request;
   const copier = new Copier(maps, { generation, files, streams, signal, meter });
+  const omitted = new Map<string, number>();
   const copied = await copier.maps(chosen.maps, {
-    ...(request.busy.length > 0 && { archived: markRecordsSuspended }),
+    archived(map, entries) {
+      const kept = withoutRecordsOf(dryRuns, map, entries);
+      omitted.set(map, (omitted.get(map) ?? 0) + entries.length - kept.length);
+      return request.busy.length > 0 ? markRecordsSuspended(map, kept) : kept;
+    },
     onEntries(map, entries) {
       const ids = jobIds.get(map);
       if (ids) for (const id of decodeJobIds(entries)) ids.add(id);
@@ -211,7 +218,7 @@ async function copySelected(
   meter.end();
   const archived = copied.map((copy) => copy.archived);
   const counted = copied.map(({ archived: { name, kind, entries }, expiring, expired }) => {
-    return { name, kind, entries: entries + expiring.entries + expired };
+    return { name, kind, entries: entries + expiring.entries + expired + (omitted.get(name) ?? 0) };
   });
   const byName = new Map(archived.map((map) => [map.name, map]));
   return {

@@ -28,6 +28,7 @@ import { copyLiveMaps } from "./copy-live-maps.ts";
 import { nonEmptyStructures } from "./copy-non-map-structures.ts";
 import { type CopyRequest, checkClusterUnchanged, manifestHeader, withMapSizes } from "./copy-quiesced-cluster.ts";
 import { type CopiedJob, type CopiedJobs, copyJobs, type SnapshotTimings } from "./copy-running-job-snapshots.ts";
+import { listDryRuns } from "./leave-out-dry-runs.ts";
 import { Copier } from "./map-and-structure-copier.ts";
 import { lightJobs } from "./read-jobs-and-verify-copies.ts";
 import type { SampleOptions } from "./sample-for-expiring-entries.ts";
@@ -119,7 +120,7 @@ async function copyAll(
       ...others.leftOut,
       ...added.leftOut,
       ...jobs.leftOut.values(),
-      ...records.leftOut,
+      ...(await withoutDryRuns(cluster, records.leftOut)),
       ...(await lightJobs(cluster)),
     ],
     ...held,
@@ -179,6 +180,12 @@ async function estimateEntryCount(
   return [...(await withMapSizes(maps, contents.maps)), ...chosen].reduce((sum, { size }) => sum + size, 0);
 }
 
+/** @param jobs the jobs that were submitted during the backup, by ID */
+async function withoutDryRuns(cluster: OpenCluster, jobs: readonly OmittedItem[]): Promise<OmittedItem[]> {
+  const dryRuns = jobs.length > 0 ? await listDryRuns(cluster) : [];
+  return jobs.filter(({ name }) => !dryRuns.some(({ id }) => id === name));
+}
+
 function jobMapNames(jobs: readonly CopiedJob[]): ReadonlySet<string> {
   return new Set(jobs.flatMap(({ archived }) => jobMaps(archived.id)).map(({ name }) => name));
 }
@@ -206,9 +213,8 @@ async function copyDataAndResults(
     kind !== "records" &&
     kind !== "executionRecords";
   const others = contents.maps.filter(isOther);
-  const isExported = ({ name }: SelectedMap) => isExportedSnapshot(name) || name === exportedSnapshotsList;
-  const exported = await copyLiveExportedSnapshots(maps, others.filter(isExported), copier);
-  const remaining = others.filter((map) => !isExported(map));
+  const exported = await copyLiveExportedSnapshots(maps, others, copier);
+  const remaining = others.filter(({ name }) => !isExportedSnapshot(name) && name !== exportedSnapshotsList);
   const copies = await copyLiveMaps(maps, await withMapSizes(maps, remaining), options);
   const filled = await nonEmptyStructures(maps.structures, contents.structures);
   const structures = await copier.structures(filled.chosen);

@@ -36,14 +36,16 @@ const noJobChangesRemedy = "do not submit or resume jobs during a stop";
 /**
  * Returns the cluster's jobs. Each of them must have been recorded earlier and must be suspended.
  * @param busy the stuck jobs, which need not be suspended
+ * @param leftOut the jobs that are not saved
  * @throws ArchiveRefusedError
  */
 export async function readJobsToSave(
   cluster: OpenCluster,
   recordedJobs: readonly RecordedJob[],
   busy: readonly JobId[],
+  leftOut: ReadonlySet<JobId> = new Set(),
 ): Promise<SavedJob[]> {
-  const listed = (await liveJobs(cluster)).filter(({ light }) => !light);
+  const listed = (await liveJobs(cluster)).filter(({ id, light }) => !light && !leftOut.has(id));
   for (const { id, name, status } of listed) {
     if (status === "SUSPENDED" || busy.includes(id)) continue;
     throw new ArchiveRefusedError(

@@ -5,7 +5,7 @@ import type { JobStatus } from "../../engine/jobs/client.ts";
 import { type ExecutionRecord, readExecutionRecord } from "../../engine/jobs/job-config-and-record-codec.ts";
 import type { JobId } from "../../engine/jobs/job-id.ts";
 import type { ClusterMaps } from "../../engine/maps/client.ts";
-import type { OpenCluster } from "../cluster/connection.ts";
+import { hasEnded, type OpenCluster } from "../cluster/connection.ts";
 import { fetchExecutionRecord } from "../save/copy-running-job-snapshots.ts";
 import { lastSnapshotMap } from "../save/read-jobs-and-verify-copies.ts";
 import { snapshotIdentity } from "../save/save-stuck-jobs.ts";
@@ -31,7 +31,7 @@ const polling = { fastMillis: 50, fastForMillis: 10_000, slowMillis: 250 };
 export async function readLiveJob(maps: ClusterMaps, id: JobId): Promise<LiveJob> {
   const [status, entry] = await Promise.all([maps.jobStatus(id), fetchExecutionRecord(maps, id)]);
   if (status === undefined) throw new Error(`the cluster has no job ${id}`);
-  if (status === "FAILED" || status === "COMPLETED") throw new Error(`job ${id} has ended with status ${status}`);
+  if (hasEnded({ status })) throw new Error(`job ${id} has ended with status ${status}`);
   return { status, record: entry && readExecutionRecord(entry.value) };
 }
 

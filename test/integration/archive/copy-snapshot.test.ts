@@ -8,11 +8,12 @@ import { runArchiveJob } from "../../../src/archive/job/run-archive-job.ts";
 import { copyRunningCluster } from "../../../src/archive/save/live-backup.ts";
 import { completeGeneration, createGeneration } from "../../../src/archive/volume/generation-directories.ts";
 import type { VerifiedGeneration } from "../../../src/archive/volume/verified-generations.ts";
-import { localFileProcessor } from "../../../src/archive/worker/file-processor-interface.ts";
+import { type FileProcessor, localFileProcessor } from "../../../src/archive/worker/file-processor-interface.ts";
 import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import { stagingMap } from "../../../src/engine/deploy/staging-reports.ts";
 import { objectReader, serializeString } from "../../../src/engine/protocol/hazelcast-serialization.ts";
 import { naming } from "../../naming.ts";
+import { saveRequest } from "../../unit/archive/save-restore-fixture.ts";
 import { eventually } from "../engine/eventually.ts";
 import { enginesToTest, startCluster, type TestCluster } from "../engine/members.ts";
 import { memberAddresses, readMapSize, restoreAll } from "./archives.ts";
@@ -69,7 +70,12 @@ describe.each(enginesToTest())("copying a job's snapshot on %s", (version) => {
         `--report-key=${key}`,
         ...memberAddresses(cluster).map(({ host, port }) => `--member=${host}:${port}`),
       ],
-      { output: { print: () => {}, printError: (text) => console.log("TMP", version, text) }, signal, addresses, ...places },
+      {
+        output: { print: () => {}, printError: () => {} },
+        signal,
+        addresses,
+        ...places,
+      },
     );
   const submitFromCopy = async () => {
     await command(`sample ${jar}@counts.r2 true ${job}`);
@@ -94,7 +100,9 @@ describe.each(enginesToTest())("copying a job's snapshot on %s", (version) => {
   test("reads each member's heap size and the memory of its maps", async () => {
     using open = await connect();
     const heaps = await eventually(open.maps.heaps, (all) =>
-      all.every(({ maps }) => maps.some(({ name, role, bytes }) => name === "totals" && role === "Backup" && bytes > 0)),
+      all.every(({ maps }) =>
+        maps.some(({ name, role, bytes }) => name === "totals" && role === "Backup" && bytes > 0),
+      ),
     );
     expect(heaps).toHaveLength(2);
     for (const { maxBytes, usedBytes } of heaps) {
@@ -128,19 +136,68 @@ describe.each(enginesToTest())("copying a job's snapshot on %s", (version) => {
     counts = await readSampleCounts(cluster, "totals");
   });
 
-  test("leaves a snapshot out of a backup if it is deleted during the backup", async () => {
+  test("keeps the copy in a backup, but not the staging map or a copy that is deleted during the backup", async () => {
     expect(await copy(jobId, "counts.r3", "uid/3"), readTerminationMessage()).toBe(0);
     using open = await connect();
+    await open.maps.createProxy(stagingMap);
     const generation = await createGeneration(mkdtempSync(join(directory, "backups-")));
-    let deletion: Promise<void> | undefined;
-    const files: typeof localFileProcessor = { ...localFileProcessor };
-    const manifest = await copyRunningCluster(
-      {
-        ...{ cluster: access(), uid: "c0ffee00-0000-4000-8000-000000000001", formedSize: 2, files, streams: 4 },
-        ...{ choice: { exclude: [], mapStores: {} }, bytesPerSecond: undefined, snapshots: "Whole" },
-        ...{ signal: open.signal, onProgress: () => {} },
+    let deletions = 0;
+    const files: FileProcessor = {
+      ...localFileProcessor,
+      async create(path, header, digests) {
+        const file = await localFileProcessor.create(path, header, digests);
+        // The deletion is not awaited, so that it overlaps with the reading of the map.
+        if (header.map.endsWith("counts.r3") && deletions++ === 0) void deleteExportedSnapshot(open.maps, "counts.r3");
+        return file;
       },
-      generation,
-    );
+    };
+    const request = { ...saveRequest({ cluster: access(), files }), bytesPerSecond: undefined };
+    const manifest = await copyRunningCluster(request, generation);
+    await completeGeneration(generation, manifest);
+    backup = { ...generation, manifest };
+    expect(deletions).toBeGreaterThan(0);
+    expect(manifest.maps.map(({ name }) => name).filter((name) => /exportedSnapshot\.|staging/.test(name))).toEqual([
+      "__jet.exportedSnapshot.counts.r2",
+    ]);
+    expect([manifest.notArchived, await listExported()]).toEqual([[], ["counts.r2"]]);
+  });
+
+  test("fails and deletes the partial copy if the job's snapshot lacks an entry", async () => {
+    await command(`damage ${jobId}`);
+    expect(await copy(jobId, "counts.r4", "uid/4")).toBe(1);
+    expect(readTerminationMessage()).toEqual(naming(jobId, /\d+ entries by its record|marks it as complete/));
+    expect([await sizeOf("counts.r4"), await listExported()]).toEqual([0, ["counts.r2"]]);
+    expect(await readReport("uid/4")).toEqual({ kind: "Connected" });
+  });
+
+  test("keeps the copy of a canceled job, whether the attempt is repeated or a new one fails", async () => {
+    await command("cancel counts");
+    await createJobControl(cluster).reaches("counts", "FAILED");
+    expect(await copy(jobId, "counts.r2", "uid/2"), readTerminationMessage()).toBe(0);
+    expect(await copy(jobId, "counts.r2", "uid/5")).toBe(1);
+    expect(readTerminationMessage()).toEqual(naming(jobId, "has ended"));
+    expect(await copy("0000-0000-0000-0001", "counts.r2", "uid/6")).toBe(1);
+    expect(readTerminationMessage()).toEqual(naming("no job 0000-0000-0000-0001"));
+    expect(await listExported()).toEqual(["counts.r2"]);
+  });
+
+  test("lets a new job continue from the copy without lost or repeated updates", submitFromCopy);
+
+  test("restores the copy from the backup", async () => {
+    await start(version, 1);
+    await restoreAll(memberAddresses(cluster), backup);
+    expect([await listExported(), await readReport("uid/2")]).toEqual([["counts.r2"], undefined]);
+  });
+
+  test("keeps the copy usable through a stop and a restore that exports the jobs, as for another version", async () => {
+    await createJobControl(cluster).changeState("PASSIVE");
+    const saved = await startArchiveProgram("save", cluster, places, ["--uid=u", "--size=1", "--keep=1"]);
+    expect(await saved.ended, readTerminationMessage()).toBe(0);
+    const restore = ["--generation=1", `--digest=${JSON.parse(readTerminationMessage()).digest}`, "--jobs=AsSnapshots"];
+    await start("5.7.0", 1);
+    const restored = await startArchiveProgram("restore", cluster, places, restore);
+    expect(await restored.ended, readTerminationMessage()).toBe(0);
+    expect(await listExported()).toEqual(["counts", "counts.r2"]);
+    await submitFromCopy();
   });
 });

@@ -90,6 +90,7 @@ export class ArchiveProgram {
       const downloaded = await this.#parts.bucket.download(task, this.volume, (name) => this.#step(name));
       return downloaded ? successResult(downloaded) : { noBackup: true };
     }
+    if (task.kind === "copy-snapshot") throw new Error("the archive Job of a JetCluster never copies a snapshot");
     if (task.kind === "backup") return this.#backUp(task);
     return task.kind === "save" ? this.#save(task) : this.#restore(task);
   }

@@ -34,6 +34,8 @@ export class FakeCluster {
   readonly startedFromNothing = new Set<JobId>();
   /** The jobs that the master knows. */
   readonly jobs = new Map<JobId, JobStatus>();
+  /** Overrides what the job list says about a job. */
+  readonly described = new Map<JobId, Partial<Job>>();
   /** The light jobs among them, for which the engine keeps no record. */
   readonly light = new Set<JobId>();
   /** The reason why clients cannot read job configurations, or undefined if they can. */
@@ -256,6 +258,7 @@ export class FakeCluster {
           userCancelled: false,
           suspension: undefined,
           failure: undefined,
+          ...this.described.get(id),
         }));
     const config = {
       name: undefined,
@@ -313,6 +316,19 @@ export function executionRecord(id: JobId, snapshotId: number, chunks: number, q
     ...[int(0), int(0), Buffer.from([1]), long(7n)],
   ]);
   return { key: serializeLong(parseJobId(id)), value };
+}
+
+/** Creates the entry with which the engine marks a snapshot as complete, up to the fields that the operator reads. */
+export function snapshotSummary(id: JobId, snapshotId: number, chunks: number): RawEntry {
+  const value = Buffer.alloc(17 + 5 * 8);
+  value.writeInt32BE(-2, 4);
+  value[8] = 1;
+  value.writeInt32BE(-10_002, 9);
+  value.writeInt32BE(32, 13);
+  for (const [index, field] of [BigInt(snapshotId), BigInt(chunks), 100n, 1n, parseJobId(id)].entries()) {
+    value.writeBigInt64BE(field, 17 + 8 * index);
+  }
+  return { key: serializeLong(-1n), value };
 }
 
 /** Copies the entries into buffers that are overwritten on disposal, so that tests detect any use after disposal. */

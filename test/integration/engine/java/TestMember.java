@@ -22,7 +22,7 @@ import static com.hazelcast.jet.Util.entry;
  * A real member, of any version, that a test drives over its standard input, one command a line and one answer a line:
  * {@code submit name guarantee protected autoScaling intervalMillis keys stateBytes [suspendOnFailure]},
  * {@code other kind name} (something that no archive saves), {@code light} (a light job), {@code services},
- * {@code fail name}, {@code jobs}, {@code size map}, {@code backups map} (entries that this member has a copy of),
+ * {@code fail name}, {@code cancel name}, {@code jobs}, {@code size map}, {@code backups map} (entries that this member has a copy of),
  * {@code damage job} (takes one entry out of each of its snapshots),
  * {@code leave} (shuts down gracefully), {@code forgetful map}, {@code fill map entries valueBytes}, {@code clear map}, {@code right map valueBytes}, {@code show map},
  * {@code hold kind name from count} and {@code held kind name} (fill and show any structure), {@code put map key liveSeconds idleSeconds},
@@ -62,6 +62,9 @@ public final class TestMember {
                 return OtherStructures.lightJob(jet);
             case "fail":
                 return jet.newJob(failing(), new JobConfig().setName(command[1]).setSuspendOnFailure(true)).getIdString();
+            case "cancel":
+                jet.getJob(command[1]).cancel();
+                return "canceled";
             case "jobs":
                 return jobs(jet);
             case "size":

@@ -1,0 +1,42 @@
+/**
+ * The preparation of an SQL JetJob submits a job that the engine suspends before it processes anything, and then cancels
+ * it. While that job is suspended, it is saved like any other. While it starts or ends, it cannot be saved, but it has
+ * no state and must not fail a save or make a backup look incomplete.
+ */
+
+import { dryRunJobName } from "../../api/jetjob/labels-annotations-and-names.ts";
+import type { Job } from "../../engine/jobs/client.ts";
+import { formatJobId, type JobId } from "../../engine/jobs/job-id.ts";
+import type { RawEntries } from "../../engine/maps/client.ts";
+import { readLong } from "../../engine/protocol/hazelcast-serialization.ts";
+import { allJobs, hasEnded, type OpenCluster } from "../cluster/connection.ts";
+import { executionRecordsMap, recordsMap } from "../cluster/select-archive-contents.ts";
+import { fetchExecutionRecords } from "./read-jobs-and-verify-copies.ts";
+
+/** The job list has the statement only of SQL jobs that have not ended. */
+function mayBeDryRun(job: Job): boolean {
+  const isSqlOrEnded = job.statement !== undefined || hasEnded(job);
+  return isSqlOrEnded && job.status !== "RUNNING" && (job.name?.endsWith(dryRunJobName("")) ?? false);
+}
+
+/** Returns the dry runs, including those that have ended. A user's job may have such a name, but not with a snapshot. */
+export async function listDryRuns(cluster: OpenCluster): Promise<Job[]> {
+  const candidates = (await allJobs(cluster)).filter(mayBeDryRun);
+  const live = candidates.filter((job) => !hasEnded(job)).map(({ id }) => id);
+  const records = live.length > 0 ? await fetchExecutionRecords(cluster, live) : undefined;
+  return candidates.filter(({ id }) => !records?.get(id)?.snapshot);
+}
+
+/** Returns the dry runs that were starting or ending when the cluster was quiesced, unless they are saved as stuck. */
+export async function unsavableDryRuns(cluster: OpenCluster, busy: readonly JobId[]): Promise<ReadonlySet<JobId>> {
+  const unsavable = (await listDryRuns(cluster)).filter(
+    ({ id, status }) => status !== "SUSPENDED" && !busy.includes(id),
+  );
+  return new Set(unsavable.map(({ id }) => id));
+}
+
+/** Removes the records of the given jobs from a batch of any map. */
+export function withoutRecordsOf(jobs: ReadonlySet<JobId>, map: string, entries: RawEntries): RawEntries {
+  if (jobs.size === 0 || (map !== recordsMap && map !== executionRecordsMap)) return entries;
+  return Array.from(entries).filter(({ key }) => !jobs.has(formatJobId(readLong(key))));
+}
