@@ -11,20 +11,22 @@ import type { RawEntries } from "../../engine/maps/client.ts";
 import { readLong } from "../../engine/protocol/hazelcast-serialization.ts";
 import { allJobs, hasEnded, type OpenCluster } from "../cluster/connection.ts";
 import { executionRecordsMap, recordsMap } from "../cluster/select-archive-contents.ts";
-import { fetchExecutionRecords } from "./read-jobs-and-verify-copies.ts";
 
-/** The job list has the statement only of SQL jobs that have not ended. */
-function mayBeDryRun(job: Job): boolean {
-  const isSqlOrEnded = job.statement !== undefined || hasEnded(job);
-  return isSqlOrEnded && job.status !== "RUNNING" && (job.name?.endsWith(dryRunJobName("")) ?? false);
+/** A dry run starts from a nonexistent snapshot with this prefix. See src/launcher/jetlauncher/SqlDryRun.java. */
+const initialSnapshotPrefix = "jet-operator-dry-run-";
+
+/**
+ * The name alone proves nothing, because a user may have chosen it. It suffices for a job that has ended, whose
+ * statement is no longer listed and which is never saved anyway.
+ */
+function isDryRun(job: Job): boolean {
+  if (!job.name?.endsWith(dryRunJobName(""))) return false;
+  return hasEnded(job) || (job.statement?.includes(`'${initialSnapshotPrefix}`) ?? false);
 }
 
-/** Returns the dry runs, including those that have ended. A user's job may have such a name, but not with a snapshot. */
+/** Returns the dry runs, including those that have ended. */
 export async function listDryRuns(cluster: OpenCluster): Promise<Job[]> {
-  const candidates = (await allJobs(cluster)).filter(mayBeDryRun);
-  const live = candidates.filter((job) => !hasEnded(job)).map(({ id }) => id);
-  const records = live.length > 0 ? await fetchExecutionRecords(cluster, live) : undefined;
-  return candidates.filter(({ id }) => !records?.get(id)?.snapshot);
+  return (await allJobs(cluster)).filter(isDryRun);
 }
 
 /** Returns the dry runs that were starting or ending when the cluster was quiesced, unless they are saved as stuck. */

@@ -1,7 +1,11 @@
 import { expect, test } from "vitest";
+import { openCluster } from "../../../src/archive/cluster/connection.ts";
+import { listDryRuns } from "../../../src/archive/save/leave-out-dry-runs.ts";
+import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import { catalogUpgrades } from "../../../src/hazelcast/sql-catalog-compatibility.ts";
 import { withInitialSnapshot } from "../../../src/jetcluster/core/model/jobs/create-job-sql-statements.ts";
 import { eventually } from "../engine/eventually.ts";
+import { memberAddresses } from "./archives.ts";
 import { createJobControl } from "./jobs.ts";
 import { shopJar, sqlJar } from "./shop-classes.ts";
 import { RestartedMember } from "./stop-and-start.ts";
@@ -24,6 +28,22 @@ test.each(catalogUpgrades)("mappings and views of %s work on %s", async (from, t
     expect.not.objectContaining({ dropped: expect.anything() }),
   );
   expect(await member.run("sql SELECT * FROM v")).toBe("[7]");
+});
+
+test("the suspended dry run of an SQL JetJob is recognized, and is saved and restored like any other job", async () => {
+  await using member = new RestartedMember();
+  await start(member, "5.7.0");
+  const options = "'suspendOnFailure'='true', 'initialSnapshotName'='jet-operator-dry-run-1'";
+  const statement = "SINK INTO t SELECT v, v FROM TABLE(generate_stream(10))";
+  await member.run(mapping, `sql CREATE JOB "fraud.check" OPTIONS (${options}) AS ${statement}`);
+  await createJobControl(member.cluster).reaches("fraud.check", "SUSPENDED");
+  const access = { clusterName: member.cluster.name, members: memberAddresses(member.cluster) };
+  using cluster = await openCluster({ ...access, addresses: podOrLoopbackAddresses() }, AbortSignal.timeout(60_000));
+  expect(await listDryRuns(cluster)).toMatchObject([{ name: "fraud.check" }]);
+  expect(await member.save()).toMatchObject({ jobs: 1 });
+  await start(member, "5.7.0");
+  expect(await member.restore()).toMatchObject({ jobs: 1 });
+  expect(await createJobControl(member.cluster).statuses()).toEqual({ "fraud.check": "SUSPENDED" });
 });
 
 test("the catalog of 5.3 is skipped and reported on 5.7, where SQL and the data still work", async () => {

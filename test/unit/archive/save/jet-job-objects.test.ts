@@ -22,7 +22,11 @@ import {
 } from "../save-restore-fixture.ts";
 
 const copyMap = "__jet.exportedSnapshot.fraud.r2";
-const dryRun = { name: "fraud.check", statement: "SINK INTO alerts SELECT * FROM payments" };
+const statement = "SINK INTO alerts SELECT * FROM payments";
+const dryRun = {
+  name: "fraud.check",
+  statement: `CREATE JOB "fraud.check" OPTIONS ('initialSnapshotName'='jet-operator-dry-run-1') AS ${statement}`,
+};
 
 function putCopy(cluster: FakeCluster, snapshotId: number): void {
   const summary = snapshotSummary(runningJobId, snapshotId, 20);
@@ -41,9 +45,9 @@ function clusterWithCopy(state: "ACTIVE" | "PASSIVE"): FakeCluster {
   return cluster;
 }
 
-function addJob(cluster: FakeCluster, status: JobStatus, described: Partial<Job>, snapshotId = -1): void {
+function addJob(cluster: FakeCluster, status: JobStatus, described: Partial<Job>): void {
   addJobRecord(cluster, otherJobId);
-  cluster.put("__jet.executionRecords", [executionRecord(otherJobId, snapshotId, 0)]);
+  cluster.put("__jet.executionRecords", [executionRecord(otherJobId, -1, 0)]);
   cluster.jobs.set(otherJobId, status);
   cluster.described.set(otherJobId, described);
 }
@@ -144,13 +148,12 @@ describe("a save", () => {
   });
 
   test.each([
-    ["is no SQL job", "STARTING", { name: dryRun.name }, -1],
-    ["runs", "RUNNING", dryRun, -1],
-    ["has a snapshot", "STARTING", dryRun, 4],
-  ] as const)("does not leave out a job with such a name that %s", async (_, status, job, snapshotId) => {
+    ["jar", { name: dryRun.name }],
+    ["SQL", { ...dryRun, statement: `CREATE JOB "fraud.check" AS ${statement}` }],
+  ])("does not leave out a user's %s job with such a name", async (_, job) => {
     using volume = temporaryVolume();
     const cluster = stoppedCluster();
-    addJob(cluster, status, job, snapshotId);
+    addJob(cluster, "STARTING", job);
     await expect(archiveCluster(cluster, volume.path)).rejects.toMatchObject({ reason: "JobNotSuspended" });
   });
 });

@@ -53,6 +53,13 @@ describe("map statistics", () => {
     await Promise.all([first.allClosed(), second.allClosed()]);
   });
 
+  test("leave out the staging map, which holds no state", async () => {
+    const blob = metricsBlob([...mapMetrics("orders", 5, 500), ...mapMetrics("__jet.operator.staging", 2, 80)]);
+    await using member = await fakeMember({ [readMetrics]: metricsReply(blob) });
+    expect(await readStats(member)).toMatchObject({ value: { maps: [{ name: "orders" }] } });
+    await member.allClosed();
+  });
+
   test("are requested from each member with its own UUID", async () => {
     let requestedUuid: Buffer | undefined;
     await using member = await fakeMember({
