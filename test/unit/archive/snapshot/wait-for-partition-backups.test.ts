@@ -35,7 +35,7 @@ describe("waiting for the partition backups of a copy", () => {
 
   test.each([
     ["is not safe in time", unsafe, /10\.0\.0\.2: its partitions are not safe/],
-    ["does not respond in time", silent, /10\.0\.0\.2: timed out/],
+    ["does not respond in time", silent, /10\.0\.0\.2: .*timed out/],
     ["is safe on its own after a split", health({ clusterSize: 1 }), /members changed from 2 to 1/],
   ])("fails if a member %s", async (_, response, message) => {
     await expect(wait({ "10.0.0.1": [safe], "10.0.0.2": [response] }, 0)).rejects.toThrow(message);
