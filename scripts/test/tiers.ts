@@ -35,6 +35,7 @@ export const fullOnlyFiles = [
     ...["archive-clients", "archive-contents", "archive-kills", "archive-losses", "conditions", "engine-upgrade"],
     ...["backup-commands", "example-claims", "previous-release", "public-images", "restore-repair", "data-safety"],
     ...["ip-families", "kubectl-plan", "maintenance-window", "mesh", "object-storage", "operator-killed"],
+    ...["jet-job-kafka", "jet-job-mistakes", "jet-job-operator-killed"],
     ...[
       "outside-clients",
       "own-pod-mistakes",
@@ -50,7 +51,7 @@ export const fullOnlyFiles = [
 
 /** These start first, in this order, so that no worker is left alone with a slow file at the end of a run. */
 export const slowFiles = [
-  ...paths("e2e", ["archive-kills", "archive-losses", "releases", "operator-killed"]),
+  ...paths("e2e", ["archive-kills", "archive-losses", "releases", "operator-killed", "jet-job-kafka"]),
   ...paths("e2e", ["jet-cluster", "split-brain", "archive", "small-cluster", "lifecycle", "lossless-restart"]),
   ...paths("sim", ["simulation", "kills", "conditions"]),
 ];

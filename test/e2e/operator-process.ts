@@ -38,8 +38,29 @@ export async function startOperatorProcess(
   user: string,
   namespace: string,
   more: Readonly<Record<string, string>> = {},
-  command: OperatorCommand = { argv: [process.execPath, sources] },
+  command?: OperatorCommand,
 ): Promise<OperatorProcess> {
+  const supervised = await launchOperatorProcess(user, namespace, more, command);
+  const isLeading = () => {
+    if (supervised.givenUp) throw new PermanentFailure("it ends again and again");
+    return Promise.resolve(supervised.log().includes(" identity=") ? true : undefined);
+  };
+  try {
+    await until("the operator to lead", isLeading, { timeoutMillis: leaderTimeoutMillis });
+  } catch (error) {
+    await supervised.kill();
+    throw new Error(`${String(error)}\n${supervised.log()}`, { cause: error });
+  }
+  return supervised;
+}
+
+/** Like `startOperatorProcess`, but resolves before the operator has done anything, so that no step escapes a kill. */
+export async function launchOperatorProcess(
+  user: string,
+  namespace: string,
+  more: Readonly<Record<string, string>> = {},
+  command: OperatorCommand = { argv: [process.execPath, sources] },
+): Promise<OperatorProcess & { readonly givenUp: boolean }> {
   const kubeconfig = await userKubeconfig(user, ["system:masters"]);
   const options = {
     kubeconfig,
@@ -55,18 +76,7 @@ export async function startOperatorProcess(
     ...more,
   };
   const flags = Object.entries(options).map(([name, value]) => `--${name}=${value}`);
-  const supervised = supervise({ ...command, argv: [...command.argv, ...flags] });
-  const isLeading = () => {
-    if (supervised.givenUp) throw new PermanentFailure("it ends again and again");
-    return Promise.resolve(supervised.log().includes(" identity=") ? true : undefined);
-  };
-  try {
-    await until("the operator to lead", isLeading, { timeoutMillis: leaderTimeoutMillis });
-  } catch (error) {
-    await supervised.kill();
-    throw new Error(`${String(error)}\n${supervised.log()}`, { cause: error });
-  }
-  return supervised;
+  return supervise({ ...command, argv: [...command.argv, ...flags] });
 }
 
 function supervise({

@@ -161,10 +161,14 @@ export async function removeWithClusters(namespace: string): Promise<void> {
   await removeNamespace(namespace);
 }
 
-/** Deletes the JetClusters without waiting for a graceful stop, because the test is over. */
+/** Deletes the JetJobs and JetClusters without waiting for a graceful stop, because the test is over. */
 async function removeClusters(namespace: string): Promise<void> {
+  for (const plural of ["jetjobs", "jetclusters"]) await removeWithoutFinalizers(namespace, plural);
+}
+
+async function removeWithoutFinalizers(namespace: string, plural: string): Promise<void> {
   const api = connect(clusterHost.kubeconfigPath);
-  const path = `/apis/jet-operator.io/v1beta1/namespaces/${namespace}/jetclusters`;
+  const path = `/apis/jet-operator.io/v1beta1/namespaces/${namespace}/${plural}`;
   if (!(await succeedsUnlessMissing(api.request("GET", path)))) return;
   const { items } = (await api.request("GET", path)) as { items: { metadata: { name: string } }[] };
   for (const { metadata } of items) {

@@ -97,6 +97,15 @@ export async function suspendJob(host: ClientHost, target: JobTarget, job: strin
   await runEngineCli(host, target, { name: `suspend-${job}`, words }, () => undefined);
 }
 
+/**
+ * Cancels a job by name with the engine's CLI.
+ * @throws as `submitSampleJob` does.
+ */
+export async function cancelJob(host: ClientHost, target: JobTarget, job: string): Promise<void> {
+  const words = ["cancel", "-t", `${target.clusterName}@${target.address}`, job];
+  await runEngineCli(host, target, { name: `cancel-${job}`, words }, () => undefined);
+}
+
 async function runEngineCli(
   host: ClientHost,
   target: JobTarget,

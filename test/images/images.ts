@@ -3,8 +3,10 @@ import { busyboxRecipe } from "./busybox.ts";
 import { debianNodeRecipe } from "./debian-node.ts";
 import { jetRecipe } from "./engine-4.ts";
 import { platformRecipe } from "./engine-5.ts";
+import { engineWithKafkaRecipe } from "./engine-with-kafka.ts";
 import { fakeEnterpriseRecipe } from "./fake-enterprise.ts";
 import { cachedImage, type Image, type Recipe } from "./image-cache.ts";
+import { kafkaBrokerRecipe } from "./kafka-broker.ts";
 import { meshProxyRecipe } from "./mesh-proxy.ts";
 import { nodeClientRecipe } from "./node-client.ts";
 import { nextOperatorRecipe, operatorRecipe } from "./operator.ts";
@@ -17,6 +19,9 @@ const recipes = {
   "hazelcast-5.7.0": () => platformRecipe("5.7.0"),
   "hazelcast-5.5.0": () => platformRecipe("5.5.0"),
   "hazelcast-jet-4.5.4": jetRecipe,
+  "hazelcast-with-kafka-5.7.0": () => engineWithKafkaRecipe("5.7.0"),
+  "hazelcast-with-kafka-5.5.0": () => engineWithKafkaRecipe("5.5.0"),
+  kafka: kafkaBrokerRecipe,
   "fake-enterprise": fakeEnterpriseRecipe,
   "mesh-proxy": meshProxyRecipe,
   "node-client": nodeClientRecipe,

@@ -7,7 +7,7 @@ import { cachedPath } from "./image-cache.ts";
 import { contentKey } from "./image-writer.ts";
 
 /** Pinned, so that a run does not depend on Maven's current defaults. */
-const plugin = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy";
+const plugin = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1";
 
 /** Disables the optimizing compiler, which would take most of the CPU time of a JVM that runs for only seconds. */
 const mavenOptions = `-XX:TieredStopAtLevel=1 ${process.env["MAVEN_OPTS"] ?? ""}`;
@@ -21,13 +21,26 @@ export async function mavenArtifact(coordinates: string, progress: Progress): Pr
   const file = `${artifact}-${version}${classifier ? `-${classifier}` : ""}.${type}`;
   const directory = await cachedPath(`maven-${artifact}`, contentKey([coordinates]), "", async (target) => {
     mkdirSync(target);
-    // Maven 3.8 does not lock its local repository, so parallel downloads could corrupt it.
-    await withLock("maven", () => {
-      progress(`fetching ${coordinates} from Maven Central`);
-      const argv = ["mvn", "-B", "-q", plugin, `-Dartifact=${coordinates}`, `-DoutputDirectory=${target}`];
-      return run(argv, { env: { MAVEN_OPTS: mavenOptions }, timeoutMillis: 600_000 });
-    });
+    progress(`fetching ${coordinates} from Maven Central`);
+    await runMaven([`${plugin}:copy`, `-Dartifact=${coordinates}`, `-DoutputDirectory=${target}`]);
     if (!existsSync(join(target, file))) throw new Error(`Maven gave no ${file} for ${coordinates}`);
   });
   return join(directory, file);
+}
+
+/** Copies the libraries that a project needs at run time into `target`. */
+export function copyMavenDependencies(pom: string, target: string): Promise<void> {
+  return runMaven(["-f", pom, `${plugin}:copy-dependencies`, "-DincludeScope=runtime", `-DoutputDirectory=${target}`]);
+}
+
+/** Builds a project's jar in the directory target/ next to its POM. */
+export function packageMavenProject(pom: string): Promise<void> {
+  return runMaven(["-f", pom, "package"]);
+}
+
+async function runMaven(args: readonly string[]): Promise<void> {
+  // Maven 3.8 does not lock its local repository, so parallel downloads could corrupt it.
+  await withLock("maven", () =>
+    run(["mvn", "-B", "-q", ...args], { env: { MAVEN_OPTS: mavenOptions }, timeoutMillis: 600_000 }),
+  );
 }

@@ -23,17 +23,34 @@ const sources = join(import.meta.dirname, "../sample-job");
  * Builds the sample job as a jar with a main class, the form in which users submit jobs with the engine's CLI.
  * @returns the absolute path of the jar
  */
-export async function sampleJobJar(product: EngineProduct, progress: Progress): Promise<string> {
+export function sampleJobJar(product: EngineProduct, progress: Progress): Promise<string> {
+  return buildJar({ name: "sample-job", mainClass: "sample.SampleJob", parts: ["common"] }, product, progress);
+}
+
+/** Builds the program of the JetJob tests. Its jar also contains the sample job, and fits into a ConfigMap. */
+export function versionedJobJar(product: EngineProduct, progress: Progress): Promise<string> {
+  const program = { name: "versioned-job", mainClass: "sample.VersionedJob", parts: ["common", "versioned"] };
+  return buildJar(program, product, progress);
+}
+
+interface Program {
+  readonly name: string;
+  readonly mainClass: string;
+  /** The source directories that do not depend on the engine. */
+  readonly parts: readonly string[];
+}
+
+function buildJar({ name, mainClass, parts }: Program, product: EngineProduct, progress: Progress): Promise<string> {
   const { engine, release } = builds[product];
-  const files = [...javaFiles("common"), ...javaFiles(product)];
+  const files = [...parts, product].flatMap(javaFiles);
   const key = contentKey([engine, cacheApi, release], [import.meta.filename, ...files]);
-  return cachedPath(`sample-job-${product}`, key, ".jar", async (target, work) => {
-    progress(`building the sample job for ${engine}`);
+  return cachedPath(`${name}-${product}`, key, ".jar", async (target, work) => {
+    progress(`building ${name} for ${engine}`);
     const classes = join(work, "classes");
     mkdirSync(classes);
     const classPath = [await mavenArtifact(engine, progress), await mavenArtifact(cacheApi, progress)].join(":");
     await run(["javac", "-Xlint:all,-classfile", "--release", release, "-cp", classPath, "-d", classes, ...files]);
-    await run(["jar", "--create", "--file", target, "--main-class", "sample.SampleJob", "-C", classes, "."]);
+    await run(["jar", "--create", "--file", target, "--main-class", mainClass, "-C", classes, "."]);
   });
 }
 

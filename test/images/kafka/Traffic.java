@@ -1,0 +1,119 @@
+import com.sun.net.httpserver.HttpServer;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+
+/**
+ * Creates an input and an output topic, writes to the first at a steady rate, and reads what is committed to the second.
+ * In round N, starting at 1, each account gets one payment of the amount N. Tests control the program over HTTP.
+ * Usage: {@code Traffic BROKERS INPUT OUTPUT PARTITIONS ACCOUNTS}
+ */
+public final class Traffic {
+
+    private static final long ROUND_MILLIS = 200;
+
+    private final String brokers;
+    private final int partitions;
+    private final Queue<String> results = new ConcurrentLinkedQueue<>();
+    private long lastRound;
+    private long sentRounds;
+
+    private Traffic(String brokers, int partitions) {
+        this.brokers = brokers;
+        this.partitions = partitions;
+    }
+
+    public static void main(String[] args) throws Exception {
+        // If only one thread died, a test would blame the job for the missing records.
+        Thread.setDefaultUncaughtExceptionHandler((thread, error) -> {
+            error.printStackTrace();
+            Runtime.getRuntime().halt(1);
+        });
+        Traffic traffic = new Traffic(args[0], Integer.parseInt(args[3]));
+        traffic.createTopics(List.of(args[1], args[2]));
+        new Thread(() -> traffic.consume(args[2])).start();
+        traffic.serve();
+        traffic.produce(args[1], Integer.parseInt(args[4]));
+    }
+
+    private void createTopics(List<String> names) throws Exception {
+        try (Admin admin = Admin.create(Map.<String, Object>of("bootstrap.servers", brokers))) {
+            admin.createTopics(names.stream().map(name -> new NewTopic(name, partitions, (short) 1)).toList()).all().get();
+        }
+    }
+
+    private void produce(String topic, int accounts) throws Exception {
+        Map<String, Object> settings = Map.of("bootstrap.servers", brokers);
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            while (true) {
+                sendRound(producer, topic, accounts);
+                Thread.sleep(ROUND_MILLIS);
+            }
+        }
+    }
+
+    private synchronized void sendRound(KafkaProducer<String, String> producer, String topic, int accounts) throws Exception {
+        if (sentRounds >= lastRound) {
+            return;
+        }
+        String payment = "{\"amount\":" + (sentRounds + 1) + "}";
+        var sent = IntStream.range(0, accounts)
+                .mapToObj(account -> producer.send(new ProducerRecord<>(topic, account % partitions, "a" + account, payment)))
+                .toList();
+        for (var acknowledgment : sent) {
+            acknowledgment.get();
+        }
+        sentRounds++;
+    }
+
+    /** Returns the number of rounds that have been sent so far. */
+    private synchronized long sendUntil(long round) {
+        lastRound = round;
+        return sentRounds;
+    }
+
+    private void consume(String topic) {
+        Map<String, Object> settings =
+                Map.of("bootstrap.servers", brokers, "isolation.level", "read_committed", "auto.offset.reset", "earliest");
+        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(IntStream.range(0, partitions).mapToObj(index -> new TopicPartition(topic, index)).toList());
+            while (true) {
+                consumer.poll(Duration.ofSeconds(1))
+                        .forEach(record -> results.add("[\"" + record.key() + "\"," + record.value() + "]"));
+            }
+        }
+    }
+
+    private void serve() throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress(8000), 0);
+        route(server, "/results", query -> "[" + String.join(",", results) + "]");
+        route(server, "/send-until", query -> String.valueOf(sendUntil(Long.parseLong(query.replace("round=", "")))));
+        server.start();
+    }
+
+    private static void route(HttpServer server, String path, UnaryOperator<String> respond) {
+        server.createContext(path, exchange -> {
+            byte[] body = respond.apply(exchange.getRequestURI().getQuery()).getBytes(StandardCharsets.UTF_8);
+            exchange.getResponseHeaders().set("Content-Type", "application/json");
+            exchange.sendResponseHeaders(200, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+    }
+}
