@@ -169,12 +169,13 @@ describe("an SQL job from Kafka to a map", testOptions, () => {
       'keyFormat' = 'varchar', 'valueFormat' = 'json-flat', 'auto.offset.reset' = 'earliest',
       'bootstrap.servers' = '${kafkaLogin.brokers}', 'security.protocol' = 'SASL_PLAINTEXT', 'sasl.mechanism' = 'PLAIN',
       'sasl.jaas.config' = '${kafkaLogin.jaasConfig(`\${KAFKA_PASSWORD}`)}')`,
+    "CREATE OR REPLACE VIEW ordered_sales AS SELECT * FROM TABLE(IMPOSE_ORDER(TABLE sales, DESCRIPTOR(amount), 2))",
     "CREATE OR REPLACE MAPPING windows TYPE IMap OPTIONS ('keyFormat' = 'varchar', 'valueFormat' = 'varchar')",
   ];
   /** The amount is the number of the round and serves as the event time, so the test decides when a window closes. */
   const countWindows = (label: string) => `SINK INTO windows
     SELECT __key || ':' || CAST(window_end AS VARCHAR), '${label}:' || CAST(COUNT(*) AS VARCHAR)
-    FROM TABLE(TUMBLE(TABLE(IMPOSE_ORDER(TABLE sales, DESCRIPTOR(amount), 2)), DESCRIPTOR(amount), 20))
+    FROM TABLE(TUMBLE(TABLE ordered_sales, DESCRIPTOR(amount), 20))
     GROUP BY __key, window_end`;
   const spec = (statement: string): JobSpec => ({
     sql: { mappings, statement },

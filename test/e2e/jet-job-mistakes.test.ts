@@ -33,8 +33,8 @@ const cluster = testedCluster("jet-e2e-job-mistakes", "orders");
 const target = connectionTarget(cluster, version);
 const fromImage = { image: `jet.local/versioned-job:${version}`, path: "/jobs/job.jar" };
 const url = "http://jars:8000/job.jar";
-/** A `main` that hangs is noticed only when the preparation times out. */
-const timeoutMillis = 900_000;
+/** Several preparation pods compete for the processors, and one of them has to time out. */
+const timeoutMillis = 600_000;
 const testOptions = { timeout: 2 * timeoutMillis };
 
 let operator: Release | undefined;
@@ -107,25 +107,25 @@ const behaving = (behavior: NonNullable<Switches["behavior"]>) => (name: string)
 const sql = () => ({ sql: { statement: "SINK INTO nowhere SELECT * FROM nothing" } });
 
 const mistakes: readonly Mistake[] = [
-  { name: "main-hangs", spec: behaving("MainHangs"), mentions: /main|deadline/i },
+  { name: "main-hangs", spec: (name) => ({ ...behaving("MainHangs")(name), upgrade: { progressDeadlineSeconds: 180 } }), mentions: /main|in time/ },
   {
     name: "wrong-image",
     spec: sourced(() => ({ ...fromImage, image: `${serverAddress}/absent:1` })),
     mentions: "absent",
   },
   { name: "wrong-path", spec: sourced(() => ({ ...fromImage, path: "/jobs/absent.jar" })), mentions: "absent.jar" },
-  { name: "wrong-checksum", spec: sourced(() => ({ url, sha256: "0".repeat(64) })), mentions: /checksum|sha-?256/i },
+  { name: "wrong-checksum", spec: sourced(() => ({ url, sha256: "0".repeat(64) })), mentions: "checksum" },
   {
     name: "wrong-class",
     spec: sourced(() => ({ ...fromImage, mainClass: "sample.Absent" })),
     mentions: "sample.Absent",
   },
   { name: "main-throws", spec: behaving("MainThrows"), mentions: "fails on purpose" },
-  { name: "no-job", spec: behaving("NoJob"), mentions: /no job|not (submit|define)|without/i },
-  { name: "two-jobs", spec: behaving("TwoJobs"), mentions: /\b(2|two|second|more than one)\b/i },
+  { name: "no-job", spec: behaving("NoJob"), mentions: "defined no job" },
+  { name: "two-jobs", spec: behaving("TwoJobs"), mentions: "more than one job" },
   version === "4.5.4"
     ? { name: "sql-on-jet-4", spec: sql, mentions: "4.5", reason: "SqlNotSupported" }
-    : { name: "invalid-sql", spec: sql, mentions: /nowhere|nothing/ },
+    : { name: "invalid-sql", spec: sql, mentions: "nowhere" },
 ];
 
 describe.concurrent("with several JetJobs in one cluster", testOptions, () => {
@@ -211,7 +211,7 @@ describe.concurrent("with several JetJobs in one cluster", testOptions, () => {
     const { jobId } = (await job.read()).status ?? {};
     await reader.set("failures", job.name, "fail");
     const failed = await job.waitForPhase("Restarting");
-    expect(failed.status?.lastError?.message).toContain("the test requested a failure");
+    expect(failed.status?.lastError?.message).toContain("mapUsingIMap");
     await reader.set("failures", job.name, "recover");
     // The map sink has no transactions, so the results since the last snapshot may be written again.
     expect(await historyAfterProgress(reader, job.name, "v1")).toMatchObject({ emptyStarts: 1, wrong: 0, missing: 0 });
