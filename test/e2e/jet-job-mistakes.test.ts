@@ -107,7 +107,11 @@ const behaving = (behavior: NonNullable<Switches["behavior"]>) => (name: string)
 const sql = () => ({ sql: { statement: "SINK INTO nowhere SELECT * FROM nothing" } });
 
 const mistakes: readonly Mistake[] = [
-  { name: "main-hangs", spec: (name) => ({ ...behaving("MainHangs")(name), upgrade: { progressDeadlineSeconds: 180 } }), mentions: /main|in time/ },
+  {
+    name: "main-hangs",
+    spec: (name) => ({ ...behaving("MainHangs")(name), upgrade: { progressDeadlineSeconds: 180 } }),
+    mentions: /main|in time/,
+  },
   {
     name: "wrong-image",
     spec: sourced(() => ({ ...fromImage, image: `${serverAddress}/absent:1` })),
