@@ -1,7 +1,8 @@
 import { jetClusterController } from "./jetcluster/controller/register-with-manager.ts";
+import { jetJobController } from "./jetjob/controller/register-with-manager.ts";
 import { createManager, type Manager, type ManagerOptions } from "./runtime/manager.ts";
 
 /** Creates the manager with all controllers of the operator. */
 export function createOperator(options: ManagerOptions): Manager {
-  return createManager(options, [jetClusterController]);
+  return createManager(options, [jetClusterController, jetJobController]);
 }

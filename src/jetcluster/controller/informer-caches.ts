@@ -93,7 +93,7 @@ export function createCaches(options: CacheOptions): Caches {
  * Drops `pod.spec` except `nodeName` to save memory, since pods are the most numerous objects. The template-hash
  * annotation identifies the template.
  */
-const dropPodSpec: DropFields = (pod) => {
+export const dropPodSpec: DropFields = (pod) => {
   const whole = pod as { spec?: { nodeName?: string | undefined } };
   whole.spec = { nodeName: whole.spec?.nodeName };
 };

@@ -1,6 +1,5 @@
 /** Connects the JetCluster controller to the manager, the real engine clients and the system clock. */
 
-import type { Config } from "../../config.ts";
 import { createEngineJobs, createPooledJobsClient } from "../../engine/jobs/client.ts";
 import { createMapStatsSource } from "../../engine/metrics/read-map-and-object-stats.ts";
 import { createEngineRest, createPooledRestClient } from "../../engine/rest/client.ts";
@@ -9,11 +8,11 @@ import type { Controller } from "../../kube/queue/reconcile-workers.ts";
 import { backgroundPriority } from "../../kube/queue/workqueue.ts";
 import { keyOf } from "../../kube/resource-types.ts";
 import type { ControllerContext, ControllerDefinition, ManagedController } from "../../runtime/manager.ts";
-import type { OperatorSettings } from "../core/desired/desired-state-inputs.ts";
 import { createClusterMetrics } from "../metrics/cluster-metrics.ts";
 import { clusterFacts } from "../metrics/metric-values-from-status.ts";
 import { createJetClusterController, type JetClusterController } from "./controller.ts";
 import { allCaches, type Caches, createCaches } from "./informer-caches.ts";
+import { settingsFrom } from "./operator-settings.ts";
 import { enqueueOptions } from "./predicates.ts";
 import type { ReconcilerDependencies } from "./reconcile-context.ts";
 import { clustersAffectedBy, watchJetJobs } from "./watch-jet-jobs.ts";
@@ -86,15 +85,5 @@ function metricsRecorder({ registry }: ControllerContext): ReconcilerDependencie
     const [namespace = "", name = ""] = key.split("/");
     if (seen) metrics.record(clusterFacts(seen.observation.cluster, seen.status));
     else metrics.forget(namespace, name);
-  };
-}
-
-function settingsFrom(config: Config): OperatorSettings {
-  return {
-    operator: { namespace: config.pod.namespace, podLabels: config.pod.labels },
-    metricsClients: config.metricsClients,
-    images: config.engineImages,
-    archiveImage: config.archiveImage,
-    archiveImagePullPolicy: config.archiveImagePullPolicy,
   };
 }

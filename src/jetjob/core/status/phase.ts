@@ -1,6 +1,6 @@
 import type { JobPhase } from "../../../api/jetjob/status.ts";
 import type { JobLedger } from "../ledger/ledger.ts";
-import type { EngineJob, JobObservation } from "../model/observation.ts";
+import { type EngineJob, hasEnded, type JobObservation } from "../model/observation.ts";
 import type { JobBlockReason } from "../plan/step/block-reasons.ts";
 
 export interface PhaseInputs {
@@ -33,8 +33,8 @@ export function jobPhase(inputs: PhaseInputs): JobPhase {
 function phaseOfJob({ observation, ledger, owned, blockedBy }: PhaseInputs): JobPhase {
   const { spec, status } = observation.jetJob;
   const running = ledger.job?.verified ? "Stable" : ledger.job?.failure ? "Restarting" : "Deploying";
-  // Nothing is known about the job, so the phase stays. Ready is Unknown meanwhile.
-  if (!owned) return (status?.phase as JobPhase | undefined) ?? "Pending";
+  // The cluster is unavailable, so what became of the job is not settled and the phase stays.
+  if (!owned || hasEnded(owned)) return (status?.phase as JobPhase | undefined) ?? "Pending";
   if (spec.suspend) return owned.status === "SUSPENDED" ? "Suspended" : running;
   if (owned.status === "RUNNING") return blockedBy === "RolledBack" ? "RolledBack" : running;
   return owned.error !== undefined && !ledger.job?.verified ? "Failed" : "Restarting";

@@ -127,8 +127,9 @@ function sqlStateIsAccepted(context: RolloutContext, { sqlState = [] }: Preparat
 }
 
 /** Returns the revision that wrote the state, if it is known. */
-function previousRevision({ ledger, rollout }: RolloutContext): Revision | undefined {
-  return rollout.start.kind === "Current" ? (ledger.job ?? ledger.saved)?.revision : undefined;
+function previousRevision({ ledger: { job, saved, stable }, rollout }: RolloutContext): Revision | undefined {
+  if (rollout.start.kind !== "Current") return undefined;
+  return job && !job.verified && stable ? stable : (job ?? saved)?.revision;
 }
 
 function quoted(names: readonly string[]): string {

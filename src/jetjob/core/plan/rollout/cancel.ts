@@ -1,27 +1,37 @@
-import type { RolloutContext } from "../../model/job-context.ts";
+import type { JobLedger } from "../../ledger/ledger.ts";
+import { availableMillisSince, type RolloutContext } from "../../model/job-context.ts";
 import { act, inProgress, type JobStep, normal, record } from "../step/step.ts";
-import { atStep, backToPreparing } from "./transitions.ts";
+import { atStep, backToPreparing, helperDeadlineMillis } from "./transitions.ts";
 
 /**
  * Cancels the old job, which frees its name. The cluster is safe, so the copy has its backups. The job must still be
  * suspended at the snapshot that was copied, because the new job would otherwise repeat output.
  */
 export function cancel(context: RolloutContext): JobStep {
-  const { rollout, ledger, active, engine } = context;
+  const { rollout, active, engine } = context;
   const { snapshot, snapshotId } = rollout.copied ?? {};
   if (!active) {
-    const change = { job: undefined, saved: { snapshot, revision: ledger.job?.revision } };
-    return record(context, { ...change, rollout: atStep(context, "Submitting") }, "the old job has ended");
+    const change = { job: undefined, saved: savedState(context), rollout: atStep(context, "Submitting") };
+    return record(context, change, "the old job has ended");
   }
   const isUnchanged = active.status === "SUSPENDED" && active.details?.snapshot?.id === snapshotId;
   const hasCopy = snapshot === undefined || (engine.snapshots?.includes(snapshot) ?? true);
   const needsState = rollout.start.kind === "Current";
-  if (!needsState || (isUnchanged && hasCopy)) {
+  // A forced suspension can still complete a snapshot, after which the job must not be rolled back.
+  const isStopping = rollout.kind === "Rollback" && active.status === "COMPLETING";
+  const isOverdue = availableMillisSince(context, rollout.stepStartedAt) > helperDeadlineMillis(context);
+  if (needsState ? isUnchanged && hasCopy : !isStopping || isOverdue) {
     return act({ kind: "Cancel", jobId: active.id }, `canceling job ${active.id}`, normal("Canceling"));
   }
   // These statuses follow a cancellation, but also a resume. The next status shows which it was.
-  if (active.status === "COMPLETING" || active.status === "NOT_RUNNING") {
+  if (!isOverdue && (active.status === "COMPLETING" || active.status === "NOT_RUNNING")) {
     return inProgress("Canceling", `the old job is ${active.status}`, "its end");
   }
   return record(context, backToPreparing(context), "the copy no longer holds the job's latest state");
+}
+
+/** A job that is rolled back has added nothing to the state, so the state is the one that the rollback starts from. */
+function savedState({ ledger, rollout: { kind, start, copied } }: RolloutContext): JobLedger["saved"] {
+  if (kind !== "Rollback") return { snapshot: copied?.snapshot, revision: ledger.job?.revision };
+  return { snapshot: start.kind === "Snapshot" ? start.name : undefined, revision: ledger.stable };
 }

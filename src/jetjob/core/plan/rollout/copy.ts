@@ -1,7 +1,6 @@
 /** Suspends the old job and copies its last snapshot, because the engine deletes the snapshots of a canceled job. */
 
 import { snapshotCopyName } from "../../../../api/jetjob/labels-annotations-and-names.ts";
-import type { Rollout } from "../../ledger/ledger.ts";
 import { availableMillisSince, findHelper, type RolloutContext } from "../../model/job-context.ts";
 import type { EngineJob } from "../../model/observation.ts";
 import { stateFitsRevision } from "../checks/state-fits-revision.ts";
@@ -12,9 +11,9 @@ import { atStep, backToPreparing, helperDeadlineMillis, newFailure, withoutUnfin
 export function copy(context: RolloutContext, job: EngineJob): JobStep {
   const { rollout, engine, jetJob } = context;
   const snapshot = job.details?.snapshot;
-  if (job.status === "SUSPENDED" && !snapshot) return proceedWithoutCopy(context, job, context.ledger.job?.startedFrom);
+  if (job.status === "SUSPENDED" && !snapshot) return proceedWithoutCopy(context, job);
   if (rollout.copy === undefined) {
-    if (rollout.start.kind !== "Current") return proceedWithoutCopy(context, job, undefined);
+    if (rollout.start.kind !== "Current") return proceedWithoutCopy(context, job);
     return record(context, backToPreparing(context), "the old job was resumed before it could be replaced");
   }
   const name = snapshotCopyName(jetJob.metadata.name, rollout.revision.number);
@@ -60,9 +59,10 @@ function checkCopy(context: RolloutContext, snapshot: string, snapshotId: number
   return record(context, { rollout }, `the job's state is copied to ${snapshot}`, normal("SnapshotCopied"));
 }
 
-/** @param snapshot The exported snapshot that still holds the job's state, if any. */
-function proceedWithoutCopy(context: RolloutContext, job: EngineJob, snapshot: string | undefined): EffectStep {
-  const copied: Rollout["copied"] = { snapshot, snapshotId: job.details?.snapshot?.id };
+/** The state of a job that has no snapshot of its own is still in the exported snapshot that it started from. */
+function proceedWithoutCopy(context: RolloutContext, job: EngineJob): EffectStep {
+  const snapshotId = job.details?.snapshot?.id;
+  const copied = { snapshot: snapshotId === undefined ? context.ledger.job?.startedFrom : undefined, snapshotId };
   const rollout = atStep(context, "Canceling", { copy: undefined, copied });
   return record(context, { rollout, copies: withoutUnfinishedCopy(context) }, "the old job is replaced without a copy");
 }
@@ -71,7 +71,7 @@ function proceedWithoutCopy(context: RolloutContext, job: EngineJob, snapshot: s
 function fail(context: RolloutContext, job: EngineJob, cause: string): JobStep {
   const message = `the job's snapshot could not be copied: ${cause}`;
   if (context.rollout.start.kind !== "Current") {
-    return { ...proceedWithoutCopy(context, job, undefined), message, event: warning("CopyFailed") };
+    return { ...proceedWithoutCopy(context, job), message, event: warning("CopyFailed") };
   }
   const failure = newFailure(context, "CopyFailed", message);
   return record(context, backToPreparing(context, { failure }), message, warning("CopyFailed"));

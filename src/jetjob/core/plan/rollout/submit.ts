@@ -13,7 +13,7 @@ import { acquireLock } from "./lock.ts";
 import { unusedPreparation } from "./prepare.ts";
 import { backToPreparing, newFailure, rollBack } from "./transitions.ts";
 
-/** A submission that is not listed after this long has not arrived. It exceeds the timeout of the request. */
+/** A submission that is not listed after this long is given up. If it arrives later, its job is still accepted. */
 const arrivalMillis: Millis = 20_000;
 
 export function submit(context: RolloutContext): JobStep {
@@ -66,8 +66,7 @@ export function awaitArrival(context: JobContext, { at, revision }: Submission):
 function abandon(context: RolloutContext, pending: Submission): JobStep {
   const sent = context.ledger.sent?.map((one) => ({ ...one, abandoned: true as const }));
   const refusal = context.refusal?.marker === pending.marker ? context.refusal.message : undefined;
-  // The name can stay taken for a moment after the old job has ended, which is not the revision's fault.
-  if (refusal === undefined || refusal.includes("JobAlreadyExists")) {
+  if (refusal === undefined) {
     return record(context, { ...backToPreparing(context), sent }, "the submission has not arrived");
   }
   const message = `Hazelcast rejected revision ${pending.revision.number}: ${refusal}`;

@@ -1,0 +1,105 @@
+/** Executes one effect of the JetJob planner. */
+
+import { fieldManager } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { JetJob } from "../../../api/jetjob/jet-job.ts";
+import { jetJobResource, jobFinalizer } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import type { MemberTarget } from "../../../engine/jobs/client.ts";
+import type { Answer } from "../../../engine/known-or-unknown.ts";
+import type { JsonPatchOperation } from "../../../kube/client/client.ts";
+import { NotFoundError, NotLeaderError } from "../../../kube/errors.ts";
+import { addFinalizerPatch, removeFinalizerPatch } from "../../../runtime/finalizers.ts";
+import { WriteRejectedError } from "../../../runtime/rejected-write-backoff.ts";
+import { stagingKey } from "../../core/desired/helper-inputs.ts";
+import type { JobEffect } from "../../core/plan/step/step.ts";
+import { rememberPatch } from "../per-job-state.ts";
+import { createHelper, deleteHelper, type EffectContext, writeLedger } from "./write-children.ts";
+
+/** @throws the errors of src/kube/errors.ts, or WriteRejectedError if the engine does not confirm a command. */
+export async function execute(context: EffectContext, effect: JobEffect): Promise<void> {
+  const { jetJob } = context.observation;
+  const { jobs, deployer } = context.deps.engine;
+  const { signal } = context;
+  switch (effect.kind) {
+    case "AddFinalizer":
+      return patchJetJob(context, addFinalizerPatch(jetJob, jobFinalizer));
+    case "RemoveFinalizer":
+      return patchJetJob(context, removeFinalizerPatch(jetJob, jobFinalizer));
+    case "WriteLedger":
+      return writeLedger(context, effect.ledger);
+    case "CreateHelper":
+      return createHelper(context, effect.task);
+    case "DeleteHelper":
+      await deleteHelper(context, effect.name, effect.uid);
+      return discardReport(context, effect.attempt);
+    case "Suspend":
+      return confirmed(await jobs.suspend(commandTarget(context), effect.jobId, signal));
+    case "SuspendForcefully":
+      return confirmed(await deployer.suspendForcefully(commandTarget(context), effect.jobId, signal));
+    case "Cancel":
+      return confirmed(await deployer.cancel(commandTarget(context), effect.jobId, signal));
+    case "Resume":
+      if (effect.ledger) await writeLedger(context, effect.ledger);
+      return confirmed(await jobs.resume(commandTarget(context), effect.jobId, signal));
+    case "Submit":
+      await writeLedger(context, effect.ledger);
+      return submit(context, effect);
+    case "DeleteSnapshot":
+      confirmed(await deployer.deleteSnapshot(commandTarget(context), effect.name, signal));
+      return effect.ledger && writeLedger(context, effect.ledger);
+  }
+}
+
+/** An engine command has no precondition, so a process that has lost the Lease must not send it. */
+function commandTarget({ deps, target }: EffectContext): MemberTarget {
+  if (!deps.isLeader()) throw new NotLeaderError("an engine command");
+  if (!target) throw new RangeError("an engine command was planned without a member");
+  return target;
+}
+
+function confirmed(answer: Answer<unknown>): void {
+  if (!answer.known) throw new WriteRejectedError(answer.reason);
+}
+
+/** The outcome is taken from the job list. A rejection only explains a job that does not appear there. */
+async function submit(context: EffectContext, effect: Extract<JobEffect, { kind: "Submit" }>): Promise<void> {
+  const { deps, state, signal, observation } = context;
+  const { deployer } = deps.engine;
+  const { marker, jobId, snapshot, revision } = effect.submission;
+  const { sql, config } = effect.ledger.programs[revision.hash] ?? {};
+  const { guarantee, snapshotIntervalMillis } = effect.preparation;
+  const settings = { guarantee, snapshotIntervalMillis, splitBrainProtection: config?.splitBrainProtection ?? true };
+  const { name } = observation.jetJob.metadata;
+  const answer = sql
+    ? await deployer.submitSql(
+        commandTarget(context),
+        { name, statement: sql.statement, marker, snapshot, ...settings },
+        signal,
+      )
+    : await deployer.submitJar(commandTarget(context), { key: marker, jobId: jobId ?? "", snapshot }, signal);
+  if (answer.known) return;
+  deps.logger?.warn("a submission was not confirmed", { name, revision: revision.number, reason: answer.reason });
+  if (answer.why === "Refused" && !unrelatedRejections.test(answer.exception ?? "")) {
+    state.refusal = { marker, message: answer.reason.replace(/^Refused: /, "") };
+  }
+}
+
+/** These rejections say nothing about the program. The name can stay taken for a moment after the old job has ended. */
+const unrelatedRejections =
+  /JobAlreadyExists|NotPrepared|NotActive|MemberLeft|TargetNotMember|TargetDisconnected|Timeout|Retryable|WrongTarget/;
+
+/** A staged pipeline can contain the values of Secrets. If this fails, the entry expires. */
+async function discardReport({ deps, target, observation, signal }: EffectContext, attempt: number | undefined) {
+  if (!target || attempt === undefined || !deps.isLeader()) return;
+  await deps.engine.deployer.discard(target, stagingKey(observation.jetJob, attempt), signal);
+}
+
+async function patchJetJob({ deps, state, observation, signal }: EffectContext, patch: JsonPatchOperation[]) {
+  const { jetJob } = observation;
+  const { namespace, name } = jetJob.metadata;
+  const ref = { resource: jetJobResource, namespace, name };
+  try {
+    rememberPatch(state, jetJob, await deps.client.jsonPatch<JetJob>(ref, patch, { fieldManager }, { signal }));
+  } catch (error) {
+    if (!(error instanceof NotFoundError)) throw error;
+  }
+}

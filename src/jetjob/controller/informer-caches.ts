@@ -1,0 +1,57 @@
+/** The caches that the JetJob controller reads. It shares all of them with the JetCluster controller. */
+
+import type { V1ConfigMap, V1Job, V1Pod, V1StatefulSet } from "@kubernetes/client-node";
+import { jetClusterResource } from "../../api/jetcluster/group-version-resource.ts";
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { label, managedBy } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import type { JetJob } from "../../api/jetjob/jet-job.ts";
+import { jobLabel } from "../../api/jetjob/labels-annotations-and-names.ts";
+import { dropPodSpec } from "../../jetcluster/controller/informer-caches.ts";
+import { jetJobsOfCluster, watchJetJobs } from "../../jetcluster/controller/watch-jet-jobs.ts";
+import type { Informer } from "../../kube/cache/informer.ts";
+import type { IndexFunction, StoreChange } from "../../kube/cache/store.ts";
+import { type KubeObject, keyOf, objectKey, resources } from "../../kube/resource-types.ts";
+import type { SharedInformers } from "../../runtime/shared-informers.ts";
+
+export interface JobCaches {
+  readonly jetJobs: Informer<JetJob>;
+  readonly jetClusters: Informer<JetCluster>;
+  readonly statefulSets: Informer<V1StatefulSet>;
+  readonly pods: Informer<V1Pod>;
+  readonly configMaps: Informer<V1ConfigMap>;
+  readonly jobs: Informer<V1Job>;
+}
+
+/** Indexes a child or a helper pod by the key of its JetJob. */
+export const byJetJob: IndexFunction = ({ metadata }) => {
+  const name = metadata.labels?.[jobLabel.job];
+  return name === undefined ? undefined : objectKey(metadata.namespace, name);
+};
+
+/** @param enqueue Called with the key of each JetJob that a change may affect. */
+export function createJobCaches(informers: Pick<SharedInformers, "watch">, enqueue: (key: string) => void): JobCaches {
+  const changed = ({ object, previous }: StoreChange<unknown>) => (object ?? previous) as KubeObject;
+  const jetJobs = watchJetJobs(informers, (change) => enqueue(keyOf(changed(change))));
+  // A cluster's StatefulSet has the cluster's name. Its ledger shows operations and the lock.
+  const ofCluster = (change: StoreChange<unknown>) => {
+    const { namespace = "", name } = changed(change).metadata;
+    for (const jetJob of jetJobsOfCluster(jetJobs, namespace, name)) enqueue(keyOf(jetJob));
+  };
+  const ofChild = (change: StoreChange<unknown>) => {
+    const key = byJetJob(changed(change));
+    if (key !== undefined) enqueue(key);
+  };
+  const labelSelector = `${label.managedBy}=${managedBy}`;
+  return {
+    jetJobs,
+    jetClusters: informers.watch<JetCluster>({ resource: jetClusterResource, onChange: ofCluster }),
+    statefulSets: informers.watch<V1StatefulSet>({
+      resource: resources.statefulSets,
+      labelSelector,
+      onChange: ofCluster,
+    }),
+    pods: informers.watch<V1Pod>({ resource: resources.pods, labelSelector, drop: dropPodSpec, onChange: ofChild }),
+    configMaps: informers.watch<V1ConfigMap>({ resource: resources.configMaps, labelSelector, onChange: ofChild }),
+    jobs: informers.watch<V1Job>({ resource: resources.jobs, labelSelector, onChange: ofChild }),
+  };
+}

@@ -1,0 +1,141 @@
+/**
+ * Lists the jobs of a cluster once for all its JetJobs, and remembers what is needed to trust a list: whether it is
+ * confirmed, and for how long the members have been the same.
+ */
+
+import type { MemberTarget, JobDetails as RawDetails } from "../../../engine/jobs/client.ts";
+import { confirmJobList, hasEnded, type JobListHistory } from "../../../engine/jobs/confirm-job-list-is-complete.ts";
+import type { Job, JobsAndMembers } from "../../../engine/jobs/list-jobs.ts";
+import { type Answer, known, unknown } from "../../../engine/known-or-unknown.ts";
+import { majorityOf } from "../../../jetcluster/core/model/membership/majority-arithmetic.ts";
+import { createSemaphore, type Semaphore } from "../../../lib/semaphore.ts";
+import type { JobControllerDependencies } from "../dependencies.ts";
+
+export interface ListRequest {
+  readonly clusterKey: string;
+  /** A list is not reused after this has changed. */
+  readonly clusterVersion: string;
+  readonly targets: readonly MemberTarget[];
+  /** The number of members that the cluster should have. Undefined while that number is changing. */
+  readonly size: number | undefined;
+  readonly jobName: string;
+  readonly maxAgeMillis: number;
+}
+
+interface Sample {
+  readonly target: MemberTarget;
+  readonly list: JobsAndMembers;
+  readonly isConfirmed: boolean;
+  /** Milliseconds since the epoch. */
+  readonly stableSince: number;
+}
+
+export interface NamedJobs extends Omit<Sample, "list"> {
+  readonly clusterId: string;
+  readonly members: readonly string[];
+  readonly jobs: readonly Job[];
+  /** The details of the job that has not ended. They are read after the list. */
+  readonly details: RawDetails | undefined;
+}
+
+interface ClusterMemory {
+  readonly turn: Semaphore;
+  /** The number of lists that have begun. */
+  lists: number;
+  last?: { readonly sample: Answer<Sample>; readonly at: number; readonly clusterVersion: string };
+  history?: JobListHistory | undefined;
+  stable?: { readonly members: string; readonly since: number } | undefined;
+}
+
+export interface ClusterJobLister {
+  list(request: ListRequest, signal: AbortSignal): Promise<Answer<NamedJobs>>;
+  forget(clusterKey: string): void;
+}
+
+export function createClusterJobLister(deps: JobControllerDependencies): ClusterJobLister {
+  const clusters = new Map<string, ClusterMemory>();
+  return {
+    forget: (clusterKey) => void clusters.delete(clusterKey),
+    async list(request, signal) {
+      const memory = clusters.get(request.clusterKey) ?? { turn: createSemaphore(1), lists: 0 };
+      clusters.set(request.clusterKey, memory);
+      const listsBefore = memory.lists;
+      const release = await memory.turn.acquire(signal);
+      try {
+        const { last } = memory;
+        const isRecent =
+          last?.clusterVersion === request.clusterVersion && deps.clock.monotonic() - last.at < request.maxAgeMillis;
+        // A list that began while this request waited for its turn is as new as its own would be.
+        const sample =
+          last && (isRecent || memory.lists > listsBefore)
+            ? last.sample
+            : await listAgain(deps, memory, request, signal);
+        return sample.known ? await selectJobs(deps, sample.value, request.jobName, signal) : sample;
+      } finally {
+        release();
+      }
+    },
+  };
+}
+
+async function listAgain(
+  deps: JobControllerDependencies,
+  memory: ClusterMemory,
+  request: ListRequest,
+  signal: AbortSignal,
+): Promise<Answer<Sample>> {
+  memory.lists++;
+  const at = deps.clock.monotonic();
+  const preferred = memory.last?.sample.known ? memory.last.sample.value.target : undefined;
+  const answer = await listFromMajority(deps, request, preferred, signal);
+  const confirmation = answer.known ? confirmJobList(memory.history, answer.value.list, at) : undefined;
+  memory.history = confirmation?.history;
+  const members =
+    answer.known && answer.value.list.members.length === request.size ? answer.value.list.members.join() : undefined;
+  if (members !== memory.stable?.members)
+    memory.stable = members === undefined ? undefined : { members, since: deps.now() };
+  const trust = { isConfirmed: confirmation?.isConfirmed ?? false, stableSince: memory.stable?.since ?? deps.now() };
+  const sample = answer.known ? known({ ...answer.value, ...trust }) : answer;
+  memory.last = { sample, at, clusterVersion: request.clusterVersion };
+  return sample;
+}
+
+/** A few attempts find the majority or a working member, and keep an unreachable cluster from occupying a worker. */
+const maxAttempts = 4;
+
+async function listFromMajority(
+  { engine }: JobControllerDependencies,
+  { targets, size }: ListRequest,
+  preferred: MemberTarget | undefined,
+  signal: AbortSignal,
+): Promise<Answer<Pick<Sample, "target" | "list">>> {
+  // The last member comes first and may come twice, because its pooled connection can have been closed meanwhile.
+  const first = targets.filter(({ address }) => address.host === preferred?.address.host);
+  const others = targets.filter((target) => !first.includes(target));
+  // A split usually separates low from high ordinals, so the attempts alternate between both ends.
+  const alternating = others.map((_, at) => others.at(at % 2 === 0 ? at / 2 : -(at + 1) / 2) as MemberTarget);
+  let failure = unknown("NoAnswer", "no member is running");
+  for (const target of [...first, ...alternating, ...first].slice(0, maxAttempts)) {
+    const answer = await engine.pooledJobs.list(target, signal);
+    const connected = answer.known ? answer.value.members.length : 0;
+    if (answer.known && connected >= majorityOf(size ?? 1)) return known({ target, list: answer.value });
+    failure = answer.known ? unknown("Refused", `a member is connected to only ${connected} of ${size}`) : answer;
+  }
+  return failure;
+}
+
+async function selectJobs(
+  { engine }: JobControllerDependencies,
+  { list, ...sample }: Sample,
+  name: string,
+  signal: AbortSignal,
+): Promise<Answer<NamedJobs>> {
+  const jobs = list.jobs.filter((job) => job.name === name && !job.light);
+  const selected = { ...sample, clusterId: list.clusterId, members: list.members, jobs };
+  const active = jobs.find((job) => !hasEnded(job));
+  if (!active) return known({ ...selected, details: undefined });
+  const read = () => engine.pooledJobs.details(sample.target, [active.id], signal);
+  const first = await read();
+  const details = first.known ? first : await read();
+  return details.known ? known({ ...selected, details: details.value.get(active.id) }) : details;
+}

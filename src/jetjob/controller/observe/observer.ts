@@ -1,0 +1,140 @@
+/** Builds the observation of a JetJob from the caches, the API server and the members. */
+
+import type { V1ConfigMap, V1StatefulSet } from "@kubernetes/client-node";
+import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
+import { childNames, port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { JetJob } from "../../../api/jetjob/jet-job.ts";
+import type { MemberTarget } from "../../../engine/jobs/client.ts";
+import { jetJobsOfCluster } from "../../../jetcluster/controller/watch-jet-jobs.ts";
+import { describeClusterForJobs } from "../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
+import { belongsTo } from "../../../jetcluster/core/model/pods/belongs-to-jetcluster.ts";
+import { podFacts } from "../../../jetcluster/core/model/pods/kubernetes-objects-to-facts.ts";
+import { resources } from "../../../kube/resource-types.ts";
+import { getUncached } from "../../../runtime/ensure-child.ts";
+import type { ClusterFacts, EngineFacts, JobObservation } from "../../core/model/observation.ts";
+import type { JobControllerDependencies } from "../dependencies.ts";
+import type { JobState } from "../per-job-state.ts";
+import type { ClusterJobLister, NamedJobs } from "./list-cluster-jobs.ts";
+import { readHelpers, readLedgerObject } from "./read-children.ts";
+import { type Depth, readEngineFacts } from "./read-engine-facts.ts";
+
+/** The observation, with the objects that an effect needs. */
+export interface Observed {
+  readonly observation: JobObservation;
+  readonly ledgerConfigMap: V1ConfigMap | undefined;
+  readonly jetCluster: JetCluster | undefined;
+  /** The member that listed the jobs. */
+  readonly target: MemberTarget | undefined;
+}
+
+export interface ObserveRequest {
+  readonly jetJob: JetJob;
+  readonly state: JobState;
+  readonly depth: Depth;
+  readonly signal: AbortSignal;
+}
+
+/** The JetJobs of an idle cluster share a list that is up to this old. */
+const sharedListMillis = 5_000;
+
+export async function observe(
+  deps: JobControllerDependencies,
+  lister: ClusterJobLister,
+  request: ObserveRequest,
+): Promise<Observed> {
+  const { jetJob, state, signal } = request;
+  const [{ configMap, reading }, helpers] = await Promise.all([
+    readLedgerObject(deps, request, signal),
+    readHelpers(deps, jetJob, signal),
+  ]);
+  const jetCluster = deps.caches.jetClusters.get(jetJob.metadata.namespace, jetJob.spec.cluster);
+  const { cluster, targets, listed } = await observeCluster(deps, lister, request, jetCluster);
+  const ledger = reading.kind === "ledger" ? reading.ledger : undefined;
+  const engine: EngineFacts =
+    typeof listed === "string" || !cluster
+      ? { known: false, reason: String(listed) }
+      : await readEngineFacts(deps.engine, { ...request, ledger, cluster, targets, listed });
+  const { refusal } = state;
+  const rejectedRequests = state.rejectedWrites.current();
+  return {
+    observation: { now: deps.now(), jetJob, ledger: reading, cluster, engine, helpers, refusal, rejectedRequests },
+    ledgerConfigMap: configMap,
+    jetCluster,
+    target: typeof listed === "string" ? undefined : listed.target,
+  };
+}
+
+interface ObservedCluster {
+  readonly cluster: ClusterFacts | undefined;
+  readonly targets: readonly MemberTarget[];
+  /** The jobs, or why they are unknown. */
+  readonly listed: NamedJobs | string;
+}
+
+async function observeCluster(
+  deps: JobControllerDependencies,
+  lister: ClusterJobLister,
+  { jetJob, state, depth, signal }: ObserveRequest,
+  jetCluster: JetCluster | undefined,
+): Promise<ObservedCluster> {
+  if (!jetCluster) return { cluster: undefined, targets: [], listed: "the cluster does not exist" };
+  const { namespace, resourceVersion } = jetCluster.metadata;
+  const ref = { resource: resources.statefulSets, namespace, name: childNames(jetCluster.metadata.name).statefulSet };
+  const owned = (found: V1StatefulSet | undefined) =>
+    found && belongsTo(jetCluster.metadata, found) ? found : undefined;
+  const statefulSet = owned(deps.caches.statefulSets.get(namespace, ref.name));
+  const cached = clusterFacts(deps, jetJob, jetCluster, statefulSet);
+  if (!cached.allowsJetJobs) return { cluster: cached, targets: [], listed: "the cluster does not allow JetJobs" };
+  const targets = memberTargets(deps, jetCluster, statefulSet, cached.clusterName);
+  const answer = await lister.list(
+    {
+      clusterKey: state.clusterKey,
+      clusterVersion: `${resourceVersion}/${cached.ledgerEpoch}`,
+      targets,
+      size: cached.unavailable?.kind === "Busy" ? undefined : cached.size,
+      jobName: jetJob.metadata.name,
+      maxAgeMillis: depth === "BeforeEffect" || state.needsNewJobList ? 0 : sharedListMillis,
+    },
+    signal,
+  );
+  const listed = answer.known ? answer.value : `the jobs cannot be listed: ${answer.reason}`;
+  if (depth === "Routine") return { cluster: cached, targets, listed };
+  // The cluster's planner records an operation before it suspends a job. Reading its ledger after the list therefore
+  // shows the operation that is behind any suspension in that list.
+  const current = owned((await getUncached(deps.client, ref, signal)) as V1StatefulSet | undefined);
+  return { cluster: clusterFacts(deps, jetJob, jetCluster, current), targets, listed };
+}
+
+function clusterFacts(
+  { caches, settings }: JobControllerDependencies,
+  jetJob: JetJob,
+  jetCluster: JetCluster,
+  statefulSet: V1StatefulSet | undefined,
+): ClusterFacts {
+  const { metadata, spec, status } = jetCluster;
+  const age = ({ metadata: { creationTimestamp, name } }: JetJob) => `${creationTimestamp} ${name}`;
+  const others = jetJobsOfCluster(caches.jetJobs, metadata.namespace, metadata.name);
+  const doubts = (status?.jobs ?? []).flatMap(({ id, snapshot }) =>
+    snapshot?.state === "Incomplete" || snapshot?.state === "Unchecked" ? [[id, snapshot.state] as const] : [],
+  );
+  return {
+    ...describeClusterForJobs(jetCluster, statefulSet),
+    allowsJetJobs: spec.jobs.allowJetJobs === true,
+    settleMillis: spec.splitBrain.settleSeconds * 1_000,
+    hasOperatorImage: settings.archiveImage !== undefined,
+    olderJetJobs: others.filter((other) => age(other) < age(jetJob)).length,
+    doubtfulSnapshots: Object.fromEntries(doubts),
+  };
+}
+
+function memberTargets(
+  { caches }: JobControllerDependencies,
+  jetCluster: JetCluster,
+  statefulSet: V1StatefulSet | undefined,
+  clusterName: string,
+): MemberTarget[] {
+  const pods = podFacts(jetCluster, caches.pods.ownedBy(statefulSet?.metadata?.uid ?? ""));
+  return pods.flatMap(({ address: host, terminating }) =>
+    host === undefined || terminating ? [] : [{ address: { host, port: port.member }, clusterName }],
+  );
+}

@@ -1,0 +1,121 @@
+/** Turns the responses of a cluster's members into the facts that the planner needs about one JetJob. */
+
+import type { JetJob } from "../../../api/jetjob/jet-job.ts";
+import type { MemberTarget, JobDetails as RawDetails } from "../../../engine/jobs/client.ts";
+import type { Job } from "../../../engine/jobs/list-jobs.ts";
+import { type Answer, known } from "../../../engine/known-or-unknown.ts";
+import { stagingKey } from "../../core/desired/helper-inputs.ts";
+import type { JobLedger } from "../../core/ledger/ledger.ts";
+import { snapshotToCheck } from "../../core/model/job-context.ts";
+import { type ClusterFacts, type EngineFacts, type EngineJob, hasEnded } from "../../core/model/observation.ts";
+import type { JobEngineClients } from "../dependencies.ts";
+import type { NamedJobs } from "./list-cluster-jobs.ts";
+
+/**
+ * `Routine` asks one member. `BeforeEffect` also asks every other member, and reads what only an effect depends on. An
+ * effect is executed only if it was planned from such an observation.
+ */
+export type Depth = "Routine" | "BeforeEffect";
+
+export interface EngineRequest {
+  readonly jetJob: JetJob;
+  readonly ledger: JobLedger | undefined;
+  readonly cluster: ClusterFacts;
+  readonly targets: readonly MemberTarget[];
+  readonly listed: NamedJobs;
+  readonly depth: Depth;
+  readonly signal: AbortSignal;
+}
+
+export async function readEngineFacts(engine: JobEngineClients, request: EngineRequest): Promise<EngineFacts> {
+  const { listed, ledger, depth, signal } = request;
+  const jobs = listed.jobs.map((job) => engineJob(job, listed.details));
+  const needsSnapshots = depth === "BeforeEffect" || ledger?.rollout || ledger?.saved || jobs.every(hasEnded);
+  const [snapshots, reports] = await Promise.all([
+    needsSnapshots ? engine.jobs.exportedSnapshots(listed.target, signal) : known(undefined),
+    readReports(engine, request, jobs),
+  ]);
+  if (!snapshots.known) return { known: false, reason: `the exported snapshots cannot be listed: ${snapshots.reason}` };
+  if (!reports.known) return { known: false, reason: `the helpers' reports cannot be read: ${reports.reason}` };
+  // The members are asked last, so that "safe" covers the copy that a report has announced.
+  const problem =
+    listProblem(request, jobs) ?? (depth === "BeforeEffect" ? await memberProblem(engine, request) : undefined);
+  const { clusterId, stableSince } = listed;
+  return { known: true, clusterId, stableSince, problem, jobs, snapshots: snapshots.value, ...reports.value };
+}
+
+function engineJob(job: Job, details: RawDetails | undefined): EngineJob {
+  const { id, status, marker, submittedAt, endedAt, failure } = job;
+  const wasCanceled = job.userCancelled ?? /CancellationException|CancellationByUser/.test(failure ?? "");
+  const facts = { id, status, marker, submittedAt, endedAt, wasCanceled };
+  if (hasEnded(job)) return { ...facts, error: failure, details: undefined };
+  const unreadable = { ...facts, error: undefined, details: undefined };
+  if (!details?.config.known || !details.record.known) return unreadable;
+  const [config, record] = [details.config.value, details.record.value];
+  // The job was resumed or canceled after the list. It must not be taken for a suspended job that has no snapshot.
+  if (status === "SUSPENDED" && !record?.suspension) return unreadable;
+  return {
+    ...facts,
+    error: status === "SUSPENDED" && record?.suspension?.by === "Engine" ? record.suspension.cause : undefined,
+    details: {
+      takesSnapshots: config.guarantee !== "NONE",
+      snapshotIntervalMillis: config.snapshotIntervalMillis,
+      snapshot: record?.snapshot,
+      recordedAt: record?.timestamp ?? 0,
+    },
+  };
+}
+
+async function readReports({ deployer }: JobEngineClients, request: EngineRequest, jobs: readonly EngineJob[]) {
+  const { jetJob, ledger, listed, signal } = request;
+  const none = { preparation: undefined, copy: undefined, statefulVertices: [] };
+  const rollout = ledger?.rollout;
+  if (!ledger || !rollout) return known(none);
+  const { target } = listed;
+  const copyAttempt = rollout.step === "Copying" ? rollout.copy : undefined;
+  const [preparation, copy] = await Promise.all([
+    deployer.preparation(target, stagingKey(jetJob, rollout.preparation), signal),
+    copyAttempt === undefined ? known(undefined) : deployer.copy(target, stagingKey(jetJob, copyAttempt), signal),
+  ]);
+  if (!preparation.known) return preparation;
+  if (!copy.known) return copy;
+  const isChecked = (rollout.step === "Preparing" && preparation.value) || copy.value?.kind === "Copied";
+  const snapshot =
+    isChecked &&
+    snapshotToCheck(
+      ledger,
+      jobs.find((job) => !hasEnded(job)),
+    );
+  const vertices: Answer<readonly string[]> = snapshot
+    ? await deployer.statefulVertices(target, snapshot, signal)
+    : known([]);
+  return vertices.known
+    ? known({ preparation: preparation.value, copy: copy.value, statefulVertices: vertices.value })
+    : vertices;
+}
+
+function listProblem({ listed, cluster }: EngineRequest, jobs: readonly EngineJob[]): string | undefined {
+  const { members, clusterId, isConfirmed } = listed;
+  if (members.length !== cluster.size) return `${members.length} of ${cluster.size} members are connected`;
+  // Only the cluster's planner can tell whether state was lost with the members, so it must have seen them first.
+  const isRecorded = clusterId === cluster.clusterId && members.every((uuid) => cluster.members.includes(uuid));
+  if (!isRecorded && cluster.unavailable?.kind !== "StateLost")
+    return "members have been replaced, and the cluster has not been checked since";
+  if (!isConfirmed) return "the list of jobs has not been confirmed yet";
+  const unreadable = jobs.find((job) => !hasEnded(job) && !job.details);
+  return unreadable && `the record of job ${unreadable.id} could not be read`;
+}
+
+async function memberProblem({ rest }: JobEngineClients, { targets, cluster, signal }: EngineRequest) {
+  if (targets.length !== cluster.size) return `${targets.length} of ${cluster.size} member pods are running`;
+  const answers = await Promise.all(targets.map(({ address }) => rest.health(address, signal)));
+  const problems = answers.map((answer) => {
+    if (!answer.known) return `a member does not respond (${answer.reason})`;
+    const { clusterSize, clusterState, nodeState, clusterSafe, migrationQueueSize } = answer.value;
+    if (clusterSize !== cluster.size) return `a member is connected to ${clusterSize} of ${cluster.size} members`;
+    if (clusterState !== "ACTIVE") return `the cluster state is ${clusterState}`;
+    if (nodeState !== "ACTIVE") return `a member is ${nodeState}`;
+    return clusterSafe && migrationQueueSize === 0 ? undefined : "not all partition backups are in place";
+  });
+  return problems.find((problem) => problem !== undefined);
+}

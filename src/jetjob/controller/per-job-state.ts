@@ -1,0 +1,47 @@
+import type { V1ConfigMap } from "@kubernetes/client-node";
+import type { JetJob } from "../../api/jetjob/jet-job.ts";
+import { keyOf } from "../../kube/resource-types.ts";
+import { createRejectedWrites, type RejectedWrites } from "../../runtime/rejected-write-backoff.ts";
+import { createStatusCache, type StatusCache } from "../../runtime/status-writer.ts";
+import type { JobObservation } from "../core/model/observation.ts";
+import type { JobControllerDependencies } from "./dependencies.ts";
+
+/** What the process keeps in memory about one JetJob. All of it may be lost at any time. */
+export interface JobState {
+  readonly uid: string;
+  readonly clusterKey: string;
+  readonly statusCache: StatusCache<JetJob>;
+  readonly rejectedWrites: RejectedWrites;
+  /** The ledger's ConfigMap as this process wrote it, until the cache has caught up. */
+  written?: { readonly configMap: V1ConfigMap; readonly epoch: number; readonly at: number } | undefined;
+  /** The JetJob as this process last patched it, and the resource versions that the cache may still show instead. */
+  patched?: { readonly jetJob: JetJob; readonly replaces: readonly string[] } | undefined;
+  refusal?: JobObservation["refusal"];
+  /** The monotonic time since which the status has been out of date. */
+  statusDelayedSince?: number | undefined;
+  /** Whether the last step waits for something that happens soon, so that a recent job list is not recent enough. */
+  needsNewJobList?: boolean;
+}
+
+export function createJobState(deps: JobControllerDependencies, jetJob: JetJob, clusterKey: string): JobState {
+  const key = keyOf(jetJob);
+  return {
+    uid: jetJob.metadata.uid,
+    clusterKey,
+    statusCache: createStatusCache(),
+    rejectedWrites: createRejectedWrites(
+      (rejection) => deps.logger?.warn("a request for a JetJob was rejected", { key, ...rejection }),
+      () => deps.clock.monotonic(),
+    ),
+  };
+}
+
+/** Returns the newest known version of the JetJob, so that a reconcile need not wait for the cache after a write. */
+export function newestJetJob(state: JobState, cached: JetJob): JetJob {
+  if (!state.patched?.replaces.includes(cached.metadata.resourceVersion)) state.patched = undefined;
+  return state.patched?.jetJob ?? cached;
+}
+
+export function rememberPatch(state: JobState, before: JetJob, after: JetJob): void {
+  state.patched = { jetJob: after, replaces: [...(state.patched?.replaces ?? []), before.metadata.resourceVersion] };
+}
