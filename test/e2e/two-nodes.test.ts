@@ -226,7 +226,8 @@ test("saves a cluster that is deleted while a node is unreachable, and resumes i
   await disconnectNode(second);
   await kept.waitFor("the lost node to be named", reportsUnreachableNode("kept-1"), 240_000);
   await kept.kubectl("delete", "jetcluster", "kept", "--wait=false");
-  const saved = await kept.waitFor("the archive", ({ status }) => status?.archive !== undefined, 300_000);
+  // The job may need all three members. The deletion then waits for several minutes before it saves the job as it is.
+  const saved = await kept.waitFor("the archive", ({ status }) => status?.archive !== undefined, 540_000);
   expect(saved.status?.archive).toMatchObject({ jobs: 1, version });
 
   await reconnectNode(second);
