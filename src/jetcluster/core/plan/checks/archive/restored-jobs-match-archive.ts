@@ -1,3 +1,4 @@
+import { dryRunJobName } from "../../../../../api/jetjob/labels-annotations-and-names.ts";
 import { formatCount } from "../../../../../lib/format-numbers.ts";
 import type { Archive } from "../../../ledger/archive-record-schema.ts";
 import type { ClusterContext } from "../../../model/cluster-context.ts";
@@ -17,7 +18,10 @@ export function checkRestoredJobs(
     ...(live && live.jobs !== existingJobs.length
       ? [`${formatCount(existingJobs.length, "job")} of ${live.jobs} found`]
       : []),
-    ...jobs.filter(({ id }) => !existingJobs.some((job) => job.id === id)).map((job) => `${nameAndId(job)} is missing`),
+    ...jobs
+      .filter((job) => !mayBeLeftOut(job))
+      .filter(({ id }) => !existingJobs.some((job) => job.id === id))
+      .map((job) => `${nameAndId(job)} is missing`),
     ...existingJobs
       .filter(({ id }) => !jobs.some((job) => job.id === id))
       .map((job) => `${nameAndId(job)} is not in the archive`),
@@ -30,4 +34,12 @@ export function checkRestoredJobs(
     needed: "exactly the archive's jobs, all suspended",
     remedy: "wait: the operator restores the archive again",
   };
+}
+
+/**
+ * The save leaves out the dry run of an SQL JetJob if it is starting or ending, although the ledger may list it. The
+ * JetJobs are not consulted, because the restore must also finish after that JetJob has been deleted.
+ */
+function mayBeLeftOut({ name, ran, statement }: Archive["jobs"][number]): boolean {
+  return !ran && statement !== undefined && (name?.endsWith(dryRunJobName("")) ?? false);
 }

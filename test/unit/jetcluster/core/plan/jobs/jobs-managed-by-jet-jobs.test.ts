@@ -1,6 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { WaitingJob } from "../../../../../../src/jetcluster/core/ledger/job-record-schemas.ts";
 import { beginReleasing, beginRestore } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
+import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
+import { checkRestoredJobs } from "../../../../../../src/jetcluster/core/plan/checks/archive/restored-jobs-match-archive.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
 import { at, ledgerAfter } from "../../backup-fixture.ts";
@@ -68,6 +70,13 @@ describe("at the end of a restore", () => {
 
   test("the job of a suspended JetJob is skipped", () => {
     expect(nextStep({ ...releasing(members), jobs: [suspended, { ...suspended, ...other }] })).toBe("ResumeJob o1");
+  });
+
+  test("a dry run that the save left out is not missed, unlike any other job", () => {
+    const context = clusterContext(observe({ size: 3 }));
+    const sqlJob = { id: "c1", ran: false, quorum: 0, statement: "" };
+    expect(checkRestoredJobs(context, { jobs: [{ ...sqlJob, name: "fraud.check" }] })).toBeUndefined();
+    expect(checkRestoredJobs(context, { jobs: [{ ...sqlJob, name: "fraud" }] })?.check).toBe("RestoreIncomplete");
   });
 
   test("a replaced member does not cause a second restore once a job after the skipped one runs", () => {
