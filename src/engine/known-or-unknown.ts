@@ -44,3 +44,15 @@ export function excerpt(text: string): string {
   const trimmed = withoutSecrets(printable).trim();
   return trimmed.length > excerptLimit ? `${trimmed.slice(0, excerptLimit - 3)}...` : trimmed;
 }
+
+/**
+ * Returns an excerpt of a job's stack trace. The first lines name the stage and often only wrap the real error, so the
+ * innermost cause is added if the excerpt does not contain it.
+ */
+export function failureExcerpt(stackTrace: string): string {
+  const start = excerpt(stackTrace);
+  const marker = "\nCaused by: ";
+  const at = stackTrace.lastIndexOf(marker);
+  const cause = at < 0 ? "" : excerpt(stackTrace.slice(at + marker.length).split("\n", 1)[0] ?? "");
+  return start.includes(cause) ? start : `${start} Caused by: ${cause}`;
+}

@@ -1,6 +1,6 @@
 /** Decodes and edits Jet's binary serialization of job configurations, execution records and suspension causes. */
 
-import { excerpt } from "../known-or-unknown.ts";
+import { excerpt, failureExcerpt } from "../known-or-unknown.ts";
 import { MalformedError } from "../protocol/errors.ts";
 import { type DataReader, objectReader } from "../protocol/hazelcast-serialization.ts";
 import { formatJobId, type JobId } from "./job-id.ts";
@@ -73,7 +73,7 @@ export type Suspension = { readonly by: "User" } | { readonly by: "Engine"; read
 export function parseSuspension(cause: string | undefined): Suspension {
   return cause === undefined || cause === "Requested by user"
     ? { by: "User" }
-    : { by: "Engine", cause: excerpt(cause) };
+    : { by: "Engine", cause: failureExcerpt(cause) };
 }
 
 /** @throws MalformedError */

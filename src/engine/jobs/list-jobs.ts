@@ -1,4 +1,4 @@
-import { excerpt } from "../known-or-unknown.ts";
+import { failureExcerpt } from "../known-or-unknown.ts";
 import type { ProtocolSession } from "../protocol/authenticated-session.ts";
 import { EngineError } from "../protocol/errors.ts";
 import {
@@ -111,7 +111,7 @@ async function listFromSummaries(session: ProtocolSession): Promise<Job[]> {
       submittedAt: summary.submittedAt,
       userCancelled: summary.userCancelled,
       suspension: status === "SUSPENDED" ? await suspensionFromSummary(session, summary) : undefined,
-      failure: status === "FAILED" && summary.failure ? excerpt(summary.failure) : undefined,
+      failure: status === "FAILED" && summary.failure ? failureExcerpt(summary.failure) : undefined,
       ...statementAndMarker(summary),
       ...(summary.completedAt > 0 && { endedAt: summary.completedAt }),
     });
