@@ -21,8 +21,8 @@ export interface ArchiveJobOptions {
 }
 
 /**
- * Runs `archive save`, `backup`, `restore`, `check` or `copy-snapshot` in the operator's Job. The result or the error is
- * written to the pod's termination message.
+ * Runs `archive save`, `backup`, `restore`, `check` or `copy-snapshot` in the operator's Job. The result or the error
+ * is written to the pod's termination message.
  * @returns the exit code: 0 on success, 1 on failure, 2 for invalid arguments
  */
 export async function runArchiveJob(

@@ -1,7 +1,7 @@
 /**
- * The preparation of an SQL JetJob submits a job that the engine suspends before it processes anything, and then cancels
- * it. While that job is suspended, it is saved like any other. While it starts or ends, it cannot be saved, but it has
- * no state and must not fail a save or make a backup look incomplete.
+ * The preparation of an SQL JetJob submits a job that the engine suspends before it processes anything, and then
+ * cancels it. While that job is suspended, it is saved like any other. While it starts or ends, it cannot be saved, but
+ * it has no state and must not fail a save or make a backup look incomplete.
  */
 
 import { dryRunJobName } from "../../api/jetjob/labels-annotations-and-names.ts";

@@ -43,7 +43,7 @@ export async function waitForSuspension({ maps, signal }: OpenCluster, id: JobId
   const slowFrom = performance.now() + polling.fastForMillis;
   for (;;) {
     const { status, record } = await readLiveJob(maps, id);
-    // The status changes before the record does. Only a record with the suspension is certain to name the last snapshot.
+    // The status changes first. Only a record with the suspension is certain to name the last snapshot.
     const map = status === "SUSPENDED" && record?.suspension ? lastSnapshotMap(id, record) : undefined;
     if (map !== undefined && record?.snapshot) return { id, record, snapshotId: record.snapshot.id, map };
     await pause(performance.now() < slowFrom ? polling.fastMillis : polling.slowMillis, undefined, { signal });
