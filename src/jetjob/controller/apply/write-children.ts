@@ -4,6 +4,7 @@ import type { V1ConfigMap } from "@kubernetes/client-node";
 import { fieldManager } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { jobChildNames, jobLabel } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { helperPodContext } from "../../../jetcluster/core/desired/desired-state-inputs.ts";
+import type { JsonPatchOperation } from "../../../kube/client/client.ts";
 import { AlreadyExistsError, ConflictError, NotFoundError } from "../../../kube/errors.ts";
 import { type KubeObject, resources } from "../../../kube/resource-types.ts";
 import { sameJson } from "../../../lib/same-json.ts";
@@ -35,17 +36,21 @@ export async function writeLedger(context: EffectContext, ledger: JobLedger): Pr
   state.written = { configMap, epoch: ledger.epoch, at: deps.clock.monotonic() };
 }
 
-/** Creates the ConfigMap, or replaces the observed version. Labels and annotations of other tools are kept. */
+/** Creates the ConfigMap, or changes the observed version. The API server rejects the patch for any other version. */
 function putConfigMap({ deps, signal }: EffectContext, desired: V1ConfigMap, live: V1ConfigMap | undefined) {
-  const { namespace, name = "" } = desired.metadata ?? {};
+  const { namespace, name = "", labels, ownerReferences } = desired.metadata ?? {};
   const ref = { resource: resources.configMaps, namespace, name };
   if (!live) return deps.client.create<V1ConfigMap>(ref, desired, { fieldManager }, { signal });
-  const metadata = {
-    ...live.metadata,
-    ...desired.metadata,
-    labels: { ...live.metadata?.labels, ...desired.metadata?.labels },
-  };
-  return deps.client.replace<V1ConfigMap>(ref, { ...desired, metadata }, { fieldManager }, { signal });
+  const content = desired.data
+    ? { path: "/data", value: desired.data }
+    : { path: "/binaryData", value: desired.binaryData };
+  const patch: JsonPatchOperation[] = [
+    { op: "replace", path: "/metadata/resourceVersion", value: live.metadata?.resourceVersion },
+    { op: "add", path: "/metadata/labels", value: { ...live.metadata?.labels, ...labels } },
+    { op: "add", path: "/metadata/ownerReferences", value: ownerReferences },
+    { op: "add", ...content },
+  ];
+  return deps.client.jsonPatch<V1ConfigMap>(ref, patch, { fieldManager }, { signal });
 }
 
 export async function createHelper(context: EffectContext, task: PrepareTask | CopyTask): Promise<void> {

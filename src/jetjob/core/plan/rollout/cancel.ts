@@ -11,7 +11,9 @@ export function cancel(context: RolloutContext): JobStep {
   const { rollout, active, engine } = context;
   const { snapshot, snapshotId } = rollout.copied ?? {};
   if (!active) {
-    const change = { job: undefined, saved: savedState(context), rollout: atStep(context, "Submitting") };
+    const saved = savedState(context);
+    const copies = withoutCarriedOverSnapshot(context, saved?.snapshot);
+    const change = { job: undefined, saved, copies, rollout: atStep(context, "Submitting") };
     return record(context, change, "the old job has ended");
   }
   const isUnchanged = active.status === "SUSPENDED" && active.details?.snapshot?.id === snapshotId;
@@ -34,4 +36,14 @@ export function cancel(context: RolloutContext): JobStep {
 function savedState({ ledger, rollout: { kind, start, copied } }: RolloutContext): JobLedger["saved"] {
   if (kind !== "Rollback") return { snapshot: copied?.snapshot, revision: ledger.job?.revision };
   return { snapshot: start.kind === "Snapshot" ? start.name : undefined, revision: ledger.stable };
+}
+
+/**
+ * Discards the snapshot of the last engine upgrade once it is outdated. It has the job's name, so the next engine
+ * upgrade would take it for the state of a job that has no snapshot of its own.
+ */
+function withoutCarriedOverSnapshot({ ledger, jetJob, rollout }: RolloutContext, saved: string | undefined) {
+  const { name } = jetJob.metadata;
+  const isNeeded = saved === name || (rollout.start.kind === "Snapshot" && rollout.start.name === name);
+  return ledger.copies?.map((copy) => (copy.name === name && !isNeeded ? { ...copy, discarded: true as const } : copy));
 }
