@@ -18,6 +18,7 @@ import { resources } from "../kube/resource-types.ts";
 import { logReflectors } from "../observability/log-watch-failures.ts";
 import type { Logger } from "../observability/logger.ts";
 import { createMetrics, type Metrics } from "../observability/register-shared-metrics.ts";
+import { type OptionalKind, withOptionalKinds } from "./optional-kinds.ts";
 import { createSharedInformers, type SharedInformers } from "./shared-informers.ts";
 
 export interface ManagerOptions {
@@ -27,6 +28,8 @@ export interface ManagerOptions {
   readonly identity: string;
   readonly logger: Logger;
   readonly registry: Registry;
+  /** The kinds whose missing CRD or permissions are logged with a hint, and are not counted as failures. */
+  readonly optionalKinds?: readonly OptionalKind[];
 }
 
 /** What the manager provides to a controller. */
@@ -100,7 +103,7 @@ export function createManager(options: ManagerOptions, definitions: readonly Con
   };
 }
 
-function connect({ config, kubeConfig, identity, logger, registry }: ManagerOptions) {
+function connect({ config, kubeConfig, identity, logger, registry, optionalKinds = [] }: ManagerOptions) {
   const { leaderElection: lease, watchNamespaces } = config;
   const metrics = createMetrics(registry, {
     leaseName: lease.name,
@@ -125,7 +128,10 @@ function connect({ config, kubeConfig, identity, logger, registry }: ManagerOpti
   const informers = createSharedInformers({
     client,
     namespaces: watchNamespaces.length > 0 ? watchNamespaces : undefined,
-    observer: withLog(metrics.reflectors, log),
+    observer: withOptionalKinds(withLog(metrics.reflectors, log), optionalKinds, {
+      logger,
+      now: () => performance.now(),
+    }),
   });
   return { metrics, election, client, informers };
 }
