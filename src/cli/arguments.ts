@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { refersToKind } from "../api/common/api-group-and-kind-names.ts";
+import { type KindNames, refersToKind } from "../api/common/api-group-and-kind-names.ts";
 import { maxNameLength, namePattern } from "../api/common/validation-limits.ts";
 import { jetClusterKind } from "../api/jetcluster/labels-annotations-and-names.ts";
 import type { Command, Option, Options } from "./command-definition.ts";
@@ -144,21 +144,26 @@ function checkPositionals({ name, positionals: wanted }: Command, words: readonl
  * @throws UsageError if the name is invalid or the type is another kind
  */
 export function parseClusterName(word: string): string {
-  const [, type, name = word] = /^([^/]+)\/([^/]*)$/.exec(word) ?? [];
+  const { type, name } = splitTypeAndName(word);
   if (type !== undefined && !refersToKind(type, jetClusterKind)) {
     throw new UsageError(
       `"${word}" is not a JetCluster: use NAME or ${jetClusterKind.singular}/NAME, and -n to select a namespace`,
     );
   }
-  checkClusterName(name);
+  checkName(jetClusterKind, name);
   return name;
 }
 
+export function splitTypeAndName(word: string): { readonly type: string | undefined; readonly name: string } {
+  const [, type, name = word] = /^([^/]+)\/([^/]*)$/.exec(word) ?? [];
+  return { type, name };
+}
+
 /** @throws UsageError */
-export function checkClusterName(name: string): void {
+export function checkName({ kind }: KindNames, name: string): void {
   if (name.length <= maxNameLength && new RegExp(namePattern).test(name)) return;
   throw new UsageError(
-    `invalid JetCluster name "${name}": use at most ${maxNameLength} characters (a-z, 0-9 and "-"), starting with a letter`,
+    `invalid ${kind} name "${name}": use at most ${maxNameLength} characters (a-z, 0-9 and "-"), starting with a letter`,
   );
 }
 

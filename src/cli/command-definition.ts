@@ -53,8 +53,13 @@ export interface Command<O extends Options = Options> {
   readonly positionals: readonly Positional[];
   readonly options: O;
   readonly examples: readonly string[];
-  /** Which of the shared options the command accepts. */
-  readonly accepts: { readonly allNamespaces?: true; readonly json?: true; readonly target?: false };
+  /** Which of the shared options the command accepts, and whether its NAME can be a JetJob. */
+  readonly accepts: {
+    readonly allNamespaces?: true;
+    readonly json?: true;
+    readonly jetJobs?: true;
+    readonly target?: false;
+  };
   /** @returns the exit code */
   run(invocation: Invocation<O>): Promise<number>;
 }

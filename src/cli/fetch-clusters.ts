@@ -1,5 +1,9 @@
+import type { KindNames } from "../api/common/api-group-and-kind-names.ts";
 import { jetClusterResource } from "../api/jetcluster/group-version-resource.ts";
 import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
+import { jetClusterKind } from "../api/jetcluster/labels-annotations-and-names.ts";
+import type { JetJob } from "../api/jetjob/jet-job.ts";
+import { jetJobKind } from "../api/jetjob/labels-annotations-and-names.ts";
 import { ApiError, NotFoundError } from "../kube/errors.ts";
 import type { Session } from "./api-server-session.ts";
 import { parseClusterName } from "./arguments.ts";
@@ -8,7 +12,13 @@ import { Refused } from "./errors.ts";
 const resource = jetClusterResource;
 
 /** Returns `namespace/name`. Kubernetes validates both parts, so the result is safe to print. */
-export const namespacedName = ({ metadata }: JetCluster) => `${metadata.namespace}/${metadata.name}`;
+export const namespacedName = ({ metadata }: JetCluster | JetJob) => `${metadata.namespace}/${metadata.name}`;
+
+export const isJetJob = (object: JetCluster | JetJob): object is JetJob => "cluster" in object.spec;
+
+/** Names an object at the start of a line. A JetJob is marked, because it may have the same name as a cluster. */
+export const objectTitle = (object: JetCluster | JetJob) =>
+  `${isJetJob(object) ? `${jetJobKind.kind} ` : ""}${namespacedName(object)}`;
 
 /**
  * @param word the name as the user typed it
@@ -20,15 +30,14 @@ export async function readCluster({ client, namespace }: Session, word: string):
     return await client.get<JetCluster>({ resource, namespace, name });
   } catch (error) {
     if (!(error instanceof NotFoundError)) throw error;
-    const others = await describeExistingClusters(client, namespace);
+    const others = formatAvailableNames(jetClusterKind, (await client.list<JetCluster>(resource, { namespace })).items);
     throw new Refused(`JetCluster "${name}" not found in namespace ${namespace}${others}`);
   }
 }
 
-async function describeExistingClusters(client: Session["client"], namespace: string): Promise<string> {
-  const { items } = await client.list<JetCluster>(resource, { namespace });
+export function formatAvailableNames({ kind }: KindNames, items: readonly (JetCluster | JetJob)[]): string {
   const names = items.slice(0, 20).map(({ metadata }) => metadata.name);
-  return `; available JetClusters: ${names.join(", ") || "none"}${items.length > names.length ? ", …" : ""}`;
+  return `; available ${kind}s: ${names.join(", ") || "none"}${items.length > names.length ? ", …" : ""}`;
 }
 
 /**
@@ -58,6 +67,8 @@ export function apiErrorMessage(error: unknown): string | undefined {
 /** @param request the method and path of a request for a resource that the API server does not serve */
 function missingResourceMessage(request: string): string {
   const [, version = "", kind = ""] = /\/apis\/([^/]+\/[^/]+)\/(?:namespaces\/[^/]+\/)?([a-z]+)/.exec(request) ?? [];
+  if (kind === jetJobKind.plural)
+    return "this Kubernetes cluster has no JetJobs: their CustomResourceDefinition is not installed";
   return kind === "" || kind === resource.plural
     ? "this Kubernetes cluster has no JetClusters: the operator's CustomResourceDefinition is not installed"
     : `this Kubernetes cluster has no ${kind} of ${version}, which the operator needs for each JetCluster`;

@@ -1,11 +1,13 @@
 import type { JetCluster, JetClusterStatus } from "../api/jetcluster/jet-cluster.ts";
+import type { JetJob } from "../api/jetjob/jet-job.ts";
 import { formatShortSize } from "../lib/format-numbers.ts";
 import { printableName, printableText } from "../terminal/escape-control-characters.ts";
-import type { Cell } from "../terminal/table.ts";
 import { findObstacles, findRisks } from "../views/blockers-and-risks.ts";
 import { summarizeHealth, summarizeJobs } from "../views/health-and-job-summaries.ts";
 import { jobRow } from "./commands/jobs.ts";
 import { namespacedName } from "./fetch-clusters.ts";
+import { formatObstacleTable, healthCell } from "./format-obstacles.ts";
+import { jetJobRows } from "./jetjob/format-job-status.ts";
 import {
   coloredCell,
   colorize,
@@ -18,16 +20,6 @@ import {
 } from "./terminal-output-formatting.ts";
 
 const maxJobsShown = 10;
-const healthColors = { Healthy: "green", Progressing: "yellow", NeedsUser: "red" } as const;
-
-/**
- * Returns the value of the STATUS column of `kubectl get`. It is green if the cluster is healthy, and red if the user
- * must act.
- */
-export function statusCell(terminal: Terminal, cluster: JetCluster): Cell {
-  const { reason, level } = summarizeHealth(cluster);
-  return coloredCell(terminal, healthColors[level], reason);
-}
 
 type PluginCommandFormatter = (rest: string) => string;
 
@@ -37,7 +29,7 @@ type PluginCommandFormatter = (rest: string) => string;
  */
 export function formatStatusScreen(
   terminal: Terminal,
-  cluster: JetCluster,
+  { cluster, jetJobs }: { readonly cluster: JetCluster; readonly jetJobs: readonly JetJob[] },
   now: number,
   plugin: PluginCommandFormatter,
 ): string {
@@ -47,11 +39,12 @@ export function formatStatusScreen(
   const risks = findRisks(cluster).map(({ type, reason }) => [printableText(type), printableText(reason)]);
   const more = jobs.length - maxJobsShown;
   const parts = [
-    `${colorize(terminal, "bold", namespacedName(cluster))}: ${renderCell(statusCell(terminal, cluster))}\n${formatKeyValues(terminal, summaryRows(cluster, now))}`,
+    `${colorize(terminal, "bold", namespacedName(cluster))}: ${renderCell(healthCell(terminal, summarizeHealth(cluster)))}\n${formatKeyValues(terminal, summaryRows(cluster, now))}`,
     formatMembers(terminal, cluster.status),
     jobs.length > 0 &&
       formatTable(terminal, [["JOB", "STATUS", "PROTECTED", "REASON"], ...jobs.slice(0, maxJobsShown)]),
     more > 0 && `… and ${more} more: ${plugin(`jobs ${name} -n ${namespace}`)}\n`,
+    jetJobs.length > 0 && formatTable(terminal, jetJobRows(terminal, jetJobs)),
     risks.length > 0 && formatTable(terminal, [["RISK", "REASON"], ...risks]),
     obstacles.length > 0 && formatObstacleTable(terminal, obstacles, now),
     obstacles.length + risks.length > 0 && `For remedies, run: ${plugin(`why ${name} -n ${namespace}`)}\n`,
@@ -125,13 +118,4 @@ function formatMembers(terminal: Terminal, { members = [], views = [] }: JetClus
   const disagreement =
     split.length === 0 ? "" : colorize(terminal, "red", `Members disagree: ${printableText(split.join("; "))}`);
   return `${formatTable(terminal, [["MEMBER", "STATE", "MASTER", "SAFE", "ADDRESS"], ...rows])}${disagreement === "" ? "" : `${disagreement}\n`}`;
-}
-
-function formatObstacleTable(terminal: Terminal, obstacles: ReturnType<typeof findObstacles>, now: number): string {
-  const rows = obstacles.map(({ check, observed, since }) => [
-    coloredCell(terminal, "yellow", check),
-    since === undefined ? "" : formatAge(since, now),
-    printableText(observed),
-  ]);
-  return formatTable(terminal, [["WAITS FOR", "AGE", "SEEN"], ...rows]);
 }

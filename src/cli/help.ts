@@ -13,7 +13,7 @@ export function formatOverviewHelp(commands: readonly Command[]): string {
   const width = Math.max(...commands.map(({ name }) => name.length));
   return `Usage: kubectl jet COMMAND [NAME] [options]
 
-Inspects and operates the Hazelcast Jet clusters that jet-operator manages.
+Inspects and operates the Hazelcast Jet clusters and jobs that jet-operator manages.
 
 ${commands.map(({ name, description }) => `  ${name.padEnd(width)}  ${description}\n`).join("")}
 Run kubectl jet COMMAND --help for details on a command, or kubectl jet --version for the version.

@@ -6,6 +6,10 @@ export interface Pod extends KubeObject {
   readonly spec: { readonly containers: readonly { readonly name: string }[] };
   readonly status?: {
     readonly containerStatuses?: readonly { readonly name: string; readonly restartCount: number }[];
+    readonly initContainerStatuses?: readonly {
+      readonly name: string;
+      readonly state?: { readonly terminated?: { readonly exitCode: number } };
+    }[];
   };
 }
 

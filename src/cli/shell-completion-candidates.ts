@@ -2,13 +2,16 @@ import { refersToKind } from "../api/common/api-group-and-kind-names.ts";
 import { jetClusterResource } from "../api/jetcluster/group-version-resource.ts";
 import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import { jetClusterKind } from "../api/jetcluster/labels-annotations-and-names.ts";
+import { jetJobKind, jetJobResource } from "../api/jetjob/labels-annotations-and-names.ts";
 import { restoreSourceKinds } from "../jetcluster/core/model/archive/restore-request-annotation.ts";
-import { resources } from "../kube/resource-types.ts";
+import { type KubeObject, type Resource, resources } from "../kube/resource-types.ts";
 import { actionDescriptions } from "../views/acceptance-prompts.ts";
 import type { Session, Target } from "./api-server-session.ts";
-import { commandOptions, findSubcommands, parseArguments, parseClusterName } from "./arguments.ts";
+import { commandOptions, findSubcommands, parseArguments, splitTypeAndName } from "./arguments.ts";
 import type { Command, Options } from "./command-definition.ts";
-import { listClusterPods } from "./list-cluster-pods.ts";
+import { readClusterOrJetJob } from "./jetjob/fetch-jet-jobs.ts";
+import { listHelperPods } from "./jetjob/list-helper-pods.ts";
+import { listClusterPods, type Pod } from "./list-cluster-pods.ts";
 
 /**
  * The candidates for shell completion, each with an optional description, and whether the shell should complete file
@@ -127,7 +130,7 @@ async function completeOptionValue(option: string, target: Target, sources: Comp
 const completionTimeout = { timeoutMillis: 2_000 };
 
 async function completePositional(
-  { name, positionals: wanted }: Command,
+  { name, positionals: wanted, accepts }: Command,
   positionals: readonly string[],
   typed: string,
   sources: CompletionSources,
@@ -140,15 +143,30 @@ async function completePositional(
   if (positional.name === "ACTION") return { choices: Object.entries(actionDescriptions) };
   const session = sources.connect(target);
   if (name === "logs" && positional.name === "POD") {
-    const pods = await listClusterPods(session, session.namespace, parseClusterName(positionals[0] ?? ""));
+    const pods = await listLogPods(session, positionals[0] ?? "");
     return { choices: pods.map(({ metadata }) => metadata.name).filter((pod) => !positionals.includes(pod)) };
   }
-  const { items } = await session.client.list<JetCluster>(
-    jetClusterResource,
-    { namespace: session.namespace },
-    completionTimeout,
-  );
-  const [type = ""] = typed.split("/");
-  const prefix = typed.includes("/") && refersToKind(type, jetClusterKind) ? `${type}/` : "";
-  return { choices: items.map(({ metadata }) => prefix + metadata.name) };
+  const { type } = splitTypeAndName(typed);
+  const listNames = async (resource: Resource) => {
+    const { items } = await session.client.list<KubeObject>(
+      resource,
+      { namespace: session.namespace },
+      completionTimeout,
+    );
+    return items.map(({ metadata }) => metadata.name);
+  };
+  const jobs = accepts.jetJobs ? await listNames(jetJobResource).catch(() => []) : [];
+  if (type !== undefined && refersToKind(type, jetJobKind)) return { choices: jobs.map((job) => `${type}/${job}`) };
+  const prefix = type !== undefined && refersToKind(type, jetClusterKind) ? `${type}/` : "";
+  const clusters = await listNames(jetClusterResource);
+  // The name of a job is offered without its type only after the user has begun to type it.
+  const bareJobs = typed === "" ? [] : jobs.filter((job) => !clusters.includes(job));
+  const typedJobs = jobs.map((job) => `${jetJobKind.singular}/${job}`);
+  return { choices: [...clusters.map((cluster) => prefix + cluster), ...typedJobs, ...bareJobs] };
+}
+
+async function listLogPods(session: Session, word: string): Promise<Pod[]> {
+  const { cluster, job } = await readClusterOrJetJob(session, word);
+  const pods = await listClusterPods(session, session.namespace, job ? job.spec.cluster : cluster.metadata.name);
+  return job ? [...(await listHelperPods(session, job)), ...pods] : pods;
 }

@@ -1,8 +1,9 @@
 import type { BlockedBy, Condition, JetCluster } from "../api/jetcluster/jet-cluster.ts";
+import type { JetJob } from "../api/jetjob/jet-job.ts";
 import { acceptanceCommand, offeredAcceptances } from "./acceptance-prompts.ts";
 import { findCondition } from "./health-and-job-summaries.ts";
 
-/** A problem that keeps a JetCluster from matching its spec, or keeps its jobs from running. */
+/** A problem that keeps a JetCluster or a JetJob from matching its spec, or keeps jobs from running. */
 export interface Obstacle {
   /** The name of the check. docs/troubleshooting.md explains it in more detail than the message does. */
   readonly check: string;
@@ -33,14 +34,10 @@ export function findObstacles(cluster: JetCluster): Obstacle[] {
     .filter(
       (condition) => reportsProblem(condition) && !blockers.some(({ check }) => isCoveredByCheck(condition, check)),
     );
-  // Between two attempts of a stop or a restore, only the Stalled condition records that the previous attempt failed.
-  const stalled = findCondition(cluster, "Stalled");
-  const retried =
-    stalled?.status === "True" && !blockers.some(({ check }) => check === stalled.reason) ? [stalled] : [];
   return [
     ...unobservedSpecObstacles(cluster),
     ...blockers.map((each) => withAlternativeCommands(cluster, each)),
-    ...[...retried, ...others].map((condition) => conditionToObstacle(cluster, condition)),
+    ...[...stalledWithoutBlocker(cluster), ...others].map((condition) => conditionToObstacle(cluster, condition)),
   ];
 }
 
@@ -59,7 +56,7 @@ export function findRisks({ status }: JetCluster): Condition[] {
  * Returns an obstacle if the status is missing or describes an earlier spec. A running operator processes an edit
  * within a second.
  */
-function unobservedSpecObstacles({ metadata, status }: JetCluster): Obstacle[] {
+export function unobservedSpecObstacles({ metadata, status }: JetCluster | JetJob): Obstacle[] {
   const observed = status?.observedGeneration ?? -1;
   if (observed >= (metadata.generation ?? 0)) return [];
   const since = observed < 0 ? metadata.creationTimestamp : undefined;
@@ -75,6 +72,13 @@ function unobservedSpecObstacles({ metadata, status }: JetCluster): Obstacle[] {
       ...(since !== undefined && { since }),
     },
   ];
+}
+
+/** Between two attempts of an operation, only the Stalled condition records that the previous attempt failed. */
+export function stalledWithoutBlocker(object: JetCluster | JetJob): Condition[] {
+  const stalled = findCondition(object, "Stalled");
+  const blockers = object.status?.blockedBy ?? [];
+  return stalled?.status === "True" && !blockers.some(({ check }) => check === stalled.reason) ? [stalled] : [];
 }
 
 function withAlternativeCommands(cluster: JetCluster, blockedBy: BlockedBy): Obstacle {

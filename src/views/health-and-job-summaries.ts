@@ -4,18 +4,19 @@
  */
 
 import type { Condition, JetCluster } from "../api/jetcluster/jet-cluster.ts";
+import type { JetJob } from "../api/jetjob/jet-job.ts";
 
-export function findCondition({ status }: JetCluster, type: string): Condition | undefined {
+export function findCondition({ status }: JetCluster | JetJob, type: string): Condition | undefined {
   return status?.conditions?.find((condition) => condition.type === type);
 }
 
-export interface ClusterHealth {
-  /** The value of the STATUS column of `kubectl get`. */
+export interface Health {
+  /** The word that `kubectl get` shows for the state. */
   readonly reason: string;
   readonly level: "Healthy" | "Progressing" | "NeedsUser";
 }
 
-export function summarizeHealth(cluster: JetCluster): ClusterHealth {
+export function summarizeHealth(cluster: JetCluster): Health {
   const ready = findCondition(cluster, "Ready");
   const reason = ready?.reason ?? "Unknown";
   if (ready?.status === "True") return { reason, level: reason === "Ready" ? "Healthy" : "NeedsUser" };

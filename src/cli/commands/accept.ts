@@ -28,7 +28,7 @@ ${actions.map(([action, meaning]) => `  ${action.padEnd(17)} ${meaning}`).join("
   ],
   options: {},
   examples: ["kubectl jet accept orders", "kubectl jet accept orders restore-archive"],
-  accepts: { json: true },
+  accepts: { json: true, jetJobs: true },
   async run(call) {
     const [name = "", action] = call.positionals;
     if (action !== undefined && !isAction(action)) {

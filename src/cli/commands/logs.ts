@@ -1,21 +1,30 @@
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { label } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import type { LogQuery } from "../../kube/client/pod-logs.ts";
 import { ApiError, TransportError } from "../../kube/errors.ts";
 import { withoutColorCodes } from "../../lib/strip-ansi-colors.ts";
 import { printableLine, printableText } from "../../terminal/escape-control-characters.ts";
+import { createJobLogFilter } from "../../views/job-log-filter.ts";
 import type { Session } from "../api-server-session.ts";
 import { parseIntegerFlag } from "../arguments.ts";
 import { defineCommand } from "../command-definition.ts";
 import { Refused, UsageError } from "../errors.ts";
-import { namespacedName, readCluster } from "../fetch-clusters.ts";
+import { objectTitle } from "../fetch-clusters.ts";
+import { readClusterOrJetJob } from "../jetjob/fetch-jet-jobs.ts";
+import { helperLogContainer, listHelperPods } from "../jetjob/list-helper-pods.ts";
 import { listClusterPods, mainContainer, type Pod } from "../list-cluster-pods.ts";
 import { colorize, type Terminal } from "../terminal-output-formatting.ts";
 
 const defaultTail = 100;
+/** The number of recent lines of a member's log that are searched for lines about a job. */
+const searchedLines = 20_000;
 
 export const logs = defineCommand({
   name: "logs",
   description: "prints the logs of all members, merged in time order",
-  details: "Includes the pods that save or restore an archive. Name pods to see only their logs.",
+  details: `Includes the pods that save or restore an archive. Name pods to see only their logs.
+For a JetJob, prints the log of its newest helper pod and the members' lines about that job.`,
   positionals: [
     { name: "NAME", required: true },
     { name: "POD", required: false, many: true },
@@ -26,8 +35,13 @@ export const logs = defineCommand({
     since: { type: "string", value: "TIME", description: "only lines newer than a duration, such as 30s, 10m or 2h" },
     previous: { type: "boolean", short: "p", description: "show the previous logs of restarted containers" },
   },
-  examples: ["kubectl jet logs orders", "kubectl jet logs orders orders-1 --since=10m", "kubectl jet logs orders -f"],
-  accepts: {},
+  examples: [
+    "kubectl jet logs orders",
+    "kubectl jet logs orders orders-1 --since=10m",
+    "kubectl jet logs orders -f",
+    "kubectl jet logs jetjob/fraud",
+  ],
+  accepts: { jetJobs: true },
   async run(call) {
     const [name = "", ...wanted] = call.positionals;
     const { follow, previous, tail, since } = call.optionValues;
@@ -39,23 +53,43 @@ export const logs = defineCommand({
       previous,
     };
     const session = call.connect();
-    const cluster = await readCluster(session, name);
-    const pods = selectPods(
-      await listClusterPods(session, session.namespace, cluster.metadata.name),
-      wanted,
-      namespacedName(cluster),
-    );
-    return follow ? followAll(session, pods, query, call.terminal) : printAll(session, pods, query, call.terminal);
+    const { cluster, job } = await readClusterOrJetJob(session, name);
+    const all = job ? await jobSources(session, job, wanted) : await clusterSources(session, cluster);
+    const sources = selectSources(all, wanted, objectTitle(job ?? cluster));
+    return (follow ? followAll : printAll)(session, sources, query, call.terminal);
   },
 });
 
-function selectPods(pods: readonly Pod[], wanted: readonly string[], title: string): readonly Pod[] {
-  const names = pods.map(({ metadata }) => metadata.name);
+interface LogSource {
+  readonly pod: Pod;
+  readonly container: string | undefined;
+  /** Selects the lines to show. It is called for each line in order. */
+  readonly filter?: (line: string) => boolean;
+}
+
+async function clusterSources(session: Session, { metadata }: JetCluster): Promise<LogSource[]> {
+  const pods = await listClusterPods(session, session.namespace, metadata.name);
+  return pods.map((pod) => ({ pod, container: mainContainer(pod) }));
+}
+
+/** An older helper pod is shown only if the user names it. */
+async function jobSources(session: Session, job: JetJob, wanted: readonly string[]): Promise<LogSource[]> {
+  const helpers = (await listHelperPods(session, job)).slice(0, wanted.length === 0 ? 1 : undefined);
+  const pods = await listClusterPods(session, session.namespace, job.spec.cluster);
+  const members = pods.filter(({ metadata }) => metadata.labels?.[label.cluster] !== undefined);
+  return [
+    ...helpers.map((pod) => ({ pod, container: helperLogContainer(pod) })),
+    ...members.map((pod) => ({ pod, container: mainContainer(pod), filter: createJobLogFilter(job) })),
+  ];
+}
+
+function selectSources(sources: readonly LogSource[], wanted: readonly string[], title: string): readonly LogSource[] {
+  const names = sources.map(({ pod }) => pod.metadata.name);
   const unknown = wanted.find((each) => !names.includes(each));
   if (unknown !== undefined)
     throw new Refused(`${title} has no pod "${unknown}"; available pods: ${names.join(", ") || "none"}`);
-  if (pods.length === 0) throw new Refused(`${title} has no pods`);
-  return wanted.length === 0 ? pods : pods.filter(({ metadata }) => wanted.includes(metadata.name));
+  if (sources.length === 0) throw new Refused(`${title} has no pods`);
+  return wanted.length === 0 ? sources : sources.filter(({ pod }) => wanted.includes(pod.metadata.name));
 }
 
 /** @throws UsageError */
@@ -74,16 +108,20 @@ interface LogLine {
 }
 
 /** Reads the logs of all pods concurrently. A log that cannot be read is reported and does not block the others. */
-async function readEach(terminal: Terminal, pods: readonly Pod[], read: (pod: Pod) => Promise<void>): Promise<number> {
+async function readEach(
+  terminal: Terminal,
+  sources: readonly LogSource[],
+  read: (source: LogSource) => Promise<void>,
+): Promise<number> {
   const results = await Promise.all(
-    pods.map(async (pod) => {
+    sources.map(async (source) => {
       try {
-        await read(pod);
+        await read(source);
         return true;
       } catch (error) {
         if (!(error instanceof ApiError || error instanceof TransportError)) throw error;
         const errorMessage = error instanceof ApiError ? error.serverMessage : error.message;
-        terminal.printError(`${pod.metadata.name}: ${printableText(errorMessage)}\n`);
+        terminal.printError(`${source.pod.metadata.name}: ${printableText(errorMessage)}\n`);
         return false;
       }
     }),
@@ -91,20 +129,35 @@ async function readEach(terminal: Terminal, pods: readonly Pod[], read: (pod: Po
   return results.includes(true) ? 0 : 1;
 }
 
-async function printAll(session: Session, pods: readonly Pod[], query: LogQuery, terminal: Terminal): Promise<number> {
-  const lines: LogLine[] = [];
-  const code = await readEach(terminal, pods, async (pod) => {
-    for await (const line of readLogLines(session, pod, query)) lines.push(line);
+async function printAll(
+  session: Session,
+  sources: readonly LogSource[],
+  query: LogQuery,
+  terminal: Terminal,
+): Promise<number> {
+  const { tailLines = defaultTail } = query;
+  const logs: LogLine[][] = [];
+  const code = await readEach(terminal, sources, async (source) => {
+    const lines: LogLine[] = [];
+    logs.push(lines);
+    const searched = source.filter ? Math.max(tailLines, searchedLines) : tailLines;
+    for await (const line of readLogLines(session, source, { ...query, tailLines: searched })) lines.push(line);
+    if (source.filter) lines.splice(0, lines.length - tailLines);
   });
-  const inOrder = lines.sort((a, b) => a.time - b.time);
-  await terminal.print(inOrder.map((line) => formatLogLine(terminal, line, pods)).join(""));
+  const inOrder = logs.flat().sort((a, b) => a.time - b.time);
+  await terminal.print(inOrder.map((line) => formatLogLine(terminal, line, sources)).join(""));
   return code;
 }
 
-async function followAll(session: Session, pods: readonly Pod[], query: LogQuery, terminal: Terminal): Promise<number> {
-  return readEach(terminal, pods, async (pod) => {
-    for await (const line of readLogLines(session, pod, { ...query, follow: true })) {
-      await terminal.print(formatLogLine(terminal, line, pods));
+async function followAll(
+  session: Session,
+  sources: readonly LogSource[],
+  query: LogQuery,
+  terminal: Terminal,
+): Promise<number> {
+  return readEach(terminal, sources, async (source) => {
+    for await (const line of readLogLines(session, source, { ...query, follow: true })) {
+      await terminal.print(formatLogLine(terminal, line, sources));
     }
   });
 }
@@ -112,16 +165,18 @@ async function followAll(session: Session, pods: readonly Pod[], query: LogQuery
 /** This signal never fires. A followed log ends when its container or this program exits. */
 const neverAborted = new AbortController().signal;
 
-async function* readLogLines({ logs: all }: Session, pod: Pod, query: LogQuery): AsyncGenerator<LogLine> {
+async function* readLogLines({ logs: all }: Session, source: LogSource, query: LogQuery): AsyncGenerator<LogLine> {
+  const { pod, container, filter = () => true } = source;
   const { namespace = "", name } = pod.metadata;
-  for await (const line of all.lines({ namespace, name }, { ...query, container: mainContainer(pod) }, neverAborted)) {
+  for await (const line of all.lines({ namespace, name }, { ...query, container }, neverAborted)) {
     const space = line.indexOf(" ");
-    yield { pod: name, time: Date.parse(line.slice(0, space)) || 0, text: line.slice(space + 1) };
+    const text = withoutColorCodes(line.slice(space + 1));
+    if (filter(text)) yield { pod: name, time: Date.parse(line.slice(0, space)) || 0, text };
   }
 }
 
-function formatLogLine(terminal: Terminal, { pod, text }: LogLine, pods: readonly Pod[]): string {
-  const width = Math.max(...pods.map(({ metadata }) => metadata.name.length));
-  const prefix = pods.length === 1 ? "" : `${colorize(terminal, "dim", pod.padEnd(width))} `;
-  return `${prefix}${printableLine(withoutColorCodes(text))}\n`;
+function formatLogLine(terminal: Terminal, { pod, text }: LogLine, sources: readonly LogSource[]): string {
+  const width = Math.max(...sources.map((source) => source.pod.metadata.name.length));
+  const prefix = sources.length === 1 ? "" : `${colorize(terminal, "dim", pod.padEnd(width))} `;
+  return `${prefix}${printableLine(text)}\n`;
 }

@@ -5,9 +5,11 @@ import { printableName, printableText } from "../../terminal/escape-control-char
 import { checkNamespace, parseIntegerFlag } from "../arguments.ts";
 import { defineCommand } from "../command-definition.ts";
 import { Refused, UsageError } from "../errors.ts";
-import { namespacedName, readCluster } from "../fetch-clusters.ts";
+import { objectTitle } from "../fetch-clusters.ts";
+import { readClusterOf, readClusterOrJetJob } from "../jetjob/fetch-jet-jobs.ts";
 import { collect } from "../report/collect-objects-and-logs.ts";
 import { createMask } from "../report/mask-secrets.ts";
+import { readJetJobObjects } from "../report/read-jet-job-objects.ts";
 import { createTar } from "../report/tar.ts";
 import { formatJson } from "../terminal-output-formatting.ts";
 
@@ -17,9 +19,10 @@ const defaultTail = 5_000;
 export const report = defineCommand({
   name: "report",
   description: "writes a support bundle, without secrets",
-  details: `Writes a .tar.gz file with the JetCluster, its child objects, events, pods, and the member and operator logs.
-Secrets and ConfigMaps are not read. Values of environment variables, and anything whose name or format suggests a
-secret, are masked, including in logs. Jobs and the engine can log anything, so review the logs before you share them.`,
+  details: `Writes a .tar.gz file with the JetCluster, its JetJobs, their child objects, events, pods and logs, and the operator's log.
+The name of a JetJob selects its cluster. Secrets are not read, and the only ConfigMaps are the ledgers of JetJobs.
+Values of environment variables and SQL options, and anything whose name or format suggests a secret, are masked,
+including in logs. Jobs and the engine can log anything, so review the logs before you share them.`,
   positionals: [{ name: "NAME", required: true }],
   options: {
     file: { type: "string", value: "FILE", description: "file to write; it must not exist" },
@@ -31,7 +34,7 @@ secret, are masked, including in logs. Jobs and the engine can log anything, so 
     },
   },
   examples: ["kubectl jet report orders", "kubectl jet report orders --file=orders.tar.gz"],
-  accepts: { json: true },
+  accepts: { json: true, jetJobs: true },
   async run(call) {
     const { optionValues, now, terminal, json } = call;
     const { file: asked, tail, "operator-namespace": operatorNamespace } = optionValues;
@@ -40,23 +43,22 @@ secret, are masked, including in logs. Jobs and the engine can log anything, so 
       throw new UsageError(`--file "${asked}" already exists; choose a new file name`);
     const tailLines = tail === undefined ? defaultTail : parseIntegerFlag("tail", tail, 1, 1_000_000);
     const session = call.connect();
-    const cluster = await readCluster(session, call.positionals[0] ?? "");
-    const { files, missing } = await collect(session, {
-      cluster,
-      mask: createMask([cluster]),
-      tailLines,
-      operatorNamespace,
-    });
+    const named = await readClusterOrJetJob(session, call.positionals[0] ?? "");
+    const subject = named.job ?? named.cluster;
+    const cluster = named.job ? await readClusterOf(session, named.job) : named.cluster;
+    const jetJobs = await readJetJobObjects(session, named);
+    const mask = createMask(cluster ? [cluster] : [], [...jetJobs.jobs, ...jetJobs.ledgers.values()]);
+    const { files, missing } = await collect(session, { cluster, jetJobs, mask, tailLines, operatorNamespace });
     const at = new Date(now).toISOString();
     const description = [
-      `${namespacedName(cluster)} at ${at}`,
+      `${objectTitle(subject)} at ${at}`,
       `kubectl-jet ${operatorVersion}`,
       ...missing.map((each) => `missing: ${each}`),
     ];
     files.set("about.txt", description.map((line) => `${line}\n`).join(""));
     const file =
       asked ??
-      `jet-report-${cluster.metadata.namespace}-${cluster.metadata.name}-${at.replace(/[-:]|\.\d+/g, "")}.tar.gz`;
+      `jet-report-${subject.metadata.namespace}-${subject.metadata.name}-${at.replace(/[-:]|\.\d+/g, "")}.tar.gz`;
     const tarEntries = new Map([...files].map(([path, text]) => [`${directory}/${path}`, text]));
     writeNewFile(file, gzipSync(createTar(tarEntries, now)));
     if (json) await terminal.print(formatJson({ file, files: [...files.keys()], missing }));

@@ -1,38 +1,66 @@
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { printableText } from "../../terminal/escape-control-characters.ts";
+import type { Cell } from "../../terminal/table.ts";
 import { findObstacles } from "../../views/blockers-and-risks.ts";
-import { summarizeCluster } from "../../views/health-and-job-summaries.ts";
-import { defineCommand } from "../command-definition.ts";
-import { selectClusters } from "../fetch-clusters.ts";
-import { formatStatusScreen, statusCell } from "../format-cluster-status.ts";
+import { summarizeCluster, summarizeHealth } from "../../views/health-and-job-summaries.ts";
+import { summarizeJetJob } from "../../views/jet-job-summaries.ts";
+import { defineCommand, type Invocation } from "../command-definition.ts";
+import { formatStatusScreen } from "../format-cluster-status.ts";
+import { healthCell } from "../format-obstacles.ts";
+import { type Selection, selectClustersAndJetJobs } from "../jetjob/fetch-jet-jobs.ts";
+import { formatJobStatusScreen, jetJobRows } from "../jetjob/format-job-status.ts";
 import { formatJson, formatTable, type Terminal } from "../terminal-output-formatting.ts";
 
 export const status = defineCommand({
   name: "status",
   description: "shows members, quorum, jobs, the current operation and any blockers",
-  details: "Without a name, prints one line for each JetCluster.",
+  details:
+    "For a JetJob, shows its phase, revisions and last error. Without a name, prints one line for each JetCluster and JetJob.",
   positionals: [{ name: "NAME", required: false }],
   options: {},
-  examples: ["kubectl jet status orders", "kubectl jet status -A", "kubectl jet status orders -o json"],
-  accepts: { allNamespaces: true, json: true },
+  examples: [
+    "kubectl jet status orders",
+    "kubectl jet status jetjob/fraud",
+    "kubectl jet status -A",
+    "kubectl jet status orders -o json",
+  ],
+  accepts: { allNamespaces: true, json: true, jetJobs: true },
   async run(call) {
     const { terminal, json, now, positionals } = call;
     const session = call.connect();
-    const clusters = await selectClusters(session, call);
+    const { clusters, jobs } = await selectClustersAndJetJobs(session, call);
+    const [[cluster], [job]] = [clusters, jobs];
     if (json) {
-      await terminal.print(formatJson({ clusters: clusters.map(summarizeCluster) }));
+      await terminal.print(
+        formatJson({ clusters: clusters.map(summarizeCluster), jetJobs: jobs.map(summarizeJetJob) }),
+      );
     } else if (positionals.length === 0) {
-      await terminal.print(clusters.length === 0 ? "" : formatOverview(terminal, clusters, call.allNamespaces));
+      await terminal.print(formatOverview(call, { clusters, jobs }));
       if (clusters.length === 0)
         terminal.printError(`No JetClusters found${call.allNamespaces ? "" : ` in namespace ${session.namespace}`}.\n`);
-    } else {
-      for (const cluster of clusters) await terminal.print(formatStatusScreen(terminal, cluster, now, session.plugin));
+    } else if (cluster) {
+      await terminal.print(formatStatusScreen(terminal, { cluster, jetJobs: jobs }, now, session.plugin));
+    } else if (job) {
+      await terminal.print(formatJobStatusScreen(terminal, job, now, session.plugin));
     }
     return 0;
   },
 });
 
-function formatOverview(terminal: Terminal, clusters: readonly JetCluster[], allNamespaces: boolean): string {
+function formatOverview(
+  { terminal, allNamespaces }: Pick<Invocation, "terminal" | "allNamespaces">,
+  { clusters, jobs }: Selection,
+): string {
+  const table = (objects: readonly (JetCluster | JetJob)[], rows: readonly Cell[][]) => {
+    if (objects.length === 0) return [];
+    const namespaces = ["NAMESPACE", ...objects.map(({ metadata }) => metadata.namespace)];
+    return formatTable(terminal, allNamespaces ? rows.map((row, index) => [namespaces[index] ?? "", ...row]) : rows);
+  };
+  return [table(clusters, clusterRows(terminal, clusters)), table(jobs, jetJobRows(terminal, jobs))].flat().join("\n");
+}
+
+function clusterRows(terminal: Terminal, clusters: readonly JetCluster[]): Cell[][] {
   const head = ["NAME", "READY", "STATE", "QUORUM", "JOBS", "STATUS", "WAITS FOR"];
   const rows = clusters.map((cluster) => {
     const {
@@ -51,13 +79,8 @@ function formatOverview(terminal: Terminal, clusters: readonly JetCluster[], all
         quorumSummary,
         jobsSummary,
       ],
-      ...[statusCell(terminal, cluster), first ? printableText(first.observed) : ""],
+      ...[healthCell(terminal, summarizeHealth(cluster)), first ? printableText(first.observed) : ""],
     ];
   });
-  if (!allNamespaces) return formatTable(terminal, [head, ...rows]);
-  const namespaces = clusters.map(({ metadata }) => metadata.namespace);
-  return formatTable(terminal, [
-    ["NAMESPACE", ...head],
-    ...rows.map((row, index) => [namespaces[index] ?? "", ...row]),
-  ]);
+  return [head, ...rows];
 }

@@ -1,7 +1,10 @@
 import type { Condition, JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { findObstacles, findRisks, type Obstacle } from "../../views/blockers-and-risks.ts";
+import { currentJobError, findJetJobObstacles } from "../../views/jet-job-summaries.ts";
+import type { Session } from "../api-server-session.ts";
 import { defineCommand } from "../command-definition.ts";
-import { namespacedName, selectClusters } from "../fetch-clusters.ts";
+import { objectTitle } from "../fetch-clusters.ts";
 import {
   createCommandRewriter,
   formatObstacle,
@@ -9,59 +12,74 @@ import {
   withAcceptCommands,
   withConnectionFlags,
 } from "../format-obstacles.ts";
+import { selectClustersAndJetJobs } from "../jetjob/fetch-jet-jobs.ts";
+import { errorText, rolloutText } from "../jetjob/format-job-status.ts";
 import { colorize, formatJson, type Terminal } from "../terminal-output-formatting.ts";
 
 export const why = defineCommand({
   name: "why",
-  description: "explains what blocks a cluster, and which command resolves it",
+  description: "explains what blocks a cluster or a JetJob, and which command resolves it",
   details: `Before you run a suggested command, read the explanation of when it helps and what its consequences are.
-Exits with code 3 if there is a blocker. Without a name, checks all JetClusters.`,
+Exits with code 3 if there is a blocker. A cluster is checked with its JetJobs. Without a name, checks all of them.`,
   positionals: [{ name: "NAME", required: false }],
   options: {},
-  examples: ["kubectl jet why orders", "kubectl jet why -A"],
-  accepts: { allNamespaces: true, json: true },
+  examples: ["kubectl jet why orders", "kubectl jet why jetjob/fraud", "kubectl jet why -A"],
+  accepts: { allNamespaces: true, json: true, jetJobs: true },
   async run(call) {
     const { terminal, json, now } = call;
     const session = call.connect();
-    const found = (await selectClusters(session, call)).map((cluster) => ({
-      cluster,
-      obstacles: findObstacles(cluster).map((obstacle) => withConnectionFlags(session, cluster, obstacle)),
-      risks: findRisks(cluster).map((risk) => ({
-        ...risk,
-        message: createCommandRewriter(session, cluster)(risk.message),
-      })),
-    }));
+    const selection = await selectClustersAndJetJobs(session, call);
+    const clusters = selection.clusters.map((cluster) => explainCluster(session, cluster));
+    const jobs = selection.jobs.map((job) => explainJob(session, job));
     if (json) {
-      const clusters = found.map(({ cluster: { metadata }, ...rest }) => ({
-        namespace: metadata.namespace,
-        name: metadata.name,
-        ...rest,
-      }));
-      await terminal.print(formatJson({ clusters }));
+      await terminal.print(formatJson({ clusters: clusters.map(toJson), jetJobs: jobs.map(toJson) }));
     } else {
-      for (const { cluster, obstacles, risks } of found) {
-        const shown = obstacles.map((obstacle) => withAcceptCommands(session, cluster, obstacle));
-        await terminal.print(
-          [
-            formatClusterObstacles(terminal, cluster, shown, now),
-            ...risks.map((risk) => formatRisk(terminal, risk)),
-          ].join(""),
-        );
+      for (const { object, obstacles, risks } of clusters) {
+        const shown = obstacles.map((obstacle) => withAcceptCommands(session, object, obstacle));
+        const riskLines = risks.map((risk) => formatRisk(terminal, risk));
+        await terminal.print([formatObstacles(terminal, object, shown, now), ...riskLines].join(""));
       }
+      for (const job of jobs) await terminal.print(formatJobExplanation(terminal, job, now));
     }
-    return found.some(({ obstacles }) => obstacles.length > 0) ? 3 : 0;
+    return [...clusters, ...jobs].some(({ obstacles }) => obstacles.length > 0) ? 3 : 0;
   },
 });
 
-function formatClusterObstacles(
+function explainCluster(session: Session, object: JetCluster) {
+  const rewrite = createCommandRewriter(session, object);
+  return {
+    object,
+    obstacles: findObstacles(object).map((obstacle) => withConnectionFlags(session, object, obstacle)),
+    risks: findRisks(object).map((risk) => ({ ...risk, message: rewrite(risk.message) })),
+  };
+}
+
+function explainJob(session: Session, object: JetJob) {
+  const obstacles = findJetJobObstacles(object).map((obstacle) => withConnectionFlags(session, object, obstacle));
+  return { object, obstacles, error: currentJobError(object), rollout: object.status?.rollout };
+}
+
+function toJson({ object: { metadata }, ...rest }: { readonly object: JetCluster | JetJob }) {
+  return { namespace: metadata.namespace, name: metadata.name, ...rest };
+}
+
+function formatJobExplanation(terminal: Terminal, explained: ReturnType<typeof explainJob>, now: number): string {
+  const { object, obstacles, error, rollout } = explained;
+  return [
+    formatObstacles(terminal, object, obstacles, now),
+    rollout ? paragraph(terminal, "Rollout", rolloutText(rollout, now)) : "",
+    error ? paragraph(terminal, "Error", errorText(error, now)) : "",
+  ].join("");
+}
+
+function formatObstacles(
   terminal: Terminal,
-  cluster: JetCluster,
+  object: JetCluster | JetJob,
   obstacles: readonly Obstacle[],
   now: number,
 ): string {
-  if (obstacles.length === 0)
-    return `${namespacedName(cluster)}: ${colorize(terminal, "green", "nothing is blocked")}\n`;
-  return obstacles.map((obstacle) => formatObstacle(terminal, cluster, obstacle, now)).join("");
+  if (obstacles.length === 0) return `${objectTitle(object)}: ${colorize(terminal, "green", "nothing is blocked")}\n`;
+  return obstacles.map((obstacle) => formatObstacle(terminal, object, obstacle, now)).join("");
 }
 
 function formatRisk(terminal: Terminal, { type, status, reason, message }: Condition): string {

@@ -1,6 +1,6 @@
 import { type Document, parseAllDocuments, type Tags } from "yaml";
 import { jetClusterKind } from "../../api/jetcluster/labels-annotations-and-names.ts";
-import { checkClusterName } from "../arguments.ts";
+import { checkName } from "../arguments.ts";
 import { UsageError } from "../errors.ts";
 import { readInput } from "../read-file-or-stdin.ts";
 import type { Terminal } from "../terminal-output-formatting.ts";
@@ -66,7 +66,7 @@ function validateManifest(file: string, object: unknown): Manifest {
     );
   const { name, namespace } = isObject(metadata) ? metadata : {};
   if (typeof name !== "string") throw new UsageError(`${file}: metadata.name is ${formatValue(name)}; expected a name`);
-  checkClusterName(name);
+  checkName(jetClusterKind, name);
   if (namespace !== undefined && typeof namespace !== "string")
     throw new UsageError(`${file}: metadata.namespace is ${formatValue(namespace)}; expected a namespace name`);
   return object as Manifest;

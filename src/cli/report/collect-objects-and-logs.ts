@@ -1,12 +1,15 @@
 import { stringify } from "yaml";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { label } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import type { LogQuery } from "../../kube/client/pod-logs.ts";
 import { type KubeObject, type Resource, resources } from "../../kube/resource-types.ts";
 import type { Session } from "../api-server-session.ts";
+import { helperLogContainer, listHelperPods } from "../jetjob/list-helper-pods.ts";
 import { containerRestartCount, listClusterPods, mainContainer, type Pod } from "../list-cluster-pods.ts";
 import { formatEvents } from "./format-events.ts";
 import type { Mask } from "./mask-secrets.ts";
+import type { JetJobObjects } from "./read-jet-job-objects.ts";
 
 export interface ReportContents {
   /** File contents by their path in the report. */
@@ -16,7 +19,9 @@ export interface ReportContents {
 }
 
 export interface CollectOptions {
-  readonly cluster: JetCluster;
+  /** Undefined in the report about a JetJob whose cluster does not exist. */
+  readonly cluster: JetCluster | undefined;
+  readonly jetJobs: JetJobObjects;
   readonly mask: Mask;
   /** The number of lines to read from each log. */
   readonly tailLines: number;
@@ -24,7 +29,7 @@ export interface CollectOptions {
   readonly operatorNamespace: string | undefined;
 }
 
-/** The child resources to collect. Secrets and ConfigMaps are never read. */
+/** The child resources to collect. Secrets and the cluster's ConfigMap are never read. */
 const children = {
   statefulsets: resources.statefulSets,
   services: resources.services,
@@ -41,26 +46,49 @@ const operatorSelector = "app.kubernetes.io/part-of=jet-operator";
  * rest.
  */
 export async function collect(session: Session, options: CollectOptions): Promise<ReportContents> {
-  const collected: ReportContents = { files: new Map(), missing: [] };
-  const { cluster, mask } = options;
+  const { cluster, jetJobs, mask } = options;
+  const collected: ReportContents = { files: new Map(), missing: [...jetJobs.missing] };
+  const attempt = createAttemptRunner(collected);
+  if (cluster) await addCluster(session, options, collected, cluster);
+  for (const job of jetJobs.jobs) await addJetJob(session, options, collected, job);
+  await attempt("events", async () => {
+    const { items } = await session.client.list<KubeObject>(resources.events, { namespace: session.namespace });
+    const names = [cluster, ...jetJobs.jobs].flatMap((object) => object?.metadata.name ?? []);
+    collected.files.set("events.txt", mask.text(formatEvents(items, names)));
+  });
+  await attempt("the operator", () => addOperator(session, options, collected));
+  return collected;
+}
+
+async function addCluster(session: Session, options: CollectOptions, collected: ReportContents, cluster: JetCluster) {
   const { namespace, name } = cluster.metadata;
-  const add = (path: string, value: unknown) => collected.files.set(path, stringify(mask.object(value)));
+  const add = (path: string, value: unknown) => collected.files.set(path, stringify(options.mask.object(value)));
   const attempt = createAttemptRunner(collected);
   add("jetcluster.yaml", cluster);
   for (const [path, resource] of Object.entries(children)) {
     await attempt(path, async () => add(`${path}.yaml`, await listChildren(session, resource, cluster)));
   }
-  await attempt("events", async () => {
-    const { items } = await session.client.list<KubeObject>(resources.events, { namespace });
-    collected.files.set("events.txt", mask.text(formatEvents(items, name)));
-  });
   await attempt("pods", async () => {
     const pods = await listClusterPods(session, namespace, name);
     add("pods.yaml", pods);
     await addLogs(session, options, collected, { pods, directory: "logs" });
   });
-  await attempt("the operator", () => addOperator(session, options, collected));
-  return collected;
+}
+
+async function addJetJob(session: Session, options: CollectOptions, collected: ReportContents, job: JetJob) {
+  const { name } = job.metadata;
+  const directory = `jetjobs/${name}`;
+  const add = (file: string, value: unknown) =>
+    collected.files.set(`${directory}/${file}`, stringify(options.mask.object(value)));
+  const ledger = options.jetJobs.ledgers.get(name);
+  add("jetjob.yaml", job);
+  if (ledger) add("ledger.yaml", ledger);
+  await createAttemptRunner(collected)(`helper pods of ${name}`, async () => {
+    const pods = await listHelperPods(session, job);
+    add("pods.yaml", pods);
+    // A path in the archive is limited to 100 characters, and the name of a pod begins with the name of its job.
+    await addLogs(session, options, collected, { pods, directory: "logs", containerOf: helperLogContainer });
+  });
 }
 
 function createAttemptRunner({ missing }: ReportContents) {
@@ -90,6 +118,7 @@ async function addOperator(session: Session, options: CollectOptions, collected:
 interface LogSource {
   readonly pods: readonly Pod[];
   readonly directory: string;
+  readonly containerOf?: (pod: Pod) => string | undefined;
 }
 
 /**
@@ -100,12 +129,12 @@ async function addLogs(
   session: Session,
   options: CollectOptions,
   collected: ReportContents,
-  { pods, directory }: LogSource,
+  { pods, directory, containerOf = mainContainer }: LogSource,
 ): Promise<void> {
   const attempt = createAttemptRunner(collected);
   for (const pod of pods) {
     const { namespace = "", name } = pod.metadata;
-    const container = mainContainer(pod);
+    const container = containerOf(pod);
     const read = async (path: string, more: LogQuery) => {
       const query = { container, tailLines: options.tailLines, timestamps: true, ...more };
       const lines: string[] = [];

@@ -12,12 +12,12 @@ interface Event extends KubeObject {
 }
 
 /**
- * Formats the events of the cluster, its children and its pods, oldest first. Events are matched by object name, so
- * that those of deleted pods are included.
+ * Formats the events of the named objects, their children and their pods, oldest first. Events are matched by object
+ * name, so that those of deleted pods are included.
  */
-export function formatEvents(events: readonly KubeObject[], cluster: string): string {
+export function formatEvents(events: readonly KubeObject[], names: readonly string[]): string {
   const own = events
-    .filter((event) => concernsCluster(event, cluster))
+    .filter((event) => names.some((name) => concerns(event, name)))
     .map((event: Event) => ({ event, at: lastSeenTime(event) }));
   return own
     .sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0))
@@ -25,8 +25,8 @@ export function formatEvents(events: readonly KubeObject[], cluster: string): st
     .join("");
 }
 
-function concernsCluster({ involvedObject: { name = "" } = {} }: Event, cluster: string): boolean {
-  const own = [cluster, `data-${cluster}`];
+function concerns({ involvedObject: { name = "" } = {} }: Event, owner: string): boolean {
+  const own = [owner, `data-${owner}`];
   return own.some((each) => name === each || name.startsWith(`${each}-`));
 }
 

@@ -16,18 +16,59 @@ const omittedFields = ["managedFields", "kubectl.kubernetes.io/last-applied-conf
  * Creates a mask that redacts the values of environment variables wherever they appear: in the spec, in pods, and in
  * logs, where a program may print its environment. It also redacts anything whose name or format identifies it as a
  * secret.
+ * @param jobObjects JetJobs and their ledgers, which also hold the programs of earlier revisions
  */
-export function createMask(clusters: readonly JetCluster[]): Mask {
-  const values = clusters.flatMap(({ spec }) =>
-    (spec.env ?? []).flatMap(({ name, value }) =>
-      value !== undefined && isLongEnoughToMask(name, value) ? [value] : [],
-    ),
+export function createMask(clusters: readonly JetCluster[], jobObjects: readonly object[] = []): Mask {
+  const variables = clusters.flatMap(({ spec }) => spec.env ?? []);
+  const values = [...variables, ...jobObjects.flatMap((object) => programValues(object))].flatMap(({ name, value }) =>
+    value !== undefined && isLongEnoughToMask(name, value) ? [value] : [],
   );
   // Replace the longest values first, because a shorter value may be a substring of a longer one.
   const known = [...new Set(values)].sort((a, b) => b.length - a.length);
   const text = (given: string) =>
     withoutSecrets(known.reduce((result, value) => result.replaceAll(value, redacted), withoutColorCodes(given)));
   return { text, object: (value) => maskValue(value, [], text) };
+}
+
+interface NamedValue {
+  readonly name: string;
+  readonly value?: string;
+}
+
+/** Finds the variables, SQL options and secret arguments of all programs in an object, at any depth. */
+function programValues(value: unknown, field = ""): NamedValue[] {
+  if (typeof value === "string") return field === "mappings" ? sqlOptions(value) : [];
+  if (typeof value !== "object" || value === null) return [];
+  if (!Array.isArray(value)) return Object.entries(value).flatMap(([name, inner]) => programValues(inner, name));
+  if (field === "env") return value as NamedValue[];
+  const secretArguments = value.flatMap((item, index) =>
+    followsSecretFlag(value, index) ? [{ name: value[index - 1], value: item }] : [],
+  );
+  return [...secretArguments, ...value.flatMap((item) => programValues(item, field))];
+}
+
+/** Whether the item of a list is the value of a flag such as `--password`. */
+function followsSecretFlag(list: readonly unknown[], index: number): boolean {
+  const [flag, item] = [list[index - 1], list[index]];
+  return typeof item === "string" && typeof flag === "string" && /^-[-\w.]+$/.test(flag) && isSecretName(flag);
+}
+
+const sqlOption = /'([^']+)'(\s*=\s*)'((?:[^']|'')*)'/g;
+
+/** Each connector chooses its own names for secret options, so only formats and class names are left readable. */
+const isPublicOption = (name: string) => /(format|class|serializer)$/i.test(name);
+
+function sqlOptions(statement: string): NamedValue[] {
+  const options = [...statement.matchAll(sqlOption)].map(([, name = "", , value = ""]) => ({ name, value }));
+  return options
+    .filter(({ name }) => !isPublicOption(name))
+    .flatMap((option) => [option, { ...option, value: option.value.replaceAll("''", "'") }]);
+}
+
+function withoutSqlOptions(statement: string): string {
+  return statement.replace(sqlOption, (option, name: string, equals: string) =>
+    isPublicOption(name) ? option : `'${name}'${equals}'${redacted}'`,
+  );
 }
 
 /** Short values such as `info` or `5701` appear in every log, so they are not masked. */
@@ -38,9 +79,10 @@ function isLongEnoughToMask(name: string, value: string): boolean {
 type Path = readonly string[];
 
 function maskValue(value: unknown, path: Path, text: (given: string) => string): unknown {
-  if (typeof value === "string") return text(value);
+  if (typeof value === "string") return text(path.at(-1) === "mappings" ? withoutSqlOptions(value) : value);
   if (typeof value !== "object" || value === null) return value;
-  if (Array.isArray(value)) return value.map((item) => maskValue(item, path, text));
+  if (Array.isArray(value))
+    return value.map((item, index) => (followsSecretFlag(value, index) ? redacted : maskValue(item, path, text)));
   const entries = Object.entries(value).filter(([name]) => !omittedFields.includes(name));
   return Object.fromEntries(
     entries.map(([name, inner]) => [

@@ -1,0 +1,79 @@
+import type { JetJob, JetJobStatus } from "../../api/jetjob/jet-job.ts";
+import { formatShortSize } from "../../lib/format-numbers.ts";
+import { printableText } from "../../terminal/escape-control-characters.ts";
+import type { Cell } from "../../terminal/table.ts";
+import { findJetJobObstacles, summarizeJetJobHealth } from "../../views/jet-job-summaries.ts";
+import type { Session } from "../api-server-session.ts";
+import { objectTitle } from "../fetch-clusters.ts";
+import { formatObstacleTable, healthCell } from "../format-obstacles.ts";
+import {
+  colorize,
+  formatAge,
+  formatKeyValues,
+  formatTable,
+  renderCell,
+  type Terminal,
+} from "../terminal-output-formatting.ts";
+
+/** Returns a header, followed by one row for each JetJob. */
+export function jetJobRows(terminal: Terminal, jobs: readonly JetJob[]): Cell[][] {
+  const rows = jobs.map((job) => {
+    const { jobStatus = "", revision = "", restarts = "" } = job.status ?? {};
+    const [first] = findJetJobObstacles(job);
+    return [
+      ...[job.metadata.name, job.spec.cluster, healthCell(terminal, summarizeJetJobHealth(job))],
+      ...[printableText(jobStatus), String(revision), String(restarts), printableText(first?.check ?? "")],
+    ];
+  });
+  return [["JETJOB", "CLUSTER", "PHASE", "STATUS", "REVISION", "RESTARTS", "WAITS FOR"], ...rows];
+}
+
+export function formatJobStatusScreen(terminal: Terminal, job: JetJob, now: number, plugin: Session["plugin"]): string {
+  const { namespace, name } = job.metadata;
+  const obstacles = findJetJobObstacles(job);
+  const phase = renderCell(healthCell(terminal, summarizeJetJobHealth(job)));
+  const parts = [
+    `${colorize(terminal, "bold", objectTitle(job))}: ${phase}\n${formatKeyValues(terminal, summaryRows(job, now))}`,
+    formatRevisions(terminal, job.status, now),
+    obstacles.length > 0 && formatObstacleTable(terminal, obstacles, now),
+    obstacles.length > 0 && `For remedies, run: ${plugin(`why jetjob/${name} -n ${namespace}`)}\n`,
+  ];
+  return parts.filter(Boolean).join("\n");
+}
+
+function summaryRows({ spec, status = {} }: JetJob, now: number): [string, string][] {
+  const { jobStatus, jobId, revision, restarts, lastSnapshot: snapshot, lastError, rollout } = status;
+  const rows: [string, string | undefined][] = [
+    ["Cluster", spec.cluster],
+    ["Job", [jobStatus, jobId && `ID ${jobId}`].filter(Boolean).join(", ")],
+    ["Revision", revision?.toString()],
+    ["Restarts", restarts ? String(restarts) : undefined],
+    [
+      "Snapshot",
+      snapshot &&
+        `${formatShortSize(snapshot.bytes)} in ${snapshot.durationMillis} ms, recorded ${formatAge(snapshot.completedAt, now)} ago`,
+    ],
+    ["Rollout", rollout && rolloutText(rollout, now)],
+    ["Last error", lastError && errorText(lastError, now)],
+    ["Copies", status.snapshotCopies?.join(", ")],
+  ];
+  return rows.flatMap(([fact, value]) => (value ? [[fact, printableText(value)]] : []));
+}
+
+export function rolloutText(rollout: NonNullable<JetJobStatus["rollout"]>, now: number): string {
+  const { kind, revision, step, startedAt, waitingFor } = rollout;
+  const waiting = waitingFor === undefined ? "" : `; waiting for ${waitingFor}`;
+  return `${kind} (revision ${revision}), step ${step}, for ${formatAge(startedAt, now)}${waiting}`;
+}
+
+export function errorText({ revision, at, message }: NonNullable<JetJobStatus["lastError"]>, now: number): string {
+  return `revision ${revision}, ${formatAge(at, now)} ago: ${message}`;
+}
+
+function formatRevisions(terminal: Terminal, { revisions = [] }: JetJobStatus = {}, now: number): string {
+  if (revisions.length === 0) return "";
+  const rows = revisions.map(({ revision, submittedAt, jobId, startedFrom = "", source = "" }) =>
+    [String(revision), formatAge(submittedAt, now), jobId, startedFrom, source].map((text) => printableText(text)),
+  );
+  return formatTable(terminal, [["REVISION", "AGE", "JOB ID", "STARTED FROM", "SOURCE"], ...rows]);
+}

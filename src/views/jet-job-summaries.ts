@@ -1,0 +1,36 @@
+/**
+ * View models of a JetJob's status. Their texts come from the cluster and its users, so the caller must escape them for
+ * its medium.
+ */
+
+import type { JetJob } from "../api/jetjob/jet-job.ts";
+import { type Obstacle, stalledWithoutBlocker, unobservedSpecObstacles } from "./blockers-and-risks.ts";
+import { findCondition, type Health } from "./health-and-job-summaries.ts";
+
+/** The reason is the phase. A suspended or completed job is healthy, because it does what its spec asks for. */
+export function summarizeJetJobHealth(job: JetJob): Health {
+  const reason = job.status?.phase ?? "Unknown";
+  if (findCondition(job, "Stalled")?.status === "True") return { reason, level: "NeedsUser" };
+  const isSettled = findCondition(job, "Ready")?.status === "True" || ["Suspended", "Completed"].includes(reason);
+  return { reason, level: isSettled ? "Healthy" : "Progressing" };
+}
+
+/** Returns the status as `kubectl get -o json` shows it, with the few other fields that are needed to interpret it. */
+export function summarizeJetJob({ metadata: { namespace, name, generation }, spec, status = {} }: JetJob) {
+  return { namespace, name, generation, cluster: spec.cluster, suspend: spec.suspend, status };
+}
+
+export function findJetJobObstacles(job: JetJob): Obstacle[] {
+  const stalled = stalledWithoutBlocker(job).map(({ reason, message, lastTransitionTime }) => ({
+    check: reason,
+    observed: message,
+    since: lastTransitionTime,
+  }));
+  return [...unobservedSpecObstacles(job), ...(job.status?.blockedBy ?? []), ...stalled];
+}
+
+/** Returns the last error if it explains the current phase. The status keeps it after the job has recovered. */
+export function currentJobError({ status }: JetJob) {
+  const isExplained = ["Restarting", "RollingBack", "RolledBack", "Failed"].includes(status?.phase ?? "");
+  return isExplained ? status?.lastError : undefined;
+}

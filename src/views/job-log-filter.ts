@@ -1,0 +1,20 @@
+import type { JetJob } from "../api/jetjob/jet-job.ts";
+
+/** The lines of a stack trace or of a printed DAG, which do not name the job themselves. */
+const continuation = /^(\s|}$|digraph |Caused by: |[\w$.]+(Exception|Error)\b)/;
+
+/**
+ * Creates a filter for the lines of one member's log, which must be passed to it in order. It accepts the entries that
+ * mention the job, its dry run, one of its snapshot copies or the ID of one of its revisions. The name alone is not
+ * enough, because the cluster or a map may have the same name.
+ */
+export function createJobLogFilter({ metadata: { name }, status }: JetJob): (line: string) => boolean {
+  const ids = [status?.jobId, ...(status?.revisions ?? []).map(({ jobId }) => jobId)].flatMap((id) => id || []);
+  // Hazelcast writes `job 'NAME'` in its own messages, and `[NAME/VERTEX#0]` before the messages of a processor.
+  const marks = [`'${name}'`, `'${name}.`, `[${name}/`, ...ids];
+  let isAboutJob = false;
+  return (line) => {
+    isAboutJob = marks.some((mark) => line.includes(mark)) || (isAboutJob && continuation.test(line));
+    return isAboutJob;
+  };
+}
