@@ -41,13 +41,16 @@ export function openSession(config: KubeConfig, target: Target, pause: Session["
   return {
     ...{ client, logs, pause },
     namespace: target.namespace ?? config.getContextObject(config.getCurrentContext())?.namespace ?? "default",
-    kubectl: (command) => (flags === "" ? command : command.replace(/\bkubectl (?=[a-z])/g, () => `kubectl${flags} `)),
+    kubectl: (command) => (flags === "" ? command : command.replace(kubectlWord, (start) => start + flags)),
     plugin: (rest) => `kubectl jet ${rest}${flags}`,
     async close() {
       await Promise.all([client.close(), logs.close()]);
     },
   };
 }
+
+/** The word after which the flags belong. kubectl rejects them before the name of a plugin. */
+const kubectlWord = /\bkubectl(?: jet)?(?= [a-z])/g;
 
 function connectionFlags({ context, kubeconfig }: Target): string {
   const given = [["--kubeconfig", kubeconfig] as const, ["--context", context] as const];

@@ -1,43 +1,56 @@
 import { jetClusterResource } from "../api/jetcluster/group-version-resource.ts";
 import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../api/jetcluster/labels-annotations-and-names.ts";
+import type { JetJob } from "../api/jetjob/jet-job.ts";
 import { annotationPath } from "../kube/client/annotation-json-pointer.ts";
 import type { JsonPatchOperation } from "../kube/client/client.ts";
 import { ConflictError, InvalidError, isWriteRejection } from "../kube/errors.ts";
+import type { Resource } from "../kube/resource-types.ts";
 import type { Session } from "./api-server-session.ts";
 import { Refused } from "./errors.ts";
 import { readCluster } from "./fetch-clusters.ts";
 
 const maxAttempts = 5;
 
-/**
- * Patches the current version of a JetCluster. If the object changes between the read and the write, that change is
- * kept and the patch is computed again.
- * @param change computes the patch from the latest version. It returns no operations if no change is needed, and may
- * throw Refused.
- * @returns the JetCluster, and whether it was changed
- */
+/** Computes a patch from the latest version. It returns no operations if no change is needed, and may throw Refused. */
+type Change<T> = (object: T) => readonly JsonPatchOperation[];
+
 export async function editCluster(
   session: Session,
   word: string,
-  change: (cluster: JetCluster) => readonly JsonPatchOperation[],
+  change: Change<JetCluster>,
 ): Promise<{ readonly cluster: JetCluster; readonly changed: boolean }> {
+  const { object, changed } = await editObject(session, jetClusterResource, () => readCluster(session, word), change);
+  return { cluster: object, changed };
+}
+
+/**
+ * Patches the current version of an object. If the object changes between the read and the write, that change is kept
+ * and the patch is computed again.
+ * @returns the object, and whether it was changed
+ */
+export async function editObject<T extends JetCluster | JetJob>(
+  session: Session,
+  resource: Resource,
+  read: () => Promise<T>,
+  change: Change<T>,
+): Promise<{ readonly object: T; readonly changed: boolean }> {
   for (let attempt = 1; ; attempt += 1) {
-    const cluster = await readCluster(session, word);
-    const { namespace, name, uid, resourceVersion, deletionTimestamp } = cluster.metadata;
+    const object = await read();
+    const { namespace, name, uid, resourceVersion, deletionTimestamp } = object.metadata;
     if (deletionTimestamp !== undefined) throw new Refused(`${namespace}/${name} is being deleted`);
-    const operations = change(cluster);
-    if (operations.length === 0) return { cluster, changed: false };
+    const operations = change(object);
+    if (operations.length === 0) return { object, changed: false };
     const preconditions: JsonPatchOperation[] = [
       { op: "test", path: "/metadata/uid", value: uid },
       { op: "test", path: "/metadata/resourceVersion", value: resourceVersion },
     ];
-    const ref = { resource: jetClusterResource, namespace, name };
+    const ref = { resource, namespace, name };
     try {
-      const changed = await session.client.jsonPatch<JetCluster>(ref, [...preconditions, ...operations], {
+      const changed = await session.client.jsonPatch<T>(ref, [...preconditions, ...operations], {
         fieldManager,
       });
-      return { cluster: changed, changed: true };
+      return { object: changed, changed: true };
     } catch (error) {
       if (!isStaleWrite(error)) throw error;
       if (attempt === maxAttempts) throw new Refused(`${namespace}/${name} keeps being modified; try again`);
@@ -55,7 +68,7 @@ function isStaleWrite(error: unknown): boolean {
   return error instanceof ConflictError || (error instanceof InvalidError && !isWriteRejection(error));
 }
 
-export function annotationPatch({ metadata }: JetCluster, name: string, value: string): JsonPatchOperation[] {
+export function annotationPatch({ metadata }: JetCluster | JetJob, name: string, value: string): JsonPatchOperation[] {
   const createAnnotations: JsonPatchOperation[] = metadata.annotations
     ? []
     : [{ op: "add", path: "/metadata/annotations", value: {} }];

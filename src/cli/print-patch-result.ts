@@ -1,11 +1,12 @@
 import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
+import type { JetJob } from "../api/jetjob/jet-job.ts";
 import { printableText } from "../terminal/escape-control-characters.ts";
 import type { Invocation } from "./command-definition.ts";
-import { namespacedName } from "./fetch-clusters.ts";
+import { objectTitle } from "./fetch-clusters.ts";
 import { formatJson } from "./terminal-output-formatting.ts";
 
 export interface EditResult {
-  readonly cluster: JetCluster;
+  readonly object: JetCluster | JetJob;
   readonly changed: boolean;
   /** Describes what was written, or why no write was needed. */
   readonly message: string;
@@ -14,17 +15,17 @@ export interface EditResult {
 }
 
 /**
- * Prints the result of a command that edits a JetCluster. In text mode, notes go to standard error so that they do not
+ * Prints the result of a command that edits an object. In text mode, notes go to standard error so that they do not
  * disturb programs that parse the output.
  */
 export async function printEditResult(
   { terminal, json }: Pick<Invocation, "terminal" | "json">,
   outcome: EditResult,
 ): Promise<number> {
-  const { cluster, changed, message, notes } = outcome;
-  const { namespace, name, generation } = cluster.metadata;
+  const { object, changed, message, notes } = outcome;
+  const { namespace, name, generation } = object.metadata;
   if (json) await terminal.print(formatJson({ namespace, name, generation, changed, notes }));
-  else await terminal.print(`${namespacedName(cluster)}: ${message}\n`);
+  else await terminal.print(`${objectTitle(object)}: ${message}\n`);
   if (!json) for (const note of notes) terminal.printError(`${printableText(note)}\n`);
   return 0;
 }

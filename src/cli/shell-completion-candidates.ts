@@ -5,7 +5,7 @@ import { jetClusterKind } from "../api/jetcluster/labels-annotations-and-names.t
 import { jetJobKind, jetJobResource } from "../api/jetjob/labels-annotations-and-names.ts";
 import { restoreSourceKinds } from "../jetcluster/core/model/archive/restore-request-annotation.ts";
 import { type KubeObject, type Resource, resources } from "../kube/resource-types.ts";
-import { actionDescriptions } from "../views/acceptance-prompts.ts";
+import { actionDescriptions, jobActionDescriptions } from "../views/acceptance-prompts.ts";
 import type { Session, Target } from "./api-server-session.ts";
 import { commandOptions, findSubcommands, parseArguments, splitTypeAndName } from "./arguments.ts";
 import type { Command, Options } from "./command-definition.ts";
@@ -140,12 +140,19 @@ async function completePositional(
   // Listing backups requires starting a pod, which is too slow for completion.
   if (!positional || positional.name === "ID") return { choices: [] };
   if (positional.name === "FILE") return { choices: [], files: true };
-  if (positional.name === "ACTION") return { choices: Object.entries(actionDescriptions) };
+  if (positional.name === "ACTION") {
+    const { type = "" } = splitTypeAndName(positionals[0] ?? "");
+    return { choices: Object.entries(refersToKind(type, jetJobKind) ? jobActionDescriptions : actionDescriptions) };
+  }
   const session = sources.connect(target);
   if (name === "logs" && positional.name === "POD") {
     const pods = await listLogPods(session, positionals[0] ?? "");
     return { choices: pods.map(({ metadata }) => metadata.name).filter((pod) => !positionals.includes(pod)) };
   }
+  return completeName(session, typed, accepts);
+}
+
+async function completeName(session: Session, typed: string, accepts: Command["accepts"]): Promise<Completion> {
   const { type } = splitTypeAndName(typed);
   const listNames = async (resource: Resource) => {
     const { items } = await session.client.list<KubeObject>(

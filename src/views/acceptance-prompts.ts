@@ -1,6 +1,8 @@
 import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../api/jetcluster/labels-annotations-and-names.ts";
+import type { JetJob } from "../api/jetjob/jet-job.ts";
 import type { AcceptedAction } from "../jetcluster/core/model/spec/risk-acceptance-annotation.ts";
+import type { JobAcceptedAction } from "../jetjob/core/model/requested-revision.ts";
 
 /** The description of each action, shown to the user who is about to accept it. */
 export const actionDescriptions: Record<AcceptedAction, string> = {
@@ -11,8 +13,8 @@ export const actionDescriptions: Record<AcceptedAction, string> = {
   "lower-job-quorum": "let protected jobs from the archive run with fewer members than they require",
 };
 
-export interface OfferedAcceptance {
-  readonly action: AcceptedAction;
+export interface OfferedAcceptance<Action = AcceptedAction> {
+  readonly action: Action;
   /** The value to which the accept annotation must be set. */
   readonly value: string;
 }
@@ -33,8 +35,25 @@ export function offeredAcceptances({ metadata, status }: JetCluster, explainedBy
   return [...offers.values()];
 }
 
-export const isAction = (text: string): text is AcceptedAction => Object.hasOwn(actionDescriptions, text);
+const isAction = (text: string): text is AcceptedAction => Object.hasOwn(actionDescriptions, text);
 
 export function acceptanceCommand({ metadata }: JetCluster, { value }: OfferedAcceptance): string {
   return `kubectl annotate --overwrite -n ${metadata.namespace} jetcluster ${metadata.name} ${annotation.accept}=${value}`;
+}
+
+export const jobActionDescriptions: Record<JobAcceptedAction, string> = {
+  "keep-sql-state": "start the SQL job from its window or join state, although results may be wrong or repeated",
+  "lose-snapshot-entries": "continue from a snapshot that lacks entries, which loses that part of the job's state",
+};
+
+const isJobAction = (text: string): text is JobAcceptedAction => Object.hasOwn(jobActionDescriptions, text);
+
+/**
+ * Returns the acceptance that the operator currently requests for a JetJob. The value also repeats what was accepted
+ * before, and the requested action is its last item.
+ */
+export function offeredJobAcceptances({ metadata, status }: JetJob): OfferedAcceptance<JobAcceptedAction>[] {
+  const { acceptance: value = "", observedGeneration } = status ?? {};
+  const [action = ""] = value.split(",").at(-1)?.split(":") ?? [];
+  return observedGeneration === metadata.generation && isJobAction(action) ? [{ action, value }] : [];
 }

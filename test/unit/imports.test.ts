@@ -46,7 +46,7 @@ const allowed: Record<string, readonly string[]> = {
   archive: ["api", "engine", "hazelcast", "terminal"],
   terminal: [],
   cli: ["api", "config", "jetcluster/core", "jetjob/core", "kube", "observability", "terminal", "views"],
-  views: ["api", "jetcluster/core"],
+  views: ["api", "jetcluster/core", "jetjob/core"],
   http: ["observability"],
   observability: ["kube"],
 };

@@ -1,8 +1,8 @@
+import { jetClusterResource } from "../../api/jetcluster/group-version-resource.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import { buildInitialObservation } from "../../jetcluster/core/forecast/build-initial-observation.ts";
 import { type Forecast, forecast } from "../../jetcluster/core/forecast/predict-operator-steps.ts";
-import { printableText } from "../../terminal/escape-control-characters.ts";
 import { findObstacles, type Obstacle } from "../../views/blockers-and-risks.ts";
 import type { Session } from "../api-server-session.ts";
 import { defineCommand } from "../command-definition.ts";
@@ -11,15 +11,17 @@ import { namespacedName } from "../fetch-clusters.ts";
 import { formatObstacle, withConnectionFlags } from "../format-obstacles.ts";
 import { dryRunApply } from "../plan/dry-run-kubectl-apply.ts";
 import { inferOperatorSettings, readClusterObjects } from "../plan/fetch-child-objects.ts";
-import { formatSteps } from "../plan/format-steps.ts";
+import { formatPresentObstacles, formatSteps } from "../plan/format-steps.ts";
+import { formatJobPlan, type JobPlan, jobPlanToJson, planJetJob } from "../plan/plan-jet-job.ts";
 import { type Manifest, readManifest } from "../plan/read-manifest-file.ts";
-import { colorize, formatJson, type Terminal } from "../terminal-output-formatting.ts";
+import { formatJson, type Terminal } from "../terminal-output-formatting.ts";
 
 export const plan = defineCommand({
   name: "plan",
   description: "previews what an edited manifest would do, before you apply it",
   details: `Lists the steps that the operator would take if nothing fails: which members are removed or replaced, which jobs are
 suspended or restarted, and when clients are blocked. If the change is blocked, shows why and exits with code 3.
+For a JetJob, shows whether it is deployed, upgraded, suspended or resumed, and what happens to its state.
 The API server validates the manifest in a dry run of kubectl apply. Objects of other kinds in the file are ignored.`,
   positionals: [],
   options: {
@@ -27,7 +29,7 @@ The API server validates the manifest in a dry run of kubectl apply. Objects of 
       type: "string",
       short: "f",
       value: "FILE",
-      description: "file with the manifest of one JetCluster; - reads standard input",
+      description: "file with a JetCluster, JetJobs or both; - reads standard input",
     },
   },
   examples: [
@@ -39,22 +41,43 @@ The API server validates the manifest in a dry run of kubectl apply. Objects of 
     const { terminal, json, now } = call;
     const file = call.optionValues.filename;
     if (file === undefined) throw new UsageError("plan: -f is required; use -f FILE, or -f - for standard input");
-    const manifest = await readManifest(file, terminal);
+    const manifests = await readManifest(file, terminal);
     const session = call.connect();
-    const { live, cluster } = await dryRunApply(
-      session.client,
-      resolveNamespace(manifest, file, session, call.optionValues),
-      manifest,
-    );
-    if (live?.metadata.deletionTimestamp !== undefined)
-      throw new Refused(`${namespacedName(live)} is being deleted, so an edit has no effect`);
-    const objects = await readClusterObjects(session.client, cluster);
-    const found = forecast(buildInitialObservation(cluster, objects, inferOperatorSettings(live, objects), now));
-    const planResult = { live, cluster, found, ...obstacles(session, { live, cluster, found }) };
-    await terminal.print(json ? formatJson(toJson(planResult)) : formatPlan(terminal, planResult, now));
-    return found.ends === "Done" && found.waits.length === 0 ? 0 : 3;
+    const request = (manifest: Manifest) => {
+      return { manifest, now, namespace: resolveNamespace(manifest, file, session, call.optionValues) };
+    };
+    const jobRequests = manifests.jobs.map(request);
+    const cluster = manifests.cluster && (await planCluster(session, request(manifests.cluster)));
+    if (cluster && !json) await terminal.print(formatPlan(terminal, cluster, now));
+    const jobs: JobPlan[] = [];
+    try {
+      for (const each of jobRequests) {
+        const job = await planJetJob(session, { ...each, plannedCluster: cluster?.cluster });
+        if (!json) await terminal.print(formatJobPlan(terminal, job, now));
+        jobs.push(job);
+      }
+    } finally {
+      // The plan for the cluster is still printed if JetJobs are not installed or may not be read.
+      if (json && (cluster || jobs.length > 0))
+        await terminal.print(formatJson({ ...(cluster && toJson(cluster)), jetJobs: jobs.map(jobPlanToJson) }));
+    }
+    const isClusterBlocked = cluster && (cluster.found.ends !== "Done" || cluster.found.waits.length > 0);
+    return isClusterBlocked || jobs.some(({ ahead }) => ahead.length > 0) ? 3 : 0;
   },
 });
+
+async function planCluster(
+  session: Session,
+  { manifest, namespace, now }: { readonly manifest: Manifest; readonly namespace: string; readonly now: number },
+): Promise<PlanResult & PlanObstacles> {
+  const collection = { resource: jetClusterResource, namespace };
+  const { live, applied: cluster } = await dryRunApply<JetCluster>(session.client, collection, manifest);
+  if (live?.metadata.deletionTimestamp !== undefined)
+    throw new Refused(`${namespacedName(live)} is being deleted, so an edit has no effect`);
+  const objects = await readClusterObjects(session.client, cluster);
+  const found = forecast(buildInitialObservation(cluster, objects, inferOperatorSettings(live, objects), now));
+  return { live, cluster, found, ...obstacles(session, { live, cluster, found }) };
+}
 
 /**
  * Resolves the namespace as kubectl does: the manifest's namespace takes precedence, and --namespace must match it.
@@ -129,12 +152,8 @@ function formatPlan(
   now: number,
 ): string {
   const title = namespacedName(cluster);
-  const waiting = present.map(
-    ({ check, observed }) =>
-      `${title}: currently waiting: ${colorize(terminal, "yellow", check)}: ${printableText(observed)}\n`,
-  );
   return [
-    ...waiting,
+    formatPresentObstacles(terminal, title, present),
     `${title}: ${formatHeadline(live, found)}\n`,
     formatSteps(terminal, found),
     ...ahead.map((obstacle) => formatObstacle(terminal, cluster, obstacle, now)),

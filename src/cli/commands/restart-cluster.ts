@@ -29,6 +29,6 @@ A JetCluster with one member is saved, stopped and started again.`,
       ...pausedNotice(session, cluster),
       `To follow the progress: ${session.plugin(`status ${cluster.metadata.name} -n ${cluster.metadata.namespace}`)}`,
     ];
-    return printEditResult(call, { cluster, changed, message: "restart requested", notes });
+    return printEditResult(call, { object: cluster, changed, message: "restart requested", notes });
   },
 });

@@ -33,7 +33,7 @@ export const start = defineCommand({
     );
     const notes = [...pausedNotice(session, cluster), waitNote(session, cluster, "Ready")];
     return printEditResult(call, {
-      cluster,
+      object: cluster,
       changed,
       message: changed ? "start requested" : "unchanged, because no stop is requested",
       notes,

@@ -21,7 +21,7 @@ kubectl jet start reverses the stop, even while it is in progress.`,
     );
     const notes = [...pausedNotice(session, cluster), ...lossNotice(cluster), waitNote(session, cluster, "Suspended")];
     return printEditResult(call, {
-      cluster,
+      object: cluster,
       changed,
       message: changed ? "stop requested" : "stop already requested",
       notes,

@@ -1,8 +1,6 @@
-import { jetClusterResource } from "../../api/jetcluster/group-version-resource.ts";
-import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import type { KubeClient } from "../../kube/client/client.ts";
 import { NotFoundError } from "../../kube/errors.ts";
-import type { KubeObject } from "../../kube/resource-types.ts";
+import type { KubeObject, Resource } from "../../kube/resource-types.ts";
 import { Refused } from "../errors.ts";
 import { isObject, type Manifest } from "./read-manifest-file.ts";
 
@@ -13,13 +11,13 @@ interface FieldsManager {
   readonly fieldsV1?: object;
 }
 
-type Live = JetCluster & { readonly metadata: { readonly managedFields?: readonly FieldsManager[] } };
+type Live = KubeObject & { readonly metadata: { readonly managedFields?: readonly FieldsManager[] } };
 
-export interface DryRunResult {
+export interface DryRunResult<T> {
   /** The current object, or undefined if it does not exist yet. */
-  readonly live: JetCluster | undefined;
+  readonly live: T | undefined;
   /** The object as it would be after the manifest is applied. */
-  readonly cluster: JetCluster;
+  readonly applied: T;
 }
 
 const fieldManager = "kubectl-jet";
@@ -30,22 +28,25 @@ const dryRunOptions = { dryRun: "All", fieldValidation: "Strict" } as const;
  * admission, and writes nothing.
  * @throws the API server's error if it rejects the manifest
  */
-export async function dryRunApply(client: KubeClient, namespace: string, manifest: Manifest): Promise<DryRunResult> {
-  const ref = { resource: jetClusterResource, namespace, name: manifest.metadata.name };
-  const live = await getIfExists(client.get<Live>(ref));
-  if (!live)
-    return { live, cluster: await client.create<JetCluster>(ref, manifest, { fieldManager, ...dryRunOptions }) };
+export async function dryRunApply<T>(
+  client: KubeClient,
+  collection: { readonly resource: Resource; readonly namespace: string },
+  manifest: Manifest,
+): Promise<DryRunResult<T>> {
+  const ref = { ...collection, name: manifest.metadata.name };
+  const live = await getIfExists(client.get<T & Live>(ref));
+  if (!live) return { live, applied: await client.create<T>(ref, manifest, { fieldManager, ...dryRunOptions }) };
   const applier = findApplyManager(live);
   if (applier !== undefined) {
     // Flux and Argo CD force conflicts, so they take over fields that another client has set.
     const applyOptions = { fieldManager: applier, force: applier !== "kubectl", ...dryRunOptions };
-    return { live, cluster: await client.apply<JetCluster>(ref, manifest, applyOptions) };
+    return { live, applied: await client.apply<T>(ref, manifest, applyOptions) };
   }
-  const cluster = await client.replace<JetCluster>(ref, clientSideApply(live, manifest), {
+  const applied = await client.replace<T>(ref, clientSideApply(live, manifest), {
     fieldManager,
     ...dryRunOptions,
   });
-  return { live, cluster };
+  return { live, applied };
 }
 
 /**

@@ -1,7 +1,9 @@
 import type { ForecastStep } from "../../jetcluster/core/forecast/describe-step.ts";
 import type { Forecast } from "../../jetcluster/core/forecast/predict-operator-steps.ts";
+import { printableText } from "../../terminal/escape-control-characters.ts";
+import type { Obstacle } from "../../views/blockers-and-risks.ts";
 import { paragraph } from "../format-obstacles.ts";
-import type { Terminal } from "../terminal-output-formatting.ts";
+import { colorize, type Terminal } from "../terminal-output-formatting.ts";
 
 type Reason = ForecastStep["reason"];
 
@@ -44,6 +46,12 @@ export function formatSteps(terminal: Terminal, { steps, clientsOut, notKnown }:
     ...lines.map(({ message }, index) => paragraph(terminal, `${index + 1}.`, message)),
     ...[...facts].map(([label, message]) => paragraph(terminal, label, message)),
   ].join("");
+}
+
+export function formatPresentObstacles(terminal: Terminal, title: string, obstacles: readonly Obstacle[]): string {
+  const line = ({ check, observed }: Obstacle) =>
+    `${title}: currently waiting: ${colorize(terminal, "yellow", check)}: ${printableText(observed)}\n`;
+  return obstacles.map(line).join("");
 }
 
 function toStepLines(steps: readonly ForecastStep[]): StepLine[] {

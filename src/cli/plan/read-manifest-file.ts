@@ -1,11 +1,13 @@
 import { type Document, parseAllDocuments, type Tags } from "yaml";
+import type { KindNames } from "../../api/common/api-group-and-kind-names.ts";
 import { jetClusterKind } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import { jetJobKind } from "../../api/jetjob/labels-annotations-and-names.ts";
 import { checkName } from "../arguments.ts";
 import { UsageError } from "../errors.ts";
 import { readInput } from "../read-file-or-stdin.ts";
 import type { Terminal } from "../terminal-output-formatting.ts";
 
-/** A JetCluster as the user wrote it, before the API server has validated it or applied defaults. */
+/** An object as the user wrote it, before the API server has validated it or applied defaults. */
 export interface Manifest {
   readonly apiVersion: string;
   readonly kind: string;
@@ -26,21 +28,28 @@ const yamlOptions = {
 } as const;
 
 /**
- * Reads the one JetCluster in a file, which may also contain objects of other kinds.
+ * Reads the JetCluster and the JetJobs in a file, which may also contain objects of other kinds.
  * @param file the path, or `-` for standard input
  * @throws UsageError that names what was found and what is expected
  */
-export async function readManifest(file: string, terminal: Terminal): Promise<Manifest> {
+export async function readManifest(
+  file: string,
+  terminal: Terminal,
+): Promise<{ readonly cluster: Manifest | undefined; readonly jobs: readonly Manifest[] }> {
   const { source: place, text } = await readInput(file, terminal, maxMebibytes);
   const objects = [parseAllDocuments(text, yamlOptions)]
     .flat()
     .flatMap((document) => documentToObject(place, document) ?? []);
   const kinds = objects.map((object) => (isObject(object) ? object["kind"] : undefined));
-  const [wanted, another] = objects.filter((_, index) => kinds[index] === jetClusterKind.kind);
-  if (wanted !== undefined && another === undefined) return validateManifest(place, wanted);
+  const ofKind = ({ kind }: KindNames) => objects.filter((_, index) => kinds[index] === kind);
+  const [clusters, jobs] = [ofKind(jetClusterKind), ofKind(jetJobKind)];
+  if (clusters.length === 1 || (clusters.length === 0 && jobs.length > 0)) {
+    const [cluster] = clusters.map((object) => validateManifest(place, jetClusterKind, object));
+    return { cluster, jobs: jobs.map((object) => validateManifest(place, jetJobKind, object)) };
+  }
   const given = kinds.map((each) => (typeof each === "string" ? each : "an object without a kind"));
   throw new UsageError(
-    `${place} contains ${given.join(", ") || "no objects"}; expected exactly one ${jetClusterKind.kind}`,
+    `${place} contains ${given.join(", ") || "no objects"}; expected one ${jetClusterKind.kind}, any number of ${jetJobKind.kind}s, or both`,
   );
 }
 
@@ -58,15 +67,13 @@ function documentToObject(file: string, document: Document.Parsed): unknown {
   }
 }
 
-function validateManifest(file: string, object: unknown): Manifest {
+function validateManifest(file: string, kind: KindNames, object: unknown): Manifest {
   const { metadata, ...given }: Readonly<Record<string, unknown>> = isObject(object) ? object : {};
-  if (given["apiVersion"] !== jetClusterKind.apiVersion)
-    throw new UsageError(
-      `${file}: apiVersion is ${formatValue(given["apiVersion"])}; expected ${jetClusterKind.apiVersion}`,
-    );
+  if (given["apiVersion"] !== kind.apiVersion)
+    throw new UsageError(`${file}: apiVersion is ${formatValue(given["apiVersion"])}; expected ${kind.apiVersion}`);
   const { name, namespace } = isObject(metadata) ? metadata : {};
   if (typeof name !== "string") throw new UsageError(`${file}: metadata.name is ${formatValue(name)}; expected a name`);
-  checkName(jetClusterKind, name);
+  checkName(kind, name);
   if (namespace !== undefined && typeof namespace !== "string")
     throw new UsageError(`${file}: metadata.namespace is ${formatValue(namespace)}; expected a namespace name`);
   return object as Manifest;

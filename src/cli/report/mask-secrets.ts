@@ -65,8 +65,11 @@ function sqlOptions(statement: string): NamedValue[] {
     .flatMap((option) => [option, { ...option, value: option.value.replaceAll("''", "'") }]);
 }
 
-function withoutSqlOptions(statement: string): string {
-  return statement.replace(sqlOption, (option, name: string, equals: string) =>
+/** The arguments of a preparation pod repeat the JetJob's in an escaped form, in which known values do not match. */
+function maskProgramText(text: string, field: string | undefined): string {
+  if (field === "args") return text.replace(/^(--(?:mapping|argument)=).*/s, `$1${redacted}`);
+  if (field !== "mappings") return text;
+  return text.replace(sqlOption, (option, name: string, equals: string) =>
     isPublicOption(name) ? option : `'${name}'${equals}'${redacted}'`,
   );
 }
@@ -79,7 +82,7 @@ function isLongEnoughToMask(name: string, value: string): boolean {
 type Path = readonly string[];
 
 function maskValue(value: unknown, path: Path, text: (given: string) => string): unknown {
-  if (typeof value === "string") return text(path.at(-1) === "mappings" ? withoutSqlOptions(value) : value);
+  if (typeof value === "string") return text(maskProgramText(value, path.at(-1)));
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value))
     return value.map((item, index) => (followsSecretFlag(value, index) ? redacted : maskValue(item, path, text)));

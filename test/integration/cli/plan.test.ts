@@ -106,8 +106,8 @@ spec:
 `;
   writeFileSync(file, ambiguousYaml);
   const output = await shell.run(`kubectl create -f ${file} --dry-run=client --validate=false -o json`);
-  const { spec } = await readManifest("-", {
+  const { cluster: parsed } = await readManifest("-", {
     input: (): AsyncIterable<Uint8Array> => Readable.from([Buffer.from(ambiguousYaml)]),
   } as Terminal);
-  expect(spec).toEqual((JSON.parse(output) as { spec: object }).spec);
+  expect(parsed?.spec).toEqual((JSON.parse(output) as { spec: object }).spec);
 });

@@ -4,11 +4,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { jetClusterSpec } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { spec as jetJobSpec } from "../../../src/api/jetjob/spec.ts";
 import { runPlugin } from "../../../src/cli/main.ts";
 import type { JsonPatchOperation } from "../../../src/kube/client/client.ts";
 import { json, stubServer } from "../kube/client/stub-server.ts";
 
 interface StoredObject {
+  kind?: string;
   metadata: {
     name: string;
     namespace: string;
@@ -160,10 +162,10 @@ function create(
   return created;
 }
 
-/** Returns the JetCluster with defaults applied, without storing it. */
+/** Returns the JetCluster or JetJob with defaults applied, without storing it. */
 function dryRun(given: StoredObject, all: readonly StoredObject[]): StoredObject {
   const live = all.find(({ metadata }) => metadata.name === given.metadata.name);
-  const spec = jetClusterSpec.parse(given.spec);
+  const spec = (given.kind === "JetJob" ? jetJobSpec : jetClusterSpec).parse(given.spec);
   const generation = (live?.metadata.generation ?? 0) + 1;
   return { ...live, ...given, spec, metadata: { ...given.metadata, namespace: "shop", generation } };
 }

@@ -8,7 +8,7 @@ import { annotation, childNames } from "../../../src/api/jetcluster/labels-annot
 import { parseArguments } from "../../../src/cli/arguments.ts";
 import { commands } from "../../../src/cli/command-list.ts";
 import { exitCodes } from "../../../src/cli/help.ts";
-import { actionDescriptions } from "../../../src/views/acceptance-prompts.ts";
+import { actionDescriptions, jobActionDescriptions } from "../../../src/views/acceptance-prompts.ts";
 import { codeBlocks, inlineCode, read, repositoryRoot, tableRows, userPages } from "./pages.ts";
 
 /**
@@ -96,7 +96,9 @@ describe("kubectl jet", () => {
     const [withoutRedirection = ""] = call.split(/ [|<>]/);
     const { command, positionals } = parseArguments(withoutRedirection.split(/\s+/).slice(2), commands);
     const action = command?.name === "accept" ? positionals[1] : undefined;
-    expect([undefined, "ACTION", ...Object.keys(actionDescriptions)]).toContain(action);
+    expect([undefined, "ACTION", ...Object.keys({ ...actionDescriptions, ...jobActionDescriptions })]).toContain(
+      action,
+    );
   });
 
   test("has a row for each command and exit code", () => {

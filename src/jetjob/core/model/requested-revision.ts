@@ -41,8 +41,10 @@ export function requestedRevision({ spec, metadata }: JetJob, ledger: JobLedger)
   };
 }
 
+export type JobAcceptedAction = "keep-sql-state" | "lose-snapshot-entries";
+
 /** Returns the value of the accept annotation that confirms a risk. It is valid for one revision or job only. */
-export function acceptanceValue(action: "keep-sql-state" | "lose-snapshot-entries", scope: number | string): string {
+export function acceptanceValue(action: JobAcceptedAction, scope: number | string): string {
   return `${action}:${scope}`;
 }
 

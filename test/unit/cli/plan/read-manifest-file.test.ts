@@ -9,8 +9,9 @@ import type { Terminal } from "../../../../src/cli/terminal-output-formatting.ts
 const orders = { apiVersion: "jet-operator.io/v1beta1", kind: "JetCluster", metadata: { name: "orders" } };
 const head = "apiVersion: jet-operator.io/v1beta1\nkind: JetCluster\nmetadata: {name: orders}\n";
 
-const read = (text: string) =>
+const readAll = (text: string) =>
   readManifest("-", { input: (): AsyncIterable<Uint8Array> => Readable.from([Buffer.from(text)]) } as Terminal);
+const read = async (text: string) => (await readAll(text)).cluster;
 
 describe("a manifest is parsed", () => {
   test.each([
@@ -30,6 +31,13 @@ describe("a manifest is parsed", () => {
     ["with times, which remain strings", `${head}spec: {a: 10:30, b: 2026-01-01}`, { a: "10:30", b: "2026-01-01" }],
   ])("%s", async (_, text, spec) => {
     expect(await read(text)).toEqual({ ...orders, ...(spec && { spec }) });
+  });
+
+  test("with its JetJobs, which need no JetCluster in the file", async () => {
+    const jobs = ["fraud", "totals"].map((name) => ({ ...orders, kind: "JetJob", metadata: { name } }));
+    const text = jobs.map((job) => stringify(job)).join("---\n");
+    expect(await readAll(text)).toEqual({ cluster: undefined, jobs });
+    expect(await readAll(`${text}---\n${head}`)).toEqual({ cluster: orders, jobs });
   });
 
   test("unchanged for any spec", async () => {
@@ -58,6 +66,11 @@ describe("invalid input is rejected with a description of valid input", () => {
     ["another version", "kind: JetCluster\napiVersion: v1", /apiVersion\b.*"v1".*\bjet-operator\.io\/v1beta1\b/],
     ["no name", JSON.stringify({ ...orders, metadata: {} }), /metadata\.name\b/],
     ["an invalid name", JSON.stringify({ ...orders, metadata: { name: "Orders!" } }), /"Orders!"/],
+    [
+      "an invalid job name",
+      JSON.stringify({ ...orders, kind: "JetJob", metadata: { name: "a.b" } }),
+      /JetJob name "a\.b"/,
+    ],
     ["a numeric namespace", JSON.stringify({ ...orders, metadata: { name: "a", namespace: 7 } }), /namespace\b.*\b7\b/],
   ])("%s", async (_, text, message) => {
     const rejection = await read(text).catch((error: unknown) => error);
