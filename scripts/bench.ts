@@ -2,7 +2,7 @@ import process from "node:process";
 import { benchArchive } from "./bench/archive.ts";
 import { benchBackup } from "./bench/backup.ts";
 import { benchJobUpgrade } from "./bench/job-upgrade/job-upgrade.ts";
-import { benchScale } from "./bench/scale.ts";
+import { benchScale } from "./bench/scale/scale.ts";
 import { benchStatus } from "./bench/status.ts";
 import { abortOnTerminationSignal, StageFailed } from "./stages.ts";
 

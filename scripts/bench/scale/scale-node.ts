@@ -1,9 +1,9 @@
 import type { V1Pod } from "@kubernetes/client-node";
-import { label, managedBy } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
-import { createInformer } from "../../src/kube/cache/informer.ts";
-import type { KubeClient } from "../../src/kube/client/client.ts";
-import { NotFoundError } from "../../src/kube/errors.ts";
-import { type KubeObject, resources } from "../../src/kube/resource-types.ts";
+import { label, managedBy } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { createInformer } from "../../../src/kube/cache/informer.ts";
+import type { KubeClient } from "../../../src/kube/client/client.ts";
+import { NotFoundError } from "../../../src/kube/errors.ts";
+import { type KubeObject, resources } from "../../../src/kube/resource-types.ts";
 import { FakeEngines } from "./scale-members.ts";
 
 /** The address range of the members. The whole range is routed to this machine. */

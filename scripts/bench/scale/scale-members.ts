@@ -1,12 +1,12 @@
 import { createServer, type Socket } from "node:net";
-import { longField } from "../../src/engine/protocol/message-field-codec.ts";
-import { serveClient } from "../../test/fake-enterprise/client-protocol.ts";
-import { type Job, newFacts } from "../../test/fake-enterprise/facts.ts";
-import { readProtocolHeader } from "../../test/fake-enterprise/listener.ts";
-import { Member } from "../../test/fake-enterprise/member.ts";
-import { createRest } from "../../test/fake-enterprise/rest.ts";
-import type { Reply } from "../../test/unit/engine/fake-member.ts";
-import { metricsBlob } from "../../test/unit/engine/metrics/metrics-blob-fixture.ts";
+import { longField } from "../../../src/engine/protocol/message-field-codec.ts";
+import { serveClient } from "../../../test/fake-enterprise/client-protocol.ts";
+import { type Job, newFacts } from "../../../test/fake-enterprise/facts.ts";
+import { readProtocolHeader } from "../../../test/fake-enterprise/listener.ts";
+import { Member } from "../../../test/fake-enterprise/member.ts";
+import { createRest } from "../../../test/fake-enterprise/rest.ts";
+import type { Reply } from "../../../test/unit/engine/fake-member.ts";
+import { metricsBlob } from "../../../test/unit/engine/metrics/metrics-blob-fixture.ts";
 
 /** The fake members of one JetCluster. */
 interface Engine {

@@ -1,13 +1,13 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { V1NetworkPolicy } from "@kubernetes/client-node";
-import { jetClusterResource } from "../../src/api/jetcluster/group-version-resource.ts";
-import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
-import { jetClusterKind } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
-import { createInformer } from "../../src/kube/cache/informer.ts";
-import { createKubeClient } from "../../src/kube/client/client.ts";
-import { loadKubeConfig } from "../../src/kube/client/load-kubeconfig.ts";
-import { type KubeObject, resources } from "../../src/kube/resource-types.ts";
-import { until } from "../../test/cluster/run.ts";
+import { jetClusterResource } from "../../../src/api/jetcluster/group-version-resource.ts";
+import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { jetClusterKind } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { createInformer } from "../../../src/kube/cache/informer.ts";
+import { createKubeClient } from "../../../src/kube/client/client.ts";
+import { loadKubeConfig } from "../../../src/kube/client/load-kubeconfig.ts";
+import { type KubeObject, resources } from "../../../src/kube/resource-types.ts";
+import { until } from "../../../test/cluster/run.ts";
 import { FakeNode } from "./scale-node.ts";
 import type { Latency } from "./scale-results.ts";
 

@@ -1,9 +1,9 @@
 import { fstatSync, openSync, readFileSync, readSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import { until } from "../../test/cluster/run.ts";
-import { type ManagedProcess, managedProcess } from "../../test/integration/managed-process.ts";
-import { readProcessUsage } from "./measured-process.ts";
+import { until } from "../../../test/cluster/run.ts";
+import { type ManagedProcess, managedProcess } from "../../../test/integration/managed-process.ts";
+import { readProcessUsage } from "../measured-process.ts";
 
 /** The operator's user name at the API server, which identifies its requests in the audit log. */
 export const operatorUser = "jet-operator";

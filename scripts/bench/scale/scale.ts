@@ -3,16 +3,16 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import process from "node:process";
 import { parseArgs } from "node:util";
-import { ensureBinaries } from "../../test/cluster/binaries.ts";
-import { bundleOperatorFrom, cachedCheckout } from "../../test/images/commit-checkout.ts";
-import { operatorBundle } from "../bundle.ts";
-import { inNetworkNamespace } from "../isolated.ts";
-import { command } from "../stages.ts";
-import { parsePositiveInteger } from "./arguments.ts";
+import { ensureBinaries } from "../../../test/cluster/binaries.ts";
+import { bundleOperatorFrom, cachedCheckout } from "../../../test/images/commit-checkout.ts";
+import { operatorBundle } from "../../bundle.ts";
+import { inNetworkNamespace } from "../../isolated.ts";
+import { command } from "../../stages.ts";
+import { parsePositiveInteger } from "../arguments.ts";
 import { readNodeOptions } from "./scale-operator.ts";
 import { type Phase, type ScaleTask, tableHead, tableLine } from "./scale-results.ts";
 
-const repository = join(import.meta.dirname, "../..");
+const repository = join(import.meta.dirname, "../../..");
 const crdPath = "crds/jet-operator.io_jetclusters.yaml";
 
 /**

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
-import { run } from "../../test/cluster/run.ts";
-import { startTestApiServer } from "../../test/integration/api-server.ts";
+import { run } from "../../../test/cluster/run.ts";
+import { startTestApiServer } from "../../../test/integration/api-server.ts";
 import { createScaleClusters } from "./scale-clusters.ts";
 import { podRange } from "./scale-node.ts";
 import {
