@@ -123,9 +123,11 @@ const ledgerSchema = z.object({
   job: ownedJobSchema.optional(),
   /**
    * Set instead of `job` between two jobs. It names the exported snapshot that holds the state, if there is any state,
-   * and the revision that wrote it.
+   * and the revision that wrote it. `lost` describes a loss of the state, after which only `spec.startFrom` may start a job.
    */
-  saved: z.object({ snapshot: z.string().optional(), revision: revisionSchema.optional() }).optional(),
+  saved: z
+    .object({ snapshot: z.string().optional(), revision: revisionSchema.optional(), lost: z.string().optional() })
+    .optional(),
   /** The last verified revision, to which a failed one is rolled back. */
   stable: revisionSchema.optional(),
   rollout: rolloutSchema.optional(),

@@ -1,6 +1,6 @@
 /**
- * Handles a job that has ended or is gone. A loss is never recorded: it is derived in each reconcile, so it ends by
- * itself when a restore brings the job back.
+ * Handles a job that has ended or is gone. A loss is derived in each reconcile, so it ends by itself when a restore
+ * brings the job back.
  */
 
 import type { JobLedger } from "../ledger/ledger.ts";
@@ -14,7 +14,7 @@ import { patchJobCommand } from "./step/kubectl-commands.ts";
 import { type JobBlocker, type JobStep, normal, record, waitFor, warning } from "./step/step.ts";
 
 export function handleMissingJob(context: JobContext): JobStep | undefined {
-  const { ledger, active, owned, jetJob } = context;
+  const { ledger, active, owned } = context;
   const { rollout } = ledger;
   if (active) return undefined;
   const carriedOver = recordCarriedOverState(context);
@@ -29,15 +29,19 @@ export function handleMissingJob(context: JobContext): JobStep | undefined {
   if (restart) return restart;
   const loss = findLoss(context);
   if (!loss) return undefined;
-  const { startFrom } = requestedRevision(jetJob, ledger);
-  // A `startFrom` that the lost job has applied does not apply again.
+  if (!hasNewStartFrom(context)) return waitFor(loss);
+  const saved = { lost: loss.observed };
+  const change = { job: undefined, saved, stable: undefined, rollout: undefined, sent: undefined };
+  const message = `${loss.observed}, so spec.startFrom applies`;
+  return record(context, { ...change, copies: withoutUnfinishedCopy(context) }, message, warning("StateReplaced"));
+}
+
+/** A `startFrom` that the lost job has applied, or that was rolled back, is not a decision about the loss. */
+export function hasNewStartFrom(context: JobContext): boolean {
+  const { rollout } = context.ledger;
+  const { startFrom, isRejected } = requestedRevision(context.jetJob, context.ledger);
   const wasApplied = rollout?.startFrom === startFrom && (rollout?.step === "Verifying" || pendingSubmission(context));
-  if (startFrom !== undefined && !wasApplied) {
-    const change = { job: undefined, saved: {}, stable: undefined, rollout: undefined, sent: undefined };
-    const message = `${loss.observed}, so spec.startFrom applies`;
-    return record(context, { ...change, copies: withoutUnfinishedCopy(context) }, message, warning("StateReplaced"));
-  }
-  return waitFor(loss);
+  return startFrom !== undefined && !isRejected && !wasApplied;
 }
 
 /** Returns the blocker if the job's state no longer exists. It needs a confirmed job list from a whole cluster. */
@@ -45,7 +49,9 @@ export function findLoss(context: JobContext): JobBlocker | undefined {
   const observed = context.active ? undefined : describeLoss(context);
   if (observed === undefined) return undefined;
   const { jetJob, ledger } = context;
-  const copy = ledger.copies?.findLast(({ name, discarded }) => !discarded && context.engine.snapshots?.includes(name));
+  const copy = withoutUnfinishedCopy(context)?.findLast(
+    ({ name, discarded }) => !discarded && context.engine.snapshots?.includes(name),
+  );
   const source = copy ? { snapshot: copy.name, empty: null } : { snapshot: null, empty: true };
   const effect = copy
     ? `starts from the copy of ${copy.at}, and repeats the output since then`
@@ -69,6 +75,9 @@ function describeLoss(context: JobContext): string | undefined {
   if (saved?.snapshot !== undefined && engine.snapshots?.includes(saved.snapshot) === false) {
     return `the exported snapshot ${saved.snapshot}, which held the job's state, no longer exists`;
   }
+  // The user may withdraw the `startFrom` that answered a loss, for example because it named no snapshot.
+  const isUndecided = (rollout?.step ?? "Preparing") === "Preparing" && !hasNewStartFrom(context);
+  if (saved?.lost !== undefined && isUndecided) return saved.lost;
   if (!job || job.completed || rollout?.step === "Canceling") return undefined;
   if (!owned) return `Hazelcast no longer knows job ${job.id}`;
   const ending = owned.wasCanceled ? "was canceled" : `has ended${owned.error ? ` with ${owned.error}` : ""}`;
@@ -115,7 +124,10 @@ function takeOverSnapshot(context: JobContext): JobStep | undefined {
   const { ledger, jetJob, engine } = context;
   const { name } = jetJob.metadata;
   const { saved } = ledger;
-  const hasOwnState = saved && (saved.snapshot === undefined || (engine.snapshots?.includes(saved.snapshot) ?? true));
+  const hasOwnState =
+    saved &&
+    saved.lost === undefined &&
+    (saved.snapshot === undefined || (engine.snapshots?.includes(saved.snapshot) ?? true));
   if (hasOwnState || saved?.snapshot === name || requestedRevision(jetJob, ledger).startFrom !== undefined)
     return undefined;
   if (!saved && !jetJob.spec.adopt) {

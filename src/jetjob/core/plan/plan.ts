@@ -6,7 +6,7 @@ import { requestedRevision } from "../model/requested-revision.ts";
 import { clusterAcceptsJobs, clusterAvailable } from "./checks/cluster-available.ts";
 import { clearRejection, deleteUnusedCopy, deleteUnusedHelper } from "./clean-up.ts";
 import { planDeletion } from "./deletion.ts";
-import { findLoss, handleMissingJob } from "./handle-missing-job.ts";
+import { findLoss, handleMissingJob, hasNewStartFrom } from "./handle-missing-job.ts";
 import { identifyOtherJob, recordSubmittedJob } from "./identify-job.ts";
 import { beginRollout } from "./rollout/begin.ts";
 import { continueRollout } from "./rollout/continue-rollout.ts";
@@ -62,7 +62,8 @@ function reportWithoutCluster(context: JobContext): JobStep | undefined {
   const { cluster, engine, ledger, jetJob, active, owned } = context;
   const kind = cluster.unavailable?.kind;
   const loss = kind === "StateLost" && engine.problem === undefined ? findLoss(context) : undefined;
-  if (loss) return waitFor(loss);
+  // Once the user has decided about the job, the cluster's own loss is what remains to be resolved.
+  if (loss && !hasNewStartFrom(context)) return waitFor(loss);
   const { differs, isRejected } = requestedRevision(jetJob, ledger);
   const isAsRequested = active && active === owned && active.status === (jetJob.spec.suspend ? "SUSPENDED" : "RUNNING");
   const hasWork = ledger.rollout !== undefined || (differs && !isRejected && !jetJob.spec.suspend);
