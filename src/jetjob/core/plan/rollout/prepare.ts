@@ -31,8 +31,10 @@ export function unusedPreparation(context: RolloutContext): Preparation | undefi
   return wasSent(context) || isKnown ? undefined : preparation;
 }
 
-function wasSent({ jetJob, ledger, rollout }: RolloutContext): boolean {
-  return ledger.sent?.some(({ marker }) => marker === stagingKey(jetJob, rollout.preparation)) ?? false;
+/** The ledger forgets a submission once its job is listed. An SQL job is then known only by its marker. */
+function wasSent({ jetJob, ledger, rollout, engine }: RolloutContext): boolean {
+  const key = stagingKey(jetJob, rollout.preparation);
+  return [...(ledger.sent ?? []), ...engine.jobs].some(({ marker }) => marker === key);
 }
 
 function runPreparation(context: RolloutContext): JobStep {

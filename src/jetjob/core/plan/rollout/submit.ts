@@ -16,6 +16,9 @@ import { backToPreparing, newFailure, rollBack } from "./transitions.ts";
 /** A submission that is not listed after this long is given up. If it arrives later, its job is still accepted. */
 const arrivalMillis: Millis = 20_000;
 
+/** After this many submissions that have not arrived, the operator backs off and reports a failure. */
+const maxSilentSubmissions = 3;
+
 export function submit(context: RolloutContext): JobStep {
   const { rollout, ledger, jetJob, engine } = context;
   const pending = pendingSubmission(context);
@@ -64,15 +67,18 @@ export function awaitArrival(context: JobContext, { at, revision }: Submission):
 
 /** The next attempt needs a new job ID, and thus a new preparation. */
 function abandon(context: RolloutContext, pending: Submission): JobStep {
-  const sent = context.ledger.sent?.map((one) => ({ ...one, abandoned: true as const }));
+  const sent = (context.ledger.sent ?? []).map((one) => ({ ...one, abandoned: true as const }));
   const refusal = context.refusal?.marker === pending.marker ? context.refusal.message : undefined;
-  if (refusal === undefined) {
+  if (refusal === undefined && sent.length < maxSilentSubmissions) {
     return record(context, { ...backToPreparing(context), sent }, "the submission has not arrived");
   }
-  const message = `Hazelcast rejected revision ${pending.revision.number}: ${refusal}`;
+  const message =
+    refusal === undefined
+      ? `revision ${pending.revision.number} was submitted repeatedly, but Hazelcast lists no job for it; the operator's log has the responses`
+      : `Hazelcast rejected revision ${pending.revision.number}: ${refusal}`;
   const failure = newFailure(context, "SubmissionFailed", message);
   return (
-    rollBack(context, context.rollout.fallback, message, { sent }) ??
+    (refusal === undefined ? undefined : rollBack(context, context.rollout.fallback, message, { sent })) ??
     record(context, { ...backToPreparing(context, { failure }), sent }, message, warning("SubmissionFailed"))
   );
 }
