@@ -6,6 +6,7 @@ import { type JobContext, timeOf } from "../model/job-context.ts";
 import type { EngineJob } from "../model/observation.ts";
 import { describeSource } from "../model/program.ts";
 import { withoutUnfinishedCopy } from "./rollout/transitions.ts";
+import { withoutRejection } from "./rollout/verify.ts";
 import { patchJobCommand } from "./step/kubectl-commands.ts";
 import { type JobBlocker, type JobStep, normal, record, waitFor, warning } from "./step/step.ts";
 
@@ -25,7 +26,13 @@ export function recordSubmittedJob(context: JobContext): JobStep | undefined {
   const isCurrent = ledger.rollout?.revision.number === revision.number;
   const verifying = { step: "Verifying", stepStartedAt: timeOf(context), lock: undefined } as const;
   const rollout = ledger.rollout && isCurrent ? { ...ledger.rollout, ...verifying } : undefined;
-  const change = { ...owning(context, job, listed), rollout, sent: undefined };
+  const wasGivenUp = ledger.rejected?.revision === revision.number;
+  const change = {
+    ...owning(context, job, listed),
+    ...(wasGivenUp && withoutRejection(context)),
+    rollout,
+    sent: undefined,
+  };
   return record(context, change, `revision ${revision.number} is job ${listed.id}`, normal("Submitted"));
 }
 
@@ -50,7 +57,12 @@ export function identifyOtherJob(context: JobContext): JobStep | undefined {
   if (!jetJob.spec.adopt) return waitFor(nameInUse(context, `the job ${active.id} has this name`));
   const revision = { number: ledger.lastRevision + 1, hash: unknownProgram };
   const job = { id: active.id, revision, verified: true } as const;
-  const change = { ...owning(context, job, active), ...withoutRollout(context), lastRevision: revision.number };
+  const change = {
+    ...owning(context, job, active),
+    ...withoutRollout(context),
+    rejected: undefined,
+    lastRevision: revision.number,
+  };
   return record(context, change, `adopting job ${job.id}`, normal("Adopted"));
 }
 

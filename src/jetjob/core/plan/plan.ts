@@ -13,7 +13,7 @@ import { continueRollout } from "./rollout/continue-rollout.ts";
 import { releaseLock } from "./rollout/lock.ts";
 import { jobLogsCommand } from "./step/kubectl-commands.ts";
 import { act, done, type JobBlocker, type JobStep, waitFor } from "./step/step.ts";
-import { recordLateVerification, suspendOrResume } from "./suspend-and-resume.ts";
+import { awaitLateVerification, recordLateVerification, suspendOrResume } from "./suspend-and-resume.ts";
 
 /**
  * Decides the next step for a JetJob: one effect, a reason to wait, or nothing. The function is pure and total, so the
@@ -54,7 +54,9 @@ function planWithCluster(context: JobContext): JobStep {
   if (change && !isJobInUse) return change;
   const upkeep = suspendOrResume(context);
   if (upkeep?.kind === "effect") return upkeep;
-  return deleteUnusedCopy(context) ?? change ?? upkeep ?? reportRollback(context) ?? done;
+  return (
+    deleteUnusedCopy(context) ?? change ?? upkeep ?? reportRollback(context) ?? awaitLateVerification(context) ?? done
+  );
 }
 
 /** Reports what is certain even though the cluster is not available. It never returns an effect. */
@@ -68,7 +70,7 @@ function reportWithoutCluster(context: JobContext): JobStep | undefined {
   const isAsRequested = active && active === owned && active.status === (jetJob.spec.suspend ? "SUSPENDED" : "RUNNING");
   const hasWork = ledger.rollout !== undefined || (differs && !isRejected && !jetJob.spec.suspend);
   if (hasWork || !(isAsRequested || (ledger.job?.completed && !active))) return undefined;
-  return reportRollback(context) ?? done;
+  return reportRollback(context) ?? awaitLateVerification(context) ?? done;
 }
 
 function reportRollback({ jetJob, ledger }: JobContext): JobStep | undefined {

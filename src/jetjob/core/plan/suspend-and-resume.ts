@@ -6,9 +6,10 @@ import { exponentialDelay } from "../../../lib/backoff.ts";
 import { nextLedger, type OwnedJob } from "../ledger/ledger.ts";
 import { type JobContext, timeOf } from "../model/job-context.ts";
 import type { EngineJob } from "../model/observation.ts";
+import { heldByCluster } from "./checks/cluster-available.ts";
 import { snapshotsComplete, snapshotUndamaged } from "./checks/snapshots-complete.ts";
 import { hasProvenItself, verified } from "./rollout/verify.ts";
-import { explainClusterCommand, jobLogsCommand } from "./step/kubectl-commands.ts";
+import { jobLogsCommand } from "./step/kubectl-commands.ts";
 import { act, inProgress, type JobStep, normal, record, waitFor, warning } from "./step/step.ts";
 
 const firstRestartMillis: Millis = 10_000;
@@ -77,22 +78,22 @@ function awaitBackOff({ now, jetJob }: JobContext, { error }: EngineJob, { failu
 }
 
 /** All members are connected at this point. They must also have been so for a while, as for any other job. */
-function awaitSettledCluster({ cluster, engine, now, jetJob }: JobContext, job: EngineJob): JobStep | undefined {
-  if (cluster.heldJobs.includes(job.id)) {
-    return waitFor({
-      check: "HeldByCluster",
-      observed: "the job was suspended by a loss of members or a split",
-      needed: "the cluster's conditions for resuming jobs (spec.jobs.resume and spec.splitBrain of the JetCluster)",
-      remedy: "wait, or find out what the cluster needs",
-      command: explainClusterCommand(jetJob),
-    });
-  }
+function awaitSettledCluster(context: JobContext, job: EngineJob): JobStep | undefined {
+  const { cluster, engine, now } = context;
+  if (cluster.heldJobs.includes(job.id)) return heldByCluster(context);
   if (now - engine.stableSince >= cluster.settleMillis) return undefined;
   return inProgress(
     "ViewSettling",
     `the operator has seen the same members since ${toApiTimestamp(engine.stableSince)}`,
     `${cluster.settleMillis / 1_000} s without a change (spec.splitBrain.settleSeconds of the JetCluster)`,
   );
+}
+
+/** Reports a running job that has outlasted its rollout without becoming stable, so that the JetJob becomes Stalled. */
+export function awaitLateVerification({ active, ledger: { job } }: JobContext): JobStep | undefined {
+  if (active?.status !== "RUNNING" || job?.verified) return undefined;
+  const needed = active.details?.takesSnapshots ? "its first snapshot" : "a minute of running";
+  return inProgress("Verifying", `job ${active.id} is running, but has not completed ${needed}`, needed);
 }
 
 /** Makes a job the stable revision if it has recovered from a failure before its first snapshot, or was restored. */

@@ -60,12 +60,12 @@ function reconciling(inputs: ConditionInputs, { status }: Result): Result {
 }
 
 function stalled(inputs: ConditionInputs): Result {
-  const { blockedBy, blocker, phase, observation } = inputs;
+  const { blockedBy, blocker, phase, observation, ledger } = inputs;
   const needsUser = blockedBy !== undefined && jobBlockReasons[blockedBy] === "NeedsUser";
-  // A verification has its own deadline.
+  // The verification of a rollout has its own deadline.
   const hasWaitedLong =
     blocker !== undefined &&
-    blockedBy !== "Verifying" &&
+    !(blockedBy === "Verifying" && ledger.rollout) &&
     observation.now - Date.parse(blocker.since) > waitDeadlineMillis;
   if (!isAtRest(inputs) && (needsUser || hasWaitedLong || phase === "Failed"))
     return { status: "True", ...explain(inputs) };

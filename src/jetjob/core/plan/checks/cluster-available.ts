@@ -6,7 +6,7 @@ import type { ClusterUnavailable } from "../../../../jetcluster/core/model/jobs/
 import type { JobObservation } from "../../model/observation.ts";
 import type { JobBlockReason } from "../step/block-reasons.ts";
 import { explainClusterCommand } from "../step/kubectl-commands.ts";
-import type { JobBlocker } from "../step/step.ts";
+import { type JobBlocker, type JobStep, waitFor } from "../step/step.ts";
 
 type Observed = Pick<JobObservation, "jetJob" | "cluster" | "engine">;
 
@@ -56,6 +56,17 @@ export function clusterAvailable({ jetJob, cluster, engine }: Observed): JobBloc
   const observed = engine.known ? engine.problem : engine.reason;
   if (observed === undefined) return undefined;
   return { check: "ClusterUnavailable", observed, needed, remedy: "wait, or find out what the cluster needs", command };
+}
+
+/** Returns the wait for a job that only the cluster's planner or the user may resume. */
+export function heldByCluster({ jetJob }: Observed): JobStep {
+  return waitFor({
+    check: "HeldByCluster",
+    observed: "the job was suspended by a loss of members or a split",
+    needed: "the cluster's conditions for resuming jobs (spec.jobs.resume and spec.splitBrain of the JetCluster)",
+    remedy: "wait, or find out what the cluster needs",
+    command: explainClusterCommand(jetJob),
+  });
 }
 
 /** Applies only to a JetJob that has never been deployed, so that no running job becomes unmanaged. */

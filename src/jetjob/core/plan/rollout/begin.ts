@@ -15,9 +15,12 @@ export function beginRollout(context: JobContext): JobStep | undefined {
   const requested = requestedRevision(jetJob, ledger);
   if (jetJob.spec.suspend) return undefined;
   if (requested.isRejected) {
-    if (!ledger.saved || !ledger.stable) return ledger.saved && startRequested(context, requested);
-    const rollout = newRollout(context, "Rollback", ledger.stable, { kind: "Current" });
-    return record(context, { rollout }, `submitting the stable revision ${ledger.stable.number} again`);
+    const { saved, stable, programs } = ledger;
+    if (!saved) return undefined;
+    // The program of a revision that came back with a restored backup is no longer known.
+    if (!stable || !programs[stable.hash]) return startRequested(context, requested);
+    const rollout = newRollout(context, "Rollback", stable, { kind: "Current" });
+    return record(context, { rollout }, `submitting the stable revision ${stable.number} again`);
   }
   return requested.differs || !ledger.job ? startRequested(context, requested) : undefined;
 }
@@ -63,7 +66,8 @@ function waitsForEngineUpgrade({ jetJob, cluster, ledger }: JobContext): JobBloc
     check: "EngineUpgradePending",
     observed: `the cluster is about to change from ${cluster.version} to ${cluster.pendingVersion}`,
     needed: "the new version, with which the revision is prepared",
-    remedy: "wait until the cluster has been upgraded",
+    remedy:
+      "wait until the cluster has been upgraded; if that upgrade waits for this job, set spec.version of the JetCluster back first",
     command: explainClusterCommand(jetJob),
   };
 }

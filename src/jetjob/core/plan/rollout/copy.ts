@@ -7,11 +7,12 @@ import { stateFitsRevision } from "../checks/state-fits-revision.ts";
 import { act, type EffectStep, inProgress, type JobStep, normal, record, warning } from "../step/step.ts";
 import { unusedPreparation } from "./prepare.ts";
 import { atStep, backToPreparing, helperDeadlineMillis, newFailure, withoutUnfinishedCopy } from "./transitions.ts";
+import { verified } from "./verify.ts";
 
 export function copy(context: RolloutContext, job: EngineJob): JobStep {
   const { rollout, engine, jetJob } = context;
   const snapshot = job.details?.snapshot;
-  if (job.status === "SUSPENDED" && !snapshot) return proceedWithoutCopy(context, job);
+  if (job.status === "SUSPENDED" && !snapshot) return handleMissingSnapshot(context, job);
   if (rollout.copy === undefined) {
     if (rollout.start.kind !== "Current") return proceedWithoutCopy(context, job);
     return record(context, backToPreparing(context), "the old job was resumed before it could be replaced");
@@ -39,6 +40,14 @@ export function copy(context: RolloutContext, job: EngineJob): JobStep {
   return inProgress("Copying", `the snapshot is being copied to ${name}`, "a complete copy");
 }
 
+/** An adopted job may have started from an exported snapshot that the ledger does not know. */
+function handleMissingSnapshot(context: RolloutContext, job: EngineJob): JobStep {
+  const { verified: hadState, startedFrom } = context.ledger.job ?? {};
+  if (context.rollout.start.kind !== "Current" || !hadState || startedFrom !== undefined)
+    return proceedWithoutCopy(context, job);
+  return record(context, backToPreparing(context), "the old job was suspended without a snapshot");
+}
+
 function overdue(context: RolloutContext, { status }: EngineJob): string | undefined {
   const limit = helperDeadlineMillis(context);
   if (availableMillisSince(context, context.rollout.stepStartedAt) <= limit) return undefined;
@@ -56,7 +65,13 @@ function checkCopy(context: RolloutContext, snapshot: string, snapshotId: number
     return record(context, backToPreparing(context, { statefulVertices }), refusal.observed, warning(refusal.check));
   }
   const rollout = atStep(context, "Canceling", { copied: { snapshot, snapshotId }, failure: undefined });
-  return record(context, { rollout }, `the job's state is copied to ${snapshot}`, normal("SnapshotCopied"));
+  // The old revision wrote the copy, so no earlier one may be rolled back to it.
+  return record(
+    context,
+    { ...verified(context), rollout },
+    `the job's state is copied to ${snapshot}`,
+    normal("SnapshotCopied"),
+  );
 }
 
 /** The state of a job that has no snapshot of its own is still in the exported snapshot that it started from. */

@@ -7,6 +7,7 @@ import type { Revision, RolloutFailure } from "../../ledger/ledger.ts";
 import { findHelper, type RolloutContext, timeOf } from "../../model/job-context.ts";
 import type { EngineJob, Preparation } from "../../model/observation.ts";
 import type { Program } from "../../model/program.ts";
+import { heldByCluster } from "../checks/cluster-available.ts";
 import { stateFitsRevision } from "../checks/state-fits-revision.ts";
 import { jobLogsCommand } from "../step/kubectl-commands.ts";
 import { act, inProgress, type JobBlocker, type JobStep, record, waitFor, warning } from "../step/step.ts";
@@ -140,9 +141,7 @@ function oldJobCanBeCopied(context: RolloutContext, job: EngineJob): JobStep | u
       remedy: "install the operator with its chart, or pass the flag",
     });
   }
-  if (context.cluster.heldJobs.includes(job.id)) {
-    return inProgress("HeldByCluster", "the job waits to be resumed after a loss of members", "a running job");
-  }
+  if (context.cluster.heldJobs.includes(job.id)) return heldByCluster(context);
   if (job.status !== "RUNNING" && job.status !== "SUSPENDED") {
     return inProgress("JobNotRunning", `the old job is ${job.status}`, "a running or suspended job to copy");
   }

@@ -8,6 +8,7 @@ import type { Millis } from "../../../../jetcluster/core/model/millis.ts";
 import type { JobLedger } from "../../ledger/ledger.ts";
 import { availableMillisSince, type JobContext, type RolloutContext } from "../../model/job-context.ts";
 import type { EngineJob } from "../../model/observation.ts";
+import { heldByCluster } from "../checks/cluster-available.ts";
 import { act, inProgress, type JobStep, normal, record, warning } from "../step/step.ts";
 import { backToPreparing, newFailure, rollBack } from "./transitions.ts";
 
@@ -21,6 +22,8 @@ export function verify(context: RolloutContext, job: EngineJob): JobStep {
     const change = { ...verified(context), ...finished(context) };
     return record(context, change, `revision ${rollout.revision.number} ${verb} as job ${job.id}`, normal(reason));
   }
+  // A loss of members says nothing about the revision.
+  if (context.cluster.heldJobs.includes(job.id)) return heldByCluster(context);
   const deadline = jetJob.spec.upgrade.progressDeadlineSeconds;
   const { takesSnapshots = true, snapshotIntervalMillis = 0 } = job.details ?? {};
   const needed = takesSnapshots ? "its first snapshot" : "a minute of running";
@@ -43,9 +46,17 @@ export function verified({ ledger: { job } }: JobContext): Partial<JobLedger> {
 }
 
 /** Ends the rollout with its job in place, which uses up the `startFrom` that it applied. */
-export function finished({ ledger: { rollout, usedStartFrom } }: JobContext): Partial<JobLedger> {
-  if (rollout?.startFrom === undefined) return { rollout: undefined };
-  return { rollout: undefined, usedStartFrom: [rollout.startFrom, ...(usedStartFrom ?? [])].slice(0, maxRevisions) };
+export function finished({ ledger }: JobContext): Partial<JobLedger> {
+  return { rollout: undefined, usedStartFrom: withUsed(ledger, ledger.rollout?.startFrom) };
+}
+
+/** Takes back a rollback, because the revision that was given up holds the state after all. */
+export function withoutRejection({ ledger }: JobContext): Partial<JobLedger> {
+  return { rejected: undefined, usedStartFrom: withUsed(ledger, ledger.rejected?.startFrom) };
+}
+
+function withUsed({ usedStartFrom }: JobLedger, startFrom: string | undefined): JobLedger["usedStartFrom"] {
+  return startFrom === undefined ? usedStartFrom : [startFrom, ...(usedStartFrom ?? [])].slice(0, maxRevisions);
 }
 
 /**
@@ -76,9 +87,7 @@ export function recoverFromFailedStart(context: RolloutContext, job: EngineJob):
 export function stopFailedRevision(context: RolloutContext, job: EngineJob): JobStep | undefined {
   if (job.details?.snapshot) {
     const message = `revision ${context.ledger.job?.revision.number} has taken a snapshot, so it is not rolled back`;
-    const { startFrom } = context.ledger.rejected ?? {};
-    const usedStartFrom = [...(startFrom === undefined ? [] : [startFrom]), ...(context.ledger.usedStartFrom ?? [])];
-    const change = { ...verified(context), rollout: undefined, rejected: undefined, usedStartFrom };
+    const change = { ...verified(context), ...withoutRejection(context), rollout: undefined };
     return record(context, change, message, warning("RollbackCanceled"));
   }
   if (job.status !== "RUNNING") return undefined;
