@@ -5,7 +5,7 @@ import { backgroundPriority, livePriority } from "../../kube/queue/workqueue.ts"
 import { keyOf, objectKey } from "../../kube/resource-types.ts";
 import { forReconcile } from "../../observability/logger.ts";
 import { planJob } from "../core/plan/plan.ts";
-import type { EffectStep } from "../core/plan/step/step.ts";
+import type { EffectStep, JobStep } from "../core/plan/step/step.ts";
 import { execute } from "./apply/execute.ts";
 import { publishStatus } from "./apply/publish-status.ts";
 import type { EffectContext } from "./apply/write-children.ts";
@@ -55,7 +55,7 @@ async function reconcile(
   const jetJob = state.statusCache.restore(found);
   let observed = await observe(deps, lister, { jetJob, state, signal, depth: "Routine" });
   let step = plan(observed.observation);
-  if (step.kind === "effect") {
+  if (step.kind === "effect" || raisesAlarm(jetJob, step)) {
     observed = await observe(deps, lister, { jetJob, state, signal, depth: "BeforeEffect" });
     step = plan(observed.observation);
   }
@@ -78,6 +78,12 @@ async function reconcile(
     requeueAfterMillis,
     priority: step.kind === "effect" || requeueAfterMillis < 1_000 ? livePriority : backgroundPriority,
   };
+}
+
+/** A cached ledger that is older than the job list makes the JetJob's own job look lost, or like someone else's. */
+function raisesAlarm({ status }: JetJob, step: JobStep): boolean {
+  const check = step.kind === "wait" ? step.for.check : undefined;
+  return (check === "StateLost" || check === "NameInUse") && status?.blockedBy?.[0]?.check !== check;
 }
 
 const rejectedRetryMillis = 1_000;

@@ -41,7 +41,9 @@ export function requestedRevision({ spec, metadata }: JetJob, ledger: JobLedger)
   };
 }
 
-export type JobAcceptedAction = "keep-sql-state" | "lose-snapshot-entries";
+const acceptableActions = ["keep-sql-state", "lose-snapshot-entries"] as const;
+
+export type JobAcceptedAction = (typeof acceptableActions)[number];
 
 /** Returns the value of the accept annotation that confirms a risk. It is valid for one revision or job only. */
 export function acceptanceValue(action: JobAcceptedAction, scope: number | string): string {
@@ -54,8 +56,8 @@ export function isAccepted({ metadata }: JetJob, value: string): boolean {
 }
 
 /** Returns the annotation that adds an acceptance to the others that are valid for the same scope. */
-export function withAcceptance({ metadata }: JetJob, value: string): string {
-  const scope = value.slice(value.indexOf(":"));
-  const given = (metadata.annotations?.[annotation.accept] ?? "").split(",").map((one) => one.trim());
-  return [...given.filter((one) => one.endsWith(scope) && /^[-\w:]+$/.test(one)), value].join(",");
+export function withAcceptance(jetJob: JetJob, value: string): string {
+  const scope = value.slice(value.indexOf(":") + 1);
+  const values = acceptableActions.map((action) => acceptanceValue(action, scope));
+  return values.filter((one) => one === value || isAccepted(jetJob, one)).join(",");
 }
