@@ -25,7 +25,7 @@ export function planJob(observation: JobObservation): JobStep {
   const ledger = reading.kind === "ledger" ? reading.ledger : recoverLedger(jetJob, now);
   const unusable = ledgerUsable(observation);
   if (deletionTimestamp !== undefined && (reading.kind !== "tooNew" || jetJob.spec.deletionPolicy === "Orphan")) {
-    return planDeletion(observation, ledger);
+    return finishBeforeOrphaning(observation) ?? planDeletion(observation, ledger);
   }
   if (unusable) return waitFor(unusable);
   if (!finalizers?.includes(jobFinalizer)) return act({ kind: "AddFinalizer" }, "adding the finalizer");
@@ -57,6 +57,21 @@ function planWithCluster(context: JobContext): JobStep {
   return (
     deleteUnusedCopy(context) ?? change ?? upkeep ?? reportRollback(context) ?? awaitLateVerification(context) ?? done
   );
+}
+
+/**
+ * A job that is orphaned while it is being replaced would stay suspended or canceled, so the replacement is finished
+ * first. Any obstacle releases the JetJob instead, because `Orphan` is also the way out of a deletion that hangs.
+ */
+function finishBeforeOrphaning(observation: JobObservation): JobStep | undefined {
+  const { jetJob, ledger: reading, rejectedRequests } = observation;
+  if (jetJob.spec.deletionPolicy !== "Orphan" || reading.kind !== "ledger" || rejectedRequests.length > 0)
+    return undefined;
+  const { rollout } = reading.ledger;
+  const holdsLock = rollout?.lock !== undefined && observation.cluster?.lock?.token === rollout.lock.token;
+  const blocker = clusterAcceptsJobs(observation) ?? clusterAvailable(observation);
+  const context = jobContext(observation, reading.ledger);
+  return holdsLock && rollout.step !== "Preparing" && context && !blocker ? planWithCluster(context) : undefined;
 }
 
 /** Reports what is certain even though the cluster is not available. It never returns an effect. */

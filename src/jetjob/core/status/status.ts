@@ -23,7 +23,8 @@ export function buildJobStatus(observation: JobObservation, step: JobStep): JetJ
   const inputs = { observation, ledger, owned, blockedBy: waitingFor?.check };
   const phase = jobPhase(inputs);
   const lastSnapshot = describeSnapshot(observation, ledger, owned);
-  const lock = jetJob.metadata.deletionTimestamp === undefined ? ledger.rollout?.lock : undefined;
+  const isCanceling = jetJob.metadata.deletionTimestamp !== undefined && jetJob.spec.deletionPolicy === "Cancel";
+  const lock = isCanceling ? undefined : ledger.rollout?.lock;
   const jobStatus = owned?.status ?? (ledger.job?.completed ? "COMPLETED" : ledger.job && "UNKNOWN");
   return {
     observedGeneration: jetJob.metadata.generation ?? 0,

@@ -31,7 +31,7 @@ export function snapshotsComplete({ jetJob, cluster, ledger }: JobContext, job: 
 
 /** The engine reports a damaged snapshot when it starts a job from it, with one of these phrases. */
 export function snapshotUndamaged({ jetJob, ledger }: JobContext, { error }: EngineJob): JobBlocker | undefined {
-  if (error === undefined || !/State for job|doesn't exist or is damaged/.test(error)) return undefined;
+  if (error === undefined || !/State for job|[Ss]napshot .*is damaged/.test(error)) return undefined;
   return {
     check: "SnapshotDamaged",
     observed: `the job cannot start from its snapshot: ${error}`,
