@@ -6,6 +6,7 @@ metadata:
 spec:
   replicas: 3
   jobs:
+    allowJetJobs: true # Anyone who can write a JetJob in this namespace can run code in the members.
     quorumRefresh: Automatic # Lowers the quorum of protected jobs when the cluster scales down.
   resources:
     requests: {cpu: 100m, memory: 768Mi}

@@ -1,7 +1,7 @@
 /**
- * The demo for new users. It starts a real Kubernetes cluster, installs the operator with Helm, and scales a cluster of
- * real members while a streaming job runs. It then stops the cluster with four jobs and a 200 MB map, and starts it
- * again without losing an update. It can be rerun at any time.
+ * The demo for new users. It starts a real Kubernetes cluster, installs the operator with Helm, deploys a JetJob on real
+ * members and upgrades it with its state. It then scales the cluster, stops it with four jobs and a 200 MB map, and
+ * starts it again without losing an update. It can be rerun at any time.
  */
 import type { JetCluster } from "../src/api/jetcluster/jet-cluster.ts";
 import { restartDaemons } from "../test/cluster/bring-up.ts";
@@ -13,6 +13,7 @@ import { importEngineImage } from "../test/e2e/engines.ts";
 import { withLowCpuSettings } from "../test/e2e/jet-clusters.ts";
 import { installOperator, removeWithClusters, restrictedNamespace } from "../test/e2e/operator-release.ts";
 import { submitSampleJob, suspendJob } from "../test/e2e/sample-job.ts";
+import { rollOut, uploadJar } from "./demo/jet-job.ts";
 import { demoJobs, type ProgressByJob, verifyProgress, waitForJobProgress, waitForJobStatuses } from "./demo/jobs.ts";
 import { narrator } from "./demo/narrator.ts";
 import { printStatusUntil } from "./demo/table.ts";
@@ -31,7 +32,7 @@ const narration = narrator();
 async function demo(): Promise<void> {
   await install();
   const { reader, counted } = await startFirstJob();
-  await scale(reader, counted);
+  await scale(reader, await upgradeJob(reader, counted));
   await addState(reader);
   const beforeStop = await stop(reader);
   await start(beforeStop);
@@ -57,12 +58,23 @@ async function startFirstJob(): Promise<{ reader: EngineClient; counted: Progres
   narration.chapter("Creating a JetCluster of three members");
   await runWithReplicas(3);
 
-  narration.chapter("Submitting a streaming job whose state exists only in its snapshots");
+  narration.chapter("Deploying a JetJob, a streaming job whose state exists only in its snapshots");
+  await uploadJar(namespace, narration.line);
   const [reader] = await Promise.all([
     nextReader(undefined, target),
-    submitSampleJob(clusterHost, target, demoJobs.count, narration.line),
+    rollOut({ namespace, name }, demoJobs.count, narration.quote),
   ]);
   return { reader, counted: await waitForJobProgress(reader, ["count"], narration.line) };
+}
+
+async function upgradeJob(reader: EngineClient, first: ProgressByJob): Promise<ProgressByJob> {
+  narration.chapter("Upgrading the JetJob: a changed argument makes it count twice as fast");
+  await rollOut({ namespace, name }, { ...demoJobs.count, rate: 2 * demoJobs.count.rate }, narration.quote);
+  const upgraded = await waitForJobProgress(reader, ["count"], narration.line);
+  narration.line(
+    `revision 2 continued from the state of revision 1, with nothing lost or repeated: ${verifyProgress(first, upgraded)}`,
+  );
+  return upgraded;
 }
 
 async function scale(reader: EngineClient, first: ProgressByJob): Promise<void> {
@@ -81,14 +93,14 @@ async function scale(reader: EngineClient, first: ProgressByJob): Promise<void> 
 }
 
 async function addState(reader: EngineClient): Promise<void> {
-  narration.chapter("Adding three more jobs and a map of 200 MB");
+  narration.chapter("Submitting three more jobs with the engine's own command line, and adding a map of 200 MB");
   const jobs = [demoJobs.fixed, demoJobs.guarded, demoJobs.resting];
   await Promise.all(jobs.map((job) => submitSampleJob(clusterHost, target, job)));
   narration.line(
     '"fixed" has auto-scaling turned off, "guarded" has split-brain protection, and "resting" is like the first',
   );
   await Promise.all([suspendJob(clusterHost, target, demoJobs.resting.name), reader.fill(stock.map, stock.content)]);
-  narration.line('the user has suspended "resting" with the engine\'s own command line');
+  narration.line('the user has suspended "resting" with the same command line');
   narration.line(`a client has written ${stock.content.entries} entries, 200 MB, to the map "${stock.map}"`);
 }
 
@@ -128,7 +140,7 @@ async function start(beforeStop: ProgressByJob): Promise<void> {
 function printNextSteps(): void {
   narration.chapter("The cluster is still running. Try these commands:");
   for (const command of [
-    `kubectl get jetclusters,pods -n ${namespace}`,
+    `kubectl get jetclusters,jetjobs,pods -n ${namespace}`,
     `kubectl describe jetcluster ${name} -n ${namespace}`,
     `kubectl explain jetcluster.spec`,
     `kubectl scale jetcluster ${name} -n ${namespace} --replicas=4`,
@@ -159,6 +171,7 @@ async function apply(fields: { readonly replicas: number; readonly suspend: bool
   const spec = withLowCpuSettings({
     ...fields,
     version: target.version,
+    jobs: { allowJetJobs: true },
     losslessRestart: { mode: "Archive", archive: { storage: { size: "1Gi" } } },
     network: { clients: [{ podSelector: { matchLabels: clientLabels } }] },
     resources: { requests: { cpu: "50m", memory: "384Mi" }, limits: { memory: "512Mi" } },

@@ -1,4 +1,5 @@
-# Submits the JAR in the ConfigMap "first-job" to the cluster "orders" with hz-cli.
+# Submits the JAR in the ConfigMap "first-job" to the cluster "orders" with hz-cli. Use it instead of job.yaml if you manage
+# the job yourself.
 apiVersion: batch/v1
 kind: Job
 metadata:

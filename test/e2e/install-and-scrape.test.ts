@@ -104,13 +104,14 @@ async function expectJobProgress(): Promise<void> {
 
 let countedBefore = 0;
 
+const countsIn = (output = "") => [...output.matchAll(/counted (\d+) events/g)].map(([, number]) => Number(number));
+
 /**
  * Checks the output of the quick start's job: one line for every ten events, with no count repeated from earlier
  * output. The job's stages run in parallel, so two lines may be out of order.
  */
 function expectCounting(output: string | undefined): void {
-  const counts = [...(output ?? "").matchAll(/counted (\d+) events/g)].map(([, number]) => Number(number));
-  const [first = 0, ...others] = counts.sort((one, other) => one - other);
+  const [first = 0, ...others] = countsIn(output).sort((one, other) => one - other);
   expect(others).toEqual([first + 10, first + 20]);
   expect(first).toBeGreaterThan(countedBefore);
   countedBefore = first;
@@ -124,6 +125,17 @@ describe("the quick start of the README, in an empty cluster", () => {
   });
 
   test("ends with a job that is counting", () => expectCounting(output));
+});
+
+describe("the upgrade in docs/quick-start.md", () => {
+  test("runs the new revision, which continues the count", async () => {
+    const [upgrade] = documentedCommands("docs/quick-start.md", "Upgrade the job");
+    expectCounting(await shell?.run(upgrade!));
+    const log = await clusterHost.kubectl(["logs", "-n", shop, "-l", "jet-operator.io/cluster=orders", "--tail=-1"]);
+    const countsOf = (label: string) => countsIn(log.match(new RegExp(`${label} counted .*`, "g"))?.join("\n"));
+    expect(countsOf("v2").length).toBeGreaterThanOrEqual(3);
+    expect(Math.min(...countsOf("v2"))).toBe(Math.max(...countsOf("v1")) + 10);
+  });
 });
 
 describe("a real Prometheus with the chart's PodMonitors", () => {
@@ -281,14 +293,27 @@ describe("docs/quick-start.md", () => {
     await expectJobProgress();
   });
 
-  test.each(
-    ["Inspect the cluster", "Clean up"].flatMap((heading) => documentedCommands("docs/quick-start.md", heading)),
-  )("$page:$line", async (block) => {
-    await shell?.run(block);
+  const [deleteJob, deleteCluster] = documentedCommands("docs/quick-start.md", "Clean up");
+
+  test.each([...documentedCommands("docs/quick-start.md", "Inspect the cluster"), deleteJob!])(
+    "$page:$line",
+    async (block) => {
+      await shell?.run(block);
+    },
+  );
+
+  test("frees the job's name, so that the same jar can be submitted with hz-cli", async () => {
+    const [submit] = documentedCommands("docs/jobs-and-clients.md", "With a Kubernetes Job");
+    // The JetJob's job had the label v2, so this line can only come from the new job.
+    expect(await shell?.run(submit!)).toMatch(/v1 counted \d+ events/);
+  });
+
+  test("deletes the cluster", async () => {
+    await shell?.run(deleteCluster!);
   });
 
   test("removes all objects of the cluster", async () => {
-    const left = ["get", "jetclusters,statefulsets,pvc,jobs", "-n", shop, "-o", "name"];
+    const left = ["get", "jetclusters,jetjobs,statefulsets,pvc,jobs", "-n", shop, "-o", "name"];
     const gone = async () => ((await clusterHost.kubectl(left)) === "" ? true : undefined);
     await until("all objects of the cluster to be deleted", gone, waitOptions);
   });

@@ -13,7 +13,8 @@ import static com.hazelcast.jet.Util.entry;
 
 /**
  * Counts a stream of ten events per second. The count is the job's state. Because it is stored in snapshots, it survives
- * member failures, scaling, and a stop and start of the cluster.
+ * upgrades of the job, member failures, scaling, and a stop and start of the cluster. The optional argument is a label for
+ * the log lines.
  */
 public final class FirstJob {
 
@@ -21,14 +22,18 @@ public final class FirstJob {
     }
 
     public static void main(String[] args) {
+        String label = args.length > 0 ? args[0] : "v1";
         Pipeline pipeline = Pipeline.create();
         StreamStage<Long> count = pipeline
                 .readFrom(TestSources.itemStream(10))
                 .withoutTimestamps()
+                .setName("events")
                 .rollingAggregate(AggregateOperations.counting())
+                // An upgrade assigns state to stages by name, so this name must never change.
+                .setName("count")
                 .filter(number -> number % 10 == 0);
         // Log the count on one of the members.
-        count.map(number -> "counted " + number + " events").writeTo(Sinks.logger());
+        count.map(number -> label + " counted " + number + " events").writeTo(Sinks.logger());
         // Publish the count in a map, where clients can read it.
         count.map(number -> entry("events", number)).writeTo(Sinks.map("counts"));
 
@@ -40,7 +45,7 @@ public final class FirstJob {
                 .setSplitBrainProtection(true)
                 // After an exception, suspend the job and keep its state.
                 .setSuspendOnFailure(true);
-        // Submit to the cluster that hz-cli is connected to, unless the job is already running.
+        // The bootstrapped instance is provided by the JetJob's preparation pod, or by hz-cli.
         Hazelcast.bootstrappedInstance().getJet().newJobIfAbsent(pipeline, config);
     }
 }
