@@ -11,6 +11,7 @@ import { actionlint } from "../../test/integration/actionlint.ts";
 import { cacheApi } from "../../test/integration/archive/holdings.ts";
 import { installedObjectStore } from "../../test/integration/archive/object-store.ts";
 import { engineClassPath } from "../../test/integration/engine/members.ts";
+import { installedLua } from "../../test/integration/lua.ts";
 import { memberCompiler } from "../generate/member-classes.ts";
 
 /**
@@ -54,4 +55,5 @@ async function prepareCondaPackages(progress: Progress): Promise<void> {
   await ensureBinaries(["kubernetes", "etcd", "helm"], progress, oldestKubernetes);
   await installedObjectStore(progress);
   await actionlint(progress);
+  await installedLua(progress);
 }

@@ -7,7 +7,7 @@ import { ForbiddenError, NotFoundError } from "../kube/errors.ts";
 import type { Resource } from "../kube/resource-types.ts";
 import type { Logger } from "../observability/logger.ts";
 
-export interface InstallHint {
+interface InstallHint {
   /** What is missing, and what that means for the user. */
   readonly message: string;
   /** The command that installs it. */

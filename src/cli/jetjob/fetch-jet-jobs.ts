@@ -14,7 +14,7 @@ import { formatAvailableNames, readCluster, selectClusters } from "../fetch-clus
 import { getIfExists } from "../plan/dry-run-kubectl-apply.ts";
 
 /** Replaces the result of a request with undefined if the object or its CRD does not exist, or access is denied. */
-export async function ifAvailable<T>(request: Promise<T>): Promise<T | undefined> {
+async function ifAvailable<T>(request: Promise<T>): Promise<T | undefined> {
   try {
     return await request;
   } catch (error) {

@@ -1,14 +1,13 @@
 /**
  * Evaluates the health checks that docs/platforms.md recommends. Flux's expressions run in the CEL engine of a real API
- * server, and Argo CD's script runs in Lua 5.1, the version that Argo CD implements.
+ * server, and Argo CD's script runs in a Lua interpreter.
  */
-import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { installedPackages } from "../../cluster/packages.ts";
 import { run, until } from "../../cluster/run.ts";
 import { codeBlocks } from "../../unit/docs/pages.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
+import { installedLua } from "../lua.ts";
 import { installJetJobCrd } from "./served.ts";
 
 const documented = codeBlocks("docs/platforms.md")
@@ -43,7 +42,7 @@ describe("Argo CD", () => {
   const { data } = documented.find(({ metadata }) => metadata?.name === "argocd-cm");
   let lua: string;
   beforeAll(async () => {
-    lua = join(await installedPackages("lua-5.1.5", ["lua=5.1.5"], console.log), "lua");
+    lua = await installedLua(console.log);
   });
 
   function toLua(value: unknown): string {

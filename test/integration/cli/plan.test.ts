@@ -8,6 +8,7 @@ import { readManifest } from "../../../src/cli/plan/read-manifest-file.ts";
 import type { Terminal } from "../../../src/cli/terminal-output-formatting.ts";
 import { CommandFailed } from "../../cluster/run.ts";
 import { type JetClusterServer, startJetClusterServer } from "../api/jet-cluster-server.ts";
+import { installJetJobCrd } from "../api/served.ts";
 import { type UserShell, userShell } from "./user-shell.ts";
 
 /**
@@ -110,4 +111,20 @@ spec:
     input: (): AsyncIterable<Uint8Array> => Readable.from([Buffer.from(ambiguousYaml)]),
   } as Terminal);
   expect(parsed?.spec).toEqual((JSON.parse(output) as { spec: object }).spec);
+});
+
+test("says that the JetJob CRD is missing, and plans a JetJob with its cluster once it is installed", async () => {
+  const manifest = (kind: string, spec: object) =>
+    stringify({ apiVersion: "jet-operator.io/v1beta1", kind, metadata: { name: "totals" }, spec });
+  const job = manifest("JetJob", { cluster: "totals", sql: { statement: "SINK INTO a SELECT * FROM b" } });
+  writeFileSync(file, `${manifest("JetCluster", { replicas: 1, jobs: { allowJetJobs: true } })}---\n${job}`);
+  expect((await expectPlanToFail()).message).toContain("no JetJobs: their CustomResourceDefinition is not installed");
+  await expect(shell.run("kubectl jet status jetjob/totals")).rejects.toThrow("no JetJobs");
+  expect(JSON.parse(await shell.run("kubectl jet status -o json")).jetJobs).toEqual([]);
+
+  await installJetJobCrd(api.server.kubectl);
+  expect(await shell.run(`kubectl jet plan -f ${file}`)).toContain("JetJob default/totals: the operator would deploy");
+  await api.server.kubectl(["apply", "-f", file]);
+  writeFileSync(file, job.replace("cluster: totals", "cluster: other"));
+  expect((await expectPlanToFail()).message).toContain("cluster cannot be changed");
 });
