@@ -6066,10 +6066,6 @@ rules:
   - apiGroups: [""]
     resources: [services, configmaps, serviceaccounts]
     verbs: [get, list, watch, create, patch]
-  # The ledger of a JetJob is a ConfigMap, which is replaced on the condition that it has not changed.
-  - apiGroups: [""]
-    resources: [configmaps]
-    verbs: [update]
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [get, list, watch, create, patch]

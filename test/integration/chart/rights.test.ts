@@ -55,7 +55,6 @@ const requiredPermissions = (namespace: string): Permission[] => [
     "networkpolicies.networking.k8s.io",
   ].flatMap((resource) => permissionsOn(resource, namespace, "get", "list", "watch", "create", "patch")),
   ...permissionsOn("networkpolicies.networking.k8s.io", namespace, "delete"),
-  ...permissionsOn("configmaps", namespace, "update"),
   ...permissionsOn("pods", namespace, "list", "watch", "delete"),
   ...permissionsOn("persistentvolumeclaims", namespace, "list", "watch", "create", "patch"),
   ...permissionsOn("jobs.batch", namespace, "get", "list", "watch", "create", "delete"),

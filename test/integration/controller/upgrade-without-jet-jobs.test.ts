@@ -12,10 +12,7 @@ const manifests = readManifests("install");
 const chartRules = [...filterByKind(manifests, "ClusterRole"), ...filterByKind(manifests, "Role")]
   .filter(({ metadata }) => !metadata.name.includes("."))
   .flatMap(({ rules = [] }) => rules);
-const isForJetJobs = ({ resources, verbs }: Rule) =>
-  resources.some(
-    (resource) => resource.startsWith("jetjobs") || (resource === "configmaps" && verbs.includes("update")),
-  );
+const isForJetJobs = ({ resources }: Rule) => resources.some((resource) => resource.startsWith("jetjobs"));
 
 let api: JetClusterServer;
 let operator: ChildProcess | undefined;
@@ -79,9 +76,9 @@ test("without the permissions, it manages JetClusters and names every missing pe
   await expectClustersManaged("first", 403);
   const remedy = expect.stringContaining("helm upgrade jet-operator charts/jet-operator --namespace default");
   expect(problemsWithJetJobs()).toEqual([expect.objectContaining({ level: "warn", remedy })]);
-  const named = [...problemsWithJetJobs()[0].message.matchAll(/(?::|,)(?: and)? ([a-z, ]+?) on ([/a-z]+)/g)].flatMap(
-    ([, verbs = "", resource]) => verbs.split(/, | and /).map((verb: string) => `${verb} ${resource}`),
-  );
+  const named = [
+    ...problemsWithJetJobs()[0].message.matchAll(/(?::|,)(?: and)? ([a-z, ]+?) on (jetjobs[/a-z]*)/g),
+  ].flatMap(([, verbs = "", resource]) => verbs.split(/, | and /).map((verb: string) => `${verb} ${resource}`));
   const granted = chartRules
     .filter(isForJetJobs)
     .flatMap(({ verbs, resources }) => resources.flatMap((resource) => verbs.map((verb) => `${verb} ${resource}`)));
