@@ -25,8 +25,10 @@ export function cancel(context: RolloutContext): JobStep {
   if (needsState ? isUnchanged && hasCopy : !isStopping || isOverdue) {
     return act({ kind: "Cancel", jobId: active.id }, `canceling job ${active.id}`, normal("Canceling"));
   }
-  // These statuses follow a cancellation, but also a resume. The next status shows which it was.
-  if (!isOverdue && (active.status === "COMPLETING" || active.status === "NOT_RUNNING")) {
+  // These statuses follow a cancellation, but also a resume. The copy may be all that is left of the state,
+  // so it is given up only when another status or a newer snapshot shows that the job was resumed.
+  const hasNewerSnapshot = (active.details?.snapshot?.id ?? snapshotId) !== snapshotId;
+  if (!hasNewerSnapshot && (active.status === "COMPLETING" || active.status === "NOT_RUNNING")) {
     return inProgress("Canceling", `the old job is ${active.status}`, "its end");
   }
   return record(context, backToPreparing(context), "the copy no longer holds the job's latest state");
