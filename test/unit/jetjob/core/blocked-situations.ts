@@ -1,0 +1,73 @@
+import type { JobObservation } from "../../../../src/jetjob/core/model/observation.ts";
+import type { JobBlockReason } from "../../../../src/jetjob/core/plan/step/block-reasons.ts";
+import { canceled, created, edit, failed, runningJob, sql, unavailable } from "./job-fixture.ts";
+import { runUntil, settle } from "./run-planner.ts";
+import {
+  canceling,
+  copying,
+  edited,
+  firstJobId,
+  prepared,
+  preparing,
+  rolledBack,
+  sent,
+  stable,
+  verifying,
+} from "./situations.ts";
+
+const suspended = edit(stable, { job: { status: "SUSPENDED" } });
+const doubt = (state: "Incomplete" | "Unchecked") => ({ cluster: { doubtfulSnapshots: { [firstJobId]: state } } });
+const sqlUpgrade = runUntil("wait WaitingForLock", settle(created, { spec: sql("alerts") }), { spec: sql("alarms") });
+const unloadable = { ...canceled, wasCanceled: false, error: "ClassNotFoundException" };
+
+/** For each reason, an observation that has it, and the names that its explanation must contain. */
+export const blockedSituations: Record<JobBlockReason, readonly [JobObservation, ...names: string[]]> = {
+  Canceling: [edit(canceling, { job: { status: "COMPLETING" } }), "COMPLETING"],
+  ClusterBusy: [edit(edited, { cluster: unavailable("Busy") }), "orders"],
+  ClusterNotFound: [edit(stable, { observation: { cluster: undefined } }), "spec.cluster", "orders", "shop"],
+  ClusterStateLost: [edit(edited, { cluster: unavailable("StateLost") }), "orders"],
+  ClusterStopped: [edit(stable, { cluster: unavailable("Stopped"), engine: { jobs: [] } }), "orders"],
+  ClusterUnavailable: [edit(stable, { observation: { engine: { known: false, reason: "timeout" } } }), "timeout"],
+  CopyFailed: [settle(copying, { helperFailure: "out of heap" }), "out of heap"],
+  Copying: [copying, "fraud.r2"],
+  EngineUpgradePending: [edit(edited, { cluster: { pendingVersion: "5.8.0" } }), "5.7.0", "5.8.0"],
+  HeldByCluster: [edit(suspended, { cluster: { heldJobs: [firstJobId] } }), "spec.jobs.resume"],
+  JetJobsNotAllowed: [edit(stable, { cluster: { allowsJetJobs: false } }), "spec.jobs.allowJetJobs", "orders"],
+  JobFailed: [settle(stable, { job: failed("boom") }), "boom"],
+  JobNotRunning: [edit(stable, { job: { status: "STARTING" } }), "STARTING"],
+  LedgerNameTaken: [edit(stable, { observation: { ledger: { kind: "foreign" } } }), "fraud-job-ledger"],
+  LedgerTooNew: [edit(stable, { observation: { ledger: { kind: "tooNew", version: 7 } } }), "7"],
+  NameInUse: [settle(created, { engine: { jobs: [runningJob("foreign")] } }), "foreign", "spec.adopt"],
+  NoGuarantee: [settle(prepared, { preparation: { guarantee: "NONE" } }), "spec.config.processingGuarantee"],
+  OperatorImageUnknown: [settle(prepared, { cluster: { hasOperatorImage: false } }), "--archive-image"],
+  PreparationFailed: [settle(preparing, { helperFailure: "main threw" }), "main threw"],
+  Preparing: [preparing, "fraud-prepare-"],
+  RequestRejected: [
+    edit(edited, { observation: { rejectedRequests: [{ object: "JetJob/fraud", message: "exceeded quota" }] } }),
+    "exceeded quota",
+  ],
+  RolledBack: [rolledBack, "revision 2", "revision 1", "boom"],
+  SnapshotDamaged: [settle(stable, { job: failed("State for job 'fraud' is corrupted") }), "spec.startFrom"],
+  SnapshotIncomplete: [settle(prepared, doubt("Incomplete")), "lose-snapshot-entries:2"],
+  SnapshotNotFound: [
+    settle(stable, { spec: { startFrom: { snapshot: "typo", token: "1" } } }),
+    "typo",
+    "spec.startFrom",
+  ],
+  SnapshotUnchecked: [edit(stable, doubt("Unchecked"), { spec: { suspend: true } }), "lose-snapshot-entries:1"],
+  SqlNotSupported: [settle(created, { spec: sql("alerts"), cluster: { version: "4.5.4" } }), "spec.sql", "4.5.4"],
+  SqlStateUnverified: [settle(sqlUpgrade, { preparation: { sqlState: ["KeyedWindow"] } }), "keep-sql-state:2"],
+  StagesAmbiguous: [
+    settle(prepared, { engine: { statefulVertices: ["count"] }, preparation: { vertices: ["count", "count-2"] } }),
+    "count-2",
+  ],
+  StateLost: [edit(stable, { job: canceled }), firstJobId, "spec.startFrom"],
+  StateWouldBeDropped: [settle(prepared, { engine: { statefulVertices: ["sum"] } }), "sum", "spec.upgrade.dropStateOf"],
+  SubmissionFailed: [settle(runUntil("wait Verifying", created), { job: unloadable }), "ClassNotFoundException"],
+  Submitting: [sent, "revision 2"],
+  Suspending: [edit(copying, { job: { status: "COMPLETING" } }), "COMPLETING"],
+  TooManyJetJobs: [settle(created, { cluster: { olderJetJobs: 100 } }), "100"],
+  Verifying: [verifying, "RUNNING"],
+  ViewSettling: [edit(suspended, { engine: { stableSince: stable.now } }), "spec.splitBrain.settleSeconds"],
+  WaitingForLock: [edit(prepared, { cluster: { lock: { name: "billing", uid: "other", token: "1" } } }), "billing"],
+};

@@ -1,0 +1,90 @@
+import type { V1ContainerState, V1Job, V1PodStatus } from "@kubernetes/client-node";
+import { expect, test } from "vitest";
+import { type HelperObjects, helperFacts } from "../../../../../src/jetjob/core/model/helper-facts.ts";
+import { naming } from "../../../../naming.ts";
+import { created } from "../job-fixture.ts";
+
+const { jetJob, now } = created;
+const owner = { apiVersion: "v1", kind: "JetJob", name: "fraud", uid: "uid" };
+const job: V1Job = {
+  metadata: { name: "fraud-prepare-12", creationTimestamp: new Date(now), ownerReferences: [owner] },
+  spec: {
+    template: { spec: { containers: [], initContainers: [{ name: "jar", image: "example.com:5000/fraud:1" }] } },
+  },
+};
+
+const facts = (objects: Partial<HelperObjects>, seconds = 0) =>
+  helperFacts(jetJob, { job, pod: undefined, warning: undefined, ...objects }, now + seconds * 1_000);
+const pod = (status: V1PodStatus) => ({ pod: { status } });
+const container = (name: string, state: V1ContainerState, imageID = "") => ({
+  name,
+  state,
+  imageID,
+  image: "fraud:1",
+  ready: false,
+  restartCount: 0,
+});
+const main = (state: V1ContainerState) => pod({ containerStatuses: [container("main", state)] });
+const jobFailed = (reason: string) => ({
+  job: { ...job, status: { conditions: [{ type: "Failed", status: "True", reason }] } },
+});
+const unschedulable = pod({ conditions: [{ type: "PodScheduled", status: "False", message: "Insufficient memory" }] });
+
+test.each<readonly [string, Partial<HelperObjects>]>([
+  ["main threw", main({ terminated: { exitCode: 1, message: "main threw\n" } })],
+  ["143", main({ terminated: { exitCode: 143 } })],
+  ["OOMKilled", main({ terminated: { exitCode: 137, reason: "OOMKilled" } })],
+  ["fraud:1", main({ waiting: { reason: "ImagePullBackOff" } })],
+  ["no such key", main({ waiting: { reason: "CreateContainerConfigError", message: "no such key" } })],
+  ["404", pod({ initContainerStatuses: [container("jar", { terminated: { exitCode: 1, message: "404" } })] })],
+  ["Evicted", pod({ phase: "Failed", reason: "Evicted" })],
+  ["DeadlineExceeded", jobFailed("DeadlineExceeded")],
+  ["exceeded quota", { warning: "exceeded quota" }],
+])("reports a failure with %s", (cause, objects) => {
+  expect(facts(objects)).toMatchObject({ succeeded: false, failure: naming(cause) });
+});
+
+test.each([
+  ["Insufficient memory", unschedulable],
+  ["BackoffLimitExceeded", { ...jobFailed("BackoffLimitExceeded"), ...main({ running: {} }) }],
+])("reports %s only after two minutes", (cause, objects) => {
+  expect(facts(objects, 119).failure).toBeUndefined();
+  expect(facts(objects, 121).failure).toEqual(naming(cause));
+});
+
+test("takes success from the container or from the Job", () => {
+  expect(facts(main({ waiting: { reason: "ContainerCreating" } }))).toMatchObject({
+    succeeded: false,
+    failure: undefined,
+  });
+  expect(facts({ ...main({ terminated: { exitCode: 0 } }), warning: "old" })).toMatchObject({
+    succeeded: true,
+    failure: undefined,
+  });
+  expect(facts({ job: { ...job, status: { succeeded: 1 } } }).succeeded).toBe(true);
+});
+
+test("masks secrets, removes colors and limits the length", () => {
+  const { failure = "" } = facts(
+    main({ terminated: { exitCode: 1, message: `\u001b[31mpassword=hunter2 ${"and ".repeat(1_000)}` } }),
+  );
+  expect(failure).toMatch(/^password=\[redacted\]/);
+  expect(failure).toHaveLength(1_500);
+});
+
+test("gives no attempt to the helper of an earlier JetJob", () => {
+  expect(facts({}).attempt).toBe(12);
+  expect(
+    facts({ job: { metadata: { ...job.metadata, ownerReferences: [{ ...owner, uid: "old" }] } } }).attempt,
+  ).toBeUndefined();
+});
+
+const digest = `sha256:${"a".repeat(64)}`;
+
+test.each([
+  [`example.com:5000/fraud@${digest}`, `example.com:5000/fraud@${digest}`],
+  [`docker.io/library/import@${digest}`, undefined],
+  [digest, undefined],
+])("pins the image only by a digest of its own repository: %s", (imageID, expected) => {
+  expect(facts(pod({ initContainerStatuses: [container("jar", {}, imageID)] })).pinnedImage).toBe(expected);
+});
