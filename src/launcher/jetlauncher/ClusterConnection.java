@@ -51,7 +51,9 @@ final class ClusterConnection {
     config.getMetricsConfig().setEnabled(false);
     SerializationConfig serialization = config.getSerializationConfig();
     if (options.has("enable-compression")) serialization.setEnableCompression(options.isTrue("enable-compression"));
-    if (options.has("enable-shared-object")) serialization.setEnableSharedObject(options.isTrue("enable-shared-object"));
+    if (options.has("enable-shared-object")) {
+      serialization.setEnableSharedObject(options.isTrue("enable-shared-object"));
+    }
     return config;
   }
 }

@@ -39,7 +39,8 @@ final class Failure extends RuntimeException {
   }
 
   static Failure withMessage(String message, Throwable error) {
-    boolean unavailable = causes(error).stream().anyMatch(cause -> UNAVAILABLE.matcher(cause.getClass().getName()).matches());
+    boolean unavailable =
+        causes(error).stream().anyMatch(cause -> UNAVAILABLE.matcher(cause.getClass().getName()).matches());
     return new Failure(message, error, unavailable ? CLUSTER_UNAVAILABLE : INVALID_PROGRAM);
   }
 

@@ -41,16 +41,18 @@ final class JarPreparation {
     byte[] configBytes = serialize(config, "JobConfig");
     if (pipeline.length + configBytes.length > MAX_BYTES) {
       throw new Failure("The serialized pipeline and JobConfig have " + (pipeline.length + configBytes.length)
-          + " bytes, and the limit is 4 MiB. Load large data in the job, for example from a map or from a file in the jar.");
+          + " bytes, and the limit is 4 MiB. Load large data in the job, for example from a map or from the jar.");
     }
-    Report report = new Report(vertices(job.definition), config.getProcessingGuarantee(), config.getSnapshotIntervalMillis());
+    Report report =
+        new Report(vertices(job.definition), config.getProcessingGuarantee(), config.getSnapshotIntervalMillis());
     upload(job.id, config);
     Staging staging = new Staging(jet, options);
     staging.putPart("pipeline", pipeline);
     // The operator inserts the snapshot's name between the two parts. A string begins with its length.
     int start = new String(configBytes, ISO_8859_1).indexOf(snapshotPlaceholder);
     staging.putPart("config-head", Arrays.copyOfRange(configBytes, 0, start - Integer.BYTES));
-    staging.putPart("config-tail", Arrays.copyOfRange(configBytes, start + snapshotPlaceholder.length(), configBytes.length));
+    int end = start + snapshotPlaceholder.length();
+    staging.putPart("config-tail", Arrays.copyOfRange(configBytes, end, configBytes.length));
     staging.putReport(report.with("jobId", Util.idToString(job.id)).with("jarSha256", jar.sha256));
   }
 
@@ -68,13 +70,15 @@ final class JarPreparation {
       });
     }
     boolean hasJar = config.getResourceConfigs().values().stream()
-        .anyMatch(resource -> resource.getResourceType() == ResourceType.JAR && resource.getUrl().getPath().equals(jar.url.getPath()));
+        .filter(resource -> resource.getResourceType() == ResourceType.JAR)
+        .anyMatch(resource -> resource.getUrl().getPath().equals(jar.url.getPath()));
     return hasJar ? config : config.addJar(jar.url);
   }
 
   private byte[] serialize(Object object, String what) {
     try {
-      return ((SerializationServiceSupport) jet.getHazelcastInstance()).getSerializationService().toData(object).toByteArray();
+      SerializationServiceSupport client = (SerializationServiceSupport) jet.getHazelcastInstance();
+      return client.getSerializationService().toData(object).toByteArray();
     } catch (RuntimeException e) {
       throw Failure.from("The " + what + " is not serializable", e);
     }

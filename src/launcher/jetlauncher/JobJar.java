@@ -33,8 +33,9 @@ final class JobJar {
     if (!file.isFile()) throw new Failure("The jar was not found: " + source + " does not exist.");
     sha256 = checksum(file);
     if (options.has("sha256") && !options.text("sha256").equals(sha256)) {
-      throw new Failure("The SHA-256 checksum of the jar from " + source + " begins with " + sha256.substring(0, SHOWN_DIGITS)
-          + ", but the expected one begins with " + options.text("sha256").substring(0, SHOWN_DIGITS) + ".");
+      throw new Failure("The SHA-256 checksum of the jar from " + source + " begins with "
+          + sha256.substring(0, SHOWN_DIGITS) + ", but the expected one begins with "
+          + options.text("sha256").substring(0, SHOWN_DIGITS) + ".");
     }
     String declared = declaredMainClass(file, source);
     if (declared == null && !options.has("main-class")) {
@@ -51,7 +52,9 @@ final class JobJar {
     MessageDigest digest = MessageDigest.getInstance("SHA-256");
     byte[] buffer = new byte[65_536];
     try (InputStream content = new FileInputStream(file)) {
-      for (int length = content.read(buffer); length >= 0; length = content.read(buffer)) digest.update(buffer, 0, length);
+      for (int length = content.read(buffer); length >= 0; length = content.read(buffer)) {
+        digest.update(buffer, 0, length);
+      }
     }
     return String.format("%064x", new BigInteger(1, digest.digest()));
   }

@@ -50,8 +50,11 @@ public final class MainRunner {
 
   private void bootstrap() {
     try {
-      if (JobRecorder.IS_PLATFORM) execute("com.hazelcast.instance.impl.HazelcastBootstrap", recorder::getHazelcastInstance);
-      else execute("com.hazelcast.jet.impl.JetBootstrap", () -> recorder);
+      if (JobRecorder.IS_PLATFORM) {
+        execute("com.hazelcast.instance.impl.HazelcastBootstrap", recorder::getHazelcastInstance);
+      } else {
+        execute("com.hazelcast.jet.impl.JetBootstrap", () -> recorder);
+      }
     } catch (Throwable error) {
       recorder.mainEnded.completeExceptionally(Failure.from("The launcher does not work with this engine", error));
     }
@@ -67,7 +70,8 @@ public final class MainRunner {
       // This is the name before 5.3.
       execute = Class.forName(className).getMethod("executeJar", parameters);
     }
-    execute.invoke(null, instance, placeholderJar().getPath(), null, null, MainRunner.class.getName(), Collections.emptyList());
+    String jarPath = placeholderJar().getPath();
+    execute.invoke(null, instance, jarPath, null, null, MainRunner.class.getName(), Collections.emptyList());
   }
 
   /**

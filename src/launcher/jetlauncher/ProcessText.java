@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * Reads the process's arguments and variables as UTF-8, which is how Kubernetes passes them. The JVM decodes them
- * according to the locale, and so loses all other characters than ASCII in an image without a UTF-8 locale.
+ * according to the locale, and so loses non-ASCII characters in an image without a UTF-8 locale.
  */
 final class ProcessText {
   private ProcessText() {}

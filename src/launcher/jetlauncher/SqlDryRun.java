@@ -5,6 +5,7 @@ import com.hazelcast.jet.Job;
 import com.hazelcast.jet.core.JobStatus;
 import com.hazelcast.jet.impl.JobRecord;
 import com.hazelcast.jet.impl.JobRepository;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -34,8 +35,9 @@ final class SqlDryRun {
       execute.accept("CREATE JOB \"" + jobName.replace("\"", "\"\"") + "\" OPTIONS ('suspendOnFailure'='true', "
           + "'initialSnapshotName'='" + SNAPSHOT_PREFIX + UUID.randomUUID() + "') AS\n" + statement);
       Job job = jet.getJob(jobName);
-      JobRecord record = job == null ? null : jet.<Long, JobRecord>getMap(JobRepository.JOB_RECORDS_MAP_NAME).get(job.getId());
-      if (record == null) throw Failure.unavailable("The job " + jobName + " ended before its plan could be read.", null);
+      Map<Long, JobRecord> records = jet.getMap(JobRepository.JOB_RECORDS_MAP_NAME);
+      JobRecord record = job == null ? null : records.get(job.getId());
+      if (record == null) throw Failure.unavailable("The job " + jobName + " ended before it was checked.", null);
       return new SqlPlan(record);
     } finally {
       removeJob();
@@ -46,7 +48,9 @@ final class SqlDryRun {
   static String withOriginalLines(String message) {
     StringBuffer result = new StringBuffer();
     Matcher line = POSITION.matcher(String.valueOf(message));
-    while (line.find()) line.appendReplacement(result, String.valueOf(Math.max(1, Integer.parseInt(line.group()) - 1)));
+    while (line.find()) {
+      line.appendReplacement(result, String.valueOf(Math.max(1, Integer.parseInt(line.group()) - 1)));
+    }
     return line.appendTail(result).toString();
   }
 
@@ -56,12 +60,13 @@ final class SqlDryRun {
     if (job == null || hasEnded(job)) return;
     String snapshot = job.getConfig().getInitialSnapshotName();
     if (snapshot == null || !snapshot.startsWith(SNAPSHOT_PREFIX)) {
-      throw new Failure("The statement cannot be checked, because another job is named " + jobName + ". Cancel that job.");
+      throw new Failure("The statement cannot be checked, because another job is named " + jobName
+          + ". Cancel that job.");
     }
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CANCEL_SECONDS);
-    // A request is repeated, because the engine drops one that arrives while it suspends the job.
+    // The request is repeated, because it may arrive while the engine is suspending the job.
     for (; !hasEnded(job); Thread.sleep(50)) {
-      if (System.nanoTime() > deadline) throw Failure.unavailable("The job " + jobName + " could not be canceled.", null);
+      if (System.nanoTime() > deadline) throw Failure.unavailable("The job " + jobName + " was not canceled.", null);
       job.cancel();
     }
     jet.getMap(JobRepository.exportedSnapshotMapName(snapshot)).destroy();

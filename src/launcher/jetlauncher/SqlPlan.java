@@ -43,13 +43,15 @@ final class SqlPlan {
   /** Each vertex follows its name. The DAG is not deserialized, because its classes expect to be in a member. */
   private String serializedVertex(String vertex) {
     int start = positionOf(vertex);
-    int end = vertices.stream().mapToInt(this::positionOf).filter(other -> other > start).min().orElse(serialized.length());
+    int end = vertices.stream().mapToInt(this::positionOf).filter(other -> other > start).min()
+        .orElse(serialized.length());
     return serialized.substring(start, end);
   }
 
   private int positionOf(String vertex) {
     byte[] name = vertex.getBytes(UTF_8);
-    ByteBuffer asObject = ByteBuffer.allocate(2 * Integer.BYTES + name.length).putInt(STRING_TYPE).putInt(name.length).put(name);
+    ByteBuffer asObject = ByteBuffer.allocate(2 * Integer.BYTES + name.length);
+    asObject.putInt(STRING_TYPE).putInt(name.length).put(name);
     return serialized.indexOf(new String(asObject.array(), ISO_8859_1));
   }
 }

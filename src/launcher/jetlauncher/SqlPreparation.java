@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Creates the mappings of an SQL job and checks its statement. The constructor makes the checks that need no cluster. */
+/** Creates the mappings of an SQL job and checks its statement. The constructor's checks need no cluster. */
 final class SqlPreparation {
   private static final String STATEMENT_FIELD = "spec.sql.statement";
   private static final int DEFAULT_INTERVAL_SECONDS = 10;
@@ -21,7 +21,9 @@ final class SqlPreparation {
 
   SqlPreparation(Options options) {
     this.options = options;
-    if (!JobRecorder.IS_PLATFORM) throw new Failure("spec.sql needs Hazelcast 5, but the cluster runs Jet 4. Use spec.jar.");
+    if (!JobRecorder.IS_PLATFORM) {
+      throw new Failure("spec.sql needs Hazelcast 5, but the cluster runs Jet 4. Use spec.jar.");
+    }
     List<String> variables = options.all("variable");
     for (String text : options.all("mapping")) {
       SqlText mapping = new SqlText("spec.sql.mappings[" + mappings.size() + "]", text);
@@ -29,16 +31,20 @@ final class SqlPreparation {
           "CREATE OR REPLACE and define a mapping, view, type or data connection");
       mappings.put(mapping.field, mapping.expand(name -> variables.contains(name) ? ProcessText.variable(name) : null));
     }
-    new SqlText(STATEMENT_FIELD, options.text("statement")).requireOne("(SINK|INSERT) INTO", "SINK INTO or INSERT INTO");
+    new SqlText(STATEMENT_FIELD, options.text("statement"))
+        .requireOne("(SINK|INSERT) INTO", "SINK INTO or INSERT INTO");
   }
 
   void stage(JetInstance jet) throws InterruptedException {
     mappings.forEach((field, mapping) -> execute(jet, field, mapping));
     SqlDryRun dryRun = new SqlDryRun(jet, options.text("name") + ".check");
     SqlPlan plan = dryRun.plan(options.text("statement"), statement -> execute(jet, STATEMENT_FIELD, statement));
-    ProcessingGuarantee guarantee =
-        options.has("guarantee") ? ProcessingGuarantee.valueOf(options.text("guarantee")) : ProcessingGuarantee.EXACTLY_ONCE;
-    int seconds = options.has("snapshot-interval-seconds") ? options.number("snapshot-interval-seconds") : DEFAULT_INTERVAL_SECONDS;
+    ProcessingGuarantee guarantee = options.has("guarantee")
+        ? ProcessingGuarantee.valueOf(options.text("guarantee"))
+        : ProcessingGuarantee.EXACTLY_ONCE;
+    int seconds = options.has("snapshot-interval-seconds")
+        ? options.number("snapshot-interval-seconds")
+        : DEFAULT_INTERVAL_SECONDS;
     Report report = new Report(plan.vertices, guarantee, seconds * 1_000L).with("sqlState", plan.kindsOfState());
     new Staging(jet, options).putReport(report);
   }
@@ -47,8 +53,9 @@ final class SqlPreparation {
     try {
       jet.getHazelcastInstance().getSql().execute(statement).close();
     } catch (HazelcastSqlException e) {
-      String message = field + " was rejected: " + (field.equals(STATEMENT_FIELD) ? SqlDryRun.withOriginalLines(e.getMessage()) : e.getMessage());
-      throw CONNECTION_ERRORS.contains(e.getCode()) ? Failure.unavailable(message, e) : Failure.withMessage(message, e);
+      String reason = field.equals(STATEMENT_FIELD) ? SqlDryRun.withOriginalLines(e.getMessage()) : e.getMessage();
+      if (CONNECTION_ERRORS.contains(e.getCode())) throw Failure.unavailable(field + " was interrupted: " + reason, e);
+      throw Failure.withMessage(field + " was rejected: " + reason, e);
     }
   }
 }

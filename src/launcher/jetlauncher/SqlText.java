@@ -35,7 +35,8 @@ final class SqlText {
       if (!IGNORED.matcher(token).matches()) code.add(token.toUpperCase(Locale.ROOT));
     }
     if (!Pattern.compile(firstWords + " ").matcher(String.join(" ", code)).lookingAt()) {
-      String found = code.isEmpty() ? "is empty" : "begins with " + String.join(" ", code.subList(0, Math.min(2, code.size())));
+      String start = String.join(" ", code.subList(0, Math.min(2, code.size())));
+      String found = code.isEmpty() ? "is empty" : "begins with " + start;
       throw new Failure(field + " " + found + ", but must begin with " + accepted + ".");
     }
     int semicolon = code.indexOf(";");
@@ -56,7 +57,9 @@ final class SqlText {
     Matcher variable = VARIABLE.matcher(literal);
     while (variable.find()) {
       String value = lookup.apply(variable.group(1));
-      if (value == null) throw new Failure(field + " uses " + variable.group() + ", which spec.pod.env does not define.");
+      if (value == null) {
+        throw new Failure(field + " uses " + variable.group() + ", which spec.pod.env does not define.");
+      }
       variable.appendReplacement(result, Matcher.quoteReplacement(escape(value)));
     }
     variable.appendTail(result);

@@ -17,7 +17,7 @@ import java.util.List;
  * threads and shutdown hooks of the user's program must not run on.
  */
 final class Termination {
-  /** Kubernetes keeps 4,096 bytes of a message, divided by the number of the pod's containers. */
+  /** The message appears in status and events, and the log has the rest. */
   private static final int MAX_CHARACTERS = 600;
 
   private final Path messageFile;
@@ -44,7 +44,8 @@ final class Termination {
 
   /** Without a message, Kubernetes would report the end of the program's output, in which nothing is masked. */
   void reportUnexpectedExits() {
-    write("The launcher was ended before it finished. Read the pod's log, and check the memory limit in spec.pod.resources.");
+    write("The launcher was ended before it finished. "
+        + "Read the pod's log, and check the memory limit in spec.pod.resources.");
     Runtime.getRuntime().addShutdownHook(new Thread(() -> fail(isExitCalled()
         ? new Failure("The main method called System.exit. It must return, or call join() on its job.")
         : Failure.unavailable("The preparation pod was terminated before it finished.", null))));

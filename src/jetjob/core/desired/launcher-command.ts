@@ -36,10 +36,10 @@ engine="$home/lib:$home/lib/*"
 for module in \${JET_MODULES//,/ }; do engine="$engine:$home/opt/hazelcast-jet-$module.jar"; done`,
 };
 
-/** `$0` is the class path that the pod's volumes provide. */
+/** `$0` is the class path that the pod's volumes provide. The order is the same as in a member. */
 const runJava = `
 exec "\${JAVA_HOME:+$JAVA_HOME/bin/}java" \\
-  -cp "$0:$engine\${CLASSPATH_DEFAULT:+:$CLASSPATH_DEFAULT}\${CLASSPATH:+:$CLASSPATH}" "$@"`;
+  -cp "\${CLASSPATH_DEFAULT:+$CLASSPATH_DEFAULT:}\${CLASSPATH:+$CLASSPATH:}$0:$engine" "$@"`;
 
 const javaOptions = [
   // The JVM runs for a few seconds, so the optimizing compiler and a parallel collector would only slow it down.

@@ -24,6 +24,7 @@ import static com.hazelcast.jet.Util.entry;
  * {@code other kind name} (something that no archive saves), {@code light} (a light job), {@code services},
  * {@code fail name}, {@code cancel name}, {@code jobs}, {@code size map}, {@code backups map} (entries that this member has a copy of),
  * {@code damage job} (takes one entry out of each of its snapshots),
+ * {@code export map name} (copies a job's snapshot map to an exported snapshot),
  * {@code leave} (shuts down gracefully), {@code forgetful map}, {@code fill map entries valueBytes}, {@code clear map}, {@code right map valueBytes}, {@code show map},
  * {@code hold kind name from count} and {@code held kind name} (fill and show any structure), {@code put map key liveSeconds idleSeconds},
  * {@code view map key} (how long it has to live), {@code sample jar autoScaling name=value …} where the sample job is on the class path,
@@ -74,6 +75,8 @@ public final class TestMember {
             case "damage":
                 return String.valueOf(damage(jet.getMap("__jet.snapshot." + command[1] + ".0"))
                         + damage(jet.getMap("__jet.snapshot." + command[1] + ".1")));
+            case "export":
+                return export(jet, jet.getMap(command[1]), command[2]);
             case "leave":
                 jet.shutdown();
                 return "left";
@@ -175,6 +178,12 @@ public final class TestMember {
             text.append(job.getIdString()).append(' ').append(job.getName()).append(' ').append(job.getStatus()).append(';');
         }
         return text.toString();
+    }
+
+    private static String export(JetInstance jet, Map<Object, Object> snapshot, String name) {
+        jet.getMap("__jet.exportedSnapshot." + name).putAll(new HashMap<>(snapshot));
+        // Looking the snapshot up also adds it to the engine's list.
+        return jet.getJobStateSnapshot(name).name();
     }
 
     private static int damage(Map<Object, Object> snapshot) {

@@ -1,0 +1,146 @@
+import { createHash } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { stagingMap } from "../../../src/engine/deploy/staging-reports.ts";
+import { eventually } from "../engine/eventually.ts";
+import { enginesToTest } from "../engine/members.ts";
+import { Deployments, deployer, engineJobs, jar, knownValue, signal } from "./deployments.ts";
+import { programJar } from "./program-jar.ts";
+
+describe.each(enginesToTest())("on %s", (version) => {
+  let rig: Deployments;
+
+  beforeAll(async () => {
+    rig = await Deployments.start({ version, size: 1 });
+  });
+  afterAll(() => rig?.[Symbol.asyncDispose]());
+
+  const count = async () => Number(/\d+/.exec(await rig.command("show counts"))?.[0] ?? 0);
+
+  test("a jar is prepared without starting a job, and is submitted only once", async () => {
+    const { target } = rig;
+    const sha256 = createHash("sha256")
+      .update(readFileSync(await programJar()))
+      .digest("hex");
+    const given = ["$(HOME) $$ $(A)", "", "a  'b' \"c\" *", "--name=x"];
+    const prepared = await rig.prepare({
+      spec: {
+        jar: { ...jar, sha256: sha256.toUpperCase(), arguments: ["join", ...given] },
+        pod: { env: [{ name: "A", value: "expanded" }] },
+        config: { processingGuarantee: "ExactlyOnce", splitBrainProtection: true },
+      },
+    });
+    expect(prepared.report).toMatchObject({
+      guarantee: "EXACTLY_ONCE",
+      snapshotIntervalMillis: 300,
+      jarSha256: sha256,
+    });
+    expect(prepared.report.vertices).toEqual(["numbers", "filter", "zählen", "mapSink(counts)"]);
+    expect(await rig.command("show arguments")).toBe(`[given=${given.join("|")}]`);
+    expect(await rig.list()).toEqual([]);
+
+    const jobId = await rig.submit(prepared);
+    expect((await rig.details(jobId)).config).toMatchObject({
+      name: "fraud",
+      guarantee: "EXACTLY_ONCE",
+      suspendOnFailure: true,
+      splitBrainProtection: true,
+    });
+    const again = await deployer.submitJar(target, { key: prepared.key, jobId, snapshot: undefined }, signal);
+    expect(again).toMatchObject({ why: "Refused", exception: "NotPrepared" });
+    knownValue(await deployer.discard(target, prepared.key, signal));
+    expect(await rig.command(`size ${stagingMap}`)).toBe("0");
+
+    await eventually(count, (counted) => counted > 50);
+    const snapshot = await rig.lastSnapshot(jobId);
+    // The job alternates between two maps, so one of these is out of date.
+    for (const dataMapIndex of [0, 1]) {
+      const vertices = await deployer.statefulVertices(target, { ...snapshot, dataMapIndex }, signal);
+      expect(knownValue(vertices)).toEqual(["numbers", "zählen"]);
+    }
+    knownValue(await deployer.suspendForcefully(target, jobId, signal));
+    await rig.waitFor(jobId, "SUSPENDED");
+    const before = Date.now();
+    expect((await rig.cancel(jobId)).endedAt).toBeGreaterThanOrEqual(before);
+  });
+
+  test("a job continues from an exported snapshot that is chosen after its preparation", async () => {
+    const { target } = rig;
+    const spec = { jar: { ...jar, arguments: ["replace"] }, config: { processingGuarantee: "ExactlyOnce" } } as const;
+    const first = await rig.submit(await rig.prepare({ spec }));
+    const next = await rig.prepare({ spec });
+    expect(await rig.find(first)).toMatchObject({ status: "RUNNING" });
+    knownValue(await engineJobs.suspend(target, first, signal));
+    await rig.waitFor(first, "SUSPENDED");
+    const { dataMapIndex } = await rig.lastSnapshot(first);
+    await rig.command(`export __jet.snapshot.${first}.${dataMapIndex} fraud.r2`);
+    await rig.cancel(first);
+    const exported = { exported: "fraud.r2" };
+    expect(knownValue(await deployer.statefulVertices(target, exported, signal))).toEqual(["numbers", "zählen"]);
+
+    const counted = await count();
+    await rig.command("clear counts");
+    const second = await rig.submit(next, "fraud.r2");
+    expect(await eventually(count, (now) => now > 0)).toBeGreaterThan(counted);
+    await rig.cancel(second);
+
+    expect(knownValue(await engineJobs.exportedSnapshots(target, signal))).toEqual(["fraud.r2"]);
+    for (const _ of ["existing", "absent"]) knownValue(await deployer.deleteSnapshot(target, "fraud.r2", signal));
+    expect(knownValue(await engineJobs.exportedSnapshots(target, signal))).toEqual([]);
+    expect(await deployer.statefulVertices(target, exported, signal)).toMatchObject({
+      exception: "IncompleteSnapshot",
+    });
+  });
+
+  test("an exception in main is reported by its root cause, without the values of Secrets", async () => {
+    const env = [{ name: "LOGIN", valueFrom: { secretKeyRef: { name: "database", key: "login" } } }];
+    const { exitCode, message, log } = await rig.reject({
+      spec: { jar: { ...jar, arguments: ["throw"] }, pod: { env } },
+      secrets: { login: "open sesame" },
+    });
+    expect(exitCode).toBe(1);
+    expect(message).toMatch(/main method threw.*IOException: no login with \[redacted\]$/);
+    expect(log).toContain("Program.java");
+    expect(log).not.toContain("sesame");
+  });
+
+  const statement = "SINK INTO sums SELECT v, v FROM TABLE(generate_stream(20)); -- it's the end";
+  const mappings = ["CREATE OR REPLACE MAPPING sums TYPE IMap OPTIONS ('keyFormat'='bigint', 'valueFormat'='bigint')"];
+  const submission = {
+    name: "sums",
+    statement,
+    marker: "uid-of-sums/7",
+    guarantee: "EXACTLY_ONCE",
+    splitBrainProtection: true,
+    snapshotIntervalMillis: 700,
+    snapshot: undefined,
+  } as const;
+
+  test(version.startsWith("4.") ? "SQL is refused" : "an SQL job is checked, submitted and recognized", async () => {
+    const attempt = { name: "sums", spec: { sql: { mappings, statement } } };
+    if (version.startsWith("4.")) {
+      expect((await rig.reject(attempt)).message).toContain("spec.sql needs Hazelcast 5");
+      expect(await deployer.submitSql(rig.target, submission, signal)).toMatchObject({ why: "Refused" });
+      return;
+    }
+    const { report } = await rig.prepare(attempt);
+    expect(report).toMatchObject({ guarantee: "EXACTLY_ONCE", snapshotIntervalMillis: 10_000, sqlState: [] });
+    expect(report.vertices).toContainEqual(expect.stringContaining("sums"));
+    expect(await rig.command("size sums")).toBe("0");
+    expect((await rig.list()).filter(({ endedAt }) => endedAt === undefined)).toEqual([]);
+
+    knownValue(await deployer.submitSql(rig.target, submission, signal));
+    const job = await rig.waitFor(submission.marker, "RUNNING");
+    expect(job.statement).toMatch(/^CREATE JOB "sums" /);
+    expect((await rig.details(job.id)).config).toMatchObject({
+      name: "sums",
+      guarantee: "EXACTLY_ONCE",
+      snapshotIntervalMillis: 700,
+      suspendOnFailure: true,
+      splitBrainProtection: true,
+    });
+    const duplicate = await deployer.submitSql(rig.target, { ...submission, marker: "other" }, signal);
+    expect(duplicate).toMatchObject({ why: "Refused", reason: expect.stringContaining("equal name") });
+    expect(await rig.cancel(job.id)).toMatchObject({ marker: submission.marker });
+  });
+});
