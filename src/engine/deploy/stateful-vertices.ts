@@ -1,6 +1,6 @@
 /**
- * Finds the vertices that have state in a snapshot. Each key of a snapshot map names the vertex that wrote the chunk, so
- * the state itself is never transferred.
+ * Finds the vertices that have state in a snapshot. Each key of a snapshot map names the vertex that wrote the chunk,
+ * so the state itself is never transferred.
  */
 
 import { fetchExecutionRecord } from "../jobs/client.ts";

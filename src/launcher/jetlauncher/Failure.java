@@ -11,8 +11,9 @@ final class Failure extends RuntimeException {
   private static final int INVALID_PROGRAM = 1;
   private static final int CLUSTER_UNAVAILABLE = 75;
   /** The engine's exceptions that say nothing about the program. Not every version has each class. */
-  private static final Pattern UNAVAILABLE = Pattern.compile("com\\.hazelcast\\..*\\.(HazelcastClient(NotActive|Offline)"
-      + "|HazelcastInstanceNotActive|TargetDisconnected|TargetNotMember|MemberLeft|OperationTimeout)Exception");
+  private static final Pattern UNAVAILABLE = Pattern.compile("com\\.hazelcast\\..*\\."
+      + "(HazelcastClientNotActive|HazelcastClientOffline|HazelcastInstanceNotActive"
+      + "|TargetDisconnected|TargetNotMember|MemberLeft|OperationTimeout)Exception");
 
   final int exitCode;
 

@@ -110,7 +110,12 @@ async function runContainer(
       .replaceAll(partsDirectory, join(root, partsDirectory))
       .replace(terminationLog, messageFile),
   );
-  const child = spawn(program, args, { env: { ...imageEnv, ...env }, stdio: ["ignore", "pipe", "pipe"], timeout: 300_000, killSignal: "SIGKILL" });
+  const child = spawn(program, args, {
+    env: { ...imageEnv, ...env },
+    stdio: ["ignore", "pipe", "pipe"],
+    timeout: 300_000,
+    killSignal: "SIGKILL",
+  });
   let log = "";
   for (const output of [child.stdout, child.stderr]) output.setEncoding("utf8").on("data", (text) => (log += text));
   const [exitCode] = await once(child, "close");
