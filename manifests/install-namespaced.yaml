@@ -5418,7 +5418,7 @@ spec:
                         maxLength: 2048
                 sql:
                   type: object
-                  description: An SQL job. It needs Hazelcast 5.
+                  description: An SQL job. It needs Hazelcast 5.4 or later.
                   required:
                     - statement
                   properties:

@@ -64,7 +64,7 @@ export const sql = z
       .exactOptional(),
     statement: text(16_384).describe("The `SINK INTO` or `INSERT INTO` statement that the job runs."),
   })
-  .describe("An SQL job. It needs Hazelcast 5.");
+  .describe("An SQL job. It needs Hazelcast 5.4 or later.");
 
 export const config = z
   .object({

@@ -15,7 +15,7 @@ import { type Termination, terminateJob } from "../protocol/messages/cluster-and
 import { mapRemove, mapService } from "../protocol/messages/maps.ts";
 import { destroyProxy } from "../protocol/messages/non-map-structures.ts";
 import { executeSql, submitJob } from "../protocol/messages/submit-jobs.ts";
-import { isPlatform } from "../server-version.ts";
+import { isPlatform, isVersionAtLeast } from "../server-version.ts";
 import { createJobStatement } from "./create-job-statement.ts";
 import type { JarSubmission, JobDeployer, SqlSubmission } from "./job-deployer.ts";
 import { discardEntries, readReport, requestEntry, takePreparedJob } from "./staged-entries.ts";
@@ -56,8 +56,9 @@ async function submitJar(session: ProtocolSession, submission: JarSubmission): P
 }
 
 async function submitSql(session: ProtocolSession, submission: SqlSubmission): Promise<"Done"> {
-  if (!isPlatform(session.peer.serverVersion)) {
-    throw new EngineError("UnsupportedOperationException", "SQL jobs need Hazelcast 5");
+  // Before 5.4, the job list has no statements, so the operator could not recognize its own job.
+  if (!isVersionAtLeast(session.peer.serverVersion, 5, 4)) {
+    throw new EngineError("UnsupportedOperationException", "SQL jobs need Hazelcast 5.4 or later");
   }
   await session.request(executeSql(createJobStatement(submission)));
   return "Done";

@@ -17,6 +17,7 @@ import java.lang.reflect.Proxy;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -128,6 +129,11 @@ public final class JobRecorder extends AbstractJetInstance {
   @Override
   public List<Job> getJobs(String name) {
     return Collections.emptyList();
+  }
+
+  /** Overrides the method through which versions up to 5.5 list jobs. */
+  public Map<?, ?> getJobsInt(String onlyName, Long onlyId) {
+    return Collections.emptyMap();
   }
 
   @Override

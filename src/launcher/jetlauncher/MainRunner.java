@@ -1,10 +1,10 @@
 package jetlauncher;
 
-import com.hazelcast.jet.config.JobConfig;
 import java.io.File;
+import java.io.FileOutputStream;
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.net.URISyntaxException;
 import java.net.URL;
 import java.util.Collections;
 import java.util.List;
@@ -12,12 +12,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
 
 /**
  * Runs the user's {@code main} with the recorder as its bootstrapped instance. The engine installs that instance only
  * while its command-line tool runs a main class, so this class has a {@code main} that calls the user's.
  */
 public final class MainRunner {
+  private static final String PLACEHOLDER_PREFIX = "jet-launcher-placeholder-";
   private static volatile MainRunner current;
 
   private final JobJar jar;
@@ -61,7 +64,7 @@ public final class MainRunner {
   }
 
   private static void execute(String className, Supplier<Object> instance)
-      throws ReflectiveOperationException, URISyntaxException {
+      throws ReflectiveOperationException, IOException {
     Class<?>[] parameters = {Supplier.class, String.class, String.class, String.class, String.class, List.class};
     Method execute;
     try {
@@ -70,7 +73,7 @@ public final class MainRunner {
       // This is the name before 5.3.
       execute = Class.forName(className).getMethod("executeJar", parameters);
     }
-    String jarPath = placeholderJar().getPath();
+    String jarPath = createPlaceholderJar();
     execute.invoke(null, instance, jarPath, null, null, MainRunner.class.getName(), Collections.emptyList());
   }
 
@@ -78,16 +81,14 @@ public final class MainRunner {
    * The engine needs a jar to run, and attaches it to each job. With the user's jar, that would fail for a program that
    * attaches the jar itself. The recorder removes the placeholder again.
    */
-  private static File placeholderJar() throws URISyntaxException {
-    return new File(JobConfig.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+  private static String createPlaceholderJar() throws IOException {
+    File file = File.createTempFile(PLACEHOLDER_PREFIX, ".jar");
+    new JarOutputStream(new FileOutputStream(file), new Manifest()).close();
+    return file.getPath();
   }
 
   static boolean isPlaceholder(URL resource) {
-    try {
-      return resource.toURI().equals(placeholderJar().toURI());
-    } catch (URISyntaxException e) {
-      return false;
-    }
+    return new File(resource.getPath()).getName().startsWith(PLACEHOLDER_PREFIX);
   }
 
   /** Never returns, because the engine would then shut the client down. */

@@ -1,8 +1,10 @@
 package jetlauncher;
 
+import com.hazelcast.instance.BuildInfoProvider;
 import com.hazelcast.jet.JetInstance;
 import com.hazelcast.jet.config.ProcessingGuarantee;
 import com.hazelcast.sql.HazelcastSqlException;
+import com.hazelcast.version.MemberVersion;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,8 +23,9 @@ final class SqlPreparation {
 
   SqlPreparation(Options options) {
     this.options = options;
-    if (!JobRecorder.IS_PLATFORM) {
-      throw new Failure("spec.sql needs Hazelcast 5, but the cluster runs Jet 4. Use spec.jar.");
+    // Before 5.4, the job list has no statements, so the operator could not recognize its own job.
+    if (MemberVersion.of(BuildInfoProvider.getBuildInfo().getVersion()).compareTo(MemberVersion.of(5, 4, 0)) < 0) {
+      throw new Failure("spec.sql needs Hazelcast 5.4 or later. Upgrade the cluster, or use spec.jar.");
     }
     List<String> variables = options.all("variable");
     for (String text : options.all("mapping")) {

@@ -8,6 +8,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { stripVTControlCharacters } from "node:util";
 import type { MemberAddress } from "../../../src/engine/allowed-address-policy.ts";
 import { run } from "../../cluster/run.ts";
 import { cachedPath } from "../../images/image-cache.ts";
@@ -244,7 +245,9 @@ function attachConsole(child: ChildProcess) {
   const keep = (line: string) => log.push(line) > 500 && log.shift();
   if (child.stderr) createInterface({ input: child.stderr }).on("line", keep);
   if (child.stdout) {
-    createInterface({ input: child.stdout }).on("line", (line) => {
+    createInterface({ input: child.stdout }).on("line", (colored) => {
+      // Jet 4.5 resets the color of a stack trace at the start of the next line.
+      const line = stripVTControlCharacters(colored);
       if (!line.startsWith("> ")) keep(line);
       else if (waiting) waiting.resolve(line.slice(2));
       else responses.push(line.slice(2));

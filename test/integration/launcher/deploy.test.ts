@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { stagingMap } from "../../../src/engine/deploy/staging-reports.ts";
 import { eventually } from "../engine/eventually.ts";
 import { enginesToTest } from "../engine/members.ts";
-import { Deployments, deployer, engineJobs, jar, knownValue, signal } from "./deployments.ts";
+import { Deployments, deployer, engineJobs, hasSqlJobs, jar, knownValue, signal } from "./deployments.ts";
 import { programJar } from "./program-jar.ts";
 
 describe.each(enginesToTest())("on %s", (version) => {
@@ -66,7 +66,7 @@ describe.each(enginesToTest())("on %s", (version) => {
 
   test("a job continues from an exported snapshot that is chosen after its preparation", async () => {
     const { target } = rig;
-    const spec = { jar: { ...jar, arguments: ["replace"] }, config: { processingGuarantee: "ExactlyOnce" } } as const;
+    const spec = { jar: { ...jar, arguments: ["replace"] }, config: { processingGuarantee: "ExactlyOnce" as const } };
     const first = await rig.submit(await rig.prepare({ spec }));
     const next = await rig.prepare({ spec });
     expect(await rig.find(first)).toMatchObject({ status: "RUNNING" });
@@ -116,10 +116,10 @@ describe.each(enginesToTest())("on %s", (version) => {
     snapshot: undefined,
   } as const;
 
-  test(version.startsWith("4.") ? "SQL is refused" : "an SQL job is checked, submitted and recognized", async () => {
+  test(hasSqlJobs(version) ? "an SQL job is checked, submitted and recognized" : "SQL is refused", async () => {
     const attempt = { name: "sums", spec: { sql: { mappings, statement } } };
-    if (version.startsWith("4.")) {
-      expect((await rig.reject(attempt)).message).toContain("spec.sql needs Hazelcast 5");
+    if (!hasSqlJobs(version)) {
+      expect((await rig.reject(attempt)).message).toContain("spec.sql needs Hazelcast 5.4");
       expect(await deployer.submitSql(rig.target, submission, signal)).toMatchObject({ why: "Refused" });
       return;
     }

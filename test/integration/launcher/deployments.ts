@@ -4,6 +4,7 @@ import { createJobDeployer } from "../../../src/engine/deploy/client.ts";
 import type { PreparationReport } from "../../../src/engine/deploy/staging-reports.ts";
 import { createEngineJobs, type Job, type JobStatus, type MemberTarget } from "../../../src/engine/jobs/client.ts";
 import type { Answer } from "../../../src/engine/known-or-unknown.ts";
+import { isVersionAtLeast } from "../../../src/engine/server-version.ts";
 import { stagingKey } from "../../../src/jetjob/core/desired/helper-inputs.ts";
 import { type PreparationCase, preparationInputs } from "../../unit/jetjob/core/desired/preparation-fixture.ts";
 import { sqlJar } from "../archive/shop-classes.ts";
@@ -18,6 +19,8 @@ export const signal = new AbortController().signal;
 
 /** The source of `programJar`. */
 export const jar = { image: "example/fraud:1", path: "/jobs/fraud.jar" };
+
+export const hasSqlJobs = (version: string) => isVersionAtLeast(version, 5, 4);
 
 export function knownValue<T>(answer: Answer<T>): T {
   if (!answer.known) throw new Error(answer.reason);

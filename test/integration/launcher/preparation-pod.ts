@@ -53,7 +53,7 @@ export async function runPreparationPod(
     // The image has no locale, so the JVM cannot decode non-ASCII arguments.
     const imageEnv = {
       PATH: `${await installEngine(root, context.cluster.engine.version)}:${process.env["PATH"]}`,
-      JAVA_TOOL_OPTIONS: `-Djdk.net.hosts.file=${join(root, "hosts")} ${surroundings.javaOptions ?? ""}`,
+      JAVA_TOOL_OPTIONS: `-Djava.io.tmpdir=${root} -Djdk.net.hosts.file=${join(root, "hosts")} ${surroundings.javaOptions ?? ""}`,
     };
     for (const container of pod.initContainers ?? []) {
       const result = await runContainer(root, container, imageEnv, surroundings);

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { enginesToTest } from "../engine/members.ts";
-import { Deployments, deployer, engineJobs, knownValue, signal } from "./deployments.ts";
+import { Deployments, deployer, engineJobs, hasSqlJobs, knownValue, signal } from "./deployments.ts";
 
 const mapping = (name: string, more = "") =>
   `CREATE OR REPLACE MAPPING ${name} ${more} TYPE IMap OPTIONS ('keyFormat'='bigint', 'valueFormat'='bigint')`;
@@ -14,8 +14,8 @@ const keyedWindow = `SINK INTO sums SELECT window_end + k, COUNT(*) FROM (SELECT
 const plain = "SINK INTO sums SELECT v, v FROM ticks";
 const secret = { name: "LOGIN", valueFrom: { secretKeyRef: { name: "database", key: "login" } } };
 
-/** Jet 4.5 has no SQL jobs, so a run for that version alone uses the oldest version that has them. */
-const versions = new Set(enginesToTest().map((version) => (version.startsWith("4.") ? "5.2.5" : version)));
+/** A version without SQL jobs is replaced with the oldest one that has them. */
+const versions = new Set(enginesToTest().map((version) => (hasSqlJobs(version) ? version : "5.4.0")));
 
 describe.each([...versions])("SQL on %s", (version) => {
   let rig: Deployments;
