@@ -1,4 +1,4 @@
-import type { WriteCall, WriteOutcome } from "./model/client.ts";
+import type { WriteOutcome } from "./model/client.ts";
 import type { Random } from "./model/random.ts";
 
 /**
@@ -38,7 +38,7 @@ export function randomHalfOfFaults(random: Random): Faults {
  * Returns a function that picks the outcome of each write while faults are active. Each failure is rare enough for the
  * operator to make progress.
  */
-export function randomWriteOutcomes(faults: Faults, random: Random): (call: WriteCall) => WriteOutcome {
+export function randomWriteOutcomes(faults: Faults, random: Random): () => WriteOutcome {
   return () => {
     if (faults.has("operator crashes") && random.chance(0.02)) return random.pick(["crash-before", "crash-after"]);
     if (faults.has("responses get lost") && random.chance(0.05)) return "response-lost";

@@ -38,7 +38,7 @@ export class Tally {
   readonly counters = new Counters();
   readonly failures: Failure[] = [];
 
-  add(world: World, workload: Workload, seed: number, faults: Faults, write = ""): void {
+  add(world: World, workload: Pick<Workload, "name">, seed: number, faults: Faults, write = ""): void {
     this.schedules += 1;
     this.counters.merge(world.counters);
     if (world.violation) this.failures.push({ workload: workload.name, seed, faults, write, world });

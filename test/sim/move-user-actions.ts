@@ -1,6 +1,6 @@
 import { jetClusterResource } from "../../src/api/jetcluster/group-version-resource.ts";
 import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
-import { exportedSnapshotMapName } from "./model/engine-versions.ts";
+import { exportedSnapshotMapName } from "./model/maps.ts";
 import { clusterName } from "./stored-cluster.ts";
 import type { World } from "./world.ts";
 

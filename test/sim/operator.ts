@@ -1,6 +1,7 @@
 import { jetClusterResource } from "../../src/api/jetcluster/group-version-resource.ts";
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
 import { childNames } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { jobLabel } from "../../src/api/jetjob/labels-annotations-and-names.ts";
 import type { EngineJobs, PooledJobsClient } from "../../src/engine/jobs/client.ts";
 import type { EngineRest } from "../../src/engine/rest/client.ts";
 import type { Children } from "../../src/jetcluster/controller/apply/apply-child-objects.ts";
@@ -12,6 +13,7 @@ import type { Caches } from "../../src/jetcluster/controller/informer-caches.ts"
 import { hashKey } from "../../src/jetcluster/controller/observe/desired-hashes-cache.ts";
 import { createWarningEventSource } from "../../src/jetcluster/controller/observe/read-warning-events.ts";
 import { enqueueOptions, type Urgency } from "../../src/jetcluster/controller/predicates.ts";
+import { clustersAffectedBy, watchJetJobs } from "../../src/jetcluster/controller/watch-jet-jobs.ts";
 import { backupCronJob } from "../../src/jetcluster/core/desired/archive/backup-cron-job.ts";
 import type { OperatorSettings } from "../../src/jetcluster/core/desired/desired-state-inputs.ts";
 import { type DesiredHashes, desiredHashes } from "../../src/jetcluster/core/desired/hashes-and-config-changes.ts";
@@ -20,16 +22,16 @@ import type { Observation } from "../../src/jetcluster/core/model/observation.ts
 import type { Engine } from "../../src/jetcluster/core/model/spec/engine-capabilities.ts";
 import type { Step } from "../../src/jetcluster/core/plan/step/step.ts";
 import type { Informer } from "../../src/kube/cache/informer.ts";
+import type { StoreChange } from "../../src/kube/cache/store.ts";
 import type { KubeClient } from "../../src/kube/client/client.ts";
 import { systemClock } from "../../src/kube/clock.ts";
-import { ApiError, NotLeaderError, TransportError } from "../../src/kube/errors.ts";
-
 import type { EventRecord } from "../../src/kube/events/deduplicate-and-throttle.ts";
 import { type KubeObject, type Resource, resources } from "../../src/kube/resource-types.ts";
+import type { SharedInformers } from "../../src/runtime/shared-informers.ts";
 import { type ApiServer, namespace } from "./model/api-server.ts";
-import { OperatorCrash } from "./model/client.ts";
 import { createLaggingInformer, type Lag, type LaggingInformer } from "./model/informer.ts";
-import type { Timeline, Timer } from "./model/timeline.ts";
+import type { Timeline } from "./model/timeline.ts";
+import { queueDelayMillis, ReconcileLoop } from "./reconcile-loop.ts";
 
 export type Planner = (observation: Observation) => Step;
 
@@ -52,57 +54,52 @@ export interface OperatorParts {
   readonly onEvent: (event: EventRecord) => void;
   /** Called when the process crashes at a write with an injected crash. */
   readonly onCrash: () => void;
+  /** Runs the JetJob controller in the same process. Without it, the process does not watch JetJobs. */
+  readonly startJobController?: ((process: SharedProcess) => void) | undefined;
 }
 
-/** The time that a key spends in the work queue. */
-const queueDelayMillis = 20;
+/** What the controllers of one process share. */
+export interface SharedProcess extends OperatorParts {
+  readonly informers: Pick<SharedInformers, "watch">;
+  readonly alive: () => boolean;
+}
 
-/** The backoff of the real operator after the n-th consecutive failure, in milliseconds. */
-const backOffMillis = (failures: number) => Math.min(500 * 2 ** failures, 30_000);
+interface WatchedKind {
+  readonly informer: LaggingInformer<unknown>;
+  readonly handlers: ((change: StoreChange<KubeObject>) => void)[];
+}
 
 /**
  * One operator process. It runs the real JetCluster controller against the models.
  */
 export class OperatorProcess {
   alive = true;
-  /** The number of finished reconciles. */
-  passes = 0;
   readonly #parts: OperatorParts;
-  readonly #informers: LaggingInformer<unknown>[] = [];
+  readonly #watched = new Map<Resource, WatchedKind>();
+  readonly #informers: SharedProcess["informers"] = { watch: (watch) => this.#watch(watch.resource, watch.onChange) };
+  readonly #loop: ReconcileLoop;
   readonly #controller: JetClusterController;
-  #timer: { at: number; timer: Timer } | undefined;
-  #running = false;
-  #again = false;
-  #failures = 0;
 
   constructor(parts: OperatorParts) {
     this.#parts = parts;
+    const shared = { ...parts, informers: this.#informers, alive: () => this.alive };
+    this.#loop = new ReconcileLoop(shared, () => this.#controller.reconcile(this.#key, new AbortController().signal));
     this.#controller = this.#createController();
     this.#schedulePoll();
     this.enqueue(100);
+    parts.startJobController?.(shared);
   }
 
   enqueue(delay: number): void {
-    if (!this.alive) return;
-    if (this.#running) {
-      this.#again = true;
-      return;
-    }
-    const at = this.#parts.timeline.now + delay;
-    if (this.#timer && this.#timer.at <= at) return;
-    this.#timer?.timer.cancel();
-    this.#timer = {
-      at,
-      timer: this.#parts.timeline.after(delay, () => this.#parts.timeline.beside(this.#reconcile())),
-    };
+    this.#loop.enqueue(delay);
   }
 
   /** Simulates SIGKILL. A write that is already in flight is not canceled. */
   kill(): void {
     this.alive = false;
-    this.#timer?.timer.cancel();
+    this.#loop.stop();
     this.#controller.stop();
-    for (const informer of this.#informers) informer.close();
+    for (const { informer } of this.#watched.values()) informer.close();
   }
 
   /**
@@ -117,29 +114,6 @@ export class OperatorProcess {
       this.#schedulePoll(Math.max(0, next - timeline.now));
     };
     timeline.after(millis, () => this.alive && timeline.beside(poll()));
-  }
-
-  async #reconcile(): Promise<void> {
-    this.#timer = undefined;
-    if (!this.alive) return;
-    this.#running = true;
-    this.#again = false;
-    let next = 0;
-    try {
-      const result = await this.#controller.reconcile(this.#key, new AbortController().signal);
-      this.#failures = 0;
-      next = result.requeueAfterMillis ?? 600_000;
-    } catch (error) {
-      if (error instanceof OperatorCrash) {
-        if (this.alive) this.#parts.onCrash();
-        return;
-      }
-      if (!isRetryable(error)) throw error;
-      next = backOffMillis(this.#failures++);
-    }
-    this.passes += 1;
-    this.#running = false;
-    this.enqueue(this.#again ? Math.min(next, 50) : next);
   }
 
   get #key(): string {
@@ -160,6 +134,7 @@ export class OperatorProcess {
     return createJetClusterController({
       client,
       caches,
+      ...(this.#parts.startJobController && { jetJobs: this.#watchJetJobs() }),
       engine: { rest, jobs, pooledJobs: createIdleJobPoller(jobs, rest), mapStats },
       events: { record: onEvent, drain: () => Promise.resolve() },
       settings: simulatedOperatorSettings,
@@ -186,16 +161,33 @@ export class OperatorProcess {
     });
   }
 
-  #caches(): Caches {
+  #watch<T>(resource: Resource, onChange: ((change: StoreChange<T>) => void) | undefined): Informer<T> {
     const { api, timeline, lag } = this.#parts;
-    const informer = <T>(resource: Resource) => {
-      const made = createLaggingInformer<T>(api, timeline, resource, {
-        lag,
-        onChange: (change) => this.#wake(this.#controller.classifyEvent(change)),
-      });
-      this.#informers.push(made as LaggingInformer<unknown>);
-      return made;
+    const handlers = this.#watched.get(resource)?.handlers ?? [];
+    const notify = (change: StoreChange<KubeObject>) => {
+      for (const handler of handlers) handler(change);
     };
+    const informer =
+      this.#watched.get(resource)?.informer ??
+      createLaggingInformer(api, timeline, resource, { lag, onChange: notify });
+    this.#watched.set(resource, { informer, handlers });
+    handlers.push((change) => onChange?.(change as StoreChange<T>));
+    return informer as unknown as Informer<T>;
+  }
+
+  #watchJetJobs() {
+    return watchJetJobs(this.#informers, (change) =>
+      this.#wake(clustersAffectedBy(change).length > 0 ? "Now" : "Never"),
+    );
+  }
+
+  #caches(): Caches {
+    const informer = <T>(resource: Resource) =>
+      this.#watch<T>(resource, (typed) => {
+        const change = typed as StoreChange<KubeObject>;
+        const isOfJetJob = (change.object ?? change.previous)?.metadata.labels?.[jobLabel.job] !== undefined;
+        if (!isOfJetJob) this.#wake(this.#controller.classifyEvent(change));
+      });
     return {
       jetClusters: informer<JetCluster>(jetClusterResource),
       statefulSets: informer(resources.statefulSets),
@@ -213,7 +205,7 @@ export class OperatorProcess {
 }
 
 /** Polls jobs without connection reuse, because the models have no connections. */
-function createIdleJobPoller(jobs: EngineJobs, rest: EngineRest): PooledJobsClient {
+export function createIdleJobPoller(jobs: EngineJobs, rest: EngineRest): PooledJobsClient {
   return {
     async list(request, signal) {
       const view = await rest.view(request.address, signal);
@@ -225,12 +217,6 @@ function createIdleJobPoller(jobs: EngineJobs, rest: EngineRest): PooledJobsClie
     details: (...args) => jobs.details(...args),
     closeConnection: () => {},
   };
-}
-
-/** True for errors that the real work queue retries with backoff. Any other error is a bug and ends the run. */
-function isRetryable(error: unknown): boolean {
-  const silent = error instanceof Error && error.name === "EngineUnreachableError";
-  return silent || error instanceof NotLeaderError || error instanceof ApiError || error instanceof TransportError;
 }
 
 export const simulatedOperatorSettings = {

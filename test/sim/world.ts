@@ -15,7 +15,7 @@ import { BackupTruth } from "./invariants/backup-ground-truth.ts";
 import { GroundTruth } from "./invariants/ground-truth.ts";
 import { byOperator, type Invariant } from "./invariants/invariant.ts";
 import { ApiServer, type Commit, type StoredObject } from "./model/api-server.ts";
-import { ArchivePods, isArchivePod } from "./model/archive-pods.ts";
+import { ArchivePods, isMemberPod } from "./model/archive-pods.ts";
 import { ArchiveProgram } from "./model/archive-program.ts";
 import { ArchiveVolume } from "./model/archive-volume.ts";
 import { Bucket } from "./model/bucket.ts";
@@ -37,7 +37,7 @@ import { createRandom, type Random } from "./model/random.ts";
 import { StatefulSetController } from "./model/stateful-set-controller.ts";
 import { Timeline } from "./model/timeline.ts";
 import { bindVolumes } from "./model/volumes.ts";
-import { OperatorProcess, type Planner } from "./operator.ts";
+import { type OperatorParts, OperatorProcess, type Planner } from "./operator.ts";
 import { RecordedJobFacts } from "./recorded-job-facts.ts";
 import { clusterName, storedLedger } from "./stored-cluster.ts";
 
@@ -64,6 +64,7 @@ export interface WorldOptions {
    * decide.
    */
   readonly fateOf?: (index: number) => WriteOutcome | undefined;
+  readonly startJobController?: OperatorParts["startJobController"];
 }
 
 export interface Violation {
@@ -129,9 +130,9 @@ export class World {
   lossAccepted = false;
   /** True if the user has changed the cluster state and has not changed it back. */
   stateIsPersons = false;
-  readonly #asking: RestFaults = {
+  readonly engineFaults: RestFaults = {
     latency: () => this.random.between(1, 40),
-    unanswered: () => this.#now("members do not answer") && this.random.chance(0.05),
+    unanswered: () => this.hasFault("members do not answer") && this.random.chance(0.05),
   };
   #names = 0;
   /** Replaced operators, which keep running alongside their successor until they are killed. */
@@ -139,7 +140,7 @@ export class World {
   /** Caches the member pods, which are read many times between two writes. */
   #pods: { readonly version: number; readonly all: readonly StoredObject[] } = { version: 0, all: [] };
   readonly #volumes = new Map<string, ArchiveVolume>();
-  readonly #fates: (call: WriteCall) => WriteOutcome;
+  readonly #fates: () => WriteOutcome;
   readonly #plan: Planner;
 
   constructor(options: WorldOptions) {
@@ -203,11 +204,11 @@ export class World {
     return storedLedger(this.statefulSet);
   }
 
-  /** The member pods, without archive pods. */
+  /** The member pods, without those of archive Jobs and JetJob helpers. */
   get pods(): readonly StoredObject[] {
     const { version } = this.api;
     if (this.#pods.version !== version) {
-      this.#pods = { version, all: this.api.list(resources.pods).filter((pod) => !isArchivePod(pod)) };
+      this.#pods = { version, all: this.api.list(resources.pods).filter(isMemberPod) };
     }
     return this.#pods.all;
   }
@@ -228,7 +229,7 @@ export class World {
       version: () => podEngineVersion(this.pods[0]),
       bend: this.options.program ?? {},
       stepTime: () =>
-        this.#now("snapshots take long") ? this.random.between(500, 30_000) : this.random.between(20, 900),
+        this.hasFault("snapshots take long") ? this.random.between(500, 30_000) : this.random.between(20, 900),
       onStep: (program, step) => {
         this.note(`archive ${program.task.kind}: ${step}`);
         this.#moment();
@@ -260,10 +261,10 @@ export class World {
       api: this.api,
       timeline: this.timeline,
       client: this.#client(name, () => process.alive),
-      rest: createSimRest(this.engine, this.#asking, () => this.snapshotTime()),
+      rest: createSimRest(this.engine, this.engineFaults, () => this.snapshotTime()),
       jobs: createSimJobs(
         this.engine,
-        this.#asking,
+        this.engineFaults,
         () => this.snapshotTime(),
         (job, island) => this.#resumed(job, island),
       ),
@@ -272,6 +273,7 @@ export class World {
       leads: () => this.operators.at(-1) === process,
       onEvent: (event) => void this.events.push(event),
       onCrash: () => this.crashed(process),
+      startJobController: this.options.startJobController,
     });
     this.operators.push(process);
     return process;
@@ -304,7 +306,7 @@ export class World {
   }
 
   snapshotTime(): number {
-    const slow = this.#now("snapshots take long") && this.random.chance(0.5);
+    const slow = this.hasFault("snapshots take long") && this.random.chance(0.5);
     return slow ? this.random.between(20_000, 150_000) : this.random.between(50, 2_000);
   }
 
@@ -324,16 +326,22 @@ export class World {
     const client = createSimClient(this.api, this.timeline, {
       author: name,
       alive,
-      latency: () => this.random.between(1, this.#now("caches lag") ? 400 : 60),
+      latency: () => this.random.between(1, this.hasFault("caches lag") ? 400 : 60),
       fateOf: (call) => this.#fate(call),
       onWrite: (call, late) => this.#asked(call, late),
     });
     return this.options.client?.(client) ?? client;
   }
 
-  #fate(call: WriteCall): WriteOutcome {
-    const outcome = this.options.fateOf?.(this.writes) ?? (this.stormy ? this.#fates(call) : "ok");
+  /** Counts a write to the API server or a JetJob's engine command, and decides its outcome. */
+  nextWriteOutcome(): WriteOutcome {
+    const outcome = this.options.fateOf?.(this.writes) ?? (this.stormy ? this.#fates() : "ok");
     this.writes += 1;
+    return outcome;
+  }
+
+  #fate(call: WriteCall): WriteOutcome {
+    const outcome = this.nextWriteOutcome();
     if (call.ref.resource === resources.statefulSets) this.sentAt.set(call.author, this.timeline.now);
     if (outcome !== "ok") this.counters.add(`fault: write ${outcome}`);
     if (outcome === "refused" && call.ref.resource === jetClusterResource) this.silenced.add(call.author);
@@ -353,11 +361,12 @@ export class World {
   }
 
   #lag(): number {
-    if (!this.#now("caches lag")) return this.random.between(1, 60);
+    if (!this.hasFault("caches lag")) return this.random.between(1, 60);
     return this.random.chance(0.1) ? this.random.between(2_000, 15_000) : this.random.between(1, 1_500);
   }
 
-  #now(fault: Parameters<Faults["has"]>[0]): boolean {
+  /** True while faults of this kind are being injected. */
+  hasFault(fault: Parameters<Faults["has"]>[0]): boolean {
     return this.stormy && this.options.faults.has(fault);
   }
 

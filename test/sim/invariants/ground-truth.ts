@@ -1,7 +1,7 @@
 import type { WrittenLedger } from "../../../src/jetcluster/core/ledger/ledger.ts";
 import { resources } from "../../../src/kube/resource-types.ts";
 import type { Commit, StoredObject } from "../model/api-server.ts";
-import { isArchivePod } from "../model/archive-pods.ts";
+import { isMemberPod } from "../model/archive-pods.ts";
 import { isBecomingPassive } from "../model/island.ts";
 import type { Job } from "../model/jobs.ts";
 import { isAlive, isInCluster, type Member } from "../model/member.ts";
@@ -114,7 +114,7 @@ export class GroundTruth {
       this.claimGoneAt = this.#world.timeline.now;
     }
     if (commit.resource !== resources.statefulSets && commit.resource !== resources.pods) return;
-    if (isArchivePod(commit.object)) return;
+    if (!isMemberPod(commit.object)) return;
     const { timeline } = this.#world;
     if (commit.author === "person" || commit.author === "garbage-collector") this.#world.disturbedAt = timeline.now;
     if (commit.resource !== resources.statefulSets) {

@@ -1,4 +1,5 @@
 import { archiveContainerName, label } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { jobLabel } from "../../../src/api/jetjob/labels-annotations-and-names.ts";
 import { UsageError } from "../../../src/archive/command-line/parse-command-line.ts";
 import { parseTask, type Task } from "../../../src/archive/job/arguments.ts";
 import { parseStorageTask } from "../../../src/archive/object-storage/arguments.ts";
@@ -16,6 +17,11 @@ const graceMillis = 10_000;
 
 export function isArchivePod({ metadata }: StoredObject): boolean {
   return metadata.labels?.[label.archiveOf] !== undefined;
+}
+
+/** False for the pods of archive Jobs and of JetJob helpers. */
+export function isMemberPod(pod: StoredObject): boolean {
+  return !isArchivePod(pod) && pod.metadata.labels?.[jobLabel.job] === undefined;
 }
 
 type NewProgram = (task: Task | DownloadTask, volume: ArchiveVolume) => ArchiveProgram;

@@ -1,6 +1,7 @@
 import type { EngineJobs, JobDetails, MemberTarget } from "../../../src/engine/jobs/client.ts";
 import type { SnapshotCheck } from "../../../src/engine/jobs/detect-lost-snapshot-entries.ts";
 import { type Answer, unknown } from "../../../src/engine/known-or-unknown.ts";
+import type { JobResult } from "./deployment.ts";
 import type { Engine } from "./engine.ts";
 import type { RestFaults } from "./engine-rest.ts";
 import { currentMaster, type Island, isClosedToNewMembers } from "./island.ts";
@@ -52,7 +53,7 @@ export function createSimJobs(
         known: true,
         value: new Map(ids.map((id) => [id, island.jobs.get(id)?.blocked ? 1 : engine.timeline.now])),
       })),
-    exportedSnapshots: (target) => request(target, () => ({ known: true, value: [] })),
+    exportedSnapshots: (target) => request(target, ({ maps }) => ({ known: true, value: maps.exportedSnapshots })),
     suspend: (target, id) =>
       command(target, id, (job, island) => {
         if (job.status === "COMPLETING")
@@ -112,7 +113,24 @@ export function createSimJobs(
 }
 
 function listJobs(island: Island, { timeline }: Engine) {
-  return timeline.now < island.emptyUntil ? [] : island.jobs.all().map(toJobSummary);
+  return timeline.now < island.emptyUntil
+    ? []
+    : [...island.jobs.all().map(toJobSummary), ...island.jobs.results.map(toEndedJobSummary)];
+}
+
+function toEndedJobSummary({ id, deployment: { name, submittedAt, marker }, endedAt, failure }: JobResult) {
+  return {
+    id,
+    name,
+    status: "FAILED" as const,
+    light: false,
+    submittedAt,
+    endedAt,
+    userCancelled: failure === undefined,
+    suspension: undefined,
+    failure,
+    ...(marker !== undefined && { marker }),
+  };
 }
 
 /** Long enough to cover several snapshots, which are a few seconds apart. */
@@ -152,10 +170,11 @@ function noResponse<T = never>(detail: string): Answer<T> {
 function toJobSummary(job: Job) {
   return {
     id: job.id,
-    name: job.id,
+    name: job.deployment?.name ?? job.id,
     status: job.status,
     light: false,
-    submittedAt: 0,
+    submittedAt: job.deployment?.submittedAt ?? 0,
+    ...(job.deployment?.marker !== undefined && { marker: job.deployment.marker }),
     userCancelled: undefined,
     suspension: reportedSuspension(job),
     failure: undefined,

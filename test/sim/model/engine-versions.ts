@@ -2,7 +2,14 @@
 
 import type { StoredObject } from "./api-server.ts";
 import type { Job } from "./jobs.ts";
-import { clientsMap, type Entries, executionRecordsMap, snapshotMapName } from "./maps.ts";
+import {
+  clientsMap,
+  type Entries,
+  executionRecordsMap,
+  exportedSnapshotMapName,
+  isExportedState,
+  snapshotMapName,
+} from "./maps.ts";
 
 export function podImage(pod: StoredObject | undefined): string {
   const { containers = [] } = (pod?.spec ?? {}) as { containers?: { image: string }[] };
@@ -16,19 +23,18 @@ export function haveSameMinorVersion(one = "", other = ""): boolean {
   return one.split(".", 2).join() === other.split(".", 2).join();
 }
 
-export const exportedSnapshotMapName = (snapshot: string) => `__jet.exportedSnapshot.${snapshot}`;
-
 /**
  * Converts archived maps for a different minor version of the engine. Job records are dropped, and each job's last
  * snapshot is exported under the job's name.
  */
 export function asExportedSnapshots(maps: ReadonlyMap<string, Entries>) {
-  const files = new Map([...maps].filter(([name]) => name === clientsMap));
+  const files = new Map([...maps].filter(([name, entries]) => name === clientsMap || isExportedState(name, entries)));
   const withoutState: string[] = [];
   for (const job of Object.values((maps.get(executionRecordsMap)?.value ?? {}) as Record<string, Job>)) {
     const state = job.snapshot && maps.get(snapshotMapName(job));
-    if (state) files.set(exportedSnapshotMapName(job.id), state);
-    else withoutState.push(job.id);
+    const name = job.deployment?.name ?? job.id;
+    if (state) files.set(exportedSnapshotMapName(name), state);
+    else if (!files.has(exportedSnapshotMapName(name))) withoutState.push(name);
   }
   return { files, withoutState };
 }

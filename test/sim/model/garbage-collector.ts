@@ -1,4 +1,5 @@
 import { jetClusterResource } from "../../../src/api/jetcluster/group-version-resource.ts";
+import { jetJobResource } from "../../../src/api/jetjob/labels-annotations-and-names.ts";
 import { type Resource, resources } from "../../../src/kube/resource-types.ts";
 import { type ApiServer, foregroundDeletion, type StoredObject } from "./api-server.ts";
 import type { Random } from "./random.ts";
@@ -11,6 +12,7 @@ const ownedResources: readonly Resource[] = [
   resources.pods,
   resources.services,
   resources.podDisruptionBudgets,
+  resources.configMaps,
 ];
 
 /**
@@ -72,6 +74,6 @@ function collect(api: ApiServer, resource: Resource, object: StoredObject): void
 }
 
 function ownerExists(api: ApiServer, kind: string, name: string, uid: string): boolean {
-  const resource = [jetClusterResource, ...Object.values(resources)].find((r) => r.kind === kind);
+  const resource = [jetClusterResource, jetJobResource, ...Object.values(resources)].find((r) => r.kind === kind);
   return resource !== undefined && api.get(resource, name)?.metadata.uid === uid;
 }

@@ -7,7 +7,7 @@ import type { Timeline } from "./timeline.ts";
 const author = "job-controller";
 
 interface JobSpec {
-  readonly activeDeadlineSeconds: number;
+  readonly activeDeadlineSeconds?: number;
   readonly backoffLimit: number;
   readonly template: StoredObject;
 }
@@ -40,6 +40,7 @@ export class JobController {
   #begin(job: StoredObject): void {
     const { activeDeadlineSeconds } = job.spec as unknown as JobSpec;
     this.#startPod(job);
+    if (activeDeadlineSeconds === undefined) return;
     this.#timeline.after(activeDeadlineSeconds * 1_000, () => {
       if (!this.#stillThere(job) || finishedConditionType(this.#api.get(resources.jobs, job.metadata.name))) return;
       for (const pod of this.#podsOf(job)) this.#api.delete(author, resources.pods, pod.metadata.name);

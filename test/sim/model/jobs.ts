@@ -1,3 +1,4 @@
+import type { Deployment, JobResult } from "./deployment.ts";
 import { partitionCount } from "./partitions.ts";
 
 type JobStatus = "NOT_RUNNING" | "RUNNING" | "SUSPENDED" | "COMPLETING";
@@ -51,10 +52,13 @@ export interface Job {
   /** When the job last started. `recordedAt` is when its record last changed. */
   runsSince: number;
   recordedAt: number;
+  /** Without it, the job's name is its ID and its state has no content. */
+  deployment?: Deployment;
 }
 
 /** The settings that the user provides when submitting a job. */
-export type Submission = Pick<Job, "id" | "protected" | "autoScaling" | "chunks"> & Partial<Pick<Job, "guaranteed">>;
+export type Submission = Pick<Job, "id" | "protected" | "autoScaling" | "chunks"> &
+  Partial<Pick<Job, "guaranteed" | "deployment">>;
 
 /** The number of in-flight operations on one member above which the engine silently drops snapshot entries. */
 const inFlightLimit = 1_000;
@@ -79,6 +83,7 @@ export class Jobs {
   readonly #now: Clock;
   /** Jobs whose record was lost with a partition or removed by the user. */
   readonly vanished: Set<string>;
+  readonly results: JobResult[];
 
   constructor(now: Clock, from?: Jobs) {
     this.#now = now;
@@ -91,6 +96,7 @@ export class Jobs {
     });
     this.#jobs = new Map(from?.all().map((job) => [job.id, copy(job)]));
     this.vanished = new Set(from?.vanished);
+    this.results = [...(from?.results ?? [])];
   }
 
   all(): Job[] {
@@ -233,6 +239,16 @@ export class Jobs {
     if (!job.guaranteed) return;
     job.snapshot = { id: (job.snapshot?.id ?? -1) + 1, startedAt, endedAt: startedAt + takes };
     job.recordedAt = startedAt + takes;
+  }
+
+  /** Ends a job, which frees its name and deletes its snapshots. Without a failure, the job was canceled. */
+  end({ id, deployment }: Job, failure?: string): void {
+    if (this.#jobs.delete(id) && deployment) this.results.push({ id, deployment, endedAt: this.#now(), failure });
+  }
+
+  /** Returns the job that has this name and has not ended. */
+  named(name: string): Job | undefined {
+    return this.all().find(({ deployment }) => deployment?.name === name);
   }
 
   /** Drops the job's record, whatever the cause. The engine does not report this. */

@@ -1,7 +1,7 @@
 import { engineContainerName } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { resources } from "../../../src/kube/resource-types.ts";
 import { type ApiServer, podGraceMillis, type StoredObject } from "./api-server.ts";
-import { isArchivePod } from "./archive-pods.ts";
+import { isMemberPod } from "./archive-pods.ts";
 import type { Engine } from "./engine.ts";
 import { podEngineVersion } from "./engine-versions.ts";
 import { isAlive, type Member } from "./member.ts";
@@ -47,7 +47,7 @@ export class Kubelet {
     this.#engine = engine;
     engine.onChange = (member) => this.#probeSoon(member.pod);
     api.listen((commit) => {
-      if (commit.resource !== resources.pods || isArchivePod(commit.object)) return;
+      if (commit.resource !== resources.pods || !isMemberPod(commit.object)) return;
       const { object, type } = commit;
       if (type === "ADDED") this.#schedule(object);
       if (type === "MODIFIED" && object.metadata.deletionTimestamp !== undefined) this.#stop(object);

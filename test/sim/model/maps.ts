@@ -1,3 +1,4 @@
+import { type JobState, type StagedEntry, stateInSnapshot } from "./deployment.ts";
 import type { Job, Jobs } from "./jobs.ts";
 import { partitionCount } from "./partitions.ts";
 
@@ -6,6 +7,9 @@ export const recordsMap = "__jet.records";
 /** The only map that clients use. It holds one counter for each partition. */
 export const clientsMap = "clients";
 const snapshotPrefix = "__jet.snapshot.";
+const exportedPrefix = "__jet.exportedSnapshot.";
+
+export const exportedSnapshotMapName = (snapshot: string) => `${exportedPrefix}${snapshot}`;
 
 /** A map's entries as stored in an archive: their number and their content. */
 export interface Entries {
@@ -32,6 +36,8 @@ interface StoredSnapshot extends Entries {
 export class Maps {
   /** The number of confirmed client updates by partition, or undefined for a lost partition. */
   readonly clients: (number | undefined)[];
+  /** The reports of JetJob helpers by key. No archive contains them. */
+  readonly staging: Map<string, StagedEntry>;
   #executionRecords: ExecutionRecords;
   #records: readonly string[];
   #recordsKnown: boolean;
@@ -39,6 +45,7 @@ export class Maps {
 
   constructor(from?: Maps) {
     this.clients = from ? [...from.clients] : Array.from({ length: partitionCount }, () => 0);
+    this.staging = new Map(from?.staging);
     this.#executionRecords = from ? from.#executionRecords : {};
     this.#records = from ? from.#records : [];
     this.#recordsKnown = from ? from.#recordsKnown : false;
@@ -56,7 +63,18 @@ export class Maps {
 
   /** Returns the names of all maps that an archive of these jobs needs. */
   namesFor(jobs: readonly Job[]): string[] {
-    return [executionRecordsMap, recordsMap, ...jobs.map(snapshotMapName), clientsMap];
+    const exported = this.exportedSnapshots.map(exportedSnapshotMapName);
+    return [executionRecordsMap, recordsMap, ...jobs.map(snapshotMapName), ...exported, clientsMap];
+  }
+
+  /** The names of the exported snapshots whose state has content. */
+  get exportedSnapshots(): string[] {
+    const exported = [...this.#snapshots].filter(([map, entries]) => isExportedState(map, entries));
+    return exported.map(([map]) => map.slice(exportedPrefix.length));
+  }
+
+  deleteExportedSnapshot(name: string): void {
+    this.#snapshots.delete(exportedSnapshotMapName(name));
   }
 
   read(name: string, jobs: Jobs): Entries {
@@ -135,6 +153,7 @@ export class Maps {
   /** Drops one partition's entries: the client updates and part of every stored snapshot. */
   partitionLost(partition: number, isRecordInPartition: (id: string) => boolean): void {
     this.clients[partition] = undefined;
+    this.staging.clear();
     for (const [name, stored] of this.#snapshots) this.#snapshots.set(name, { ...stored, size: stored.size - 1 });
     for (const id of [...this.#records, ...Object.keys(this.#executionRecords)]) {
       if (isRecordInPartition(id)) this.taken(id);
@@ -147,6 +166,19 @@ const noEntries: Entries = { size: 0, value: null };
 const noJobs = { all: () => [] } as unknown as Jobs;
 
 /** A snapshot consists of its chunks and one entry that marks it as complete. */
-function completeSnapshotEntries({ id, chunks }: Job, { id: snapshot }: { readonly id: number }): Entries {
-  return { size: chunks + 1, value: { of: id, snapshot } };
+function completeSnapshotEntries({ id, chunks, deployment }: Job, { id: snapshot }: { readonly id: number }): Entries {
+  const content = deployment && { state: stateInSnapshot(deployment, snapshot), size: chunks + 1 };
+  return { size: chunks + 1, value: { of: id, snapshot, ...content } };
+}
+
+type SnapshotContent = { readonly state?: JobState; readonly size?: number } | null;
+
+/** Returns the state in a snapshot map, or undefined if the snapshot is missing or incomplete. */
+export function completeState({ size, value }: Entries): JobState | undefined {
+  const content = value as SnapshotContent;
+  return content?.size === size ? content.state : undefined;
+}
+
+export function isExportedState(map: string, { value }: Entries): boolean {
+  return map.startsWith(exportedPrefix) && (value as SnapshotContent)?.state !== undefined;
 }

@@ -3,7 +3,14 @@ import type { LiveCopy, StoredManifest } from "./archive-volume.ts";
 import type { Engine } from "./engine.ts";
 import type { Island } from "./island.ts";
 import type { Job } from "./jobs.ts";
-import { clientsMap, type Entries, executionRecordsMap, recordsMap, snapshotMapName } from "./maps.ts";
+import {
+  clientsMap,
+  type Entries,
+  executionRecordsMap,
+  exportedSnapshotMapName,
+  recordsMap,
+  snapshotMapName,
+} from "./maps.ts";
 import { partitionCount } from "./partitions.ts";
 import { ProgramAborted } from "./program-aborted.ts";
 
@@ -49,6 +56,9 @@ export async function copyRunning(
   for (const listed of before.jobs.all().map((job) => ({ ...job }))) {
     const job = await copyJob(listed, { ...parts, step }, snapshots);
     if (job) copied.push(job);
+  }
+  for (const map of currentIsland().maps.exportedSnapshots.map(exportedSnapshotMapName)) {
+    write(map, currentIsland().maps.read(map, currentIsland().jobs));
   }
   await step(`copies ${clientsMap}`);
   write(clientsMap, currentIsland().maps.read(clientsMap, currentIsland().jobs));

@@ -1,0 +1,54 @@
+import { describe, expect, test } from "vitest";
+import { Counters } from "./counters.ts";
+import { faultKinds } from "./faults.ts";
+import { calmJobLane, crashJobLane, detectJobMutant, runJobSchedule, stormJobLane } from "./jetjob/lanes.ts";
+import { jetJobMutants } from "./jetjob/mutants.ts";
+import { jobWorkloadNamed, jobWorkloads } from "./jetjob/workloads.ts";
+import { expectLaneToPass } from "./report.ts";
+import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
+
+const stormSeeds = Array.from({ length: isFullRun ? 1_000 : 15 }, (_, index) => firstSeed + index);
+const crashes = ["crash-before", "crash-after"] as const;
+const outcomes = isFullRun ? ([...crashes, "response-lost", "held", "not-sent"] as const) : crashes;
+
+const requiredCases = [
+  ...["Adopted", "JobFailed", "JobRestored", "Resubmitting", "RolledBack", "StateReplaced"].map(
+    (reason) => `JetJob event: ${reason}`,
+  ),
+  ...["ClusterBusy", "ClusterStopped", "NameInUse", "PreparationFailed", "StateLost", "WaitingForLock"].map(
+    (reason) => `JetJob waits: ${reason}`,
+  ),
+  "wait: JobLockHeld",
+];
+
+describe("JetJobs in the simulation", { timeout: testTimeoutMillis }, () => {
+  test("every workload ends as expected when there are no faults", async () => {
+    const reached = new Counters();
+    await expectLaneToPass(reached, "calm JetJobs", () => calmJobLane(firstSeed, jobWorkloads));
+    expect(requiredCases.filter((name) => reached.of(name) === 0)).toEqual([]);
+  });
+
+  test.each(["deployment", "upgrade", "rollback"])(
+    "the operator can crash at any write or command of the %s",
+    async (name) => {
+      await expectLaneToPass(new Counters(), `crashes in the ${name}`, () =>
+        crashJobLane(firstSeed, jobWorkloadNamed(name), outcomes),
+      );
+    },
+  );
+
+  test("random actions and faults keep all invariants, and every JetJob converges afterward", async () => {
+    await expectLaneToPass(new Counters(), "JetJob storms", () => stormJobLane(stormSeeds));
+  });
+
+  test("a seed reproduces its schedule, even with all faults enabled", async () => {
+    const run = () => runJobSchedule(jobWorkloadNamed("upgrade"), { seed: firstSeed, faults: new Set(faultKinds) });
+    const [first, second] = [await run(), await run()];
+    expect(second.base.trace).toEqual(first.base.trace);
+    expect(second.base.timeline.events).toBe(first.base.timeline.events);
+  });
+
+  test.each(jetJobMutants)("$caughtBy detects that $name", async (mutant) => {
+    expect(await detectJobMutant(mutant)).toBe(mutant.caughtBy);
+  });
+});

@@ -1,0 +1,170 @@
+/** Models the engine clients of the JetJob controller, with commands that are lost, delayed or cut off by a crash. */
+
+import type { JobDeployer, SnapshotLocation } from "../../../src/engine/deploy/job-deployer.ts";
+import type { MemberTarget } from "../../../src/engine/jobs/client.ts";
+import { type Answer, known, unknown } from "../../../src/engine/known-or-unknown.ts";
+import type { JobEngineClients } from "../../../src/jetjob/controller/dependencies.ts";
+import { OperatorCrash } from "../model/client.ts";
+import { createSimJobs } from "../model/engine-jobs.ts";
+import { type Island, isClosedToNewMembers } from "../model/island.ts";
+import type { Job } from "../model/jobs.ts";
+import { completeState, exportedSnapshotMapName, snapshotMapName } from "../model/maps.ts";
+import { createIdleJobPoller, type SharedProcess } from "../operator.ts";
+import type { World } from "../world.ts";
+import type { JobRequest, JobRunner } from "./job-runner.ts";
+import { programInStatement } from "./programs.ts";
+
+/** A command as the JetJob controller sends it, whether it arrives or not. */
+export type Command =
+  | { readonly kind: "Submit"; readonly key: string; readonly jobId: string | undefined }
+  | { readonly kind: "Suspend" | "SuspendForcefully" | "Resume" | "Cancel"; readonly jobId: string }
+  | { readonly kind: "DeleteSnapshot"; readonly name: string };
+
+export interface ClientParts {
+  readonly world: World;
+  readonly runner: JobRunner;
+  readonly process: SharedProcess;
+  readonly onCommand: (command: Command) => void;
+}
+
+export function createJobEngineClients(parts: ClientParts): JobEngineClients {
+  const { world, process } = parts;
+  const jobs = createSimJobs(
+    world.engine,
+    world.engineFaults,
+    () => world.snapshotTime(),
+    () => {},
+  );
+  return {
+    rest: process.rest,
+    pooledJobs: createIdleJobPoller(jobs, process.rest),
+    jobs: {
+      exportedSnapshots: jobs.exportedSnapshots,
+      suspend: (target, jobId, signal) =>
+        send(parts, { kind: "Suspend", jobId }, () => jobs.suspend(target, jobId, signal)),
+      resume: (target, jobId, signal) =>
+        send(parts, { kind: "Resume", jobId }, () => jobs.resume(target, jobId, signal)),
+    },
+    deployer: { ...createReaders(world), ...createSubmitters(parts), ...createTerminators(parts) },
+  };
+}
+
+function createReaders(world: World): Pick<JobDeployer, "preparation" | "copy" | "discard" | "statefulVertices"> {
+  return {
+    preparation: (target, key) =>
+      request(world, target, ({ maps }) => {
+        const entry = maps.staging.get(key);
+        return known(entry?.kind === "Prepared" ? entry : undefined);
+      }),
+    copy: (target, key) =>
+      request(world, target, ({ maps }) => {
+        const entry = maps.staging.get(key);
+        return known(entry?.kind === "Prepared" ? undefined : entry);
+      }),
+    discard: (target, key) => change(world, target, "Done", ({ maps }) => void maps.staging.delete(key)),
+    statefulVertices: (target, of) => request(world, target, (island) => readVertices(island, of)),
+  };
+}
+
+function readVertices({ jobs, maps }: Island, of: SnapshotLocation): Answer<readonly string[]> {
+  const job = "jobId" in of ? jobs.get(of.jobId) : undefined;
+  const map = "exported" in of ? exportedSnapshotMapName(of.exported) : job && snapshotMapName(job);
+  const state = map === undefined ? undefined : completeState(maps.read(map, jobs));
+  return state ? known(state.vertices) : refusal("IncompleteSnapshot");
+}
+
+function createSubmitters(parts: ClientParts): Pick<JobDeployer, "submitJar" | "submitSql"> {
+  const { world, runner } = parts;
+  const submit = (target: MemberTarget, command: Command, describe: (island: Island) => JobRequest | undefined) =>
+    send(parts, command, () =>
+      change(world, target, "Done", (island) => {
+        const job = describe(island);
+        return job ? runner.submit(island, job) : "NotPrepared";
+      }),
+    );
+  return {
+    submitJar: (target, { key, jobId, snapshot }) =>
+      submit(target, { kind: "Submit", key, jobId }, ({ maps }) => {
+        const entry = maps.staging.get(key);
+        if (entry?.kind !== "Prepared" || entry.jobId !== jobId) return undefined;
+        return { id: jobId, name: entry.name, program: entry.program, marker: undefined, initialSnapshot: snapshot };
+      }),
+    submitSql: (target, { name, statement, marker, snapshot }) =>
+      submit(target, { kind: "Submit", key: marker, jobId: undefined }, () => ({
+        id: undefined,
+        name,
+        program: programInStatement(statement),
+        marker,
+        initialSnapshot: snapshot,
+      })),
+  };
+}
+
+function createTerminators(parts: ClientParts): Pick<JobDeployer, "suspendForcefully" | "cancel" | "deleteSnapshot"> {
+  const { world, runner } = parts;
+  const terminate =
+    (kind: "SuspendForcefully" | "Cancel", execute: (job: Job, island: Island) => void) =>
+    (target: MemberTarget, jobId: string) =>
+      send(parts, { kind, jobId }, () =>
+        change(world, target, "Asked", (island) => {
+          const job = island.jobs.get(jobId);
+          if (!job) return "JobNotFoundException";
+          if (kind !== "Cancel" && job.status !== "RUNNING") return "IllegalStateException";
+          execute(job, island);
+          return undefined;
+        }),
+      );
+  return {
+    suspendForcefully: terminate("SuspendForcefully", (job, island) => runner.suspendForcefully(job, island)),
+    cancel: terminate("Cancel", (job, island) => runner.cancel(job, island)),
+    deleteSnapshot: (target, name) =>
+      send(parts, { kind: "DeleteSnapshot", name }, () =>
+        change(world, target, "Done", ({ maps }) => void maps.deleteExportedSnapshot(name)),
+      ),
+  };
+}
+
+/** A member can take long to load a job's classes, so a submission can arrive after the operator has given it up. */
+const maxDelayMillis = ({ kind }: Command) => (kind === "Submit" ? 45_000 : 3_000);
+
+async function send<T>(parts: ClientParts, command: Command, deliver: () => Promise<Answer<T>>): Promise<Answer<T>> {
+  const { timeline, random, counters } = parts.world;
+  if (!parts.process.alive()) throw new OperatorCrash("this process has ended");
+  const outcome = parts.world.nextWriteOutcome();
+  if (outcome !== "ok") counters.add(`fault: ${command.kind} ${outcome}`);
+  if (outcome === "crash-before") throw new OperatorCrash(command.kind);
+  parts.world.note(`${parts.process.name} sends ${JSON.stringify(command)}: ${outcome}`);
+  parts.onCommand(command);
+  if (outcome === "ok") return deliver();
+  if (outcome === "held") {
+    timeline.after(random.between(500, maxDelayMillis(command)), () => timeline.beside(deliver().then(() => {})));
+  }
+  if (outcome === "crash-after" || outcome === "response-lost") await deliver();
+  if (outcome === "crash-after") throw new OperatorCrash(command.kind);
+  return unknown("NoAnswer", "the connection was closed");
+}
+
+async function request<T>(world: World, { address }: MemberTarget, respond: (island: Island) => Answer<T>) {
+  const { timeline, engine, engineFaults, network } = world;
+  await timeline.sleep(engineFaults.latency());
+  const island = engine.joined.find((member) => member.address === address.host)?.island;
+  const isReached = !engineFaults.unanswered() && network.reachedByOperator(address.host);
+  return island && isReached ? respond(island) : unknown("NoAnswer", "no answer");
+}
+
+/** @param execute Returns the name of the exception if the engine rejects the request. */
+function change<T extends string>(
+  world: World,
+  target: MemberTarget,
+  result: T,
+  execute: (island: Island) => string | undefined,
+): Promise<Answer<T>> {
+  return request(world, target, (island) => {
+    const exception = isClosedToNewMembers(island) ? "IllegalStateException" : execute(island);
+    return exception === undefined ? known(result) : refusal(exception);
+  });
+}
+
+function refusal(exception: string): Answer<never> {
+  return { ...unknown("Refused", exception), exception };
+}

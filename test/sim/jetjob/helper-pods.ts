@@ -1,0 +1,155 @@
+/** Models the pods that prepare a revision and copy a snapshot. They get their task from the real pod spec. */
+
+import type { V1PodSpec } from "@kubernetes/client-node";
+import {
+  helperContainerName,
+  jarContainerName,
+  jobLabel,
+} from "../../../src/api/jetjob/labels-annotations-and-names.ts";
+import { type CopySnapshotTask, parseTask } from "../../../src/archive/job/arguments.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
+import type { StoredObject } from "../model/api-server.ts";
+import { type Island, isClosedToNewMembers, isSafe } from "../model/island.ts";
+import { type Job, snapshotInterval } from "../model/jobs.ts";
+import { completeState, exportedSnapshotMapName, snapshotMapName } from "../model/maps.ts";
+import { isInCluster, type Member } from "../model/member.ts";
+import { ProgramAborted } from "../model/program-aborted.ts";
+import type { World } from "../world.ts";
+import type { JobRunner } from "./job-runner.ts";
+import { behaviorOf, programInStatement, verticesOf } from "./programs.ts";
+
+export function runHelperPods(world: World, runner: JobRunner): void {
+  const { api, timeline, random } = world;
+  api.listen(({ resource, type, before, object }) => {
+    const { labels, deletionTimestamp, name, uid } = object.metadata;
+    if (resource !== resources.pods || labels?.[jobLabel.task] === undefined) return;
+    if (type === "ADDED") timeline.beside(new HelperPod(world, runner, object).run());
+    if (type !== "MODIFIED" || deletionTimestamp === before?.metadata.deletionTimestamp) return;
+    timeline.after(random.between(100, 5_000), () => {
+      if (api.get(resources.pods, name)?.metadata.uid === uid) api.remove("kubelet", resources.pods, name);
+    });
+  });
+}
+
+/** The program keeps working for as long as its pod exists, which is the worst case of a slow termination. */
+class HelperPod {
+  readonly #world: World;
+  readonly #runner: JobRunner;
+  readonly #pod: StoredObject;
+  readonly #args: readonly string[];
+  #member: Member | undefined;
+
+  constructor(world: World, runner: JobRunner, pod: StoredObject) {
+    this.#world = world;
+    this.#runner = runner;
+    this.#pod = pod;
+    this.#args = (pod.spec as unknown as V1PodSpec).containers[0]?.args ?? [];
+  }
+
+  async run(): Promise<void> {
+    const { timeline, random } = this.#world;
+    await timeline.sleep(random.between(300, 4_000));
+    const program = this.#option("argument") ?? programInStatement(this.#option("statement") ?? "");
+    if (behaviorOf(program) === "missing") {
+      const state = { waiting: { reason: "ImagePullBackOff", message: "not found" } };
+      return this.#setStatus({
+        phase: "Pending",
+        initContainerStatuses: [{ name: jarContainerName, image: program, state }],
+      });
+    }
+    this.#setStatus({ phase: "Running" });
+    const { joined } = this.#world.engine;
+    this.#member = joined.length > 0 ? random.pick(joined) : undefined;
+    const [command, ...argv] = this.#args;
+    try {
+      if (command === "copy-snapshot") await this.#copy(parseTask(command, argv) as CopySnapshotTask);
+      else await this.#prepare(program);
+      await timeline.sleep(random.between(50, 2_000));
+      this.#exit("Succeeded", { exitCode: 0 });
+    } catch (error) {
+      if (!(error instanceof ProgramAborted)) throw error;
+      this.#exit("Failed", { exitCode: 1, message: error.message });
+    }
+  }
+
+  async #prepare(program: string): Promise<void> {
+    const { maps } = await this.#step(1_000, 8_000);
+    if (behaviorOf(program) === "throwing") throw new ProgramAborted("main threw an exception");
+    maps.staging.set(this.#option("key") ?? "", {
+      kind: "Prepared",
+      name: this.#option("name") ?? "",
+      program,
+      ...(this.#option("statement") === undefined && { jobId: this.#runner.newJobId() }),
+      vertices: verticesOf(program),
+      guarantee: "EXACTLY_ONCE",
+      snapshotIntervalMillis: snapshotInterval,
+    });
+  }
+
+  /** Follows the order of src/archive/snapshot/copy-snapshot.ts. */
+  async #copy(task: CopySnapshotTask): Promise<void> {
+    let island = await this.#step(200, 2_000);
+    liveJob(island, task);
+    island.maps.deleteExportedSnapshot(task.snapshot);
+    island.maps.staging.set(task.reportKey, { kind: "Connected" });
+    while (liveJob(island, task).status !== "SUSPENDED" || !liveJob(island, task).snapshot)
+      island = await this.#wait(250);
+    const { snapshot } = liveJob(island, task);
+    const entries = island.maps.read(snapshotMapName(liveJob(island, task)), island.jobs);
+    if (!snapshot || !completeState(entries)) throw new ProgramAborted("the snapshot is incomplete");
+    const map = exportedSnapshotMapName(task.snapshot);
+    try {
+      island = await this.#step(50, this.#world.hasFault("snapshots take long") ? 30_000 : 1_500);
+      island.maps.write(map, entries, false);
+      do island = await this.#wait(100);
+      while (!isSafe(island));
+      const job = liveJob(island, task);
+      if (job.status !== "SUSPENDED" || job.snapshot?.id !== snapshot.id)
+        throw new ProgramAborted("the job was resumed");
+      if (!completeState(island.maps.read(map, island.jobs))) throw new ProgramAborted("the copy is incomplete");
+    } catch (error) {
+      island.maps.deleteExportedSnapshot(task.snapshot);
+      throw error;
+    }
+    island.maps.staging.set(task.reportKey, { kind: "Copied", snapshotId: snapshot.id, bytes: 1 });
+  }
+
+  async #step(least: number, most: number): Promise<Island> {
+    const { random } = this.#world;
+    const island = await this.#wait(random.between(least, most));
+    if (this.#world.hasFault("archive pods are killed") && random.chance(0.15)) throw new ProgramAborted("killed");
+    return island;
+  }
+
+  /** Returns the island of the member that the pod is connected to, which may be either side of a split. */
+  async #wait(millis: number): Promise<Island> {
+    await this.#world.timeline.sleep(millis);
+    const { name, uid } = this.#pod.metadata;
+    if (this.#world.api.get(resources.pods, name)?.metadata.uid !== uid) throw new ProgramAborted("terminated");
+    const island = this.#member && isInCluster(this.#member) ? this.#member.island : undefined;
+    if (!island || isClosedToNewMembers(island)) throw new ProgramAborted("the cluster does not respond");
+    return island;
+  }
+
+  #option(name: string): string | undefined {
+    const prefix = `--${name}=`;
+    return this.#args.find((argument) => argument.startsWith(prefix))?.slice(prefix.length);
+  }
+
+  #exit(phase: string, terminated: { readonly exitCode: number; readonly message?: string }): void {
+    this.#setStatus({ phase, containerStatuses: [{ name: helperContainerName, state: { terminated } }] });
+  }
+
+  #setStatus(status: Record<string, unknown>): void {
+    const { name, uid } = this.#pod.metadata;
+    this.#world.api.change("kubelet", resources.pods, name, (pod) =>
+      pod.metadata.uid === uid ? { ...pod, status } : pod,
+    );
+  }
+}
+
+function liveJob({ jobs }: Island, { jobId }: CopySnapshotTask): Job {
+  const job = jobs.get(jobId);
+  if (!job) throw new ProgramAborted(`the cluster has no job ${jobId}`);
+  return job;
+}

@@ -1,0 +1,236 @@
+import { jetClusterResource } from "../../../src/api/jetcluster/group-version-resource.ts";
+import { annotation } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import type { JetJob } from "../../../src/api/jetjob/jet-job.ts";
+import { jetJobResource, jobLabel } from "../../../src/api/jetjob/labels-annotations-and-names.ts";
+import { planJob } from "../../../src/jetjob/core/plan/plan.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
+import { disruptOnlyWhenSafe } from "../invariants/disrupt-only-when-safe.ts";
+import { epochGrowsByOne } from "../invariants/epochs.ts";
+import { byOperator, type Invariant } from "../invariants/invariant.ts";
+import { oneAtATime } from "../invariants/one-at-a-time.ts";
+import { writesHavePreconditions } from "../invariants/preconditions.ts";
+import type { Commit } from "../model/api-server.ts";
+import { type Deployment, type JobState, stateInSnapshot } from "../model/deployment.ts";
+import type { Island } from "../model/island.ts";
+import type { Job } from "../model/jobs.ts";
+import { isInCluster } from "../model/member.ts";
+import { storedLedger } from "../stored-cluster.ts";
+import { World, type WorldOptions } from "../world.ts";
+import { type JobPlanner, startJobController } from "./controller.ts";
+import type { Command } from "./engine-clients.ts";
+import { runHelperPods } from "./helper-pods.ts";
+import { isReady, type JobInvariant, type JobInvariantName, jobInvariants } from "./invariants.ts";
+import { JobHistory } from "./job-history.ts";
+import { JobRunner } from "./job-runner.ts";
+import { requestedProgram } from "./programs.ts";
+
+export interface JobWorldOptions extends Pick<WorldOptions, "seed" | "spec" | "faults" | "fateOf" | "plan"> {
+  /** Wraps the JetJob planner with a mutation. */
+  readonly planJob?: (plan: JobPlanner) => JobPlanner;
+  /** Turns off all other invariants. */
+  readonly only?: JobInvariantName;
+}
+
+/** The cluster's invariants that make no assumption about who suspends, cancels and submits jobs. */
+const clusterInvariants = [oneAtATime, disruptOnlyWhenSafe, writesHavePreconditions, epochGrowsByOne];
+
+/** Adds JetJobs, their controller, their helpers and their committed output to a simulated world. */
+export class JobWorld {
+  readonly base: World;
+  readonly runner: JobRunner;
+  readonly histories = new Map<string, JobHistory>();
+  /** The job IDs and SQL markers that have been sent. */
+  readonly submissions = new Set<string>();
+  /** The IDs of the jobs that the user has submitted without a JetJob. */
+  readonly foreignJobs = new Set<string>();
+  /** When all members last formed one cluster. */
+  wholeAt = Number.NEGATIVE_INFINITY;
+  /** True once the user has accepted a restore. */
+  wasRestored = false;
+  readonly #invariants: readonly (readonly [string, JobInvariant])[];
+  readonly #plan: JobPlanner;
+  readonly #deployments = new Map<string, Deployment>();
+  /** By job record, the state up to which its output has been accounted for. */
+  readonly #accounted = new WeakMap<Job, JobState>();
+  #wasSplit = false;
+
+  constructor({ planJob: mutate, only, ...options }: JobWorldOptions) {
+    this.#invariants = Object.entries(jobInvariants).filter(([name]) => only === undefined || name === only);
+    this.#plan = mutate?.(planJob) ?? planJob;
+    const onCommand = (command: Command) => this.#sent(command);
+    this.base = new World({
+      ...options,
+      invariants: [...(only ? [] : clusterInvariants), this.#hooks()],
+      startJobController: (process) =>
+        startJobController({ world: this.base, runner: this.runner, process, onCommand }, (observation) =>
+          this.#planned(observation),
+        ),
+    });
+    const { engine, api, timeline } = this.base;
+    this.runner = new JobRunner(engine);
+    runHelperPods(this.base, this.runner);
+    api.listen((commit) => this.#committed(commit));
+    const { beforeEach } = timeline;
+    // Periodic snapshots are taken before an event, so that a split does not let both sides take the same one.
+    timeline.beforeEach = () => {
+      beforeEach();
+      this.#look();
+    };
+  }
+
+  jetJob(name: string): JetJob | undefined {
+    return this.base.api.get(jetJobResource, name) as unknown as JetJob | undefined;
+  }
+
+  deploymentOf(jobId: string): Deployment | undefined {
+    return this.#deployments.get(jobId);
+  }
+
+  #hooks(): Invariant {
+    return {
+      id: "JetJobs",
+      message: "passes the events of the world on to the invariants of JetJobs",
+      started: (_, job, island) => void this.#started(job, island),
+      resumed: (_, { id }) => void this.#sent({ kind: "Resume", jobId: id }, "staysSuspended"),
+      holds: () => {
+        this.#look();
+        for (const history of this.histories.values()) this.#check(history, (each) => each.holds?.(this, history));
+        return undefined;
+      },
+    };
+  }
+
+  #check(history: JobHistory, runHook: (invariant: JobInvariant, name: string) => string | undefined): void {
+    for (const [name, invariant] of this.#invariants) {
+      const detail = runHook(invariant, name);
+      if (detail !== undefined) this.base.violated(name, `${history.name}: ${detail}`);
+    }
+  }
+
+  #planned(observation: Parameters<JobPlanner>[0]): ReturnType<JobPlanner> {
+    const step = this.#plan(observation);
+    if (step.kind === "wait") this.base.counters.add(`JetJob waits: ${step.for.check}`);
+    if (step.kind === "effect" && step.event) this.base.counters.add(`JetJob event: ${step.event.reason}`);
+    return step;
+  }
+
+  #sent(command: Command, only?: JobInvariantName): void {
+    const history = this.#historyOf(command);
+    if (history)
+      this.#check(history, (each, name) => ((only ?? name) === name ? each.sent?.(this, history, command) : undefined));
+    if (command.kind === "Submit") this.submissions.add(command.jobId ?? command.key);
+  }
+
+  #historyOf(command: Command): JobHistory | undefined {
+    if (command.kind === "DeleteSnapshot") return this.histories.get(command.name.split(".")[0] ?? "");
+    if (command.kind !== "Submit") return this.histories.get(this.deploymentOf(command.jobId)?.name ?? "");
+    return [...this.histories.values()].find(({ jetJob }) => command.key.startsWith(`${jetJob.metadata.uid}/`));
+  }
+
+  #started(job: Job, island: Island): void {
+    this.runner.started(job, island);
+    const state = currentState(job);
+    if (state) this.#accounted.set(job, state);
+    this.base.note(`job ${job.id} of ${job.deployment?.program} starts at record ${state?.position}: ${job.status}`);
+  }
+
+  #committed(commit: Commit): void {
+    const { resource, object, type, author } = commit;
+    if (resource === jetJobResource) this.#jetJobWritten(commit);
+    if (resource === resources.statefulSets && byOperator(commit)) this.#clusterLedgerWritten(commit);
+    const accepted = ({ metadata }: Commit["object"]) => metadata.annotations?.[annotation.accept];
+    const isNewAcceptance =
+      resource === jetClusterResource && commit.before && accepted(commit.before) !== accepted(object);
+    if (isNewAcceptance && accepted(object)?.includes("restore-archive")) {
+      this.wasRestored = true;
+      for (const history of this.histories.values()) history.mayGoBack = true;
+    }
+    const history = this.histories.get(object.metadata.labels?.[jobLabel.job] ?? "");
+    if (!history) return;
+    if (resource === resources.configMaps && author === "person") history.wasLedgerDeleted = true;
+    if (resource === resources.jobs && type === "ADDED" && object.metadata.labels?.[jobLabel.task] === "copy") {
+      this.#check(history, (each) => each.copyCreated?.(this, history));
+    }
+  }
+
+  #jetJobWritten(commit: Commit): void {
+    const jetJob = commit.object as unknown as JetJob;
+    const history = this.histories.get(jetJob.metadata.name) ?? new JobHistory(jetJob);
+    this.histories.set(history.name, history);
+    history.written(jetJob, this.base.timeline.now);
+    if (!byOperator(commit)) return;
+    const { phase, rollout, blockedBy } = jetJob.status ?? {};
+    this.base.note(
+      `  ${phase} ${rollout?.step ?? ""} ${blockedBy?.map(({ check, observed }) => `${check}: ${observed}`) ?? ""}`,
+    );
+    this.#check(history, (each) => each.reported?.(this, history));
+  }
+
+  #clusterLedgerWritten({ before, object }: Commit): void {
+    const [was, is] = [storedLedger(before), storedLedger(object)];
+    const holder = this.histories.get(was?.jobLock?.name ?? "");
+    const begins = !(was?.operation ?? was?.changing) && (is?.operation ?? is?.changing) !== undefined;
+    if (holder && begins) this.#check(holder, (each) => each.operationBegun?.(this, holder));
+  }
+
+  #look(): void {
+    const { engine, ledger, timeline } = this.base;
+    const { islands } = engine;
+    if (islands.length === 1 && islands[0]?.members.filter(isInCluster).length === ledger?.formedSize)
+      this.wholeAt = timeline.now;
+    if (this.#wasSplit && islands.length === 1) this.#merged();
+    this.#wasSplit = islands.length > 1;
+    for (const island of islands) for (const job of island.jobs.all()) this.#lookAtJob(job, island);
+    const holder = this.histories.get(ledger?.jobLock?.name ?? "");
+    if (holder) holder.lockedAt = timeline.now;
+    const isDisturbed = this.base.stormy && this.base.options.faults.size > 0;
+    for (const history of this.histories.values()) {
+      const { jetJob, ranAt } = history;
+      const isRunning = ranAt.get(requestedProgram(jetJob.spec)) === timeline.now;
+      const isDeleted = jetJob.metadata.deletionTimestamp !== undefined;
+      if (isDisturbed || isRunning || isDeleted || !isReady(jetJob)) history.accurateAt = timeline.now;
+    }
+  }
+
+  /** The engine may discard the side on which a job has made progress. The operator cannot prevent that. */
+  #merged(): void {
+    for (const history of this.histories.values()) {
+      const job = this.base.engine.largest?.jobs.named(history.name);
+      const state = job?.snapshot && currentState(job);
+      if (state && state.position < history.committed.position) history.mayGoBack = true;
+    }
+  }
+
+  #lookAtJob(job: Job, island: Island): void {
+    island.jobs.takeDueSnapshots(job);
+    const { deployment, id } = job;
+    if (!deployment) return;
+    const history = this.histories.get(deployment.name);
+    const { program } = deployment;
+    if (!this.#deployments.has(id)) history?.jobs.push({ id, program, generation: history.jetJob.metadata.generation });
+    this.#deployments.set(id, deployment);
+    if (job.status === "RUNNING") history?.ranAt.set(program, this.base.timeline.now);
+    const [from, to] = [this.#accounted.get(job), currentState(job)];
+    if (!from || !to || from.position === to.position) return;
+    this.#accounted.set(job, to);
+    if (history && this.foreignJobs.has(id)) history.committed = { ...to, program };
+    else if (history) this.#commitOutput(history, deployment, from, to);
+  }
+
+  #commitOutput(history: JobHistory, deployment: Deployment, from: JobState, to: JobState): void {
+    const isFirst = from.position === deployment.initialState.position;
+    this.#check(history, (each) => each.output?.(history, { deployment, from }));
+    if (from.position !== history.committed.position) {
+      const used = isFirst
+        ? history.unusedStarts.findIndex(({ snapshot }) => snapshot === deployment.initialSnapshot)
+        : -1;
+      if (used >= 0) history.unusedStarts.splice(used, 1);
+      else history.mayGoBack = false;
+    }
+    history.committed = { ...to, program: deployment.program };
+  }
+}
+
+function currentState({ deployment, snapshot }: Job): JobState | undefined {
+  return deployment && (snapshot ? stateInSnapshot(deployment, snapshot.id) : deployment.initialState);
+}
