@@ -128,7 +128,12 @@ export class ApiServer {
   patch(author: Author, resource: Resource, name: string, operations: readonly JsonPatchOperation[]): StoredObject {
     const before = this.#found(resource, name);
     try {
-      return this.#commit(author, resource, before, applyJsonPatch(before, operations));
+      const after = applyJsonPatch(before, operations);
+      // A patch that sets the resourceVersion applies only to that version.
+      if (after.metadata.resourceVersion !== before.metadata.resourceVersion) {
+        throw new ApiRejection(409, "Conflict", "the object has been modified");
+      }
+      return this.#commit(author, resource, before, after);
     } catch (error) {
       if (error instanceof PatchRefused) throw new ApiRejection(422, "Invalid", error.message);
       throw error;

@@ -102,10 +102,7 @@ export function createSimClient(api: ApiServer, timeline: Timeline, options: Cli
       await timeline.sleep(options.latency());
       return { metadata: {}, items: [] };
     },
-    async replace<T>(ref: ObjectRef, body: object) {
-      const call: WriteCall = { author, verb: "replace", ref, subresource: undefined, body };
-      return (await write(call, () => replace(api, author, ref, body as StoredObject))) as T;
-    },
+    replace: () => Promise.reject(new Error("the operator replaces nothing")),
     async create<T>(ref: ObjectRef, body: object, { dryRun }: ClientWriteOptions) {
       const call: WriteCall = { author, verb: "create", ref, subresource: undefined, body, dryRun };
       return (await write(call, () => api.create(author, ref.resource, body as StoredObject))) as T;
@@ -172,16 +169,6 @@ function apply(
       metadata: { ...object.metadata, labels, annotations },
     })) ?? before
   );
-}
-
-function replace(api: ApiServer, author: Author, ref: ObjectRef, body: StoredObject): StoredObject | undefined {
-  const before = api.get(ref.resource, ref.name);
-  if (!before) throw new ApiRejection(404, "NotFound", `${ref.name} not found`);
-  const { resourceVersion = before.metadata.resourceVersion } = body.metadata;
-  if (resourceVersion !== before.metadata.resourceVersion) {
-    throw new ApiRejection(409, "Conflict", "the object has been modified");
-  }
-  return api.change(author, ref.resource, ref.name, () => body);
 }
 
 function requireSameUid(before: StoredObject, body: StoredObject): void {
