@@ -89,9 +89,10 @@ async function readReports({ deployer }: JobEngineClients, request: EngineReques
   const vertices: Answer<readonly string[]> = snapshot
     ? await deployer.statefulVertices(target, snapshot, signal)
     : known([]);
-  return vertices.known
-    ? known({ preparation: preparation.value, copy: copy.value, statefulVertices: vertices.value })
-    : vertices;
+  const reports = { ...none, preparation: preparation.value, copy: copy.value };
+  if (vertices.known) return known({ ...reports, statefulVertices: vertices.value });
+  // A damaged snapshot stays damaged, so it must not keep the planner from acting on a new `startFrom`.
+  return vertices.exception === "IncompleteSnapshot" ? known({ ...reports, isSnapshotIncomplete: true }) : vertices;
 }
 
 function listProblem({ listed, cluster }: EngineRequest, jobs: readonly EngineJob[]): string | undefined {

@@ -54,6 +54,8 @@ export interface KnownEngine {
   readonly copy: CopyProgress | undefined;
   /** The vertices with state in the snapshot that `snapshotToCheck` names. */
   readonly statefulVertices: readonly string[];
+  /** Set if that snapshot lacks entries, in which case its vertices are unknown. */
+  readonly isSnapshotIncomplete?: boolean;
 }
 
 export interface EngineJob {

@@ -1,4 +1,4 @@
-import type { JobContext } from "../../model/job-context.ts";
+import { type JobContext, type RolloutContext, snapshotToCheck } from "../../model/job-context.ts";
 import type { EngineJob } from "../../model/observation.ts";
 import { acceptanceValue, isAccepted } from "../../model/requested-revision.ts";
 import { offerAcceptance, patchJobCommand } from "../step/kubectl-commands.ts";
@@ -30,11 +30,32 @@ export function snapshotsComplete({ jetJob, cluster, ledger }: JobContext, job: 
 }
 
 /** The engine reports a damaged snapshot when it starts a job from it, with one of these phrases. */
-export function snapshotUndamaged({ jetJob, ledger }: JobContext, { error }: EngineJob): JobBlocker | undefined {
+export function snapshotUndamaged(context: JobContext, { error }: EngineJob): JobBlocker | undefined {
   if (error === undefined || !/State for job|[Ss]napshot .*is damaged/.test(error)) return undefined;
+  return snapshotDamaged(context, `the job cannot start from its snapshot: ${error}`);
+}
+
+/** The snapshot that a revision would start from can have lost entries together with members. */
+export function startSnapshotComplete(context: RolloutContext): JobBlocker | undefined {
+  const { engine, ledger, active, rollout } = context;
+  const snapshot = engine.isSnapshotIncomplete ? snapshotToCheck(ledger, active) : undefined;
+  if (!snapshot) return undefined;
+  const needed = "a complete snapshot";
+  const observed = `${"exported" in snapshot ? `the exported snapshot "${snapshot.exported}"` : "the job's last snapshot"} is incomplete`;
+  if (rollout.start.kind === "Snapshot" && rollout.kind !== "Rollback") {
+    return { check: "SnapshotNotFound", observed, needed, remedy: "correct spec.startFrom" };
+  }
+  // A running job has its state in memory, and replaces the snapshot soon.
+  if (rollout.start.kind === "Current" && active?.status === "RUNNING") {
+    return { check: "SnapshotUnchecked", observed, needed, remedy: "wait for the next snapshot" };
+  }
+  return snapshotDamaged(context, observed);
+}
+
+function snapshotDamaged({ jetJob, ledger }: JobContext, observed: string): JobBlocker {
   return {
     check: "SnapshotDamaged",
-    observed: `the job cannot start from its snapshot: ${error}`,
+    observed,
     needed: "an undamaged snapshot",
     remedy:
       "restore the cluster from a backup, or set spec.startFrom to one of status.snapshotCopies; the command starts the job without state",

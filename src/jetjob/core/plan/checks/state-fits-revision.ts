@@ -9,12 +9,12 @@ import type { Preparation } from "../../model/observation.ts";
 import { acceptanceValue, isAccepted } from "../../model/requested-revision.ts";
 import { offerAcceptance, patchJobCommand } from "../step/kubectl-commands.ts";
 import type { JobBlocker } from "../step/step.ts";
-import { snapshotsComplete, snapshotUndamaged } from "./snapshots-complete.ts";
+import { snapshotsComplete, snapshotUndamaged, startSnapshotComplete } from "./snapshots-complete.ts";
 
 /** A rollback is not checked, because the stable revision wrote the state that it starts from. */
 export function stateFitsRevision(context: RolloutContext, preparation: Preparation): JobBlocker | undefined {
   const { rollout, active } = context;
-  const missing = startSnapshotExists(context);
+  const missing = startSnapshotExists(context) ?? startSnapshotComplete(context);
   if (missing || rollout.start.kind === "Empty" || rollout.kind === "Rollback") return missing;
   const old = rollout.start.kind === "Current" ? active : undefined;
   return (
