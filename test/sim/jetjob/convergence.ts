@@ -13,8 +13,8 @@ import type { JobWorld } from "./job-world.ts";
 import { mayFailToStart, requestedProgram, verticesOf } from "./programs.ts";
 import { followRemedies } from "./remedies.ts";
 
-/** Allows for the longest back-off and a helper's deadline. */
-const convergenceTimeoutMillis = 25 * 60_000;
+/** The cluster reports a job that hangs only after 30 minutes. */
+const convergenceTimeoutMillis = 45 * 60_000;
 const checkIntervalMillis = 15_000;
 const restMillis = 60_000;
 

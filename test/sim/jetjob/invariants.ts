@@ -74,9 +74,9 @@ const stateKept: JobInvariant = {
     const isAllowed = requests.some(({ spec }) => droppedVertices(from, vertices, spec).length === 0);
     return dropped.length === 0 || isAllowed ? undefined : `${program} has dropped the state of ${dropped.join(", ")}`;
   },
-  reported({ base: { engine } }, { jetJob, wasCanceledByHand, wasLedgerDeleted }) {
+  reported({ base: { engine } }, { jetJob, wasStateRemovedByHand, wasLedgerDeleted }) {
     const loss = jetJob.status?.blockedBy?.find(({ check }) => check === "StateLost" || check === "SnapshotDamaged");
-    const hasCause = wasCanceledByHand || wasLedgerDeleted || engine.losses.length > 0 || engine.startedAnew;
+    const hasCause = wasStateRemovedByHand || wasLedgerDeleted || engine.losses.length > 0 || engine.startedAnew;
     return loss && !hasCause ? `neither a fault nor the user explains that ${loss.observed}` : undefined;
   },
 };

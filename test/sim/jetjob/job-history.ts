@@ -32,7 +32,7 @@ export class JobHistory {
   lockedAt = Number.NEGATIVE_INFINITY;
   /** True from the acceptance of a restore until the output has gone back. */
   mayGoBack = false;
-  wasCanceledByHand = false;
+  wasStateRemovedByHand = false;
   wasLedgerDeleted = false;
 
   constructor(jetJob: JetJob) {

@@ -3,7 +3,7 @@
 import type { JetJob, JetJobSpecInput } from "../../../src/api/jetjob/jet-job.ts";
 import { acceptArchive } from "../archive-user-actions.ts";
 import { followStatusRemedies } from "../status-remedies.ts";
-import { acceptLoss } from "../user-actions.ts";
+import { acceptLoss, edit } from "../user-actions.ts";
 import type { World } from "../world.ts";
 import type { JobWorld } from "./job-world.ts";
 import { canBePrepared, mayFailToStart, requestedProgram } from "./programs.ts";
@@ -24,6 +24,9 @@ function resolveClusterLoss(base: World): void {
   // Members have also ended for reasons that the cluster's own simulation does not know, so a hanging job gets help.
   base.recordedJobs.membersEnded = true;
   followStatusRemedies(base);
+  if (base.lastStep?.kind === "blocked" && base.lastStep.by.some(({ check }) => check === "ArchiveOfOtherVersion")) {
+    edit({ version: "5.5.0" }).act(base);
+  }
   const { stateLost, partLost, jobs, operation } = base.ledger ?? {};
   if (operation || !(stateLost ?? partLost ?? jobs?.vanished.length)) return;
   const offersRestore = base.cluster?.status?.conditions?.some(({ message }) => message.includes("/restore-archive"));

@@ -111,7 +111,7 @@ function byHand(verb: string, name: string, act: (world: JobWorld, job: Job, isl
 export const cancelByHand = (name: string) =>
   byHand("cancels", name, ({ runner, histories }, job, island) => {
     const history = histories.get(name);
-    if (history) history.wasCanceledByHand = true;
+    if (history) history.wasStateRemovedByHand = true;
     runner.cancel(job, island);
   });
 
@@ -136,6 +136,15 @@ export const submitByHand = (name: string): JobAction => ({
       runner.submit(island, { id, name, program: "healthy_0", marker: undefined, initialSnapshot: undefined });
   },
 });
+
+/** Drops entries of every stored snapshot, as the loss of a partition does. */
+export const damageCopies: JobAction = {
+  message: "damages the snapshot copies",
+  act({ base, histories }) {
+    for (const history of histories.values()) history.wasStateRemovedByHand = true;
+    base.engine.largest?.maps.partitionLost(0, () => false);
+  },
+};
 
 export const cutOffOperator = (millis: number): JobAction => ({
   message: `cuts the operator off from the members for ${millis / 1_000} s`,

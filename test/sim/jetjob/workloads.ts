@@ -9,6 +9,7 @@ import {
   atStep,
   cancelByHand,
   cutOffOperator,
+  damageCopies,
   deleteJetJob,
   deleteLedger,
   deploy,
@@ -70,6 +71,10 @@ export const jobWorkloads: readonly JobWorkload[] = [
     upgrade("a", "incompatible"),
     whenBlockedBy("a", "RolledBack", healthy),
   ]),
+  story("rollback to a damaged copy", "RolledBack", [
+    atStep("a", "Verifying", damageCopies),
+    upgrade("a", "incompatible"),
+  ]),
   story("failure after the first snapshot", "Ready", [upgrade("a", "flaky")]),
   story("refused upgrade", "StateWouldBeDropped", [upgrade("a", "renamed")]),
   story("state dropped on purpose", "Ready", [upgrade("a", "renamed", { dropStateOf: ["count"] })]),
@@ -113,7 +118,11 @@ export const jobWorkloads: readonly JobWorkload[] = [
   story(
     "restore of an earlier revision",
     "Ready",
-    [{ ...healthy, when: ({ base }) => backupActions.backedUp(base) }, ready(onCluster(backupActions.crashAll())), restore],
+    [
+      { ...healthy, when: ({ base }) => backupActions.backedUp(base) },
+      ready(onCluster(backupActions.crashAll())),
+      restore,
+    ],
     backedUp,
   ),
   {
