@@ -110,13 +110,22 @@ function recordCarriedOverState(context: JobContext): JobStep | undefined {
     ...savedIn(context, snapshot),
     ...(awaited.hasState && { stable: previous.revision }),
   };
+  const saved = (awaited.hasState ? undefined : stateOfStableRevision(ledger, snapshot)) ?? {
+    snapshot,
+    revision: previous.revision,
+  };
   const message = `the cluster now runs ${cluster.version}, so the job is submitted again`;
-  return record(
-    context,
-    { ...change, saved: { snapshot, revision: previous.revision } },
-    message,
-    normal("Resubmitting"),
-  );
+  return record(context, { ...change, saved }, message, normal("Resubmitting"));
+}
+
+/**
+ * A revision that was to replace the state has done so only once it has taken a snapshot. Until then, a rollback needs
+ * the copy of the stable revision's state, so the rollout begins again from that copy.
+ */
+function stateOfStableRevision({ rollout, stable }: JobLedger, startedFrom: string | undefined): JobLedger["saved"] {
+  const fallback = rollout?.kind === "Rollback" ? undefined : rollout?.fallback;
+  if (!stable || fallback?.kind !== "Snapshot" || fallback.name === startedFrom) return undefined;
+  return { snapshot: fallback.name, revision: stable };
 }
 
 /** Handles carried-over state for which the ledger has no job. */
