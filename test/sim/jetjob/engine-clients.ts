@@ -4,7 +4,7 @@ import type { JobDeployer, SnapshotLocation } from "../../../src/engine/deploy/j
 import type { MemberTarget } from "../../../src/engine/jobs/client.ts";
 import { type Answer, known, unknown } from "../../../src/engine/known-or-unknown.ts";
 import type { JobEngineClients } from "../../../src/jetjob/controller/dependencies.ts";
-import { OperatorCrash } from "../model/client.ts";
+import { OperatorCrash, type WriteOutcome } from "../model/client.ts";
 import { createSimJobs } from "../model/engine-jobs.ts";
 import { type Island, isClosedToNewMembers } from "../model/island.ts";
 import type { Job } from "../model/jobs.ts";
@@ -127,10 +127,18 @@ function createTerminators(parts: ClientParts): Pick<JobDeployer, "suspendForcef
 /** A member can take long to load a job's classes, so a submission can arrive after the operator has given it up. */
 const maxDelayMillis = ({ kind }: Command) => (kind === "Submit" ? 45_000 : 3_000);
 
+/** A schedule has few commands, so they fail more often than the writes to the API server. */
+function commandOutcome(world: World): WriteOutcome {
+  const outcome = world.nextWriteOutcome();
+  if (world.hasFault("requests get stuck") && world.random.chance(0.3)) return "held";
+  if (world.hasFault("responses get lost") && world.random.chance(0.3)) return "response-lost";
+  return world.hasFault("writes fail") && world.random.chance(0.2) ? "not-sent" : outcome;
+}
+
 async function send<T>(parts: ClientParts, command: Command, deliver: () => Promise<Answer<T>>): Promise<Answer<T>> {
   const { timeline, random, counters } = parts.world;
   if (!parts.process.alive()) throw new OperatorCrash("this process has ended");
-  const outcome = parts.world.nextWriteOutcome();
+  const outcome = commandOutcome(parts.world);
   if (outcome !== "ok") counters.add(`fault: ${command.kind} ${outcome}`);
   if (outcome === "crash-before") throw new OperatorCrash(command.kind);
   parts.world.note(`${parts.process.name} sends ${JSON.stringify(command)}: ${outcome}`);

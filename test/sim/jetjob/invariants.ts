@@ -126,8 +126,12 @@ const lockRespected: JobInvariant = {
     return needsLock && !base.truth.recently(lockedAt) ? `${kind} without the cluster's lock` : undefined;
   },
   // Repairs never wait for the lock, so only a cluster that no fault has touched counts.
-  operationBegun: ({ base: { options, timeline, truth }, wholeAt }, { name }) =>
-    options.faults.size === 0 && wholeAt === timeline.now && timeline.now - truth.membersChangedAt > 60_000
+  operationBegun: ({ base: { options, timeline, truth, engine }, wholeAt }, { name }) =>
+    options.faults.size === 0 &&
+    wholeAt === timeline.now &&
+    !engine.startedAnew &&
+    engine.losses.length === 0 &&
+    timeline.now - truth.membersChangedAt > 60_000
       ? `an operation begins while ${name} holds the lock`
       : undefined,
 };

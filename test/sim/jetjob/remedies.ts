@@ -13,14 +13,15 @@ import { editJob, perform, upgrade } from "./user-actions.ts";
 const reactionMillis = 45_000;
 
 export function followRemedies(world: JobWorld): void {
-  resolveClusterLoss(world.base);
+  // A restore may bring the jobs back, so the cluster comes first.
+  if (resolveClusterLoss(world.base) === "Pending") return;
   for (const name of world.histories.keys()) {
     const jetJob = world.jetJob(name);
     if (jetJob) followJobRemedy(world, jetJob);
   }
 }
 
-function resolveClusterLoss(base: World): void {
+function resolveClusterLoss(base: World): "Pending" | "Resolved" {
   // Members have also ended for reasons that the cluster's own simulation does not know, so a hanging job gets help.
   base.recordedJobs.membersEnded = true;
   followStatusRemedies(base);
@@ -28,11 +29,13 @@ function resolveClusterLoss(base: World): void {
     edit({ version: "5.5.0" }).act(base);
   }
   const { stateLost, partLost, jobs, operation } = base.ledger ?? {};
-  if (operation || !(stateLost ?? partLost ?? jobs?.vanished.length)) return;
+  if (operation) return "Pending";
+  if (!(stateLost ?? partLost ?? jobs?.vanished.length)) return "Resolved";
   const offersRestore = base.cluster?.status?.conditions?.some(({ message }) => message.includes("/restore-archive"));
   base.note(`person ${offersRestore ? "restores the archive" : "accepts the loss"}`);
   if (!offersRestore) acceptLoss().act(base);
   else for (const reason of ["StatePartlyLost", "MembersReplaced"] as const) acceptArchive(base, reason);
+  return "Pending";
 }
 
 function followJobRemedy(world: JobWorld, { metadata: { name, generation }, spec, status }: JetJob): void {

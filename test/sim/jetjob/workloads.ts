@@ -116,6 +116,12 @@ export const jobWorkloads: readonly JobWorkload[] = [
   story("stop during an upgrade", "Ready", [atStep("a", "Copying", stop), after(60, healthy), start]),
   story("engine upgrade", "Ready", [upgradeEngine], older),
   story(
+    "engine upgrade before the rollback of a start from scratch",
+    "RolledBack",
+    [atStep("a", "Verifying", upgradeEngine), upgrade("a", "incompatible", { mode: "FromScratch" })],
+    older,
+  ),
+  story(
     "restore of an earlier revision",
     "Ready",
     [
@@ -187,9 +193,13 @@ export function randomJobWorkload(random: Random): JobWorkload {
     const name = random.pick(names);
     const [first, ...rest] = random.chance(0.6) ? randomJobActions(random, name) : randomClusterActions(random, spec);
     if (!first) continue;
-    if (random.chance(0.5)) acts.push(atStep(name, random.pick(steps), first), upgrade(name, random.pick(behaviors)));
+    // While the operator is cut off, the action takes effect before the rollout can continue.
+    const outage = random.chance(0.4) ? [cutOffOperator(random.between(5_000, 60_000))] : [];
+    if (random.chance(0.6))
+      acts.push(atStep(name, random.pick(steps), first, ...outage), upgrade(name, random.pick(behaviors)));
     else acts.push(random.chance(0.5) && !first.when ? whenReady(name, first) : first);
     acts.push(...rest);
+    if (random.chance(0.5)) acts.push(after(40, { message: "waits", act: () => {} }));
   }
   return { name: "random mix", spec, acts };
 }
