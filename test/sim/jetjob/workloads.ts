@@ -118,7 +118,10 @@ export const jobWorkloads: readonly JobWorkload[] = [
   story(
     "engine upgrade before the rollback of a start from scratch",
     "RolledBack",
-    [atStep("a", "Verifying", upgradeEngine), upgrade("a", "incompatible", { mode: "FromScratch" })],
+    [
+      atStep("a", "Verifying", upgradeEngine, cutOffOperator(15_000)),
+      upgrade("a", "incompatible", { mode: "FromScratch" }),
+    ],
     older,
   ),
   story(
