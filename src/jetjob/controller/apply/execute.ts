@@ -78,7 +78,11 @@ async function submit(context: EffectContext, effect: Extract<JobEffect, { kind:
     : await deployer.submitJar(commandTarget(context), { key: marker, jobId: jobId ?? "", snapshot }, signal);
   if (answer.known) return;
   deps.logger?.warn("a submission was not confirmed", { name, revision: revision.number, reason: answer.reason });
-  if (answer.why === "Refused" && !unrelatedRejections.test(answer.exception ?? "")) {
+  if (
+    answer.why === "Refused" &&
+    !unrelatedRejections.test(answer.exception ?? "") &&
+    !answer.reason.includes("equal name")
+  ) {
     state.refusal = { marker, message: answer.reason.replace(/^Refused: /, "") };
   }
 }

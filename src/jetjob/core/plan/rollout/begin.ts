@@ -72,12 +72,13 @@ function waitsForEngineUpgrade({ jetJob, cluster, ledger }: JobContext): JobBloc
   };
 }
 
+/** Jet 4.5 has no SQL jobs, 5.2 cannot suspend one on failure, and 5.3 does not list the statement that identifies it. */
 function supportsSql({ jetJob, cluster }: JobContext): JobBlocker | undefined {
-  if (!jetJob.spec.sql || !cluster.version?.startsWith("4.")) return undefined;
+  if (!jetJob.spec.sql || !/^(4\.|5\.[23]\.)/.test(cluster.version ?? "")) return undefined;
   return {
     check: "SqlNotSupported",
-    observed: `spec.sql is set, but the cluster runs Jet ${cluster.version}, which has no SQL jobs`,
-    needed: "Hazelcast 5.2 or later",
+    observed: `spec.sql is set, but the cluster runs version ${cluster.version}, on which SQL JetJobs are not supported`,
+    needed: "Hazelcast 5.4 or later",
     remedy: "upgrade the cluster, or use spec.jar",
   };
 }
