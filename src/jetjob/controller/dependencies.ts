@@ -19,7 +19,7 @@ export interface JobEngineClients {
   readonly deployer: JobDeployer;
 }
 
-export interface ObservedJob {
+interface ObservedJob {
   readonly jetJob: JetJob;
   readonly status: JetJobStatus;
   readonly observation: JobObservation;

@@ -11,7 +11,7 @@ import { majorityOf } from "../../../jetcluster/core/model/membership/majority-a
 import { createSemaphore, type Semaphore } from "../../../lib/semaphore.ts";
 import type { JobControllerDependencies } from "../dependencies.ts";
 
-export interface ListRequest {
+interface ListRequest {
   readonly clusterKey: string;
   /** A list is not reused after this has changed. */
   readonly clusterVersion: string;

@@ -81,7 +81,7 @@ export interface JobDetails {
   readonly recordedAt: Millis;
 }
 
-export interface JobSnapshot {
+interface JobSnapshot {
   readonly id: number;
   readonly dataMapIndex: number;
   readonly stats: { readonly startedAt: Millis; readonly endedAt: Millis; readonly bytes: number } | undefined;
@@ -96,7 +96,7 @@ export interface Preparation {
   readonly sqlState?: readonly ("KeyedWindow" | "UnkeyedWindow" | "Join")[] | undefined;
 }
 
-export type CopyProgress = { readonly kind: "Connected" } | { readonly kind: "Copied"; readonly snapshotId: number };
+type CopyProgress = { readonly kind: "Connected" } | { readonly kind: "Copied"; readonly snapshotId: number };
 
 /** A Kubernetes Job that prepares a revision or copies a snapshot. */
 export interface HelperFacts {
