@@ -118,7 +118,7 @@ const mistakes: readonly Mistake[] = [
     mentions: "absent",
   },
   { name: "wrong-path", spec: sourced(() => ({ ...fromImage, path: "/jobs/absent.jar" })), mentions: "absent.jar" },
-  { name: "wrong-checksum", spec: sourced(() => ({ url, sha256: "0".repeat(64) })), mentions: "checksum" },
+  { name: "wrong-checksum", spec: sourced(() => ({ url, sha256: "0".repeat(64) })), mentions: "sha256" },
   {
     name: "wrong-class",
     spec: sourced(() => ({ ...fromImage, mainClass: "sample.Absent" })),

@@ -88,7 +88,10 @@ function waitForRetry(context: RolloutContext, failure: RolloutFailure): JobStep
 }
 
 const failureTexts: Record<RolloutFailure["reason"], { readonly needed: string; readonly remedy: string }> = {
-  PreparationFailed: { needed: "a program that defines exactly one job", remedy: "correct the spec or the program" },
+  PreparationFailed: {
+    needed: "a program that can be loaded and defines exactly one job",
+    remedy: "correct the spec or the program",
+  },
   CopyFailed: { needed: "a complete copy of the job's last snapshot", remedy: "remove the cause" },
   SubmissionFailed: { needed: "a job that the members accept", remedy: "correct the program" },
 };
