@@ -4,12 +4,15 @@ import { faultKinds } from "./faults.ts";
 import { calmJobLane, crashJobLane, detectJobMutant, runJobSchedule, stormJobLane } from "./jetjob/lanes.ts";
 import { jetJobMutants } from "./jetjob/mutants.ts";
 import { jobWorkloadNamed, jobWorkloads } from "./jetjob/workloads.ts";
+import type { WriteOutcome } from "./model/client.ts";
 import { expectLaneToPass } from "./report.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 
 const stormSeeds = Array.from({ length: isFullRun ? 1_000 : 15 }, (_, index) => firstSeed + index);
-const crashes = ["crash-before", "crash-after"] as const;
-const outcomes = isFullRun ? ([...crashes, "response-lost", "held", "not-sent"] as const) : crashes;
+/** A crash before a write leaves nearly the same state as one after the previous write, so the short run omits it. */
+const outcomes: readonly WriteOutcome[] = isFullRun
+  ? ["crash-before", "crash-after", "response-lost", "held", "not-sent"]
+  : ["crash-after"];
 
 const requiredCases = [
   ...["Adopted", "JobFailed", "JobRestored", "Resubmitting", "RolledBack", "StateReplaced"].map(

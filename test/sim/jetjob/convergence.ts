@@ -7,6 +7,7 @@ import { sameJson } from "../../../src/lib/same-json.ts";
 import { byOperator } from "../invariants/invariant.ts";
 import type { Commit, StoredObject } from "../model/api-server.ts";
 import { finishedConditionType } from "../model/job-controller.ts";
+import type { Job } from "../model/jobs.ts";
 import { isReady } from "./invariants.ts";
 import { droppedVertices, type JobHistory } from "./job-history.ts";
 import type { JobWorld } from "./job-world.ts";
@@ -82,16 +83,21 @@ function stateProblem({ base, foreignJobs }: JobWorld, history: JobHistory, jetJ
     Ready: !spec.suspend && isRunning && job.deployment?.program === program,
     Suspended: spec.suspend && (job === undefined || job.status === "SUSPENDED"),
     RolledBack: isRunning && (mayFailToStart(program) || base.options.faults.size > 0 || base.engine.losses.length > 0),
-    StateWouldBeDropped:
-      history.requests.length > 1 &&
-      (spec.startFrom?.snapshot !== undefined ||
-        job?.snapshot === undefined ||
-        (isRunning &&
-          droppedVertices({ position: 0, vertices: job.deployment?.vertices ?? [] }, verticesOf(program), spec).length >
-            0)),
+    StateWouldBeDropped: wouldDropState(history, job),
     NameInUse: job !== undefined && (foreignJobs.has(job.id) || history.wasLedgerDeleted),
   };
   return isJustified[outcomeOf(jetJob) ?? ""] ? undefined : `${program} is requested, and the job is ${job?.status}`;
+}
+
+/** Without a snapshot of the running job, the state is in a copy that any earlier program may have written. */
+function wouldDropState({ jetJob: { spec }, requests }: JobHistory, job: Job | undefined): boolean {
+  const current = spec.startFrom?.snapshot === undefined && job?.snapshot ? job.deployment?.program : undefined;
+  if (current !== undefined && job?.status !== "RUNNING") return false;
+  const writers = current === undefined ? requests.map(({ program }) => program) : [current];
+  const vertices = verticesOf(requestedProgram(spec));
+  return writers.some(
+    (writer) => droppedVertices({ position: 0, vertices: verticesOf(writer) }, vertices, spec).length > 0,
+  );
 }
 
 function leftoverProblem(world: JobWorld, jetJob: JetJob): string | undefined {
