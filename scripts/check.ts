@@ -5,6 +5,7 @@ const stages = [
   { name: "format and lint", run: () => command(["biome", "ci", "."]) },
   { name: "wording", run: async () => checkWording() },
   { name: "types", run: () => command(["tsc", "--noEmit", "-p", "."]) },
+  { name: "types of the browser code", run: () => command(["tsc", "--noEmit", "-p", "src/dashboard/browser"]) },
   {
     name: "the installed programs use only what Node 20 has",
     run: () => command(["tsc", "--noEmit", "-p", "scripts/node/tsconfig.json"]),

@@ -46,12 +46,13 @@ const allowed: Record<string, readonly string[]> = {
   archive: ["api", "engine", "hazelcast", "terminal"],
   terminal: [],
   cli: ["api", "config", "jetcluster/core", "jetjob/core", "kube", "observability", "terminal", "views"],
+  dashboard: [],
   views: ["api", "jetcluster/core", "jetjob/core"],
   http: ["observability"],
   observability: ["kube"],
 };
 
-const files = readdirSync(source, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
+const files = readdirSync(source, { recursive: true, encoding: "utf8" }).filter((file) => /\.tsx?$/.test(file));
 
 function partForFile(file: string): string {
   return /^(?:jet(?:cluster|job)\/)?[^/.]+/.exec(file)?.[0] ?? "";

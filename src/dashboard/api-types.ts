@@ -1,0 +1,348 @@
+/**
+ * The JSON that the dashboard's server sends to the browser. This file has only types and no imports, so that both
+ * sides can use it. All times are in ISO 8601 unless a name says otherwise. All texts come from the cluster and its
+ * users, so the browser must show them as text.
+ *
+ * Each page has one stream of Server-Sent Events. Its events are unnamed, and their data is one message.
+ *
+ * | page                               | stream                                 | messages          |
+ * | ---------------------------------- | -------------------------------------- | ----------------- |
+ * | `/`                                | `/api/overview`                        | `OverviewMessage` |
+ * | `/clusters/NAMESPACE/NAME`         | `/api/clusters/NAMESPACE/NAME`         | `ClusterMessage`  |
+ * | `/jetjobs/NAMESPACE/NAME`          | `/api/jetjobs/NAMESPACE/NAME`          | `JobMessage`      |
+ * | `/clusters/NAMESPACE/NAME/jobs/ID` | `/api/clusters/NAMESPACE/NAME/jobs/ID` | `JobMessage`      |
+ *
+ * Every request below `/api` needs `?key=`, with the value that the sign-in page stored in `localStorage` under
+ * `PageKeyStorageName`. `EventSource` hides status codes, so `/api/session` answers 204 or 401 to tell a lost
+ * connection from an ended session. A browser opens at most six connections to a server, so a hidden tab should close
+ * its stream. A new stream always begins with the complete state.
+ */
+
+export type PageKeyStorageName = "jet-dashboard-key";
+
+/** Explains why a part of a page is missing or out of date, and what the user can do. */
+export interface Problem {
+  readonly message: string;
+  readonly remedy: string;
+  readonly command?: string;
+}
+
+/** A part of a page that is read separately from the others. */
+export type Part<Data> =
+  | { readonly state: "loading" }
+  | { readonly state: "ready"; readonly data: Data }
+  /** `right` is the missing permission, such as `create pods/portforward in namespace shop`. */
+  | ({ readonly state: "forbidden"; readonly right: string } & Problem)
+  /** There is nothing to read, for example because the object does not exist or the job is suspended. */
+  | ({ readonly state: "unavailable" } & Problem)
+  /** The source does not respond, and the server keeps trying. `data` is what was last read. */
+  | ({ readonly state: "disconnected"; readonly data?: Data } & Problem);
+
+/** `problem` needs the user, `warning` is a risk, and `idle` is stopped, suspended or completed on purpose. */
+export type Severity = "problem" | "warning" | "progressing" | "healthy" | "idle";
+
+/** The first message of every stream. It is sent again when it changes. */
+export interface SessionMessage {
+  readonly type: "session";
+  /** The name of the kubeconfig's context. */
+  readonly context: string;
+  /** The only namespace that is shown. Absent if all namespaces are shown. */
+  readonly namespace?: string;
+  /** Set if the user may not list all namespaces, so that only the current one is shown. */
+  readonly fallback?: Problem;
+  readonly version: string;
+}
+
+interface Row {
+  /** The path of the row's page. It is also the row's unique key. */
+  readonly path: string;
+  readonly namespace: string;
+  readonly name: string;
+  readonly severity: Severity;
+  /** The word that `kubectl get` shows, or the engine's status for a job without a JetJob. */
+  readonly status: string;
+  /** One line about the main problem, the operation in progress or the main risk. */
+  readonly summary?: string;
+}
+
+export interface ClusterRow extends Row {
+  readonly kind: "cluster";
+  readonly version?: string;
+  readonly readyMembers: number;
+  readonly desiredMembers: number;
+  readonly runningJobs: number;
+  readonly totalJobs: number;
+  readonly createdAt?: string;
+}
+
+export interface JobRow extends Row {
+  readonly kind: "job";
+  readonly cluster: string;
+  /** False for a job that was submitted without a JetJob. */
+  readonly managed: boolean;
+  readonly revision?: number;
+  readonly restarts?: number;
+  readonly lastSnapshotAt?: string;
+  readonly createdAt?: string;
+}
+
+export type OverviewRow = ClusterRow | JobRow;
+
+export type OverviewMessage =
+  | SessionMessage
+  /** The state of the two lists from which the rows are built. Rows stay while a list is disconnected. */
+  | { readonly type: "sources"; readonly clusters: Part<null>; readonly jetJobs: Part<null> }
+  /** Replaces all rows. They are in no particular order. */
+  | { readonly type: "snapshot"; readonly rows: readonly OverviewRow[] }
+  /** `changed` has new and changed rows, and `removed` has paths. */
+  | { readonly type: "delta"; readonly changed: readonly OverviewRow[]; readonly removed: readonly string[] };
+
+/** What `kubectl jet why` prints as an obstacle. */
+export interface Blocker {
+  readonly check: string;
+  readonly observed: string;
+  readonly needed?: string;
+  readonly remedy?: string;
+  /** Alternatives, of which the first is the usual one. */
+  readonly commands: readonly string[];
+  readonly since?: string;
+}
+
+export interface ConditionView {
+  readonly type: string;
+  readonly status: "True" | "False" | "Unknown";
+  readonly reason: string;
+  readonly message: string;
+  readonly since: string;
+}
+
+/** An action that the user can take in a terminal, because the dashboard only reads. */
+export interface SuggestedCommand {
+  readonly title: string;
+  readonly command: string;
+}
+
+export interface Progress {
+  readonly done: number;
+  readonly total: number;
+  /** What is counted, such as `members` or `entries`. */
+  readonly unit: string;
+  readonly secondsLeft?: number;
+}
+
+export interface OperationStep {
+  readonly title: string;
+  readonly state: "done" | "current" | "pending";
+  /** What the current step waits for. */
+  readonly detail?: string;
+  readonly since?: string;
+  readonly progress?: Progress;
+}
+
+/** An operation of a cluster, or a rollout of a JetJob. */
+export interface OperationView {
+  /** For example `Scaling from 3 to 5 members`. */
+  readonly title: string;
+  readonly startedAt: string;
+  readonly steps: readonly OperationStep[];
+}
+
+export interface EventView {
+  readonly id: string;
+  readonly at: string;
+  readonly type: "Normal" | "Warning";
+  readonly reason: string;
+  readonly message: string;
+  readonly count: number;
+  /** For example `Pod/orders-0`. */
+  readonly object: string;
+}
+
+export interface MemberView {
+  readonly pod: string;
+  /** Joined, Joining, Leaving or Unknown. */
+  readonly state: string;
+  readonly master: boolean;
+  /** Whether the member's partition backups are in place. */
+  readonly safe?: boolean;
+  readonly address?: string;
+  /** From the status, or else from the labels of the pod or its node. */
+  readonly zone?: string;
+  /** The following fields are absent unless the pod could be read. */
+  readonly node?: string;
+  readonly ready?: boolean;
+  readonly restarts?: number;
+  readonly startedAt?: string;
+}
+
+export interface QuorumView {
+  readonly base: number;
+  readonly needed: number;
+  readonly live: number;
+  /** How many more members can be lost. Negative without a quorum. */
+  readonly margin: number;
+  readonly neededBy?: string;
+}
+
+export interface SplitSide {
+  /** The pods that report this member list. */
+  readonly pods: readonly string[];
+  /** The members in the list, as pod names or, where the pod is unknown, as addresses. */
+  readonly sees: readonly string[];
+  readonly hasQuorum: boolean;
+}
+
+export interface BackupsView {
+  /** The cron schedule. Absent if no backups are scheduled. */
+  readonly schedule?: string;
+  /** The newest verified archive or backup on the volume. */
+  readonly onVolume?: {
+    readonly generation: number;
+    readonly at: string;
+    readonly entries: number;
+    readonly bytes: number;
+    readonly jobs: number;
+  };
+  readonly inBucket?: { readonly at: string; readonly location: string };
+  readonly failure?: { readonly since: string; readonly message: string };
+}
+
+export interface ClusterView {
+  readonly row: ClusterRow;
+  /** The engine's cluster state, such as ACTIVE. */
+  readonly clusterState?: string;
+  readonly members: readonly MemberView[];
+  readonly quorum?: QuorumView;
+  /** Empty unless the members disagree. The largest side is first. */
+  readonly sides: readonly SplitSide[];
+  readonly operation?: OperationView;
+  readonly lastOperation?: {
+    readonly kind: string;
+    readonly result: string;
+    readonly finishedAt: string;
+    readonly message?: string;
+  };
+  readonly blockers: readonly Blocker[];
+  /** The conditions that `kubectl jet why` prints as risks. Their messages contain the remedy. */
+  readonly risks: readonly ConditionView[];
+  readonly conditions: readonly ConditionView[];
+  readonly backups: BackupsView;
+  readonly jobs: readonly JobRow[];
+  readonly commands: readonly SuggestedCommand[];
+}
+
+/** Events are sorted with the newest first. */
+export type EventsMessage = { readonly type: "events"; readonly part: Part<readonly EventView[]> };
+
+/** Each message replaces the previous one of its type. */
+export type ClusterMessage =
+  | SessionMessage
+  | { readonly type: "cluster"; readonly part: Part<ClusterView> }
+  /** Says why the members lack their nodes and readiness, if they do. */
+  | { readonly type: "pods"; readonly part: Part<null> }
+  | EventsMessage;
+
+export interface RevisionView {
+  readonly revision: number;
+  readonly jobId: string;
+  readonly source?: string;
+  readonly startedFrom?: string;
+  readonly submittedAt: string;
+  readonly current: boolean;
+}
+
+export interface SnapshotView {
+  readonly completedAt: string;
+  readonly bytes: number;
+  readonly durationMillis: number;
+}
+
+export interface JobView {
+  readonly row: JobRow;
+  readonly clusterPath: string;
+  readonly jobId?: string;
+  /** The engine's status, such as RUNNING. */
+  readonly engineStatus?: string;
+  /** The split-brain protection, such as `needs 2 members`. */
+  readonly protection?: string;
+  readonly rollout?: OperationView;
+  /** Newest first. Empty for a job without a JetJob. */
+  readonly revisions: readonly RevisionView[];
+  /** From the status, which is refreshed every five minutes. */
+  readonly lastSnapshot?: SnapshotView;
+  readonly snapshotCopies: readonly string[];
+  /** `current` is false once the job has recovered. */
+  readonly lastError?: {
+    readonly message: string;
+    readonly at?: string;
+    readonly revision?: number;
+    readonly current: boolean;
+  };
+  readonly blockers: readonly Blocker[];
+  readonly conditions: readonly ConditionView[];
+  /** The vertex names from the JetJob's ledger, which has no edges. Shown as a list when `live` has no data. */
+  readonly stages: readonly string[];
+  readonly commands: readonly SuggestedCommand[];
+}
+
+/** A figure is absent while the engine does not report it. Rates need two readings. */
+export interface LoadFigures {
+  readonly inPerSecond?: number;
+  readonly outPerSecond?: number;
+  /** The fullest input queue, from 0 to 1. */
+  readonly queueFill?: number;
+  readonly watermarkLagMillis?: number;
+}
+
+export interface VertexView extends LoadFigures {
+  readonly name: string;
+  /** The number of processors in the cluster. */
+  readonly parallelism?: number;
+  readonly totalIn?: number;
+  readonly totalOut?: number;
+}
+
+export interface EdgeView {
+  readonly from: string;
+  readonly to: string;
+  readonly distributed: boolean;
+  readonly partitioned: boolean;
+}
+
+export interface LoadSample {
+  readonly atMillis: number;
+  /** What the sources emit and the sinks receive, the fullest queue and the largest lag. */
+  readonly job: LoadFigures;
+  /** In the order of `LiveView.vertices`. */
+  readonly vertices: readonly LoadFigures[];
+}
+
+export interface LiveView {
+  /** The pod through which the figures are read. */
+  readonly member: string;
+  readonly vertices: readonly VertexView[];
+  readonly edges: readonly EdgeView[];
+  /** The vertex that holds the job back, if there is one. */
+  readonly slowVertex?: string;
+  /** Set if the graph has no figures, for example because the job is suspended. */
+  readonly note?: string;
+  /** One sample every five seconds while a page of the job was open, for up to 15 minutes, oldest first. */
+  readonly history: readonly LoadSample[];
+}
+
+export interface LogLine {
+  readonly at: string;
+  readonly pod: string;
+  /** A helper pod prepares a revision or copies a snapshot. Of a member, only the lines about the job are sent. */
+  readonly source: "helper" | "member";
+  readonly text: string;
+}
+
+/** Each message replaces the previous one of its type. */
+export type JobMessage =
+  | SessionMessage
+  | { readonly type: "job"; readonly part: Part<JobView> }
+  | { readonly type: "live"; readonly part: Part<LiveView> }
+  /** The last 500 lines, oldest first. */
+  | { readonly type: "logs"; readonly part: Part<readonly LogLine[]> }
+  | EventsMessage;
