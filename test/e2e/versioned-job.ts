@@ -23,6 +23,11 @@ export interface Switches {
   readonly behavior?: "FailAtStart" | "FailOnRequest" | "Batch" | "MainThrows" | "MainHangs" | "NoJob" | "TwoJobs";
   /** Numbers per second. Defaults to 10. */
   readonly rate?: number;
+  /**
+   * Gives the job event time, and adds the stage `lookup`, which takes this long for each number. The job is overloaded
+   * if `rate * lookupMillis` exceeds 1,000. With 0, it has a watermark lag but keeps up.
+   */
+  readonly lookupMillis?: number;
   readonly keys?: number;
   /** The padding in each key's state. The size of a snapshot is `keys * stateBytes`. */
   readonly stateBytes?: number;

@@ -14,14 +14,13 @@ const blobClass = 1;
 const arrayList = -29;
 /** 4.5.4 uses this type ID for the empty list of a job that has not started yet. */
 const javaObject = -100;
-/** The only metric that is read. It counts the entries that a vertex emitted to its snapshots. */
-const metricNames = ["emittedCount"];
 
 /**
  * Parses the response to a job metrics request, which is a list with one compressed blob per member.
+ * @param metricNames the metrics to return; the default includes the entries that a vertex emitted to its snapshots
  * @throws MalformedError
  */
-export function readJobMetrics(data: Buffer): MemberMeasurements[] {
+export function readJobMetrics(data: Buffer, metricNames: readonly string[] = ["emittedCount"]): MemberMeasurements[] {
   const reader = objectReader(data);
   const type = reader.int();
   if (type === javaObject) return [];

@@ -2,6 +2,7 @@ package sample;
 
 import com.hazelcast.jet.datamodel.Tuple2;
 import com.hazelcast.jet.pipeline.SourceBuilder.SourceBuffer;
+import com.hazelcast.jet.pipeline.SourceBuilder.TimestampedSourceBuffer;
 
 import static com.hazelcast.jet.datamodel.Tuple2.tuple2;
 
@@ -31,11 +32,23 @@ final class Numbers {
         if (blockAt > 0 && next >= blockAt) {
             block();
         }
-        long due = paceFrom + (System.nanoTime() - pacedSince) * rate / 1_000_000_000L;
-        long until = Math.min(due, next + MOST_AT_ONCE);
+        long until = endOfBatch();
         while (next < until) {
             buffer.add(tuple2(next++, origin));
         }
+    }
+
+    /** The event time of a number is when it was due, so the watermark lag grows while the job cannot keep up. */
+    void fillWithEventTime(TimestampedSourceBuffer<Tuple2<Long, Long>> buffer) {
+        long pacedSinceMillis = System.currentTimeMillis() - (System.nanoTime() - pacedSince) / 1_000_000;
+        for (long until = endOfBatch(); next < until; next++) {
+            buffer.add(tuple2(next, origin), pacedSinceMillis + (next - paceFrom) * 1_000 / rate);
+        }
+    }
+
+    private long endOfBatch() {
+        long due = paceFrom + (System.nanoTime() - pacedSince) * rate / 1_000_000_000L;
+        return Math.min(due, next + MOST_AT_ONCE);
     }
 
     private static void block() {

@@ -2,6 +2,7 @@ package sample;
 
 import com.hazelcast.jet.datamodel.Tuple2;
 import com.hazelcast.jet.pipeline.Pipeline;
+import com.hazelcast.jet.pipeline.ServiceFactories;
 import com.hazelcast.jet.pipeline.Sinks;
 import com.hazelcast.jet.pipeline.SourceBuilder;
 import com.hazelcast.jet.pipeline.StreamSource;
@@ -19,13 +20,16 @@ import static com.hazelcast.jet.Util.entry;
 /**
  * The program of the JetJob tests. It counts like {@link SampleJob}, but writes each result under a new key, so that a
  * repeated result stays visible. A value has the form {@code n:count:ok|BAD:origin:version:writtenAt}.
- * It accepts the arguments of {@link Arguments}, and also {@code version}, {@code stage} and {@code behavior}.
+ * It accepts the arguments of {@link Arguments}, and also {@code version}, {@code stage}, {@code behavior} and
+ * {@code lookupMillis}.
  */
 public final class VersionedJob {
 
     private enum Behavior {
         Count, FailAtStart, FailOnRequest, Batch, MainThrows, MainHangs, NoJob, TwoJobs
     }
+
+    private static final long NO_LOOKUP = -1;
 
     private VersionedJob() {
     }
@@ -35,6 +39,7 @@ public final class VersionedJob {
         String version = take(remaining, "version", "v1");
         String stage = take(remaining, "stage", "count");
         Behavior behavior = Behavior.valueOf(take(remaining, "behavior", "Count"));
+        long lookupMillis = Long.parseLong(take(remaining, "lookupMillis", String.valueOf(NO_LOOKUP)));
         Arguments arguments = Arguments.parse(remaining.toArray(new String[0]));
         switch (behavior) {
             case MainThrows:
@@ -48,11 +53,11 @@ public final class VersionedJob {
                 Engine.submit(batch(arguments, version), SampleJob.config(arguments));
                 break;
             case TwoJobs:
-                Engine.submit(stream(arguments, version, stage, behavior), SampleJob.config(arguments));
+                Engine.submit(stream(arguments, version, stage, behavior, lookupMillis), SampleJob.config(arguments));
                 Engine.submit(batch(arguments, version), SampleJob.config(arguments).setName("second"));
                 break;
             default:
-                Engine.submit(stream(arguments, version, stage, behavior), SampleJob.config(arguments));
+                Engine.submit(stream(arguments, version, stage, behavior, lookupMillis), SampleJob.config(arguments));
         }
     }
 
@@ -66,11 +71,13 @@ public final class VersionedJob {
         return otherwise;
     }
 
-    private static Pipeline stream(Arguments arguments, String version, String stage, Behavior behavior) {
+    private static Pipeline stream(Arguments arguments, String version, String stage, Behavior behavior, long lookupMillis) {
         int keys = arguments.keys;
         int stateBytes = arguments.stateBytes;
         Pipeline pipeline = Pipeline.create();
-        StreamStage<Tuple2<Long, Long>> numbers = pipeline.readFrom(numbers(arguments.rate, behavior)).withoutTimestamps();
+        StreamStage<Tuple2<Long, Long>> numbers = lookupMillis == NO_LOOKUP
+                ? pipeline.readFrom(numbers(arguments.rate, behavior)).withoutTimestamps()
+                : lookUp(pipeline.readFrom(timedNumbers(arguments.rate)).withNativeTimestamps(0), lookupMillis);
         if (behavior == Behavior.FailOnRequest) {
             numbers = failOnRequest(numbers, arguments.map);
         }
@@ -96,6 +103,25 @@ public final class VersionedJob {
                 .createSnapshotFn(Numbers::save)
                 .restoreSnapshotFn((numbers, saved) -> numbers.restore(saved.get(0)))
                 .build();
+    }
+
+    private static StreamSource<Tuple2<Long, Long>> timedNumbers(long rate) {
+        return SourceBuilder.timestampedStream("numbers", context -> new Numbers(rate, 0))
+                .<Tuple2<Long, Long>>fillBufferFn(Numbers::fillWithEventTime)
+                .createSnapshotFn(Numbers::save)
+                .restoreSnapshotFn((numbers, saved) -> numbers.restore(saved.get(0)))
+                .build();
+    }
+
+    /** Waits for each item, as a blocking call to another service does. One processor keeps the numbers in order. */
+    private static <T> StreamStage<T> lookUp(StreamStage<T> items, long millis) {
+        StreamStage<T> delayed = items.mapUsingService(
+                ServiceFactories.sharedService(context -> millis).toNonCooperative(),
+                (delay, item) -> {
+                    Thread.sleep(delay);
+                    return item;
+                });
+        return delayed.setName("lookup").setLocalParallelism(1);
     }
 
     /** Fails for as long as the map {@code failures} has the value {@code fail} under this key. */

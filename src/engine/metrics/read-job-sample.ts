@@ -1,0 +1,76 @@
+/** Reads the item counts, queue sizes and watermark lag of each processor of a running job. */
+
+import { type JobSample, type ProcessorSample, type WatermarkLag, worstLag } from "../../hazelcast/job-sample.ts";
+import { groupBy } from "../../lib/group-by.ts";
+import { type JobId, parseJobId } from "../jobs/job-id.ts";
+import type { ProtocolSession } from "../protocol/authenticated-session.ts";
+import { jobMetrics } from "../protocol/messages/cluster-and-jobs.ts";
+import { isPlatform } from "../server-version.ts";
+import type { Measurement } from "./decode-metrics-blob.ts";
+import { readJobMetrics } from "./parse-job-metrics.ts";
+
+const metricNames = [
+  "receivedCount",
+  "receivedBatches",
+  "queuesSize",
+  "queuesCapacity",
+  "lastForwardedWm",
+  "lastForwardedWmLatency",
+] as const;
+
+/**
+ * Reads the latest metrics of a job from all members, through the master.
+ * @returns undefined if there are none: the job is not running, has only just started, or has metrics disabled
+ * @throws EngineError, MalformedError, NoAnswerError
+ */
+export async function readJobSample(session: ProtocolSession, id: JobId): Promise<JobSample | undefined> {
+  return parseJobSample(await session.request(jobMetrics(parseJobId(id))), session.peer.serverVersion);
+}
+
+/** @throws MalformedError */
+export function parseJobSample(data: Buffer, serverVersion: string): JobSample | undefined {
+  const members = readJobMetrics(data, metricNames).map(({ collectedAt, measurements }) => ({
+    collectedAt,
+    // A job's own code can publish metrics with any name. The engine tags those with `user`.
+    measurements: measurements.filter(
+      ({ tags, value }) => tags.has("proc") && !tags.has("user") && Number.isFinite(value),
+    ),
+  }));
+  const executionId = members.flatMap(({ measurements }) => measurements)[0]?.tags.get("exec");
+  if (executionId === undefined) return undefined;
+  const processors = members.flatMap(({ collectedAt, measurements }) => {
+    const byProcessor = groupBy(measurements, ({ tags }) => `${tags.get("proc")} ${tags.get("vertex")}`);
+    return [...byProcessor.values()].map((own) => processorSample(own, collectedAt));
+  });
+  const queuesMeasured = isPlatform(serverVersion) ? "BeforeDraining" : "AfterDraining";
+  return { executionId, queuesMeasured, processors };
+}
+
+function processorSample(measurements: readonly Measurement[], collectedAt: number): ProcessorSample {
+  const named = (name: (typeof metricNames)[number]) => measurements.filter(({ metric }) => metric === name);
+  const sum = (name: (typeof metricNames)[number]) => named(name).reduce((total, { value }) => total + value, 0);
+  const tags = measurements[0]?.tags;
+  // From 5.2, a processor reports one watermark and one latency for each watermark key, in the same order.
+  const watermarks = named("lastForwardedWm");
+  const lags = named("lastForwardedWmLatency").map(({ value }, key) => watermarkLag(value, watermarks[key]?.value));
+  return {
+    vertex: tags?.get("vertex") ?? "",
+    index: Number(tags?.get("proc")),
+    collectedAt,
+    received: new Map(named("receivedCount").map((each) => [Number(each.tags.get("ordinal")), each.value])),
+    receivedBatches: sum("receivedBatches"),
+    queueSize: sum("queuesSize"),
+    queueCapacity: sum("queuesCapacity"),
+    lag: worstLag(lags),
+  };
+}
+
+/** The engine uses the lowest and the highest 64-bit value as markers. No real time comes close to them. */
+const markerMagnitude = 2 ** 62;
+
+function watermarkLag(latency: number, watermark = 0): WatermarkLag {
+  if (latency <= -markerMagnitude) return { kind: "Idle" };
+  // On 5.x, a processor that has never seen a watermark reports a latency of 0, so only the watermark reveals it.
+  if (latency >= markerMagnitude || watermark <= -markerMagnitude) return { kind: "NoWatermark" };
+  return { kind: "Measured", millis: Math.max(0, latency) };
+}

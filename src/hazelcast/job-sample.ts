@@ -1,0 +1,40 @@
+/** How far a watermark is behind the member's clock. */
+export type WatermarkLag =
+  | { readonly kind: "Measured"; readonly millis: number }
+  /** The source has had no events for so long that it no longer holds the watermark back. */
+  | { readonly kind: "Idle" }
+  /** The job does not use event time here, or no watermark has arrived yet. */
+  | { readonly kind: "NoWatermark" };
+
+/** The metrics of one processor, which is one parallel instance of a vertex. */
+export interface ProcessorSample {
+  readonly vertex: string;
+  /** Unique among the vertex's processors on all members. */
+  readonly index: number;
+  /** When the processor's member collected the metrics, in milliseconds since the epoch on that member's clock. */
+  readonly collectedAt: number;
+  /** The number of items received since the execution started, by the ordinal of the input edge. */
+  readonly received: ReadonlyMap<number, number>;
+  /** How often the processor has taken items from its input queues since the execution started. */
+  readonly receivedBatches: number;
+  /** Summed over all input queues. A source has none. */
+  readonly queueSize: number;
+  readonly queueCapacity: number;
+  readonly lag: WatermarkLag;
+}
+
+/** The metrics of a running job at one moment. Members collect them every 5 seconds by default. */
+export interface JobSample {
+  /** Changes whenever the job restarts, which also resets all counters. */
+  readonly executionId: string;
+  /** Jet 4.x measures a queue just after the processor has emptied it, so a full queue appears empty. */
+  readonly queuesMeasured: "BeforeDraining" | "AfterDraining";
+  readonly processors: readonly ProcessorSample[];
+}
+
+/** Returns the largest measured lag. Without one, the result is idle if any lag is. */
+export function worstLag(lags: readonly WatermarkLag[]): WatermarkLag {
+  const measured = lags.flatMap((lag) => (lag.kind === "Measured" ? [lag.millis] : []));
+  if (measured.length > 0) return { kind: "Measured", millis: measured.reduce((a, b) => Math.max(a, b)) };
+  return { kind: lags.some(({ kind }) => kind === "Idle") ? "Idle" : "NoWatermark" };
+}
