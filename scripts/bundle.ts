@@ -1,6 +1,7 @@
-import { writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { build, type Metafile, type Plugin } from "esbuild";
+import { buildAssets } from "../src/dashboard/build-assets.ts";
 import { licenseNotices } from "./licenses.ts";
 
 const repository = join(import.meta.dirname, "..");
@@ -13,6 +14,7 @@ const programs = {
   "archive-storage": "src/archive/object-storage/command.ts",
   "kubectl-jet": "src/kubectl-jet.ts",
   "kubectl-complete-jet": "src/kubectl-complete-jet.ts",
+  dashboard: "src/dashboard/start-dashboard.ts",
 } as const;
 type Program = keyof typeof programs;
 
@@ -68,7 +70,8 @@ async function bundlePrograms(directory: string, names: readonly Program[]): Pro
     banner: { js: `#!/usr/bin/env node\n${nodeCheck}\n${requireForPackages}` },
     plugins: [withoutUnusedModels, withoutUnusedTransports],
   });
-  const packages = bundledPackages(metafile);
+  const browser = names.includes("dashboard") ? [await writeAssets(join(directory, "dashboard"))] : [];
+  const packages = bundledPackages([metafile, ...browser]);
   const licenses = licenseNotices(packages.map((each) => join(repository, each)));
   writeFileSync(join(directory, "third-party-licenses.txt"), licenses);
   const files = Object.entries(metafile.outputs).filter(([name]) => name.endsWith(".mjs"));
@@ -78,16 +81,26 @@ async function bundlePrograms(directory: string, names: readonly Program[]): Pro
   };
 }
 
+/** Writes the files that the dashboard serves to the browser. */
+async function writeAssets(directory: string): Promise<Metafile> {
+  const { files, metafile } = await buildAssets();
+  mkdirSync(directory, { recursive: true });
+  for (const [name, text] of files) writeFileSync(join(directory, name), text);
+  return metafile;
+}
+
 /** Lists only the packages that contribute to the output. Code that esbuild read and then dropped is not shipped. */
-function bundledPackages({ outputs }: Metafile): string[] {
-  const inputs = Object.values(outputs).flatMap((output) => Object.entries(output.inputs));
+function bundledPackages(builds: readonly Metafile[]): string[] {
+  const inputs = builds
+    .flatMap(({ outputs }) => Object.values(outputs))
+    .flatMap((output) => Object.entries(output.inputs));
   const shipped = inputs.filter(([, { bytesInOutput }]) => bytesInOutput > 0).map(([file]) => file);
   const directories = shipped.map((file) => /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//.exec(file)?.[1]);
   return [...new Set(directories.filter((directory) => directory !== undefined))].sort();
 }
 
 /**
- * Only KubeConfig is used from client-node, but its index imports a thousand generated models. The package does not
+ * Only KubeConfig and PortForward are used from client-node, but its index imports a thousand generated models. The package does not
  * declare that they are free of side effects. This plugin does, so esbuild drops them (0.7 MB).
  */
 const withoutUnusedModels: Plugin = {

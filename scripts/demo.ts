@@ -150,6 +150,7 @@ function printNextSteps(): void {
     console.log(`  npm run cluster -- ${command}`);
   }
   console.log("\nTo stop: npm run cluster -- down          (add --purge to remove its state as well)");
+  console.log("\nTo see the cluster and its jobs in your browser: npm run cluster -- dashboard");
 }
 
 async function removeEarlierDemo(): Promise<void> {

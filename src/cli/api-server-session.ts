@@ -3,6 +3,7 @@ import type { KubeConfig } from "@kubernetes/client-node";
 import { operatorVersion } from "../config/version.ts";
 import { createKubeClient, type KubeClient } from "../kube/client/client.ts";
 import { createPodLogs, type PodLogs } from "../kube/client/pod-logs.ts";
+import type { CommandFormatter } from "../views/suggested-commands.ts";
 
 /** The options that select the API server and the namespace. */
 export interface Target {
@@ -12,22 +13,12 @@ export interface Target {
 }
 
 /** The connection to the API server for one invocation. */
-export interface Session {
+export interface Session extends CommandFormatter {
+  readonly config: KubeConfig;
   readonly client: KubeClient;
   readonly logs: PodLogs;
   /** The namespace from `-n`, otherwise from the context, otherwise `default`. */
   readonly namespace: string;
-  /**
-   * Adds the user's --kubeconfig and --context flags to a kubectl command, because kubectl's default may be a different
-   * cluster.
-   */
-  kubectl(command: string): string;
-  /**
-   * Builds a command of this plugin with the user's --kubeconfig and --context flags, which must follow the plugin's
-   * name.
-   * @param rest the command and its arguments, such as `stop orders`
-   */
-  plugin(rest: string): string;
   /** Waits between two polls. */
   pause(millis: number): Promise<void>;
   close(): Promise<void>;
@@ -39,7 +30,7 @@ export function openSession(config: KubeConfig, target: Target, pause: Session["
   const logs = createPodLogs({ config, userAgent });
   const flags = connectionFlags(target);
   return {
-    ...{ client, logs, pause },
+    ...{ config, client, logs, pause },
     namespace: target.namespace ?? config.getContextObject(config.getCurrentContext())?.namespace ?? "default",
     kubectl: (command) => (flags === "" ? command : command.replace(kubectlWord, (start) => start + flags)),
     plugin: (rest) => `kubectl jet ${rest}${flags}`,

@@ -3,6 +3,7 @@ import { backupCreate } from "./commands/backup/create.ts";
 import { backupList } from "./commands/backup/list.ts";
 import { backupRestore } from "./commands/backup/restore.ts";
 import { completion } from "./commands/completion.ts";
+import { dashboard } from "./commands/dashboard.ts";
 import { importCommand } from "./commands/import.ts";
 import { jobs } from "./commands/jobs.ts";
 import { logs } from "./commands/logs.ts";
@@ -28,6 +29,7 @@ export const commands = [
   backupRestore,
   jobs,
   logs,
+  dashboard,
   report,
   importCommand,
   completion,

@@ -1,65 +1,14 @@
-/**
- * Formats obstacles, which are the reasons why the operator is waiting, and adapts the commands that they suggest to
- * the user's session.
- */
+/** Formats obstacles, which are the reasons why the operator is waiting. */
 
 import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../api/jetjob/jet-job.ts";
 import { printableLine, printableText } from "../terminal/escape-control-characters.ts";
 import type { Cell } from "../terminal/table.ts";
 import { wrap } from "../terminal/word-wrap.ts";
-import { acceptanceCommand, offeredAcceptances } from "../views/acceptance-prompts.ts";
 import type { Obstacle } from "../views/blockers-and-risks.ts";
 import type { Health } from "../views/health-and-job-summaries.ts";
-import type { Session } from "./api-server-session.ts";
-import { isJetJob, objectTitle } from "./fetch-clusters.ts";
+import { objectTitle } from "./fetch-clusters.ts";
 import { coloredCell, colorize, formatAge, formatTable, type Terminal } from "./terminal-output-formatting.ts";
-
-/**
- * Returns a function that adds the user's connection flags to the kubectl commands in a message. Messages also contain
- * job names, which can be any text and are left unchanged.
- */
-export function createCommandRewriter({ kubectl }: Session, object: JetCluster | JetJob): (text: string) => string {
-  const jobs = isJetJob(object) ? [] : (object.status?.jobs ?? []);
-  const names = jobs.flatMap(({ name = "" }) => (name.includes("kubectl ") ? [name] : []));
-  const rewriteOutsideNames = (text: string, [name, ...others]: readonly string[]): string =>
-    name === undefined
-      ? kubectl(text)
-      : text
-          .split(name)
-          .map((part) => rewriteOutsideNames(part, others))
-          .join(name);
-  const longestFirst = names.toSorted((a, b) => b.length - a.length);
-  return (text) => rewriteOutsideNames(text, longestFirst);
-}
-
-/** Replaces each long `kubectl annotate` command that accepts something with the plugin's own command. */
-export function withAcceptCommands(session: Session, cluster: JetCluster, obstacle: Obstacle): Obstacle {
-  const { name, namespace } = cluster.metadata;
-  const shorten = (text: string) =>
-    offeredAcceptances(cluster).reduce((shortened, offer) => {
-      const short = session.plugin(`accept ${name} ${offer.action} -n ${namespace}`);
-      return shortened.replaceAll(session.kubectl(acceptanceCommand(cluster, offer)), () => short);
-    }, text);
-  return mapObstacleTexts(obstacle, shorten);
-}
-
-export function withConnectionFlags(session: Session, object: JetCluster | JetJob, obstacle: Obstacle): Obstacle {
-  return mapObstacleTexts(obstacle, createCommandRewriter(session, object));
-}
-
-function mapObstacleTexts(
-  { command, otherCommands, remedy, ...obstacle }: Obstacle,
-  change: (text: string) => string,
-): Obstacle {
-  return {
-    ...obstacle,
-    observed: change(obstacle.observed),
-    ...(remedy !== undefined && { remedy: change(remedy) }),
-    ...(command !== undefined && { command: change(command) }),
-    ...(otherCommands && { otherCommands: otherCommands.map((other) => change(other)) }),
-  };
-}
 
 export function formatObstacle(
   terminal: Terminal,

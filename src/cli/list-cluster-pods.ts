@@ -1,17 +1,9 @@
-import { engineContainerName, label } from "../api/jetcluster/labels-annotations-and-names.ts";
+import { label } from "../api/jetcluster/labels-annotations-and-names.ts";
 import { type KubeObject, resources } from "../kube/resource-types.ts";
+import type { PodContainers } from "../views/pod-containers.ts";
 import type { Session } from "./api-server-session.ts";
 
-export interface Pod extends KubeObject {
-  readonly spec: { readonly containers: readonly { readonly name: string }[] };
-  readonly status?: {
-    readonly containerStatuses?: readonly { readonly name: string; readonly restartCount: number }[];
-    readonly initContainerStatuses?: readonly {
-      readonly name: string;
-      readonly state?: { readonly terminated?: { readonly exitCode: number } };
-    }[];
-  };
-}
+export type Pod = KubeObject & PodContainers;
 
 /**
  * Lists the cluster's pods: first the members, then the pods that save or restore an archive, each group sorted by
@@ -26,17 +18,3 @@ export async function listClusterPods({ client }: Session, namespace: string, cl
 }
 
 const podOrdinal = ({ metadata }: Pod) => Number(/-(\d+)$/.exec(metadata.name)?.[1] ?? 0);
-
-const ownContainers = [engineContainerName, "archive", "operator"];
-
-/**
- * Finds the main container by name, because other containers may have been added to the pod, even ahead of the main one
- * in the list.
- */
-export function mainContainer({ spec: { containers } }: Pod): string | undefined {
-  return (containers.find(({ name }) => ownContainers.includes(name)) ?? containers[0])?.name;
-}
-
-export function containerRestartCount({ status }: Pod, container: string | undefined): number {
-  return status?.containerStatuses?.find(({ name }) => name === container)?.restartCount ?? 0;
-}

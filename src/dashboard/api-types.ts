@@ -24,7 +24,7 @@ export type PageKeyStorageName = "jet-dashboard-key";
 export interface Problem {
   readonly message: string;
   readonly remedy: string;
-  readonly command?: string;
+  readonly command?: string | undefined;
 }
 
 /** A part of a page that is read separately from the others. */
@@ -36,7 +36,7 @@ export type Part<Data> =
   /** There is nothing to read, for example because the object does not exist or the job is suspended. */
   | ({ readonly state: "unavailable" } & Problem)
   /** The source does not respond, and the server keeps trying. `data` is what was last read. */
-  | ({ readonly state: "disconnected"; readonly data?: Data } & Problem);
+  | ({ readonly state: "disconnected"; readonly data?: Data | undefined } & Problem);
 
 /** `problem` needs the user, `warning` is a risk, and `idle` is stopped, suspended or completed on purpose. */
 export type Severity = "problem" | "warning" | "progressing" | "healthy" | "idle";
@@ -47,9 +47,9 @@ export interface SessionMessage {
   /** The name of the kubeconfig's context. */
   readonly context: string;
   /** The only namespace that is shown. Absent if all namespaces are shown. */
-  readonly namespace?: string;
+  readonly namespace?: string | undefined;
   /** Set if the user may not list all namespaces, so that only the current one is shown. */
-  readonly fallback?: Problem;
+  readonly fallback?: Problem | undefined;
   readonly version: string;
 }
 
@@ -62,17 +62,17 @@ interface Row {
   /** The word that `kubectl get` shows, or the engine's status for a job without a JetJob. */
   readonly status: string;
   /** One line about the main problem, the operation in progress or the main risk. */
-  readonly summary?: string;
+  readonly summary?: string | undefined;
 }
 
 export interface ClusterRow extends Row {
   readonly kind: "cluster";
-  readonly version?: string;
+  readonly version?: string | undefined;
   readonly readyMembers: number;
   readonly desiredMembers: number;
   readonly runningJobs: number;
   readonly totalJobs: number;
-  readonly createdAt?: string;
+  readonly createdAt?: string | undefined;
 }
 
 export interface JobRow extends Row {
@@ -80,10 +80,10 @@ export interface JobRow extends Row {
   readonly cluster: string;
   /** False for a job that was submitted without a JetJob. */
   readonly managed: boolean;
-  readonly revision?: number;
-  readonly restarts?: number;
-  readonly lastSnapshotAt?: string;
-  readonly createdAt?: string;
+  readonly revision?: number | undefined;
+  readonly restarts?: number | undefined;
+  readonly lastSnapshotAt?: string | undefined;
+  readonly createdAt?: string | undefined;
 }
 
 export type OverviewRow = ClusterRow | JobRow;
@@ -101,11 +101,11 @@ export type OverviewMessage =
 export interface Blocker {
   readonly check: string;
   readonly observed: string;
-  readonly needed?: string;
-  readonly remedy?: string;
+  readonly needed?: string | undefined;
+  readonly remedy?: string | undefined;
   /** Alternatives, of which the first is the usual one. */
   readonly commands: readonly string[];
-  readonly since?: string;
+  readonly since?: string | undefined;
 }
 
 export interface ConditionView {
@@ -127,16 +127,16 @@ export interface Progress {
   readonly total: number;
   /** What is counted, such as `members` or `entries`. */
   readonly unit: string;
-  readonly secondsLeft?: number;
+  readonly secondsLeft?: number | undefined;
 }
 
 export interface OperationStep {
   readonly title: string;
   readonly state: "done" | "current" | "pending";
   /** What the current step waits for. */
-  readonly detail?: string;
-  readonly since?: string;
-  readonly progress?: Progress;
+  readonly detail?: string | undefined;
+  readonly since?: string | undefined;
+  readonly progress?: Progress | undefined;
 }
 
 /** An operation of a cluster, or a rollout of a JetJob. */
@@ -164,15 +164,15 @@ export interface MemberView {
   readonly state: string;
   readonly master: boolean;
   /** Whether the member's partition backups are in place. */
-  readonly safe?: boolean;
-  readonly address?: string;
+  readonly safe?: boolean | undefined;
+  readonly address?: string | undefined;
   /** From the status, or else from the labels of the pod or its node. */
-  readonly zone?: string;
+  readonly zone?: string | undefined;
   /** The following fields are absent unless the pod could be read. */
-  readonly node?: string;
-  readonly ready?: boolean;
-  readonly restarts?: number;
-  readonly startedAt?: string;
+  readonly node?: string | undefined;
+  readonly ready?: boolean | undefined;
+  readonly restarts?: number | undefined;
+  readonly startedAt?: string | undefined;
 }
 
 export interface QuorumView {
@@ -181,7 +181,7 @@ export interface QuorumView {
   readonly live: number;
   /** How many more members can be lost. Negative without a quorum. */
   readonly margin: number;
-  readonly neededBy?: string;
+  readonly neededBy?: string | undefined;
 }
 
 export interface SplitSide {
@@ -194,34 +194,38 @@ export interface SplitSide {
 
 export interface BackupsView {
   /** The cron schedule. Absent if no backups are scheduled. */
-  readonly schedule?: string;
+  readonly schedule?: string | undefined;
   /** The newest verified archive or backup on the volume. */
-  readonly onVolume?: {
-    readonly generation: number;
-    readonly at: string;
-    readonly entries: number;
-    readonly bytes: number;
-    readonly jobs: number;
-  };
-  readonly inBucket?: { readonly at: string; readonly location: string };
-  readonly failure?: { readonly since: string; readonly message: string };
+  readonly onVolume?:
+    | {
+        readonly generation: number;
+        readonly at: string;
+        readonly entries: number;
+        readonly bytes: number;
+        readonly jobs: number;
+      }
+    | undefined;
+  readonly inBucket?: { readonly at: string; readonly location: string } | undefined;
+  readonly failure?: { readonly since: string; readonly message: string } | undefined;
 }
 
 export interface ClusterView {
   readonly row: ClusterRow;
   /** The engine's cluster state, such as ACTIVE. */
-  readonly clusterState?: string;
+  readonly clusterState?: string | undefined;
   readonly members: readonly MemberView[];
-  readonly quorum?: QuorumView;
+  readonly quorum?: QuorumView | undefined;
   /** Empty unless the members disagree. The largest side is first. */
   readonly sides: readonly SplitSide[];
-  readonly operation?: OperationView;
-  readonly lastOperation?: {
-    readonly kind: string;
-    readonly result: string;
-    readonly finishedAt: string;
-    readonly message?: string;
-  };
+  readonly operation?: OperationView | undefined;
+  readonly lastOperation?:
+    | {
+        readonly kind: string;
+        readonly result: string;
+        readonly finishedAt: string;
+        readonly message?: string | undefined;
+      }
+    | undefined;
   readonly blockers: readonly Blocker[];
   /** The conditions that `kubectl jet why` prints as risks. Their messages contain the remedy. */
   readonly risks: readonly ConditionView[];
@@ -245,8 +249,8 @@ export type ClusterMessage =
 export interface RevisionView {
   readonly revision: number;
   readonly jobId: string;
-  readonly source?: string;
-  readonly startedFrom?: string;
+  readonly source?: string | undefined;
+  readonly startedFrom?: string | undefined;
   readonly submittedAt: string;
   readonly current: boolean;
 }
@@ -260,24 +264,26 @@ export interface SnapshotView {
 export interface JobView {
   readonly row: JobRow;
   readonly clusterPath: string;
-  readonly jobId?: string;
+  readonly jobId?: string | undefined;
   /** The engine's status, such as RUNNING. */
-  readonly engineStatus?: string;
+  readonly engineStatus?: string | undefined;
   /** The split-brain protection, such as `needs 2 members`. */
-  readonly protection?: string;
-  readonly rollout?: OperationView;
+  readonly protection?: string | undefined;
+  readonly rollout?: OperationView | undefined;
   /** Newest first. Empty for a job without a JetJob. */
   readonly revisions: readonly RevisionView[];
   /** From the status, which is refreshed every five minutes. */
-  readonly lastSnapshot?: SnapshotView;
+  readonly lastSnapshot?: SnapshotView | undefined;
   readonly snapshotCopies: readonly string[];
   /** `current` is false once the job has recovered. */
-  readonly lastError?: {
-    readonly message: string;
-    readonly at?: string;
-    readonly revision?: number;
-    readonly current: boolean;
-  };
+  readonly lastError?:
+    | {
+        readonly message: string;
+        readonly at?: string | undefined;
+        readonly revision?: number | undefined;
+        readonly current: boolean;
+      }
+    | undefined;
   readonly blockers: readonly Blocker[];
   readonly conditions: readonly ConditionView[];
   /** The vertex names from the JetJob's ledger, which has no edges. Shown as a list when `live` has no data. */
@@ -287,19 +293,19 @@ export interface JobView {
 
 /** A figure is absent while the engine does not report it. Rates need two readings. */
 export interface LoadFigures {
-  readonly inPerSecond?: number;
-  readonly outPerSecond?: number;
+  readonly inPerSecond?: number | undefined;
+  readonly outPerSecond?: number | undefined;
   /** The fullest input queue, from 0 to 1. */
-  readonly queueFill?: number;
-  readonly watermarkLagMillis?: number;
+  readonly queueFill?: number | undefined;
+  readonly watermarkLagMillis?: number | undefined;
 }
 
 export interface VertexView extends LoadFigures {
   readonly name: string;
   /** The number of processors in the cluster. */
-  readonly parallelism?: number;
-  readonly totalIn?: number;
-  readonly totalOut?: number;
+  readonly parallelism?: number | undefined;
+  readonly totalIn?: number | undefined;
+  readonly totalOut?: number | undefined;
 }
 
 export interface EdgeView {
@@ -323,9 +329,9 @@ export interface LiveView {
   readonly vertices: readonly VertexView[];
   readonly edges: readonly EdgeView[];
   /** The vertex that holds the job back, if there is one. */
-  readonly slowVertex?: string;
+  readonly slowVertex?: string | undefined;
   /** Set if the graph has no figures, for example because the job is suspended. */
-  readonly note?: string;
+  readonly note?: string | undefined;
   /** One sample every five seconds while a page of the job was open, for up to 15 minutes, oldest first. */
   readonly history: readonly LoadSample[];
 }

@@ -1,4 +1,10 @@
-import type { JetJob } from "../api/jetjob/jet-job.ts";
+import type { JetJobStatus } from "../api/jetjob/jet-job.ts";
+
+/** The fields of a JetJob that identify it in a log. A job without a JetJob can be described in the same way. */
+export interface LoggedJob {
+  readonly metadata: { readonly name: string };
+  readonly status?: Pick<JetJobStatus, "jobId" | "revisions">;
+}
 
 /** The lines of a stack trace or of a printed DAG, which do not name the job themselves. */
 const continuation = /^(\s|}$|digraph |Caused by: |[\w$.]+(Exception|Error)\b)/;
@@ -8,7 +14,7 @@ const continuation = /^(\s|}$|digraph |Caused by: |[\w$.]+(Exception|Error)\b)/;
  * mention the job, its dry run, one of its snapshot copies or the ID of one of its revisions. The name alone is not
  * enough, because the cluster or a map may have the same name.
  */
-export function createJobLogFilter({ metadata: { name }, status }: JetJob): (line: string) => boolean {
+export function createJobLogFilter({ metadata: { name }, status }: LoggedJob): (line: string) => boolean {
   const ids = [status?.jobId, ...(status?.revisions ?? []).map(({ jobId }) => jobId)].flatMap((id) => id || []);
   // Hazelcast writes `job 'NAME'` in its own messages, and `[NAME/VERTEX#0]` before the messages of a processor.
   const marks = [`'${name}'`, `'${name}.`, `[${name}/`, ...ids];

@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
+import { join } from "node:path";
 import type { Progress } from "./binaries.ts";
 import { down, status, up } from "./cluster.ts";
 import { binary } from "./control-plane.ts";
@@ -8,7 +9,10 @@ import { adminKubeconfig, type NodePlan, nodePlans, stateDirectory } from "./pat
 const usage = `npm run cluster -- up [--nodes 1|2|3] start a throw-away Kubernetes, or what of it does not run
 npm run cluster -- down [--purge]      stop it; --purge also removes its state
 npm run cluster -- status              what of it runs
-npm run cluster -- kubectl ARGUMENTS   kubectl as its administrator`;
+npm run cluster -- kubectl ARGUMENTS   kubectl as its administrator
+npm run cluster -- dashboard [FLAGS]   kubectl jet dashboard for all of its namespaces`;
+
+const plugin = join(import.meta.dirname, "../../src/kubectl-jet.ts");
 
 /** Invalid command-line input. Only the message is shown to the user. */
 class UsageError extends Error {
@@ -35,7 +39,9 @@ const commands: Readonly<Record<string, (args: readonly string[], progress: Prog
     console.log(`logs: ${stateDirectory}/*/logs`);
     return parts.every(({ pid }) => pid !== undefined) ? 0 : 1;
   },
-  kubectl: (args) => kubectl(args),
+  kubectl: (args) => runAsAdministrator(binary("kubectl"), ["--kubeconfig", adminKubeconfig, ...args]),
+  dashboard: (args) =>
+    runAsAdministrator(process.execPath, [plugin, "dashboard", "-A", "--kubeconfig", adminKubeconfig, ...args]),
 };
 
 function nodesOption(args: readonly string[]): NodePlan["index"] {
@@ -48,9 +54,9 @@ function nodesOption(args: readonly string[]): NodePlan["index"] {
   return last.index;
 }
 
-function kubectl(args: readonly string[]): Promise<number> {
+function runAsAdministrator(program: string, args: readonly string[]): Promise<number> {
   if (!existsSync(adminKubeconfig)) throw new UsageError("there is no cluster yet: npm run cluster -- up");
-  const child = spawn(binary("kubectl"), ["--kubeconfig", adminKubeconfig, ...args], { stdio: "inherit" });
+  const child = spawn(program, args, { stdio: "inherit" });
   return new Promise((resolve, reject) => {
     child.once("error", reject);
     child.once("exit", (code) => resolve(code ?? 1));

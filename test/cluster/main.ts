@@ -1,4 +1,4 @@
-/** `npm run cluster -- up [--nodes 2] | down [--purge] | status | kubectl …` */
+/** `npm run cluster -- up [--nodes 2] | down [--purge] | status | kubectl … | dashboard …` */
 try {
   // Import inside the try block, because loading the module throws if JET_CLUSTER is invalid.
   const { runCommand } = await import("./commands.ts");

@@ -6,14 +6,15 @@ import { ApiError, TransportError } from "../../kube/errors.ts";
 import { withoutColorCodes } from "../../lib/strip-ansi-colors.ts";
 import { printableLine, printableText } from "../../terminal/escape-control-characters.ts";
 import { createJobLogFilter } from "../../views/job-log-filter.ts";
+import { helperLogContainer, mainContainer } from "../../views/pod-containers.ts";
 import type { Session } from "../api-server-session.ts";
 import { parseIntegerFlag } from "../arguments.ts";
 import { defineCommand } from "../command-definition.ts";
 import { Refused, UsageError } from "../errors.ts";
 import { objectTitle } from "../fetch-clusters.ts";
 import { readClusterOrJetJob } from "../jetjob/fetch-jet-jobs.ts";
-import { helperLogContainer, listHelperPods } from "../jetjob/list-helper-pods.ts";
-import { listClusterPods, mainContainer, type Pod } from "../list-cluster-pods.ts";
+import { listHelperPods } from "../jetjob/list-helper-pods.ts";
+import { listClusterPods, type Pod } from "../list-cluster-pods.ts";
 import { colorize, type Terminal } from "../terminal-output-formatting.ts";
 
 const defaultTail = 100;

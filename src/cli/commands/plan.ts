@@ -4,11 +4,12 @@ import { annotation } from "../../api/jetcluster/labels-annotations-and-names.ts
 import { buildInitialObservation } from "../../jetcluster/core/forecast/build-initial-observation.ts";
 import { type Forecast, forecast } from "../../jetcluster/core/forecast/predict-operator-steps.ts";
 import { findObstacles, type Obstacle } from "../../views/blockers-and-risks.ts";
+import { withConnectionFlags } from "../../views/suggested-commands.ts";
 import type { Session } from "../api-server-session.ts";
 import { defineCommand } from "../command-definition.ts";
 import { Refused, UsageError } from "../errors.ts";
 import { namespacedName } from "../fetch-clusters.ts";
-import { formatObstacle, withConnectionFlags } from "../format-obstacles.ts";
+import { formatObstacle } from "../format-obstacles.ts";
 import { dryRunApply } from "../plan/dry-run-kubectl-apply.ts";
 import { inferOperatorSettings, readClusterObjects } from "../plan/fetch-child-objects.ts";
 import { formatPresentObstacles, formatSteps } from "../plan/format-steps.ts";

@@ -2,16 +2,11 @@ import type { Condition, JetCluster } from "../../api/jetcluster/jet-cluster.ts"
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { findObstacles, findRisks, type Obstacle } from "../../views/blockers-and-risks.ts";
 import { currentJobError, findJetJobObstacles } from "../../views/jet-job-summaries.ts";
+import { createCommandRewriter, withAcceptCommands, withConnectionFlags } from "../../views/suggested-commands.ts";
 import type { Session } from "../api-server-session.ts";
 import { defineCommand } from "../command-definition.ts";
 import { objectTitle } from "../fetch-clusters.ts";
-import {
-  createCommandRewriter,
-  formatObstacle,
-  paragraph,
-  withAcceptCommands,
-  withConnectionFlags,
-} from "../format-obstacles.ts";
+import { formatObstacle, paragraph } from "../format-obstacles.ts";
 import { selectClustersAndJetJobs } from "../jetjob/fetch-jet-jobs.ts";
 import { errorText, rolloutText } from "../jetjob/format-job-status.ts";
 import { colorize, formatJson, type Terminal } from "../terminal-output-formatting.ts";

@@ -1,5 +1,5 @@
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
-import { helperContainerName, jarContainerName, jobLabel } from "../../api/jetjob/labels-annotations-and-names.ts";
+import { jobLabel } from "../../api/jetjob/labels-annotations-and-names.ts";
 import { resources } from "../../kube/resource-types.ts";
 import type { Session } from "../api-server-session.ts";
 import type { Pod } from "../list-cluster-pods.ts";
@@ -9,10 +9,4 @@ export async function listHelperPods({ client }: Session, { metadata: { namespac
   const { items } = await client.list<Pod>(resources.pods, { namespace, labelSelector: `${jobLabel.job}=${name}` });
   const createdAt = ({ metadata }: Pod) => Date.parse(metadata.creationTimestamp ?? "") || 0;
   return items.toSorted((a, b) => createdAt(b) - createdAt(a));
-}
-
-/** Returns the container whose log explains the pod's state. The main container never starts without the jar. */
-export function helperLogContainer({ status }: Pod): string {
-  const jar = status?.initContainerStatuses?.find(({ name }) => name === jarContainerName);
-  return jar && jar.state?.terminated?.exitCode !== 0 ? jarContainerName : helperContainerName;
 }

@@ -4,11 +4,12 @@ import { label } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import type { LogQuery } from "../../kube/client/pod-logs.ts";
 import { type KubeObject, type Resource, resources } from "../../kube/resource-types.ts";
+import type { Mask } from "../../views/mask-secrets.ts";
+import { containerRestartCount, helperLogContainer, mainContainer } from "../../views/pod-containers.ts";
 import type { Session } from "../api-server-session.ts";
-import { helperLogContainer, listHelperPods } from "../jetjob/list-helper-pods.ts";
-import { containerRestartCount, listClusterPods, mainContainer, type Pod } from "../list-cluster-pods.ts";
+import { listHelperPods } from "../jetjob/list-helper-pods.ts";
+import { listClusterPods, type Pod } from "../list-cluster-pods.ts";
 import { formatEvents } from "./format-events.ts";
-import type { Mask } from "./mask-secrets.ts";
 import type { JetJobObjects } from "./read-jet-job-objects.ts";
 
 export interface ReportContents {

@@ -1,9 +1,10 @@
+import type { Duplex } from "node:stream";
 import type { MemberAddress } from "../allowed-address-policy.ts";
 import { NoAnswerError } from "./errors.ts";
 import { MessageReader } from "./frames.ts";
 import type { Incoming, Message } from "./message.ts";
 import { type Authenticated, authenticate } from "./messages/cluster-and-jobs.ts";
-import { ProtocolSocket } from "./socket.ts";
+import { ProtocolSocket, tcpTransport } from "./socket.ts";
 
 /** The limits of one session. */
 export interface SessionLimits {
@@ -73,14 +74,17 @@ export async function withSession<T>(
 
 /** Creates the socket and starts connecting. */
 export function openSocket({ address, limits }: SessionRequest): ProtocolSocket {
-  return new ProtocolSocket(address, new MessageReader(limits.receivedBytes), readBuffer);
+  return new ProtocolSocket(tcpTransport(address, readBuffer), new MessageReader(limits.receivedBytes));
 }
 
 /**
  * Authenticates on a connected socket.
  * @throws the same errors as `ProtocolSession.request`
  */
-export async function authenticateSession(connection: ProtocolSocket, clusterName: string): Promise<ProtocolSession> {
+export async function authenticateSession(
+  connection: ProtocolSocket<Duplex>,
+  clusterName: string,
+): Promise<ProtocolSession> {
   return {
     peer: await connection.request(authenticate(clusterName)),
     request: (message) => connection.request(message),

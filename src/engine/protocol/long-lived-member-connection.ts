@@ -3,7 +3,7 @@ import { NoAnswerError, withLocation } from "./errors.ts";
 import { MessageReader } from "./frames.ts";
 import type { Message } from "./message.ts";
 import { type Authenticated, authenticate, ping } from "./messages/cluster-and-jobs.ts";
-import { ProtocolSocket } from "./socket.ts";
+import { ProtocolSocket, tcpTransport } from "./socket.ts";
 
 /** The limits of a channel. There is no overall deadline: a channel stays open as long as data flows. */
 export interface ChannelLimits {
@@ -49,9 +49,8 @@ export async function openChannel({ address, clusterName, limits, signal }: Chan
     response.catch((error: unknown) => Promise.reject(withLocation(where, error)));
   if (signal.aborted) throw withLocation(where, new NoAnswerError("cancelled by the caller"));
   const connection = new ProtocolSocket(
-    address,
+    tcpTransport(address, Buffer.allocUnsafeSlow(readBytes)),
     new MessageReader(limits.responseBytes, "Message", limits.valueBytes),
-    Buffer.allocUnsafeSlow(readBytes),
   );
   const onAbort = () => connection.fail(new NoAnswerError("cancelled by the caller"));
   const connectTimer = setTimeout(

@@ -1,4 +1,5 @@
 import { connect, type Socket } from "node:net";
+import type { Duplex } from "node:stream";
 import type { MemberAddress } from "../allowed-address-policy.ts";
 import { MalformedError, NoAnswerError } from "./errors.ts";
 import type { MessageReader } from "./frames.ts";
@@ -23,12 +24,23 @@ export interface Receiver {
   fail(error: Error): void;
 }
 
+/** Opens a connection that passes its data to `receive`, which returns whether it can accept more. */
+type Transport<Stream> = (receive: (chunk: Buffer) => boolean) => Stream;
+
+/** @param readBuffer receives the data from the socket, which is copied out before the next read */
+export function tcpTransport({ host, port }: MemberAddress, readBuffer: Buffer): Transport<Socket> {
+  return (receive) => {
+    const callback = (length: number) => receive(readBuffer.subarray(0, length));
+    return connect({ host, port, noDelay: true, onread: { buffer: readBuffer, callback } });
+  };
+}
+
 /**
  * A socket and its pending requests. It fails only once: the same error rejects all pending requests and all later
  * ones.
  */
-export class ProtocolSocket {
-  readonly socket: Socket;
+export class ProtocolSocket<Stream extends Duplex = Socket> {
+  readonly socket: Stream;
   readonly #reader: MessageReader;
   readonly #pendingResponses = new Map<bigint, PendingResponse>();
   readonly #events = new Map<number, Incoming[]>();
@@ -41,14 +53,9 @@ export class ProtocolSocket {
   #dropsEvents = false;
   #hasWritten = false;
 
-  /**
-   * Starts connecting.
-   * @param readBuffer receives the data from the socket, which is copied out before the next read
-   */
-  constructor({ host, port }: MemberAddress, reader: MessageReader, readBuffer: Buffer) {
-    const callback = (length: number) => this.#receive(readBuffer.subarray(0, length));
-    const onread = { buffer: readBuffer, callback };
-    const socket = connect({ host, port, noDelay: true, onread });
+  /** Starts connecting. */
+  constructor(transport: Transport<Stream>, reader: MessageReader) {
+    const socket = transport((chunk) => this.#receive(chunk));
     this.socket = socket;
     this.#reader = reader;
     socket.on("error", (error: NodeJS.ErrnoException) => this.fail(new NoAnswerError(describeSocketError(error))));

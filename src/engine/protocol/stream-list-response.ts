@@ -3,7 +3,7 @@ import { MessageReader } from "./frames.ts";
 import type { ChannelRequest } from "./long-lived-member-connection.ts";
 import type { Message } from "./message.ts";
 import { authenticate, ping } from "./messages/cluster-and-jobs.ts";
-import { ProtocolSocket, type Receiver } from "./socket.ts";
+import { ProtocolSocket, type Receiver, tcpTransport } from "./socket.ts";
 import { ListSplitter } from "./split-large-list-response.ts";
 
 export interface ListRequest extends ChannelRequest {
@@ -28,9 +28,8 @@ const authenticationBytes = 1024 * 1024;
 export async function* streamList(request: ListRequest): AsyncGenerator<Buffer, void, void> {
   const { address, clusterName, limits, signal, message } = request;
   const connection = new ProtocolSocket(
-    address,
+    tcpTransport(address, Buffer.allocUnsafeSlow(readBytes)),
     new MessageReader(authenticationBytes),
-    Buffer.allocUnsafeSlow(readBytes),
   );
   const onAbort = () => connection.fail(new NoAnswerError("cancelled by the caller"));
   signal.addEventListener("abort", onAbort, { once: true });

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { createMask } from "../../../src/cli/report/mask-secrets.ts";
 import { excerpt } from "../../../src/engine/known-or-unknown.ts";
 import { extractTerminationCause } from "../../../src/jetcluster/core/messages/extract-termination-cause.ts";
 import { isSecretName, withoutSecrets } from "../../../src/lib/mask-secrets.ts";
 import { redactText } from "../../../src/observability/redact-log-values.ts";
+import { createMask } from "../../../src/views/mask-secrets.ts";
 
 const masked: readonly (readonly [text: string, expected: string])[] = [
   ["login failed: password=hunter2 for shop", "login failed: password=[redacted] for shop"],

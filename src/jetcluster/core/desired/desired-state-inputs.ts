@@ -98,6 +98,6 @@ export function needsArchiveVolume(context: DesiredContext): boolean {
 }
 
 /** Returns the Hazelcast cluster name, which both members and clients must use. */
-export function desiredClusterName({ cluster }: DesiredContext): string {
+export function desiredClusterName({ cluster }: Pick<DesiredContext, "cluster">): string {
   return cluster.spec.clusterName ?? cluster.metadata.name;
 }

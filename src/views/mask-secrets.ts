@@ -1,8 +1,8 @@
-import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import { isSecretName, redacted, withoutSecrets } from "../../lib/mask-secrets.ts";
-import { withoutColorCodes } from "../../lib/strip-ansi-colors.ts";
+import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
+import { isSecretName, redacted, withoutSecrets } from "../lib/mask-secrets.ts";
+import { withoutColorCodes } from "../lib/strip-ansi-colors.ts";
 
-/** Redacts secrets from a report, which users send to others. */
+/** Redacts secrets from what leaves the user's terminal: a report, or a page of the dashboard. */
 export interface Mask {
   object(value: unknown): unknown;
   /** Redacts text of any length, including multi-line text. */
@@ -20,8 +20,9 @@ const omittedFields = ["managedFields", "kubectl.kubernetes.io/last-applied-conf
  */
 export function createMask(clusters: readonly JetCluster[], jobObjects: readonly object[] = []): Mask {
   const variables = clusters.flatMap(({ spec }) => spec.env ?? []);
-  const values = [...variables, ...jobObjects.flatMap((object) => programValues(object))].flatMap(({ name, value }) =>
-    value !== undefined && isLongEnoughToMask(name, value) ? [value] : [],
+  // Each line of a value counts too, because a log may be masked line by line.
+  const values = [...variables, ...jobObjects.flatMap((object) => programValues(object))].flatMap(
+    ({ name, value = "" }) => [value, ...value.split(/\r?\n/)].filter((part) => isLongEnoughToMask(name, part)),
   );
   // Replace the longest values first, because a shorter value may be a substring of a longer one.
   const known = [...new Set(values)].sort((a, b) => b.length - a.length);

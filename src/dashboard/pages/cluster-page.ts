@@ -1,0 +1,58 @@
+import { label } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import { type KubeObject, resources } from "../../kube/resource-types.ts";
+import type { ClusterMessage } from "../api-types.ts";
+import { findClusterObjects, isLoading } from "../sources/catalog.ts";
+import { withData } from "../sources/watch-resource.ts";
+import { clusterView } from "../views/cluster-view.ts";
+import { clusterEventPattern, eventViews } from "../views/event-views.ts";
+import type { ObjectName } from "../views/page-paths.ts";
+import { createPresenter } from "../views/presenter.ts";
+import {
+  createChangeFilter,
+  missingObject,
+  type PageContext,
+  sessionMessage,
+  watchEvents,
+  watchMemberPods,
+} from "./page-parts.ts";
+
+export function openClusterPage(context: PageContext, address: ObjectName): () => ClusterMessage[] {
+  const pods = watchMemberPods(context, address);
+  const events = watchEvents(context, address.namespace, clusterEventPattern(address.name));
+  const zoneOfNode = createZoneLookup(context);
+  const isChanged = createChangeFilter();
+  const parts = (): ClusterMessage[] => {
+    const scope = context.catalog.current();
+    const { cluster, jetJobs } = findClusterObjects(scope, address);
+    if (isLoading(scope) || !cluster) {
+      const source = isLoading(scope) ? ({ state: "loading" } as const) : scope.clusters.state;
+      const part = missingObject(context, source, { ...address, kind: "JetCluster" });
+      return (["cluster", "pods", "events"] as const).map((type) => ({ type, part }));
+    }
+    const presenter = createPresenter({ cluster, jetJobs }, context.api.commands);
+    const view = clusterView({ cluster, jetJobs, pods: pods.objects.list(), zoneOfNode }, presenter);
+    return [
+      { type: "cluster", part: withData(scope.clusters.state, view) },
+      { type: "pods", part: pods.state },
+      { type: "events", part: withData(events.state(), eventViews(events.list(), presenter)) },
+    ];
+  };
+  return () => [sessionMessage(context), ...parts()].filter(isChanged);
+}
+
+/** Reads each node once. Many users may not read nodes, so a failure only leaves the zone unknown. */
+function createZoneLookup({ api, notify, signal }: PageContext): (node: string) => string | undefined {
+  const zones = new Map<string, string | undefined>();
+  const read = async (name: string) => {
+    const node = await api.client.get<KubeObject>({ resource: resources.nodes, name }, { signal });
+    zones.set(name, node.metadata.labels?.[label.zone]);
+    notify();
+  };
+  return (name) => {
+    if (!zones.has(name)) {
+      zones.set(name, undefined);
+      read(name).catch(() => undefined);
+    }
+    return zones.get(name);
+  };
+}

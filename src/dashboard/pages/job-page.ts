@@ -1,0 +1,109 @@
+import { jobChildNames, jobLabel } from "../../api/jetjob/labels-annotations-and-names.ts";
+import { type JobLedger, ledgerKey, readJobLedger } from "../../jetjob/core/ledger/ledger.ts";
+import { type KubeObject, resources } from "../../kube/resource-types.ts";
+import type { KubeEvent } from "../../views/kubernetes-events.ts";
+import type { EventView, JobMessage, LiveView, LogLine, Part } from "../api-types.ts";
+import { createJobLogs, type LogSource } from "../sources/job-logs.ts";
+import { type Watched, watchResource, withData } from "../sources/watch-resource.ts";
+import type { Pod } from "../views/cluster-view.ts";
+import { eventViews, jetJobEventPattern } from "../views/event-views.ts";
+import { engineJobView, jetJobView } from "../views/job-view.ts";
+import { liveView } from "../views/live-view.ts";
+import { engineJobPath, type JobAddress, jetJobPath } from "../views/page-paths.ts";
+import { createPresenter, type Presenter } from "../views/presenter.ts";
+import { type LocatedJob, loadTarget, locateJob } from "./locate-job.ts";
+import { createChangeFilter, type PageContext, sessionMessage, watchEvents, watchMemberPods } from "./page-parts.ts";
+
+type Section<Data> = (job: LocatedJob, presenter: Presenter) => Part<Data>;
+
+export function openJobPage(context: PageContext, address: JobAddress): () => JobMessage[] {
+  const readLedger = watchLedger(context, address);
+  const [live, logs, events] = [openLive(context, address), openLogs(context, address), openEvents(context, address)];
+  const isChanged = createChangeFilter();
+  const parts = (): JobMessage[] => {
+    const [job, ledger] = [locateJob(context, address), readLedger()];
+    if ("state" in job || ledger === "loading") {
+      const part = "state" in job ? job : ({ state: "loading" } as const);
+      return (["job", "live", "logs", "events"] as const).map((type) => ({ type, part }));
+    }
+    const presenter = createPresenter(job, context.api.commands, ledger ? [ledger] : []);
+    const view = job.jetJob
+      ? jetJobView({ job: job.jetJob, cluster: job.cluster, ledger }, presenter)
+      : engineJobView(job.cluster, job.engineJob, presenter);
+    return [
+      { type: "job", part: withData(job.source, view) },
+      { type: "live", part: live(job, presenter) },
+      { type: "logs", part: logs(job, presenter) },
+      { type: "events", part: events(job, presenter) },
+    ];
+  };
+  return () => [sessionMessage(context), ...parts()].filter(isChanged);
+}
+
+type ConfigMap = KubeObject & { readonly data?: Readonly<Record<string, string>> };
+
+function watchChildren<T>(context: PageContext, { namespace, name }: JobAddress, kind: "configMaps" | "pods") {
+  const request = { resource: resources[kind], namespace, labelSelector: `${jobLabel.job}=${name}` };
+  return watchResource<T>(context.api, request, context.notify, context.signal);
+}
+
+/** The page works without the ledger, but waits for the first attempt, because the ledger has values to mask. */
+function watchLedger(context: PageContext, address: JobAddress): () => JobLedger | "loading" | undefined {
+  if (address.page !== "jetJob") return () => undefined;
+  const configMaps = watchChildren<ConfigMap>(context, address, "configMaps");
+  return () => {
+    if (configMaps.state.state === "loading") return "loading";
+    const found = configMaps.objects.get(address.namespace, jobChildNames(address.name).ledger);
+    const reading = readJobLedger(found?.data?.[ledgerKey]);
+    return reading.kind === "ledger" ? reading.ledger : undefined;
+  };
+}
+
+function openLive(context: PageContext, address: JobAddress): Section<LiveView> {
+  const locate = () => {
+    const job = locateJob(context, address);
+    const target = "state" in job ? job : loadTarget(job);
+    return "state" in target ? undefined : target;
+  };
+  const key = address.page === "jetJob" ? jetJobPath(address) : engineJobPath(address, address.id);
+  const latest = context.loads.subscribe({ key, locate, notify: context.notify }, context.signal);
+  return (job, presenter) => {
+    const target = loadTarget(job);
+    if ("state" in target) return target;
+    const part = latest();
+    if (part.state === "ready") return { ...part, data: liveView(part.data, presenter) };
+    if (part.state !== "disconnected") return part;
+    return { ...part, message: presenter.mask(part.message), data: part.data && liveView(part.data, presenter) };
+  };
+}
+
+function openLogs(context: PageContext, address: JobAddress): Section<readonly LogLine[]> {
+  const logs = createJobLogs(context.api, context.notify, context.signal);
+  const helpers = address.page === "jetJob" ? watchChildren<Pod>(context, address, "pods") : undefined;
+  let members: Watched<Pod> | undefined;
+  return ({ jetJob, engineJob }, { mask }) => {
+    members ??= watchMemberPods(context, { ...address, name: jetJob?.spec.cluster ?? address.name });
+    if (members.state.state !== "ready" && members.state.state !== "disconnected") return members.state;
+    const sources = (pods: Watched<Pod> | undefined, source: LogSource["source"]) =>
+      (pods?.objects.list() ?? []).map((pod) => ({ pod, source }));
+    const { id = "", name = id } = engineJob ?? {};
+    const job = jetJob ?? { metadata: { name }, status: { jobId: id } };
+    logs.follow(job, [...sources(members, "member"), ...sources(helpers, "helper")]);
+    const part = logs.read();
+    const lines = "data" in part ? (part.data ?? []) : [];
+    const masked = lines.map((line) => ({ ...line, text: mask(line.text) }));
+    return withData(members.state.state === "ready" ? part : members.state, masked);
+  };
+}
+
+/** A job without a JetJob has no events of its own, so those of its cluster that mention it are shown. */
+function openEvents(context: PageContext, address: JobAddress): Section<readonly EventView[]> {
+  const { page, namespace, name } = address;
+  const pattern = page === "jetJob" ? jetJobEventPattern(name) : new RegExp(`^JetCluster/${name}$`);
+  const events = watchEvents(context, namespace, pattern);
+  return ({ engineJob }, presenter) => {
+    const isAboutJob = ({ message = "" }: KubeEvent) =>
+      !engineJob || message.includes(engineJob.id) || message.includes(`job ${engineJob.name} `);
+    return withData(events.state(), eventViews(events.list().filter(isAboutJob), presenter));
+  };
+}

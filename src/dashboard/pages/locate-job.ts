@@ -1,0 +1,57 @@
+/** Finds the job that a page's address refers to, and the members that can report its load. */
+
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import type { JetJob } from "../../api/jetjob/jet-job.ts";
+import { desiredClusterName } from "../../jetcluster/core/desired/desired-state-inputs.ts";
+import type { Part } from "../api-types.ts";
+import { findClusterObjects, isLoading } from "../sources/catalog.ts";
+import type { Failure } from "../sources/explain-failure.ts";
+import type { LoadTarget } from "../sources/load-monitors.ts";
+import type { EngineJob } from "../views/overview-rows.ts";
+import type { JobAddress } from "../views/page-paths.ts";
+import type { ClusterObjects } from "../views/presenter.ts";
+import { missingObject, type PageSources } from "./page-parts.ts";
+
+/** `source` is the state of the list in which the job was found. */
+export type LocatedJob = ClusterObjects & { readonly source: Part<null> } & (
+    | { readonly jetJob: JetJob; readonly engineJob?: undefined }
+    | { readonly jetJob?: undefined; readonly engineJob: EngineJob; readonly cluster: JetCluster }
+  );
+
+export function locateJob(sources: PageSources, address: JobAddress): LocatedJob | Part<never> {
+  const scope = sources.catalog.current();
+  if (isLoading(scope)) return { state: "loading" };
+  const { namespace, name } = address;
+  if (address.page === "jetJob") {
+    const [jetJob, source] = [scope.jetJobs.objects.get(namespace, name), scope.jetJobs.state];
+    if (!jetJob) return missingObject(sources, source, { ...address, kind: "JetJob" });
+    return { ...findClusterObjects(scope, { namespace, name: jetJob.spec.cluster }), jetJob, source };
+  }
+  const [{ cluster, jetJobs }, source] = [findClusterObjects(scope, address), scope.clusters.state];
+  if (!cluster) return missingObject(sources, source, { ...address, kind: "JetCluster" });
+  const engineJob = cluster.status?.jobs?.find(({ id }) => id === address.id);
+  if (engineJob) return { cluster, jetJobs, engineJob, source };
+  return {
+    state: "unavailable",
+    message: `The cluster ${name} has no active job with the ID ${address.id}.`,
+    remedy: "The job may have ended. A job that is submitted again gets a new ID, which the cluster's page lists.",
+    command: sources.api.commands.plugin(`jobs ${name} -n ${namespace}`),
+  };
+}
+
+export function loadTarget({ cluster, jetJob, engineJob }: LocatedJob): LoadTarget | Failure {
+  const jobId = engineJob?.id ?? jetJob?.status?.jobId;
+  if (jobId === undefined) {
+    return { state: "unavailable", message: "No job has been submitted.", remedy: "The graph appears once it runs." };
+  }
+  const { members = [], views = [] } = cluster?.status ?? {};
+  // In a split, a protected job runs only on the largest side.
+  const largestSide = views.toSorted((a, b) => b.heldBy.length - a.heldBy.length)[0]?.heldBy;
+  const joined = members.filter(({ pod, state }) => state === "Joined" && (largestSide?.includes(pod) ?? true));
+  if (!cluster || joined.length === 0) {
+    const remedy = "The graph appears once the cluster runs. Its page shows why it does not.";
+    return { state: "unavailable", message: "No member of the job's cluster is known to be running.", remedy };
+  }
+  const [{ namespace }, clusterName] = [cluster.metadata, desiredClusterName({ cluster })];
+  return { jobId, members: joined.map(({ pod }) => ({ namespace, pod, clusterName })) };
+}

@@ -1,0 +1,74 @@
+/** The JetClusters and JetJobs that the dashboard shows. All pages share these two watches. */
+
+import { jetClusterResource } from "../../api/jetcluster/group-version-resource.ts";
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import type { JetJob } from "../../api/jetjob/jet-job.ts";
+import { jetJobResource } from "../../api/jetjob/labels-annotations-and-names.ts";
+import type { Problem } from "../api-types.ts";
+import type { ObjectName } from "../views/page-paths.ts";
+import type { ClusterObjects } from "../views/presenter.ts";
+import { type Api, type Watched, watchResource } from "./watch-resource.ts";
+
+export interface CatalogScope {
+  /** Undefined for all namespaces. */
+  readonly namespace: string | undefined;
+  /** Explains why only the current namespace is shown, although the user asked for all. */
+  readonly fallback?: Problem;
+  readonly clusters: Watched<JetCluster>;
+  readonly jetJobs: Watched<JetJob>;
+}
+
+export interface Catalog {
+  current(): CatalogScope;
+  /** Calls `notify` after every change, until the signal aborts. */
+  subscribe(notify: () => void, signal: AbortSignal): void;
+}
+
+export function watchCatalog(
+  api: Api,
+  wanted: { readonly namespace: string; readonly allNamespaces: boolean },
+  signal: AbortSignal,
+): Catalog {
+  const subscribers = new Set<() => void>();
+  const first = new AbortController();
+  signal.addEventListener("abort", () => first.abort(), { once: true });
+  const watch = (namespace: string | undefined, until: AbortSignal): CatalogScope => ({
+    namespace,
+    clusters: watchResource(api, { resource: jetClusterResource, namespace }, onChange, until),
+    jetJobs: watchResource(api, { resource: jetJobResource, namespace }, onChange, until),
+  });
+  const onChange = () => {
+    const { state } = scope.clusters;
+    if (scope.namespace === undefined && state.state === "forbidden") {
+      first.abort();
+      const message = `${state.message} Only namespace ${wanted.namespace} is shown.`;
+      const remedy = "To see another namespace, start the dashboard with --namespace.";
+      scope = { ...watch(wanted.namespace, signal), fallback: { message, remedy } };
+    }
+    for (const notify of subscribers) notify();
+  };
+  let scope = watch(wanted.allNamespaces ? undefined : wanted.namespace, first.signal);
+  return {
+    current: () => scope,
+    subscribe(notify, until) {
+      subscribers.add(notify);
+      until.addEventListener("abort", () => subscribers.delete(notify), { once: true });
+    },
+  };
+}
+
+/** Nothing is shown while this is true, because the specs of both kinds hold values that must be masked. */
+export function isLoading({ clusters, jetJobs }: CatalogScope): boolean {
+  return clusters.state.state === "loading" || jetJobs.state.state === "loading";
+}
+
+export function findClusterObjects(
+  { clusters, jetJobs }: CatalogScope,
+  { namespace, name }: ObjectName,
+): ClusterObjects {
+  const own = jetJobs.objects.list(namespace).filter(({ spec }) => spec.cluster === name);
+  return {
+    cluster: clusters.objects.get(namespace, name),
+    jetJobs: own.sort((a, b) => a.metadata.name.localeCompare(b.metadata.name)),
+  };
+}

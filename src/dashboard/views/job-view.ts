@@ -1,0 +1,84 @@
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import type { JetJob } from "../../api/jetjob/jet-job.ts";
+import type { JobLedger } from "../../jetjob/core/ledger/ledger.ts";
+import { patchJobCommand } from "../../jetjob/core/plan/step/kubectl-commands.ts";
+import { summarizeJobs } from "../../views/health-and-job-summaries.ts";
+import { currentJobError, findJetJobObstacles } from "../../views/jet-job-summaries.ts";
+import { createCommandRewriter, withConnectionFlags } from "../../views/suggested-commands.ts";
+import type { JobView, SuggestedCommand } from "../api-types.ts";
+import { rolloutView } from "./operation-steps.ts";
+import { type EngineJob, engineJobRow, jetJobRow } from "./overview-rows.ts";
+import { clusterPath } from "./page-paths.ts";
+import { blockerView, conditionView, type Presenter } from "./presenter.ts";
+
+export interface JetJobFacts {
+  readonly job: JetJob;
+  readonly cluster: JetCluster | undefined;
+  readonly ledger: JobLedger | undefined;
+}
+
+export function jetJobView({ job, cluster, ledger }: JetJobFacts, presenter: Presenter): JobView {
+  const { mask, commands } = presenter;
+  const { jobId, jobStatus, rollout, lastSnapshot, lastError, ...status } = job.status ?? {};
+  const rewrite = createCommandRewriter(commands, job);
+  const revision = ledger?.job?.revision ?? ledger?.rollout?.revision ?? ledger?.stable;
+  return {
+    row: jetJobRow(job, presenter),
+    clusterPath: clusterPath({ namespace: job.metadata.namespace, name: job.spec.cluster }),
+    jobId,
+    engineStatus: jobStatus,
+    protection: cluster && protectionOf(cluster, jobId),
+    rollout: rollout && rolloutView(rollout, presenter),
+    revisions: (status.revisions ?? []).map((each) => ({
+      ...each,
+      source: each.source && mask(each.source),
+      current: each.jobId === jobId,
+    })),
+    lastSnapshot,
+    snapshotCopies: status.snapshotCopies ?? [],
+    lastError: lastError && { ...lastError, message: mask(lastError.message), current: !!currentJobError(job) },
+    blockers: findJetJobObstacles(job).map((each) => blockerView(withConnectionFlags(commands, job, each), presenter)),
+    conditions: (status.conditions ?? []).map((condition) => conditionView(condition, (text) => rewrite(mask(text)))),
+    stages: (revision?.vertices ?? []).map((name) => mask(name)),
+    commands: jetJobCommands(job, presenter),
+  };
+}
+
+/** Describes a job that has no JetJob, of which only the cluster's status knows anything. */
+export function engineJobView(cluster: JetCluster, job: EngineJob, presenter: Presenter): JobView {
+  const { namespace, name } = cluster.metadata;
+  const row = engineJobRow(cluster, job, presenter);
+  const error = row.severity === "problem" ? job.reason : undefined;
+  const suggest = (title: string, command: string) => ({
+    title,
+    command: presenter.commands.plugin(`${command} ${name} -n ${namespace}`),
+  });
+  return {
+    row,
+    clusterPath: clusterPath(cluster.metadata),
+    jobId: job.id,
+    engineStatus: job.status,
+    protection: protectionOf(cluster, job.id),
+    lastError: error === undefined ? undefined : { message: presenter.mask(error), current: true },
+    ...{ revisions: [], snapshotCopies: [], blockers: [], conditions: [], stages: [] },
+    commands: [suggest("List the cluster's jobs", "jobs"), suggest("Explain the cluster's blockers", "why")],
+  };
+}
+
+function protectionOf(cluster: JetCluster, jobId: string | undefined): string | undefined {
+  return summarizeJobs(cluster).find(({ id }) => id === jobId)?.protection || undefined;
+}
+
+function jetJobCommands(job: JetJob, { commands }: Presenter): SuggestedCommand[] {
+  const target = `jetjob/${job.metadata.name} -n ${job.metadata.namespace}`;
+  const { suspend } = job.spec;
+  return [
+    { title: "Explain what blocks the job", command: commands.plugin(`why ${target}`) },
+    { title: "Follow the logs", command: commands.plugin(`logs ${target} -f`) },
+    {
+      title: suspend ? "Resume the job" : "Suspend the job",
+      command: commands.kubectl(patchJobCommand(job, { suspend: !suspend })),
+    },
+    { title: "Collect a support report", command: commands.plugin(`report ${target}`) },
+  ];
+}

@@ -1,0 +1,136 @@
+/** The status names only the current step of an operation or a rollout. These functions add the steps around it. */
+
+import type { JetCluster, JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
+import { keepsStateOnMemberVolumes, usesArchive } from "../../api/jetcluster/spec/lossless-restart.ts";
+import type { JetJobStatus } from "../../api/jetjob/jet-job.ts";
+import type { OperationStep, OperationView, Progress } from "../api-types.ts";
+import type { Presenter } from "./presenter.ts";
+
+type Operation = NonNullable<JetClusterStatus["operation"]>;
+type Rollout = NonNullable<JetJobStatus["rollout"]>;
+
+const stepTitles: Readonly<Record<string, string>> = {
+  Joining: "Start the members and wait until they join",
+  Rebalancing: "Rebalance the partitions and their backups",
+  Withdrawing: "Remove the members that did not join",
+  SuspendingJobs: "Suspend the jobs that need it",
+  Leaving: "Remove the members one at a time",
+  Replacing: "Replace the members one at a time",
+  Finishing: "Restore the partition backups and resume the jobs",
+  Preparing: "Prepare the archive volume",
+  Quiescing: "Stop all changes to the data",
+  Saving: "Save and verify the archive",
+  Halting: "Shut down the members",
+  Reactivating: "Activate the cluster again",
+  ResumingJobs: "Resume the jobs",
+  Activating: "Activate the cluster",
+  Loading: "Restore the archive",
+  Loaded: "Confirm the restored data",
+  Releasing: "Resume the jobs",
+};
+
+const rolloutStepTitles: Readonly<Record<string, string>> = {
+  Preparing: "Prepare and check the revision",
+  Copying: "Suspend the old job and copy its snapshot",
+  Canceling: "Cancel the old job",
+  Submitting: "Submit the new job",
+  Verifying: "Verify that the new job runs",
+};
+
+const isAbortedStop = ({ kind, step }: Operation) => kind === "Stop" && ["Reactivating", "ResumingJobs"].includes(step);
+
+export function operationTitle(operation: Operation): string {
+  const { kind, from, to } = operation;
+  if (kind === "Grow" || kind === "Shrink") return `Scaling from ${from} to ${to} members`;
+  if (isAbortedStop(operation)) return "Aborting the stop";
+  const titles = { Form: "Forming the cluster", Roll: "Rolling update", Stop: "Stopping", Start: "Starting" };
+  return Object.entries(titles).find(([known]) => known === kind)?.[1] ?? kind;
+}
+
+export function operationView(cluster: JetCluster, operation: Operation, { mask }: Presenter): OperationView {
+  const members = memberProgress(cluster.status ?? {}, operation);
+  const current = currentStep(cluster.status ?? {}, operation, members);
+  const { progress: archive, waitingFor, stepStartedAt: since, startedAt } = operation;
+  const progress = archive
+    ? { done: archive.entries, total: archive.entriesTotal, unit: "entries", secondsLeft: archive.secondsLeft }
+    : ["Joining", "Leaving", "Replacing"].includes(current)
+      ? members
+      : undefined;
+  const details = { detail: waitingFor && mask(waitingFor), since, progress };
+  const steps = listSteps(plannedSteps(cluster, operation), current, stepTitles, details);
+  return { title: operationTitle(operation), startedAt, steps };
+}
+
+function plannedSteps(cluster: JetCluster, operation: Operation): readonly string[] {
+  const [archives, persists] = [usesArchive({ cluster }), keepsStateOnMemberVolumes({ cluster })];
+  switch (operation.kind) {
+    case "Form":
+    case "Grow":
+      return ["Joining", "Rebalancing"];
+    case "Shrink":
+      return ["SuspendingJobs", "Leaving", "Finishing"];
+    case "Roll":
+      return ["SuspendingJobs", "Replacing", "Finishing"];
+    case "Stop":
+      if (isAbortedStop(operation)) return ["Reactivating", "ResumingJobs"];
+      if (archives) return ["Preparing", "SuspendingJobs", "Quiescing", "Saving", "Halting"];
+      return persists ? ["Quiescing", "Halting"] : ["Halting"];
+    case "Start":
+      if (archives) return ["Joining", "Loading", "Loaded", "Releasing"];
+      return persists ? ["Joining", "Activating"] : ["Joining"];
+    default:
+      return [];
+  }
+}
+
+const joinedCount = ({ members = [] }: JetClusterStatus) => members.filter(({ state }) => state === "Joined").length;
+
+function memberProgress(status: JetClusterStatus, { kind, from = 0, to = 0 }: Operation): Progress {
+  const progress = (done: number, total: number) => ({
+    done: Math.max(0, Math.min(done, total)),
+    total,
+    unit: "members",
+  });
+  if (kind === "Shrink") return progress(from - (status.members?.length ?? 0), from - to);
+  return progress(kind === "Roll" ? (status.updatedMembers ?? 0) : joinedCount(status), to);
+}
+
+/** The step of a membership change does not advance in the status, so it is derived from the members. */
+function currentStep(status: JetClusterStatus, { kind, step, to = 0 }: Operation, { done, total }: Progress): string {
+  if (kind === "Form" || kind === "Grow") return step === "Joining" && done === total ? "Rebalancing" : step;
+  if (kind !== "Shrink" && kind !== "Roll") return step;
+  const joined = joinedCount(status);
+  if (step === "RefreshingQuorum" || step === "ResumingJobs" || (done === total && joined >= to)) return "Finishing";
+  if (step === "SuspendingJobs" && done === 0 && joined === status.members?.length) return step;
+  return kind === "Shrink" ? "Leaving" : "Replacing";
+}
+
+export function rolloutTitle({ kind, revision }: Rollout): string {
+  const verbs = { Deploy: "Deploying", Upgrade: "Upgrading to", Rollback: "Rolling back to", Resubmit: "Resubmitting" };
+  return `${Object.entries(verbs).find(([known]) => known === kind)?.[1] ?? kind} revision ${revision}`;
+}
+
+export function rolloutView(rollout: Rollout, { mask }: Presenter): OperationView {
+  const { kind, step, startedAt, stepStartedAt: since, waitingFor } = rollout;
+  // A rollback starts from the copy that the upgrade made. Otherwise, only an upgrade has an old job.
+  const replacement = kind === "Upgrade" || step === "Copying" ? ["Copying", "Canceling"] : [];
+  const middle = replacement.length === 0 && step === "Canceling" ? [step] : replacement;
+  const planned = ["Preparing", ...middle, "Submitting", "Verifying"];
+  const steps = listSteps(planned, step, rolloutStepTitles, { detail: waitingFor && mask(waitingFor), since });
+  return { title: rolloutTitle(rollout), startedAt, steps };
+}
+
+/** A step that was not planned, such as one of a newer operator, is shown alone. */
+function listSteps(
+  planned: readonly string[],
+  current: string,
+  titles: Readonly<Record<string, string>>,
+  details: Pick<OperationStep, "detail" | "since" | "progress">,
+): OperationStep[] {
+  const names = planned.includes(current) ? planned : [current];
+  return names.map((name, index) => {
+    const title = titles[name] ?? name;
+    if (name === current) return { title, state: "current", ...details };
+    return { title, state: index < names.indexOf(current) ? "done" : "pending" };
+  });
+}

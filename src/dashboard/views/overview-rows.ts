@@ -1,0 +1,131 @@
+import type { JetCluster, JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
+import type { JetJob } from "../../api/jetjob/jet-job.ts";
+import { dryRunJobName } from "../../api/jetjob/labels-annotations-and-names.ts";
+import { desiredReplicas } from "../../jetcluster/core/model/spec/desired-and-current-replicas.ts";
+import { truncateText } from "../../jetcluster/core/status/truncate-text-and-format-time.ts";
+import { findObstacles, findRisks, unobservedSpecObstacles } from "../../views/blockers-and-risks.ts";
+import { findCondition, summarizeHealth } from "../../views/health-and-job-summaries.ts";
+import { currentJobError, findJetJobObstacles, summarizeJetJobHealth } from "../../views/jet-job-summaries.ts";
+import type { ClusterRow, JobRow, Severity } from "../api-types.ts";
+import { operationTitle, rolloutTitle } from "./operation-steps.ts";
+import { clusterPath, engineJobPath, jetJobPath } from "./page-paths.ts";
+import type { ClusterObjects, Presenter } from "./presenter.ts";
+
+/** A job as the status of its cluster lists it. */
+export type EngineJob = NonNullable<JetClusterStatus["jobs"]>[number];
+
+const summaryLength = 200;
+
+/** Masking comes first, because it may not recognize a secret that is cut off. */
+function summaryLine(text: string | undefined, { mask }: Presenter): string | undefined {
+  return text && truncateText(mask(text).replace(/\s+/g, " "), summaryLength);
+}
+
+export function clusterRow(cluster: JetCluster, presenter: Presenter): ClusterRow {
+  const { metadata, spec, status = {} } = cluster;
+  const severity = clusterSeverity(cluster);
+  const [runningJobs = 0, totalJobs = 0] = status.jobsSummary?.match(/\d+/g)?.map(Number) ?? [];
+  return {
+    kind: "cluster",
+    path: clusterPath(metadata),
+    namespace: metadata.namespace,
+    name: metadata.name,
+    severity,
+    status: summarizeHealth(cluster).reason,
+    summary: summaryLine(clusterSummary(cluster, severity), presenter),
+    version: status.version,
+    readyMembers: status.readyMembers ?? 0,
+    desiredMembers: spec.suspend ? 0 : desiredReplicas(spec),
+    runningJobs,
+    totalJobs,
+    createdAt: metadata.creationTimestamp,
+  };
+}
+
+const isStopped = (cluster: JetCluster) => findCondition(cluster, "Suspended")?.status === "True";
+
+function clusterSeverity(cluster: JetCluster): Severity {
+  const { operation, views = [], quorum, blockedBy = [] } = cluster.status ?? {};
+  const { level } = summarizeHealth(cluster);
+  if (level === "NeedsUser") return "problem";
+  // Members briefly disagree whenever an operation adds or removes one.
+  if (operation || unobservedSpecObstacles(cluster).length > 0) return "progressing";
+  if (isStopped(cluster)) return findObstacles(cluster).length > 0 ? "warning" : "idle";
+  if (views.length > 1 || (quorum && quorum.live < quorum.needed)) return "problem";
+  if (level === "Progressing") return "progressing";
+  if (findObstacles(cluster).length > blockedBy.length) return "problem";
+  return blockedBy.length + findRisks(cluster).length > 0 ? "warning" : "healthy";
+}
+
+function clusterSummary(cluster: JetCluster, severity: Severity): string | undefined {
+  const { operation } = cluster.status ?? {};
+  if (severity === "healthy" || severity === "idle") return undefined;
+  if (operation && severity === "progressing") return operationTitle(operation);
+  const cause = severity === "warning" ? findRisks(cluster)[0] : findCondition(cluster, "Ready");
+  return findObstacles(cluster)[0]?.observed ?? cause?.message;
+}
+
+/** Returns the rows of a cluster's JetJobs, followed by those of its other jobs. */
+export function jobRows({ cluster, jetJobs }: ClusterObjects, presenter: Presenter): JobRow[] {
+  const managed = jetJobs.map((job) => jetJobRow(job, presenter));
+  if (!cluster) return managed;
+  const others = (cluster.status?.jobs ?? []).filter((job) => !jetJobs.some((owner) => belongsTo(job, owner)));
+  return [...managed, ...others.map((job) => engineJobRow(cluster, job, presenter))];
+}
+
+/** During a rollout, the cluster's status can list the new job before the JetJob's status has its ID. */
+function belongsTo({ id, name }: EngineJob, { metadata, status = {} }: JetJob): boolean {
+  if (id === status.jobId || status.revisions?.some(({ jobId }) => jobId === id)) return true;
+  return status.rollout !== undefined && (name === metadata.name || name === dryRunJobName(metadata.name));
+}
+
+export function jetJobRow(job: JetJob, presenter: Presenter): JobRow {
+  const { metadata, spec, status = {} } = job;
+  const severity = jetJobSeverity(job);
+  const rollout = severity === "progressing" && status.rollout ? rolloutTitle(status.rollout) : undefined;
+  const summary = rollout ?? currentJobError(job)?.message ?? findJetJobObstacles(job)[0]?.observed;
+  return {
+    kind: "job",
+    path: jetJobPath(metadata),
+    namespace: metadata.namespace,
+    name: metadata.name,
+    severity,
+    status: summarizeJetJobHealth(job).reason,
+    summary: summaryLine(summary, presenter),
+    cluster: spec.cluster,
+    managed: true,
+    revision: status.revision,
+    restarts: status.restarts,
+    lastSnapshotAt: status.lastSnapshot?.completedAt,
+    createdAt: metadata.creationTimestamp,
+  };
+}
+
+function jetJobSeverity(job: JetJob): Severity {
+  const { level, reason: phase } = summarizeJetJobHealth(job);
+  if (level === "NeedsUser") return "problem";
+  if (level === "Progressing") return currentJobError(job) ? "warning" : "progressing";
+  return phase === "Stable" ? "healthy" : "idle";
+}
+
+export function engineJobRow(cluster: JetCluster, job: EngineJob, presenter: Presenter): JobRow {
+  const damage = job.snapshot?.state === "Incomplete" ? "Its snapshots are incomplete." : undefined;
+  return {
+    kind: "job",
+    path: engineJobPath(cluster.metadata, job.id),
+    namespace: cluster.metadata.namespace,
+    name: job.name === undefined ? job.id : presenter.mask(job.name),
+    severity: damage ? "problem" : engineJobSeverity(cluster, job),
+    status: job.status,
+    summary: summaryLine(job.reason ?? damage, presenter),
+    cluster: cluster.metadata.name,
+    managed: false,
+  };
+}
+
+function engineJobSeverity(cluster: JetCluster, { status, suspendedBy }: EngineJob): Severity {
+  if (status === "FAILED" || status === "VANISHED" || suspendedBy === "Engine") return "problem";
+  if (status === "RUNNING") return "healthy";
+  if (status === "SUSPENDED" || isStopped(cluster)) return "idle";
+  return status === "UNKNOWN" ? "warning" : "progressing";
+}

@@ -1,0 +1,48 @@
+/** Prepares the cluster's texts for the browser. Every text that a job or a spec can influence passes through here. */
+
+import type { Condition, JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import type { JetJob } from "../../api/jetjob/jet-job.ts";
+import type { Obstacle } from "../../views/blockers-and-risks.ts";
+import { createMask } from "../../views/mask-secrets.ts";
+import type { CommandFormatter } from "../../views/suggested-commands.ts";
+import type { Blocker, ConditionView } from "../api-types.ts";
+
+/** A cluster and its JetJobs. The cluster is undefined if it does not exist or cannot be read. */
+export interface ClusterObjects {
+  readonly cluster: JetCluster | undefined;
+  readonly jetJobs: readonly JetJob[];
+}
+
+export interface Presenter {
+  /** Masks the secrets in a text, as `kubectl jet report` does. */
+  mask(text: string): string;
+  readonly commands: CommandFormatter;
+}
+
+/** @param ledgers hold the programs of earlier revisions, whose values can still appear in errors and logs */
+export function createPresenter(
+  { cluster, jetJobs }: ClusterObjects,
+  commands: CommandFormatter,
+  ledgers: readonly object[] = [],
+): Presenter {
+  const { text } = createMask(cluster ? [cluster] : [], [...jetJobs.map(({ spec }) => spec), ...ledgers]);
+  return { mask: text, commands };
+}
+
+/** The commands are not masked, because that could change what they do. The operator builds them only from names. */
+export function blockerView(obstacle: Obstacle, { mask }: Presenter): Blocker {
+  const { check, observed, needed, remedy, command, otherCommands = [], since } = obstacle;
+  return {
+    check,
+    observed: mask(observed),
+    needed: needed && mask(needed),
+    remedy: remedy && mask(remedy),
+    commands: [...(command === undefined ? [] : [command]), ...otherCommands],
+    since,
+  };
+}
+
+export function conditionView(condition: Condition, mask: Presenter["mask"]): ConditionView {
+  const { type, status, reason, message, lastTransitionTime: since } = condition;
+  return { type, status, reason, message: mask(message), since };
+}

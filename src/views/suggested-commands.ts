@@ -1,0 +1,73 @@
+/** Adapts the commands that the status suggests to the user's session. */
+
+import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
+import type { JetJob } from "../api/jetjob/jet-job.ts";
+import { acceptanceCommand, offeredAcceptances } from "./acceptance-prompts.ts";
+import type { Obstacle } from "./blockers-and-risks.ts";
+
+export interface CommandFormatter {
+  /**
+   * Adds the user's --kubeconfig and --context flags to a kubectl command, because kubectl's default may be a different
+   * cluster.
+   */
+  kubectl(command: string): string;
+  /**
+   * Builds a command of this plugin with the user's --kubeconfig and --context flags, which must follow the plugin's
+   * name.
+   * @param rest the command and its arguments, such as `stop orders`
+   */
+  plugin(rest: string): string;
+}
+
+/**
+ * Returns a function that adds the user's connection flags to the kubectl commands in a message. Messages also contain
+ * job names, which can be any text and are left unchanged.
+ */
+export function createCommandRewriter(
+  { kubectl }: CommandFormatter,
+  object: JetCluster | JetJob,
+): (text: string) => string {
+  const jobs = object.status && "jobs" in object.status ? (object.status.jobs ?? []) : [];
+  const names = jobs.flatMap(({ name = "" }) => (name.includes("kubectl ") ? [name] : []));
+  const rewriteOutsideNames = (text: string, [name, ...others]: readonly string[]): string =>
+    name === undefined
+      ? kubectl(text)
+      : text
+          .split(name)
+          .map((part) => rewriteOutsideNames(part, others))
+          .join(name);
+  const longestFirst = names.toSorted((a, b) => b.length - a.length);
+  return (text) => rewriteOutsideNames(text, longestFirst);
+}
+
+/** Replaces each long `kubectl annotate` command that accepts something with the plugin's own command. */
+export function withAcceptCommands(session: CommandFormatter, cluster: JetCluster, obstacle: Obstacle): Obstacle {
+  const { name, namespace } = cluster.metadata;
+  const shorten = (text: string) =>
+    offeredAcceptances(cluster).reduce((shortened, offer) => {
+      const short = session.plugin(`accept ${name} ${offer.action} -n ${namespace}`);
+      return shortened.replaceAll(session.kubectl(acceptanceCommand(cluster, offer)), () => short);
+    }, text);
+  return mapObstacleTexts(obstacle, shorten);
+}
+
+export function withConnectionFlags(
+  session: CommandFormatter,
+  object: JetCluster | JetJob,
+  obstacle: Obstacle,
+): Obstacle {
+  return mapObstacleTexts(obstacle, createCommandRewriter(session, object));
+}
+
+function mapObstacleTexts(
+  { command, otherCommands, remedy, ...obstacle }: Obstacle,
+  change: (text: string) => string,
+): Obstacle {
+  return {
+    ...obstacle,
+    observed: change(obstacle.observed),
+    ...(remedy !== undefined && { remedy: change(remedy) }),
+    ...(command !== undefined && { command: change(command) }),
+    ...(otherCommands && { otherCommands: otherCommands.map((other) => change(other)) }),
+  };
+}
