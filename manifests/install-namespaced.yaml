@@ -4582,7 +4582,7 @@ spec:
                         maxLength: 16384
                 monitoring:
                   type: object
-                  description: Settings for Hazelcast's metrics.
+                  description: Settings for Hazelcast's metrics and for the load signals of jobs.
                   default:
                     engineMetricsPort: 8080
                   properties:
@@ -4596,6 +4596,17 @@ spec:
                         - rule: self != 5701
                           message: port 5701 is the members' own
                       format: int32
+                    loadSignals:
+                      type: object
+                      description: If set, even to {}, the operator samples each job's throughput, queue fill and watermark lag every 15 seconds. It publishes them as metrics and in status.load, and adds the JobsKeepingUp condition. Changes take effect immediately.
+                      properties:
+                        windowSeconds:
+                          type: integer
+                          description: Length of the period in which a job's queues must be mostly full before it counts as falling behind.
+                          default: 300
+                          minimum: 30
+                          maximum: 3600
+                          format: int32
                 resourceUpload:
                   type: boolean
                   description: Whether clients may upload the classes of their jobs. Changing it triggers a rolling update.
@@ -4818,6 +4829,66 @@ spec:
                   type: string
                   description: Running and active streaming jobs, such as `4/4`.
                   maxLength: 128
+                load:
+                  type: object
+                  description: Load signals. Set only with spec.monitoring.loadSignals.
+                  required:
+                    - jobs
+                  properties:
+                    jobs:
+                      type: array
+                      description: Load of each active job that is not suspended, at most 100.
+                      maxItems: 100
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - id
+                      items:
+                        type: object
+                        required:
+                          - id
+                          - state
+                        properties:
+                          id:
+                            type: string
+                            description: Hazelcast job ID, as in status.jobs.
+                            maxLength: 128
+                          state:
+                            type: string
+                            description: KeepingUp, CatchingUp (full queues and a falling lag), FallingBehind (full queues and a lag that is not falling), BackPressured (full queues and no watermark) or Unknown (too few samples).
+                            maxLength: 128
+                          slowStage:
+                            type: string
+                            description: The vertex that causes back-pressure, if the queues are full.
+                            maxLength: 1024
+                          figures:
+                            type: object
+                            description: Rounded figures. They are refreshed every five minutes, after one minute if they have changed a lot, and whenever a job's state changes.
+                            required:
+                              - sampledAt
+                              - itemsPerSecond
+                              - queueFillPercent
+                            properties:
+                              sampledAt:
+                                type: string
+                                description: When the figures were sampled.
+                                format: date-time
+                                maxLength: 64
+                              itemsPerSecond:
+                                type: integer
+                                description: Rate at which items leave the job's sources.
+                                minimum: 0
+                                format: int64
+                              queueFillPercent:
+                                type: integer
+                                description: How full the input queues of the fullest processor are.
+                                minimum: 0
+                                maximum: 100
+                                format: int32
+                              lagSeconds:
+                                type: integer
+                                description: How far the slowest watermark is behind the clock. Omitted if the job is idle or has no watermark.
+                                minimum: 0
+                                format: int64
                 jobsToSubmit:
                   type: array
                   description: Jobs that you must resubmit after a change of the Hazelcast minor version, at most 100. An entry is removed when a job with its name is running.

@@ -118,6 +118,17 @@ groups:
           description: >-
             The JobsHealthy condition has been False for 15 minutes, although the cluster may still be Ready. The
             condition's message lists the jobs and what to do.
+      - alert: JetClusterJobFallingBehind
+        # The operator has already watched the job for a whole window, which is five minutes by default.
+        expr: jetcluster_job_falling_behind == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Job {{ $labels.job }} of JetCluster {{ $labels.namespace }}/{{ $labels.name }} is falling behind.
+          description: >-
+            The job's queues are full and its watermark lag is not falling. The slow stage is {{ $labels.stage }}. Make
+            that stage faster, raise its parallelism, or add members.
       - alert: JetClusterDataNotKept
         # Jobs, queries and configuration are excluded because users choose not to persist them. Maps, queues and
         # ringbuffers are excluded because they are listed only if they have an external store.

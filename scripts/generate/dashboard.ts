@@ -119,6 +119,27 @@ const clusterCharts: readonly Chart[] = [
   },
 ];
 
+const loadCharts: readonly Chart[] = [
+  {
+    title: "Throughput",
+    about: "Items per second that leave each job's sources.",
+    queries: [{ expr: `jetcluster_job_items_per_second{${clusterSelector}}`, legend: `${objectLegend} {{job}}` }],
+  },
+  {
+    title: "Queue fill",
+    about: "The input queues of each job's fullest processor. Above 80%, a stage is slower than its input.",
+    unit: "percentunit",
+    queries: [{ expr: `jetcluster_job_queue_fill_ratio{${clusterSelector}}`, legend: `${objectLegend} {{job}}` }],
+  },
+  {
+    title: "Watermark lag",
+    about:
+      "A job whose lag grows while its queues are full is falling behind. Run kubectl jet jobs to see its slow stage.",
+    unit: "s",
+    queries: [{ expr: `jetcluster_job_watermark_lag_seconds{${clusterSelector}}`, legend: `${objectLegend} {{job}}` }],
+  },
+];
+
 const jobCharts: readonly Chart[] = [
   {
     title: "JetJobs by phase",
@@ -234,6 +255,8 @@ function dashboard() {
   for (const chart of overview) builder.withPanel(stat(chart));
   builder.withRow(new RowBuilder("Clusters"));
   for (const chart of clusterCharts) builder.withPanel(timeSeries(chart));
+  builder.withRow(new RowBuilder("Load of jobs (needs spec.monitoring.loadSignals)"));
+  for (const chart of loadCharts) builder.withPanel(timeSeries(chart));
   builder.withRow(new RowBuilder("JetJobs"));
   for (const chart of jobCharts) builder.withPanel(timeSeries(chart));
   builder.withRow(new RowBuilder("Operator"));

@@ -30,12 +30,12 @@ export const fullOnlyFiles = [
     "archive/own-serializer",
   ]),
   // These are too slow to run before every merge.
-  ...paths("integration", ["archive/sql-catalog"]),
+  ...paths("integration", ["archive/sql-catalog", "engine/job-load"]),
   ...paths("e2e", [
     ...["archive-clients", "archive-contents", "archive-kills", "archive-losses", "conditions", "engine-upgrade"],
     ...["backup-commands", "example-claims", "previous-release", "public-images", "restore-repair", "data-safety"],
     ...["ip-families", "kubectl-plan", "maintenance-window", "mesh", "object-storage", "operator-killed"],
-    ...["jet-job-kafka", "jet-job-mistakes", "jet-job-operator-killed"],
+    ...["jet-job-kafka", "jet-job-mistakes", "jet-job-operator-killed", "load-signals"],
     ...[
       "outside-clients",
       "own-pod-mistakes",

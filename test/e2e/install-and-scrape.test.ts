@@ -201,8 +201,8 @@ describe("a real Prometheus with the chart's PodMonitors", () => {
     // The archive query has a series only after a stop, which may not have happened yet.
     const [archives, others] = [true, false].map((is) => queries.filter(({ expr }) => expr.includes("archive") === is));
     expect(archives).toHaveLength(1);
-    // The chart's integration test evaluates the queries about JetJobs.
-    for (const { expr } of (others ?? []).filter((query) => !query.expr.includes("jetjob_")))
+    // The chart's integration test evaluates the queries about JetJobs and load signals.
+    for (const { expr } of (others ?? []).filter((query) => !/jetjob_|jetcluster_job_/.test(query.expr)))
       await untilFound(substituteVariables(expr));
   });
 

@@ -157,10 +157,12 @@ export class OperatorProcess {
     const caches = this.#caches();
     const now = () => timeline.now;
     const mapStats = { read: () => Promise.reject(new Error("map statistics are not simulated")) };
+    const withoutLoad = () => Promise.reject(new Error("the load of jobs is not simulated"));
+    const jobLoad = { graph: withoutLoad, sample: withoutLoad, closeConnection: () => {} };
     return createJetClusterController({
       client,
       caches,
-      engine: { rest, jobs, pooledJobs: createIdleJobPoller(jobs, rest), mapStats },
+      engine: { rest, jobs, pooledJobs: createIdleJobPoller(jobs, rest), mapStats, jobLoad },
       events: { record: onEvent, drain: () => Promise.resolve() },
       settings: simulatedOperatorSettings,
       isLeader: leads,

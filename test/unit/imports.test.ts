@@ -21,6 +21,7 @@ const allowed: Record<string, readonly string[]> = {
     "api",
     "config",
     "engine",
+    "hazelcast",
     "jetcluster/core",
     "jetcluster/metrics",
     "kube",

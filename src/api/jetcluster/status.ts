@@ -64,6 +64,27 @@ const job = z.object({
 
 const amount = () => z.int().min(0).max(Number.MAX_SAFE_INTEGER);
 
+const jobLoad = z.object({
+  id: shortText().describe("Hazelcast job ID, as in status.jobs."),
+  state: shortText().describe(
+    "KeepingUp, CatchingUp (full queues and a falling lag), FallingBehind (full queues and a lag that is not falling), BackPressured (full queues and no watermark) or Unknown (too few samples).",
+  ),
+  slowStage: name().describe("The vertex that causes back-pressure, if the queues are full.").exactOptional(),
+  figures: z
+    .object({
+      sampledAt: time().describe("When the figures were sampled."),
+      itemsPerSecond: amount().describe("Rate at which items leave the job's sources."),
+      queueFillPercent: z.int().min(0).max(100).describe("How full the input queues of the fullest processor are."),
+      lagSeconds: amount()
+        .describe("How far the slowest watermark is behind the clock. Omitted if the job is idle or has no watermark.")
+        .exactOptional(),
+    })
+    .describe(
+      "Rounded figures. They are refreshed every five minutes, after one minute if they have changed a lot, and whenever a job's state changes.",
+    )
+    .exactOptional(),
+});
+
 const progress = z.object({
   step: shortText().describe("Current phase: copying, reading back or restoring."),
   entries: amount().describe("Number of entries processed so far."),
@@ -164,6 +185,15 @@ export const status = z
       )
       .exactOptional(),
     jobsSummary: shortText().describe("Running and active streaming jobs, such as `4/4`.").exactOptional(),
+    load: z
+      .object({
+        jobs: z
+          .array(jobLoad)
+          .max(statusLimit.jobs)
+          .meta({ ...listMap("id"), description: "Load of each active job that is not suspended, at most 100." }),
+      })
+      .describe("Load signals. Set only with spec.monitoring.loadSignals.")
+      .exactOptional(),
     jobsToSubmit: z
       .array(
         z.object({

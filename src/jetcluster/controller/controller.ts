@@ -1,5 +1,6 @@
 /** Builds the JetCluster controller from its parts. The operator and the simulation both use this wiring. */
 import type { EngineJobs, PooledJobsClient } from "../../engine/jobs/client.ts";
+import type { JobLoadClient } from "../../engine/metrics/job-load-client.ts";
 import type { MapStatsSource } from "../../engine/metrics/read-map-and-object-stats.ts";
 import type { EngineRest, PooledRestClient } from "../../engine/rest/client.ts";
 import type { StoreChange } from "../../kube/cache/store.ts";
@@ -15,6 +16,7 @@ import { guardCommands } from "./apply/leader-only-engine-commands.ts";
 import { createEngineCommands } from "./apply/send-engine-commands.ts";
 import { createHealthPoller, type HealthPoller } from "./health-poller.ts";
 import { type Caches, cacheForObject } from "./informer-caches.ts";
+import { createLoadSource } from "./load/sample-job-load.ts";
 import { createSnapshotSource } from "./observe/check-snapshot-completeness.ts";
 import { createJobSource } from "./observe/list-and-cache-jet-jobs.ts";
 import { createStateSizeSource } from "./observe/measure-state-size.ts";
@@ -47,6 +49,7 @@ interface EngineClients {
   readonly jobs: EngineJobs;
   readonly pooledJobs: PooledJobsClient;
   readonly mapStats: MapStatsSource;
+  readonly jobLoad: JobLoadClient;
 }
 
 /** The parts that the simulation replaces, because it does not model what they depend on or injects faults there. */
@@ -118,6 +121,14 @@ function buildObserver(deps: JetClusterControllerDependencies): Observer {
     // The reconcile is delayed briefly. After an operator restart, the reconcile that confirms the job list can then
     // also report the measured state size.
     stateSize: createStateSizeSource(engine.mapStats, elapsed, (key) => enqueue(key, enqueueOptions.Soon)),
+    load: createLoadSource({
+      client: engine.jobLoad,
+      clock: deps.clock,
+      now,
+      // The reconcile updates the metrics. It writes the status only if that has changed.
+      onSampled: (key) => enqueue(key, enqueueOptions.Next),
+      onError: (key, error) => deps.logger?.error("sampling the load of jobs failed", { key, error }),
+    }),
     withoutArchiveImage: settings.archiveImage === undefined,
     hashes: (cluster, desiredEngine, files) => desiredHashes(settings, cluster, desiredEngine, files),
     now,

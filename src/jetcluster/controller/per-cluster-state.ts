@@ -11,6 +11,7 @@ import { createExpectations, type ExpectationCache, type Expectations } from "..
 import type { KubeObject } from "../../kube/resource-types.ts";
 import { createRejectedWrites, type RejectedWrite, type RejectedWrites } from "../../runtime/rejected-write-backoff.ts";
 import { createStatusCache, type StatusCache } from "../../runtime/status-writer.ts";
+import type { LoadSamplingState } from "./load/sample-job-load.ts";
 import type { HashState } from "./observe/desired-hashes-cache.ts";
 import type { JobState } from "./observe/list-and-cache-jet-jobs.ts";
 import type { StateSizeRequest, StateSizeState } from "./observe/measure-state-size.ts";
@@ -25,6 +26,7 @@ export interface PerClusterState
   extends MemberState,
     JobState,
     StateSizeState,
+    LoadSamplingState,
     ProgressState,
     WarningEventState,
     HashState,

@@ -1,6 +1,7 @@
 /** Connects the JetCluster controller to the manager, the real engine clients and the system clock. */
 
 import { createEngineJobs, createPooledJobsClient } from "../../engine/jobs/client.ts";
+import { createJobLoadClient } from "../../engine/metrics/job-load-client.ts";
 import { createMapStatsSource } from "../../engine/metrics/read-map-and-object-stats.ts";
 import { createEngineRest, createPooledRestClient } from "../../engine/rest/client.ts";
 import { systemClock } from "../../kube/clock.ts";
@@ -8,6 +9,7 @@ import type { Controller } from "../../kube/queue/reconcile-workers.ts";
 import { backgroundPriority } from "../../kube/queue/workqueue.ts";
 import { keyOf } from "../../kube/resource-types.ts";
 import type { ControllerContext, ControllerDefinition, ManagedController } from "../../runtime/manager.ts";
+import { currentLoad } from "../core/model/load/load-history.ts";
 import { createClusterMetrics } from "../metrics/cluster-metrics.ts";
 import { clusterFacts } from "../metrics/metric-values-from-status.ts";
 import { createJetClusterController, type JetClusterController } from "./controller.ts";
@@ -76,6 +78,7 @@ function engineClients() {
     jobs: createEngineJobs(),
     pooledJobs: createPooledJobsClient(),
     mapStats: createMapStatsSource(),
+    jobLoad: createJobLoadClient(),
   };
 }
 
@@ -83,7 +86,8 @@ function metricsRecorder({ registry }: ControllerContext): ReconcilerDependencie
   const metrics = createClusterMetrics(registry, Date.now);
   return (key, seen) => {
     const [namespace = "", name = ""] = key.split("/");
-    if (seen) metrics.record(clusterFacts(seen.observation.cluster, seen.status));
-    else metrics.forget(namespace, name);
+    if (!seen) return metrics.forget(namespace, name);
+    const { cluster, load, now } = seen.observation;
+    metrics.record(clusterFacts(cluster, seen.status, (id) => currentLoad(load?.get(id), now)));
   };
 }

@@ -7,7 +7,7 @@ import {
   type PerObjectGauges,
   singleSample,
 } from "../../observability/per-object-gauges.ts";
-import type { ClusterFacts } from "./metric-values-from-status.ts";
+import type { ClusterFacts, LoadFigures } from "./metric-values-from-status.ts";
 
 export type ClusterMetrics = PerObjectGauges<ClusterFacts>;
 
@@ -132,6 +132,31 @@ const metricDefinitions: readonly MetricDefinition[] = [
     snapshotEntrySamples,
     ["job", "kind"],
   ),
+  defineMetric(
+    "job_items_per_second",
+    "Rate at which items leave the job's sources, averaged over about 45 seconds. Needs spec.monitoring.loadSignals.",
+    loadSamples(({ itemsPerSecond }) => itemsPerSecond),
+    ["job"],
+  ),
+  defineMetric(
+    "job_queue_fill_ratio",
+    "How full the input queues of the job's fullest processor are, from 0 to 1. Needs spec.monitoring.loadSignals.",
+    loadSamples(({ queueFill }) => queueFill),
+    ["job"],
+  ),
+  defineMetric(
+    "job_watermark_lag_seconds",
+    "How far the job's slowest watermark is behind the clock. Absent if the job is idle or has no watermark. Needs spec.monitoring.loadSignals.",
+    loadSamples(({ lagMillis }) => lagMillis && lagMillis / 1_000),
+    ["job"],
+  ),
+  defineMetric(
+    "job_falling_behind",
+    "Has the value 1 for each job that is falling behind its input, with its slow stage. Needs spec.monitoring.loadSignals.",
+    (c) =>
+      c.load.flatMap(({ job, behindAt }): Sample[] => (behindAt === undefined ? [] : [[{ job, stage: behindAt }, 1]])),
+    ["job", "stage"],
+  ),
 ];
 
 /**
@@ -169,6 +194,14 @@ function progressSamples({ progress }: ClusterFacts): readonly Sample[] {
   if (!progress) return [];
   const { step, entries: done, entriesTotal } = progress;
   return [[{ step }, entriesTotal === 0 ? 1 : Math.min(1, done / entriesTotal)]];
+}
+
+function loadSamples(select: (figures: LoadFigures) => number | undefined): MetricDefinition["samples"] {
+  return ({ load }) =>
+    load.flatMap(({ job, figures }): Sample[] => {
+      const value = figures && select(figures);
+      return value === undefined ? [] : [[{ job }, value]];
+    });
 }
 
 function snapshotEntrySamples({ incomplete }: ClusterFacts): readonly Sample[] {

@@ -40,7 +40,26 @@ export interface ClusterFacts {
   readonly snapshots: Readonly<Record<string, number>>;
   /** The jobs whose snapshots are incomplete. */
   readonly incomplete: readonly IncompleteSnapshot[];
+  /** Empty unless the cluster has load signals. */
+  readonly load: readonly JobLoadFacts[];
 }
+
+/** The figures of a job's newest sample. Those in the status are rounded and can be minutes old. */
+export interface LoadFigures {
+  readonly itemsPerSecond: number | undefined;
+  readonly queueFill: number;
+  readonly lagMillis: number | undefined;
+}
+
+interface JobLoadFacts {
+  /** The job's name, or its ID if it has no name. */
+  readonly job: string;
+  readonly figures: LoadFigures | undefined;
+  /** The slow stage of a job that is falling behind. */
+  readonly behindAt: string | undefined;
+}
+
+type FiguresByJobId = (id: string) => LoadFigures | undefined;
 
 type JobStatus = NonNullable<JetClusterStatus["jobs"]>[number];
 
@@ -52,7 +71,11 @@ interface IncompleteSnapshot {
 }
 
 /** Extracts the data for metrics from a status. */
-export function clusterFacts({ metadata }: JetCluster, status: JetClusterStatus): ClusterFacts {
+export function clusterFacts(
+  { metadata }: JetCluster,
+  status: JetClusterStatus,
+  figuresOf: FiguresByJobId = () => undefined,
+): ClusterFacts {
   const { operation, archive } = status;
   return {
     namespace: metadata.namespace,
@@ -85,7 +108,16 @@ export function clusterFacts({ metadata }: JetCluster, status: JetClusterStatus)
     jobs: countBy((status.jobs ?? []).map((job) => job.status)),
     snapshots: countBy((status.jobs ?? []).flatMap(({ snapshot }) => snapshot?.state ?? [])),
     incomplete: (status.jobs ?? []).flatMap(incompleteSnapshot),
+    load: jobLoads(status, figuresOf),
   };
+}
+
+function jobLoads({ load, jobs }: JetClusterStatus, figuresOf: FiguresByJobId): JobLoadFacts[] {
+  return (load?.jobs ?? []).map(({ id, state, slowStage }) => ({
+    job: jobs?.find((job) => job.id === id)?.name ?? id,
+    figures: figuresOf(id),
+    behindAt: state === "FallingBehind" ? slowStage : undefined,
+  }));
 }
 
 /** StateLost is also Unknown while members are merely unreachable, which is not a loss. */

@@ -167,6 +167,12 @@ test.each<[string, Record<string, Value>, string[]]>([
     { [`jetcluster_condition{${orders},condition="JobsHealthy",status="False"}`]: 1 },
     ["JetClusterJobsUnhealthy"],
   ],
+  [
+    "a job that is falling behind",
+    { [`jetcluster_job_falling_behind{${orders},job="count",stage="lookup"}`]: 1 },
+    ["JetClusterJobFallingBehind"],
+  ],
+  ["full queues alone raise none", { [`jetcluster_job_queue_fill_ratio{${orders},job="count"}`]: 1 }, []],
   ["a cache that a stop would lose", { [`jetcluster_not_kept{${orders},kind="cache"}`]: 2 }, ["JetClusterDataNotKept"]],
   [
     "jobs without a processing guarantee raise none",
@@ -235,10 +241,12 @@ test.each<[string, Record<string, Value>, string[]]>([
   await expectFiring(alerts, changes);
 });
 
-test("each dashboard query about JetJobs has a result for the metrics that the operator exports", async () => {
+test("each dashboard query about JetJobs or load signals has a result for the metrics that the operator exports", async () => {
   const dashboard = readFileSync(join(chart, "dashboards/jet-operator.json"), "utf8");
   const { panels } = JSON.parse(dashboard) as { panels: { targets?: { expr: string }[] }[] };
-  const queries = panels.flatMap(({ targets = [] }) => targets).filter(({ expr }) => expr.includes("jetjob_"));
+  const queries = panels
+    .flatMap(({ targets = [] }) => targets)
+    .filter(({ expr }) => /jetjob_|jetcluster_job_/.test(expr));
   expect(queries.length).toBeGreaterThan(3);
   await expectSamples(
     queries.map(({ expr }) => ({

@@ -83,6 +83,19 @@ export const service = z
     "The Service that clients connect to. It has the name of the JetCluster and uses port 5701. Changes take effect immediately.",
   );
 
+const loadSignals = z
+  .object({
+    windowSeconds: z
+      .int()
+      .min(30)
+      .max(3_600)
+      .default(300)
+      .describe("Length of the period in which a job's queues must be mostly full before it counts as falling behind."),
+  })
+  .describe(
+    "If set, even to {}, the operator samples each job's throughput, queue fill and watermark lag every 15 seconds. It publishes them as metrics and in status.load, and adds the JobsKeepingUp condition. Changes take effect immediately.",
+  );
+
 export const monitoring = z
   .object({
     engineMetricsPort: z
@@ -94,5 +107,6 @@ export const monitoring = z
         description: "Port on which each member serves Prometheus metrics. Changing it triggers a rolling update.",
         ...rules({ rule: `self != ${port.member}`, message: `port ${port.member} is the members' own` }),
       }),
+    loadSignals: loadSignals.exactOptional(),
   })
-  .describe("Settings for Hazelcast's metrics.");
+  .describe("Settings for Hazelcast's metrics and for the load signals of jobs.");

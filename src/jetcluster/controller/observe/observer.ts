@@ -5,11 +5,14 @@
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { isLedgerIdle } from "../../core/ledger/ledger.ts";
+import { jobsWithoutDryRuns } from "../../core/model/jobs/managed-jobs.ts";
+import { jobsToSample } from "../../core/model/load/load-history.ts";
 import { membershipViews, undividedView } from "../../core/model/membership/group-members-by-view.ts";
 import type { KnownMember, Observation } from "../../core/model/observation.ts";
 import { observedLedger, runningEngine } from "../../core/model/observed-ledger.ts";
 import { runningClusterName } from "../../core/model/spec/stop-or-restart-needed.ts";
 import { unreadableKinds } from "../informer-caches.ts";
+import type { LoadRequest, LoadSource } from "../load/sample-job-load.ts";
 import type { PerClusterState } from "../per-cluster-state.ts";
 import { mayResume, observeJobs, observeMinoritySides } from "./decide-when-to-list-jobs.ts";
 import { isAnyPending, pendingObjects } from "./find-pending-pods-and-pvcs.ts";
@@ -19,6 +22,7 @@ import { type CachedObservation, type CacheReaderDependencies, readCaches } from
 import type { ProgressSource } from "./poll-archive-job-progress.ts";
 import type { MemberSource } from "./query-member-health-and-views.ts";
 import type { WarningEventSource } from "./read-warning-events.ts";
+import { selectMemberTarget } from "./select-member-to-query.ts";
 
 export interface Observer {
   /** Returns the cached JetCluster. */
@@ -46,6 +50,7 @@ export interface ObserverDependencies extends CacheReaderDependencies {
   readonly warningEvents: WarningEventSource;
   readonly progress: ProgressSource;
   readonly stateSize: StateSizeSource;
+  readonly load: LoadSource;
 }
 
 export function createObserver(deps: ObserverDependencies): Observer {
@@ -67,6 +72,7 @@ export function createObserver(deps: ObserverDependencies): Observer {
         claimsAwaitingPod,
         archiveProgress,
         stateSize,
+        load,
       } = observation;
       const responses = {
         members,
@@ -77,6 +83,7 @@ export function createObserver(deps: ObserverDependencies): Observer {
         claimsAwaitingPod,
         archiveProgress,
         stateSize,
+        load,
       };
       return { ...readCaches(deps, state, cluster), ...responses };
     },
@@ -123,8 +130,9 @@ async function observeCluster(
     members: steadyStateMembers(cached, members),
   };
   const stateSize = deps.stateSize.observe(state, state.stateSizeRequest);
+  const load = deps.load.observe(state, loadRequest(cached, members, jobs));
   // Requests take time, so the caches and the clock are read again to make all facts describe the same moment.
-  const responses = { members, jobs, sides, namespaceTerminating, ...events, archiveProgress, stateSize };
+  const responses = { members, jobs, sides, namespaceTerminating, ...events, archiveProgress, stateSize, load };
   return { ...(isAnyPending(pending) ? readCaches(deps, state, cluster) : cachedAfterQueries), ...responses };
 }
 
@@ -151,6 +159,32 @@ async function queryEngine(
     members = await deps.members.observe(state, cached.pods, options, signal);
   }
   return { members, jobs, sides: await observeMinoritySides(deps.jobs, state, cached, members, signal) };
+}
+
+/**
+ * Jobs are also sampled while members are added or replaced, because that can take long and is the usual answer to
+ * overload. They are not sampled during a split, a stop or a start.
+ */
+function loadRequest(
+  cached: CachedObservation,
+  members: Observation["members"],
+  jobs: Observation["jobs"],
+): LoadRequest | undefined {
+  const signals = cached.cluster.spec.monitoring.loadSignals;
+  if (!signals) return undefined;
+  const view = undividedView(membershipViews({ ...cached, members } as Observation));
+  const joined = members.filter(
+    (member): member is KnownMember => member.known && view?.members.some(({ uuid }) => uuid === member.uuid) === true,
+  );
+  const ledger = observedLedger(cached);
+  const maySample = jobs?.known && !ledger?.operation;
+  const observation = { ...cached, members, jobs } as Observation;
+  const isListed = jobs?.known || ledger?.stopped;
+  return {
+    windowMillis: 1_000 * signals.windowSeconds,
+    target: maySample ? selectMemberTarget(joined, runningClusterName(cached)) : undefined,
+    jobIds: isListed ? jobsToSample(jobsWithoutDryRuns(observation)).map(({ id }) => id) : undefined,
+  };
 }
 
 /**

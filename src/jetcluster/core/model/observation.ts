@@ -9,6 +9,7 @@ import type { ProgressFacts } from "./archive/archive-job-progress.ts";
 import type { ArchiveFacts } from "./archive/archive-pvc-and-job-types.ts";
 import type { StateSizeFacts } from "./archive/state-size-types.ts";
 import type { JetJobsFacts } from "./jobs/jet-job-facts.ts";
+import type { LoadFacts } from "./load/load-history.ts";
 import type { Millis } from "./millis.ts";
 import type { Engine } from "./spec/engine-capabilities.ts";
 
@@ -34,6 +35,8 @@ export interface Observation {
    * needed.
    */
   readonly stateSize: StateSizeFacts | undefined;
+  /** The recent load of the jobs. Undefined without `spec.monitoring.loadSignals`. Only the status uses it. */
+  readonly load?: LoadFacts | undefined;
   /** One entry for each pod that has an address, polled in this reconcile or a few seconds ago. */
   readonly members: readonly MemberFacts[];
   /** The engine's job list. Undefined if it was not queried in this reconcile. */

@@ -12,7 +12,7 @@ const routineWaitReasons = ["Suspended", "BudgetOpen", "Starting", "ArchiveBusy"
 
 /** Returns the events for a status update: every change of Ready, a stalled operation, and new risks. */
 export function eventsForStatusChange(before: JetClusterStatus | undefined, after: JetClusterStatus): StatusEvent[] {
-  const risks = ["MemorySafe", "BackedUp"].map((type) => riskEvent(type, before, after));
+  const risks = ["MemorySafe", "BackedUp", "JobsKeepingUp"].map((type) => riskEvent(type, before, after));
   const changes = [readyEvent(before, after), stalledEvent(before, after), ...risks].filter(
     (change) => change !== undefined,
   );

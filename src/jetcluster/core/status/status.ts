@@ -17,6 +17,7 @@ import { allStateKept, notKeptStatus } from "./conditions/all-state-kept.ts";
 import { backedUp, backupInBucketStatus, lastBackupFailureStatus } from "./conditions/backed-up.ts";
 import { externalAccessReady } from "./conditions/external-access-ready.ts";
 import { jobsHealthy } from "./conditions/jobs-healthy.ts";
+import { jobsKeepingUp } from "./conditions/jobs-keeping-up.ts";
 import { jobsProtected } from "./conditions/jobs-protected.ts";
 import { losslessReady } from "./conditions/lossless-ready.ts";
 import { archiveBytesPerSecond } from "./conditions/lossless-ready-in-archive-mode.ts";
@@ -35,6 +36,7 @@ import { zoneLossSafe } from "./conditions/zone-loss-safe.ts";
 import { observedWithOperation } from "./describe-blocked-operation.ts";
 import { jobsStatus } from "./job-list-status.ts";
 import { jobsToSubmitStatus } from "./jobs-to-resubmit.ts";
+import { loadStatus } from "./load-status.ts";
 import { acceptancesStatus } from "./offered-acceptances.ts";
 import { pendingTemplateStatus } from "./pending-pod-template.ts";
 import { toApiTimestamp, truncateText } from "./truncate-text-and-format-time.ts";
@@ -63,6 +65,7 @@ function optionalConditions({ cluster: { spec } }: Assessment) {
     ...(spec.zoneAware ? [zoneLossSafe] : []),
     ...(spec.externalAccess ? [externalAccessReady] : []),
     ...(spec.config?.secrets?.length ? [secretsCurrent] : []),
+    ...(spec.monitoring.loadSignals ? [jobsKeepingUp] : []),
   ];
 }
 
@@ -96,6 +99,7 @@ export function buildStatus(assessment: Assessment): JetClusterStatus {
       quorumSummary: `${assessment.live} of ${assessment.quorum.base}${assessment.quorum.neededBy === undefined ? "" : `, ${assessment.quorum.needed} needed`}`,
     }),
     ...jobsStatus(assessment),
+    ...loadStatus(assessment),
     ...jobsToSubmitStatus(assessment),
     ...jobLockStatus(assessment),
     ...operationStatus(assessment),

@@ -27,6 +27,7 @@ import static com.hazelcast.jet.Util.entry;
  * {@code leave} (shuts down gracefully), {@code forgetful map}, {@code fill map entries valueBytes}, {@code clear map}, {@code right map valueBytes}, {@code show map},
  * {@code hold kind name from count} and {@code held kind name} (fill and show any structure), {@code put map key liveSeconds idleSeconds},
  * {@code view map key} (how long it has to live), {@code sample jar autoScaling name=value …} where the sample job is on the class path,
+ * {@code lookup millis name=value …} where the versioned job is on the class path,
  * and the commands of {@link Settings}: {@code configure kind name setting…}, {@code configured kind name setting…},
  * {@code index map type attribute…}, {@code indexes map}, {@code orders map count},
  * {@code replicatedOrders replicatedMap count} and {@code sql statement}.
@@ -113,6 +114,8 @@ public final class TestMember {
                 return Settings.putOrders(jet.getReplicatedMap(command[1]), Integer.parseInt(command[2]));
             case "sql":
                 return Settings.sql(jet.getHazelcastInstance(), String.join(" ", from(1, command)));
+            case "lookup":
+                return lookup(jet, Long.parseLong(command[1]), from(2, command));
             case "sample":
                 return sample(jet, from(1, command));
             default:
@@ -154,6 +157,13 @@ public final class TestMember {
     private static String sample(JetInstance jet, String[] arguments) throws Exception {
         return (String) Class.forName("sample.Samples").getMethod("submit", JetInstance.class, String[].class)
                 .invoke(null, jet, arguments);
+    }
+
+    /** Submits the versioned job, whose jar must be on the class path, and returns its ID. */
+    private static String lookup(JetInstance jet, long lookupMillis, String[] arguments) throws Exception {
+        Pipeline pipeline = (Pipeline) Class.forName("sample.VersionedJob").getMethod("withLookup", String[].class, long.class)
+                .invoke(null, arguments, lookupMillis);
+        return jet.newJob(pipeline, new JobConfig().setProcessingGuarantee(ProcessingGuarantee.EXACTLY_ONCE)).getIdString();
     }
 
     private static Job submit(JetInstance jet, String[] command) {

@@ -61,6 +61,11 @@ public final class VersionedJob {
         }
     }
 
+    /** Returns the pipeline with the stage {@code lookup}, for tests that submit it from inside a member. */
+    public static Pipeline withLookup(String[] args, long lookupMillis) {
+        return stream(Arguments.parse(args), "v1", "count", Behavior.Count, lookupMillis);
+    }
+
     /** Removes the argument {@code name=value} from the list and returns its value. */
     private static String take(List<String> arguments, String name, String otherwise) {
         for (int index = 0; index < arguments.size(); index++) {

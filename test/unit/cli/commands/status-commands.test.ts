@@ -92,6 +92,23 @@ describe("a user-provided name", () => {
   });
 });
 
+describe("jobs", () => {
+  const figures = { sampledAt: "2026-01-01T11:57:00Z", itemsPerSecond: 237, queueFillPercent: 100, lagSeconds: 35 };
+  const load = { id: "0000-0001", state: "FallingBehind", slowStage: "look\u001bup", figures };
+
+  test("has no load columns without load signals", async () => {
+    expect((await api.plugin("jobs")).printed).toMatch(/\tREASON\n/);
+  });
+
+  test("shows the load with its age and the escaped slow stage", async () => {
+    api.objects["jetclusters"] = [cluster("orders", { load: { jobs: [load] } })];
+    const { printed } = await api.plugin("jobs");
+    expect(printed).toMatch(/\t237\t100%\t35 s\t3 min ago\t.*FallingBehind at look.+up/);
+    expect(printed).not.toContain("\u001b");
+    expect(JSON.parse((await api.plugin("jobs", "-o", "json")).printed).jobs).toMatchObject([{ name: "count", load }]);
+  });
+});
+
 describe("why", () => {
   test("exits with 0 when nothing blocks the cluster", async () => {
     const { code, printed } = await api.plugin("why", "orders");

@@ -52,6 +52,27 @@ describe("jetcluster metrics", () => {
     expect(await ours).toBe(await theirs);
   });
 
+  test("report the newest load of each job, until the job is gone", async () => {
+    const { metrics, samples } = createHarness();
+    const loadSamples = async () => (await samples()).filter((line) => /_job_(?!snapshot)/.test(line));
+    const jobs = [
+      { id: "1", state: "Unknown" },
+      { id: "4", state: "FallingBehind", slowStage: "lookup" },
+    ];
+    const figuresOf = (id: string) =>
+      id === "4" ? { itemsPerSecond: 2.5, queueFill: 1, lagMillis: 1_500 } : undefined;
+    metrics.record(clusterFacts(cluster("orders"), { ...status, load: { jobs } }, figuresOf));
+    const labels = 'namespace="shop",name="orders",job="large"';
+    expect(await loadSamples()).toEqual([
+      `jetcluster_job_items_per_second{${labels}} 2.5`,
+      `jetcluster_job_queue_fill_ratio{${labels}} 1`,
+      `jetcluster_job_watermark_lag_seconds{${labels}} 1.5`,
+      `jetcluster_job_falling_behind{${labels},stage="lookup"} 1`,
+    ]);
+    metrics.record(clusterFacts(cluster("orders"), { ...status, load: { jobs: [] } }, figuresOf));
+    expect(await loadSamples()).toEqual([]);
+  });
+
   test("report the age of the newest successful backup, on the volume and in the bucket", async () => {
     const { metrics, samples } = createHarness();
     const later = (seconds: number) => new Date(Date.parse(startedAt) + seconds * 1_000).toISOString();

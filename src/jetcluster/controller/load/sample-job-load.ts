@@ -1,0 +1,139 @@
+/** Samples the load of a cluster's jobs in the background, for clusters that set `spec.monitoring.loadSignals`. */
+
+import { statusLimit } from "../../../api/common/validation-limits.ts";
+import type { MemberTarget } from "../../../engine/jobs/client.ts";
+import type { JobLoadClient } from "../../../engine/metrics/job-load-client.ts";
+import type { JobGraph } from "../../../hazelcast/job-graph.ts";
+import { appendSample, computeJobLoad, type JobLoad } from "../../../hazelcast/job-load.ts";
+import type { JobSample } from "../../../hazelcast/job-sample.ts";
+import { type Clock, sleep } from "../../../kube/clock.ts";
+import { withoutSecrets } from "../../../lib/mask-secrets.ts";
+import { sameJson } from "../../../lib/same-json.ts";
+import { type LoadFacts, type LoadPoint, loadSampleIntervalMillis } from "../../core/model/load/load-history.ts";
+import { truncateText } from "../../core/status/truncate-text-and-format-time.ts";
+import { type BackgroundWork, beginBackgroundWork, type WorkOwner } from "../observe/background-work-abort-signal.ts";
+
+export interface LoadSource {
+  /**
+   * Starts, redirects or stops the sampling, and returns the samples so far. It never waits for a member.
+   * @param request undefined if the cluster has no load signals
+   */
+  observe(state: LoadSamplingState, request: LoadRequest | undefined): LoadFacts | undefined;
+}
+
+export interface LoadRequest {
+  readonly windowMillis: number;
+  /** Undefined while no member should be queried. */
+  readonly target: MemberTarget | undefined;
+  /** Undefined while the jobs are not known. Their histories are kept for that time. */
+  readonly jobIds: readonly string[] | undefined;
+}
+
+export interface LoadSamplingState extends WorkOwner {
+  loadSampler?: Sampler | undefined;
+}
+
+interface Sampler {
+  request: LoadRequest;
+  jobs: ReadonlyMap<string, SampledJob>;
+  readonly work: BackgroundWork;
+}
+
+interface SampledJob {
+  readonly since: number;
+  graph?: JobGraph | undefined;
+  samples: readonly JobSample[];
+  points: readonly LoadPoint[];
+  collectedAt?: number;
+}
+
+export interface LoadSourceDependencies {
+  readonly client: JobLoadClient;
+  readonly clock: Clock;
+  /** Returns milliseconds since the epoch. */
+  readonly now: () => number;
+  /** Called after each round of samples, even a failed one, because missing samples must be reported too. */
+  readonly onSampled: (key: string) => void;
+  readonly onError: (key: string, error: unknown) => void;
+}
+
+/** Throughput is averaged over three intervals, because a slow stage takes its input in large batches. */
+const rateMillis = 2.5 * loadSampleIntervalMillis;
+
+export function createLoadSource(deps: LoadSourceDependencies): LoadSource {
+  return {
+    observe(state, request) {
+      const before = state.loadSampler?.request.target;
+      if (before && !sameJson(before, request?.target)) deps.client.closeConnection(before.address);
+      if (!request) {
+        state.loadSampler?.work.abort();
+        state.loadSampler = undefined;
+        return undefined;
+      }
+      const isNew = !state.loadSampler;
+      state.loadSampler ??= { request, jobs: new Map(), work: beginBackgroundWork(state) };
+      const sampler = state.loadSampler;
+      sampler.request = request;
+      const tracked = (id: string) => sampler.jobs.get(id) ?? { since: deps.now(), samples: [], points: [] };
+      if (request.jobIds) sampler.jobs = new Map(request.jobIds.map((id) => [id, tracked(id)]));
+      if (isNew) void sampleUntilAborted(deps, state.key, sampler);
+      return new Map(Array.from(sampler.jobs, ([id, { since, points }]) => [id, { since, points }]));
+    },
+  };
+}
+
+async function sampleUntilAborted(deps: LoadSourceDependencies, key: string, sampler: Sampler): Promise<void> {
+  const { clock } = deps;
+  const { signal } = sampler.work;
+  while (!signal.aborted) {
+    const next = clock.monotonic() + loadSampleIntervalMillis;
+    await sampleAllJobs(deps, sampler, next).catch((error: unknown) => deps.onError(key, error));
+    if (!signal.aborted && sampler.jobs.size > 0) deps.onSampled(key);
+    await sleep(clock, Math.max(0, next - clock.monotonic()), signal).catch(() => {});
+  }
+  sampler.work.finish();
+}
+
+/** Samples one job at a time until the deadline, so that an unresponsive member costs a bounded amount of work. */
+async function sampleAllJobs(deps: LoadSourceDependencies, sampler: Sampler, deadline: number): Promise<void> {
+  const { signal } = sampler.work;
+  for (const [id, job] of sampler.jobs) {
+    const { target, windowMillis } = sampler.request;
+    if (!target || signal.aborted || deps.clock.monotonic() >= deadline) return;
+    const load = await readLoad(deps.client, { target, id, signal }, job);
+    // Metrics that the members have not collected again say nothing about the present.
+    if (!load || load.collectedAt === job.collectedAt) continue;
+    job.collectedAt = load.collectedAt;
+    const now = deps.now();
+    job.points = [...job.points.filter(({ at }) => at < now && now - at <= 2 * windowMillis), toPoint(load, now)];
+  }
+}
+
+interface JobQuery {
+  readonly target: MemberTarget;
+  readonly id: string;
+  readonly signal: AbortSignal;
+}
+
+async function readLoad(client: JobLoadClient, { target, id, signal }: JobQuery, job: SampledJob) {
+  const sample = await client.sample(target, id, signal);
+  if (!sample.known || !sample.value) return undefined;
+  job.samples = appendSample(job.samples, sample.value);
+  if (!job.graph) {
+    const graph = await client.graph(target, id, signal);
+    if (graph.known) job.graph = graph.value;
+  }
+  return job.graph && computeJobLoad(job.graph, job.samples, rateMillis);
+}
+
+function toPoint({ executionId, itemsInPerSecond, queueFill, lag, slowStage }: JobLoad, at: number): LoadPoint {
+  return {
+    at,
+    executionId,
+    itemsPerSecond: itemsInPerSecond,
+    queueFill,
+    lagMillis: lag.kind === "Measured" ? lag.millis : undefined,
+    // Connectors put their URL, which may contain a password, into the name of their vertex.
+    slowStage: slowStage && truncateText(withoutSecrets(slowStage), statusLimit.name),
+  };
+}

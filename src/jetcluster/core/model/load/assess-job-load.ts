@@ -1,0 +1,121 @@
+/** Decides from a window of samples whether a job keeps up with its input. */
+
+import { groupBy } from "../../../../lib/group-by.ts";
+import type { Millis } from "../millis.ts";
+import {
+  currentLoad,
+  type LoadHistory,
+  type LoadPoint,
+  loadSampleIntervalMillis,
+  maxSampleAgeMillis,
+} from "./load-history.ts";
+
+/**
+ * `BackPressured` means full queues without a watermark lag. Only the lag distinguishes overload from a batch job or
+ * from a job that works through a backlog, because those run as fast as their slowest stage too.
+ */
+const loadStates = ["KeepingUp", "CatchingUp", "FallingBehind", "BackPressured", "Unknown"] as const;
+export type LoadState = (typeof loadStates)[number];
+
+export interface LoadVerdict {
+  readonly state: LoadState;
+  readonly slowStage?: string;
+}
+
+export interface LoadInputs {
+  /** Undefined if sampling has not begun. */
+  readonly history: LoadHistory | undefined;
+  /** What the status says now. It provides hysteresis, and bridges a restart of the operator or the job. */
+  readonly previous: { readonly state: string; readonly slowStage?: string } | undefined;
+  readonly windowMillis: Millis;
+  readonly now: Millis;
+}
+
+const unknown: LoadVerdict = { state: "Unknown" };
+
+/** The share of the expected samples that a window must have. */
+const minCoverage = 2 / 3;
+
+/**
+ * The share of samples with a full queue above which a job is overloaded, and the speed at which the lag must fall for
+ * it to be catching up, in seconds per second. Clearing takes more evidence, so that a borderline job does not flap.
+ */
+const thresholds = {
+  toRaise: { fullShare: 0.5, lagDecline: 0.01 },
+  toClear: { fullShare: 0.25, lagDecline: 0.05 },
+} as const;
+
+export function assessJobLoad(inputs: LoadInputs): LoadVerdict {
+  const { history, windowMillis, now } = inputs;
+  const latest = currentLoad(history, now);
+  if (!history || !latest) {
+    return !history || now - history.since <= maxSampleAgeMillis ? previousVerdict(inputs) : unknown;
+  }
+  // A restart interrupts the lag's trend, so samples of earlier executions say nothing about this one.
+  const execution = history.points.filter(({ executionId }) => executionId === latest.executionId);
+  const points = execution.filter(({ at }) => latest.at - at <= windowMillis);
+  if (latest.at - (execution[0]?.at ?? latest.at) < windowMillis) return beforeFullWindow(inputs, points);
+  const hasGaps = points.length < (minCoverage * windowMillis) / loadSampleIntervalMillis;
+  return hasGaps ? unknown : assessWindow(points, inputs.previous);
+}
+
+function previousVerdict({ previous }: LoadInputs): LoadVerdict {
+  const state = loadStates.find((each) => each === previous?.state) ?? "Unknown";
+  return { state, ...(previous?.slowStage !== undefined && { slowStage: previous.slowStage }) };
+}
+
+/**
+ * Keeps the previous verdict until a whole window has been sampled. A job that keeps restarting never completes a
+ * window, so its verdict would otherwise stay forever.
+ */
+function beforeFullWindow(inputs: LoadInputs, points: readonly LoadPoint[]): LoadVerdict {
+  const executions = new Set(inputs.history?.points.map(({ executionId }) => executionId));
+  const previous = executions.size > 2 ? unknown : previousVerdict(inputs);
+  if (previous.state !== "Unknown") return previous;
+  // The first sample may precede the engine's first measurement of the queues.
+  return points.length >= 2 && !points.some(isFull) ? { state: "KeepingUp" } : unknown;
+}
+
+const isFull = ({ slowStage }: LoadPoint) => slowStage !== undefined;
+
+function assessWindow(points: readonly LoadPoint[], previous: LoadInputs["previous"]): LoadVerdict {
+  const wasFull = previous?.slowStage !== undefined;
+  const full = points.filter(isFull);
+  if (full.length <= points.length * thresholds[wasFull ? "toClear" : "toRaise"].fullShare) {
+    return { state: "KeepingUp" };
+  }
+  const slowStage = usualSlowStage(full, previous?.slowStage);
+  const decline = lagDecline(points);
+  if (decline === undefined) return { state: "BackPressured", slowStage };
+  const wasBehind = previous?.state === "FallingBehind";
+  if (decline > thresholds[wasBehind ? "toClear" : "toRaise"].lagDecline) return { state: "CatchingUp", slowStage };
+  // A job that has caught up has a steady lag while its last full samples leave the window.
+  const isOverloaded = wasBehind || (full.length > points.length * thresholds.toRaise.fullShare && endsFull(points));
+  return isOverloaded ? { state: "FallingBehind", slowStage } : { state: "KeepingUp" };
+}
+
+const endsFull = (points: readonly LoadPoint[]) => points.slice(-1).some(isFull);
+
+/** Returns the stage that was slow most often. The previous one stays unless another was slow twice as often. */
+function usualSlowStage(full: readonly LoadPoint[], previous: string | undefined): string {
+  const scores = [...groupBy(full, ({ slowStage = "" }) => slowStage)].map(([stage, { length }]) => ({
+    stage,
+    score: stage === previous ? 2 * length : length,
+  }));
+  return scores.sort((a, b) => b.score - a.score)[0]?.stage ?? "";
+}
+
+/**
+ * Returns by how many seconds the lag falls per second, or undefined if most samples have no lag. It is the median of
+ * the slopes between samples that are half a window apart, because the lag of a windowed job is a sawtooth.
+ */
+function lagDecline(points: readonly LoadPoint[]): number | undefined {
+  const lags = points.flatMap(({ at, lagMillis }) => (lagMillis === undefined ? [] : [{ at, lagMillis }]));
+  if (2 * lags.length <= points.length) return undefined;
+  const distance = Math.ceil(lags.length / 2);
+  const declines = lags.flatMap((early, index) => {
+    const late = lags[index + distance];
+    return late && late.at > early.at ? [(early.lagMillis - late.lagMillis) / (late.at - early.at)] : [];
+  });
+  return declines.sort((a, b) => a - b)[Math.floor(declines.length / 2)];
+}

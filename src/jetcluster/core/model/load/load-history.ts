@@ -1,0 +1,55 @@
+/** The recent load of a cluster's jobs. It exists only in the operator's memory. */
+
+import { statusLimit } from "../../../../api/common/validation-limits.ts";
+import type { Millis } from "../millis.ts";
+
+export const loadSampleIntervalMillis: Millis = 15_000;
+
+/** The load of a job at one sample. */
+export interface LoadPoint {
+  /** When the operator took the sample, on its own clock. */
+  readonly at: Millis;
+  readonly executionId: string;
+  /** Undefined at the first sample of an execution. */
+  readonly itemsPerSecond: number | undefined;
+  /** The fill of the fullest processor's input queues, from 0 to 1. */
+  readonly queueFill: number;
+  /** Undefined if the job has no watermark or is idle. */
+  readonly lagMillis: Millis | undefined;
+  /** Defined exactly if a queue is full. */
+  readonly slowStage: string | undefined;
+}
+
+export interface LoadHistory {
+  /** When this process began to sample the job. */
+  readonly since: Millis;
+  /** The samples of the last two windows, oldest first. A failed sample leaves a gap. */
+  readonly points: readonly LoadPoint[];
+}
+
+/** The histories by job ID. */
+export type LoadFacts = ReadonlyMap<string, LoadHistory>;
+
+/** Two samples in a row may fail before the figures count as missing. */
+export const maxSampleAgeMillis: Millis = 3.5 * loadSampleIntervalMillis;
+
+/** Returns the newest sample, unless it is too old to describe the present. */
+export function currentLoad(history: LoadHistory | undefined, now: Millis): LoadPoint | undefined {
+  const point = history?.points.at(-1);
+  return point && Math.abs(now - point.at) <= maxSampleAgeMillis ? point : undefined;
+}
+
+/** A job that is restarting is included, so that it keeps its history. */
+export function hasLoad({ status }: { readonly status: string }): boolean {
+  return !["SUSPENDED", "SUSPENDED_EXPORTING_SNAPSHOT", "FAILED", "COMPLETED"].includes(status);
+}
+
+/** Selects the jobs to sample. The limit also bounds the size of the status and the number of metric series. */
+export function jobsToSample<Job extends { readonly id: string; readonly status: string }>(
+  jobs: readonly Job[],
+): Job[] {
+  return jobs
+    .filter(hasLoad)
+    .sort((a, b) => (a.id < b.id ? -1 : 1))
+    .slice(0, statusLimit.jobs);
+}

@@ -1,0 +1,34 @@
+/** The load of a job as the status of its cluster reports it. The caller must escape the texts for its medium. */
+
+import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
+import { formatDuration } from "../lib/format-numbers.ts";
+
+export function findJobLoad({ status }: JetCluster, jobId: string) {
+  return status?.load?.jobs.find(({ id }) => id === jobId);
+}
+
+/** Each text is empty if the status does not have the figure. */
+export interface JobLoadSummary {
+  /** The state, followed by the slow stage if there is one. */
+  readonly state: string;
+  readonly itemsPerSecond: string;
+  readonly queueFill: string;
+  readonly lag: string;
+  readonly sampledAt: string | undefined;
+}
+
+export function summarizeJobLoad(cluster: JetCluster, jobId: string): JobLoadSummary {
+  const { state = "", slowStage, figures } = findJobLoad(cluster, jobId) ?? {};
+  return {
+    state: slowStage === undefined ? state : `${state} at ${slowStage}`,
+    itemsPerSecond: figures ? String(figures.itemsPerSecond) : "",
+    queueFill: figures ? `${figures.queueFillPercent}%` : "",
+    lag: formatLag(figures?.lagSeconds),
+    sampledAt: figures?.sampledAt,
+  };
+}
+
+function formatLag(seconds: number | undefined): string {
+  if (seconds === undefined) return "";
+  return seconds === 0 ? "0 s" : formatDuration(seconds);
+}

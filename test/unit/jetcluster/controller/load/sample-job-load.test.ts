@@ -1,0 +1,88 @@
+import { expect, test } from "vitest";
+import { known, unknown } from "../../../../../src/engine/known-or-unknown.ts";
+import type { JobLoadClient } from "../../../../../src/engine/metrics/job-load-client.ts";
+import {
+  createLoadSource,
+  type LoadRequest,
+  type LoadSamplingState,
+} from "../../../../../src/jetcluster/controller/load/sample-job-load.ts";
+import { graphOf, sampleAt } from "../../../hazelcast/job-sample-fixture.ts";
+import { manualClock } from "../../../kube/manual-clock.ts";
+
+const vertex = "jdbcSink(jdbc:postgresql://db/shop?password=hunter2)";
+const target = { address: { host: "10.0.0.1", port: 5701 }, clusterName: "orders" };
+const request: LoadRequest = { windowMillis: 60_000, target, jobIds: ["1"] };
+
+function createHarness(overrides: Partial<JobLoadClient> = {}) {
+  const clock = manualClock();
+  const calls: string[] = [];
+  const lifetime = new AbortController();
+  const state: LoadSamplingState = { key: "shop/orders", lifetime: lifetime.signal };
+  const client: JobLoadClient = {
+    async graph() {
+      calls.push("graph");
+      return known(graphOf([`source>${vertex}`]));
+    },
+    async sample() {
+      calls.push("sample");
+      return known(sampleAt(clock.wall() / 1_000, [{ vertex, items: clock.wall() / 10, queueSize: 1_000 }]));
+    },
+    closeConnection: () => calls.push("close"),
+    ...overrides,
+  };
+  const [onSampled, onError] = [() => calls.push("reconcile"), () => calls.push("error")];
+  const source = createLoadSource({ client, clock, now: clock.wall, onSampled, onError });
+  const observe = (next: LoadRequest | undefined) => source.observe(state, next);
+  return { clock, calls, lifetime, observe, points: () => observe(request)?.get("1")?.points ?? [] };
+}
+
+test("samples every 15 seconds, reads the graph once and masks secrets in the stage's name", async () => {
+  const { clock, calls, observe, points } = createHarness();
+  observe(request);
+  observe(request);
+  await clock.pass(16_000);
+  expect(calls).toEqual(["sample", "graph", "reconcile", "sample", "reconcile"]);
+  expect(points()).toMatchObject([{ itemsPerSecond: undefined }, { itemsPerSecond: 100, queueFill: 1 }]);
+  expect(points()[0]?.slowStage).toMatch(/^jdbcSink(?!.*hunter2)/);
+});
+
+test("keeps two windows of samples, also while the jobs are unknown, and forgets a job that has ended", async () => {
+  const { clock, observe, points } = createHarness();
+  observe(request);
+  await clock.pass(300_000);
+  observe({ ...request, target: undefined, jobIds: undefined });
+  await clock.pass(30_000);
+  expect(points()).toHaveLength(9);
+  expect(observe({ ...request, jobIds: [] })?.size).toBe(0);
+});
+
+test("does nothing without load signals or without jobs", async () => {
+  const { clock, calls, observe } = createHarness();
+  expect(observe(undefined)).toBeUndefined();
+  observe({ ...request, jobIds: [] });
+  await clock.pass(60_000);
+  expect(calls).toEqual([]);
+});
+
+test.each(["turned off", "deleted"])("stops when the cluster's load signals are %s", async (how) => {
+  const { clock, calls, lifetime, observe } = createHarness();
+  observe(request);
+  await clock.pass(1_000);
+  calls.length = 0;
+  if (how === "deleted") lifetime.abort();
+  else observe(undefined);
+  await clock.pass(60_000);
+  expect(calls).toEqual(how === "deleted" ? [] : ["close"]);
+});
+
+test.each<[string, JobLoadClient["sample"], number]>([
+  ["a member that does not respond", async () => unknown("NoAnswer", "timed out"), 0],
+  ["an unexpected error", () => Promise.reject(new Error("a bug")), 0],
+  ["metrics that are no longer collected", async () => known(sampleAt(5, [{ vertex }])), 1],
+])("records no new samples from %s, but keeps reconciling", async (_, sample, count) => {
+  const { clock, calls, observe, points } = createHarness({ sample });
+  observe(request);
+  await clock.pass(31_000);
+  expect(points()).toHaveLength(count);
+  expect(calls.filter((call) => call === "reconcile")).toHaveLength(3);
+});
