@@ -1,0 +1,54 @@
+import { formatCount } from "../../../lib/format-numbers.ts";
+import type { ClusterView, QuorumView } from "../../api-types.ts";
+import { Stat } from "../components/facts.tsx";
+import { Ago } from "../components/time.tsx";
+import { noValue } from "../model/format.ts";
+
+export function ClusterStats({ cluster }: { readonly cluster: ClusterView }) {
+  const { row, members, quorum, lastOperation } = cluster;
+  const masters = members.filter(({ master }) => master).map(({ pod }) => pod);
+  return (
+    <dl class="stats">
+      <Stat label="Members ready" note={masters.length > 0 ? `Master: ${masters.join(", ")}` : "No master"}>
+        {row.readyMembers} <small>of {row.desiredMembers}</small>
+      </Stat>
+      {quorum ? <QuorumStat quorum={quorum} /> : <Stat label="Quorum margin">{noValue}</Stat>}
+      <Stat
+        label="Jobs running"
+        note={row.totalJobs > row.runningJobs && `${row.totalJobs - row.runningJobs} not running`}
+      >
+        {row.runningJobs} <small>of {row.totalJobs}</small>
+      </Stat>
+      <Stat
+        label="Last operation"
+        note={
+          lastOperation && (
+            <>
+              {lastOperation.result} <Ago at={lastOperation.finishedAt} />
+              {lastOperation.message && `: ${lastOperation.message}`}
+            </>
+          )
+        }
+      >
+        {lastOperation?.kind ?? noValue}
+      </Stat>
+    </dl>
+  );
+}
+
+function QuorumStat({ quorum: { base, live, needed, neededBy, margin } }: { readonly quorum: QuorumView }) {
+  const note = `${live} connected, ${needed} needed${neededBy ? ` by ${neededBy}` : ""}`;
+  if (margin < 0) {
+    return (
+      <Stat label="Quorum margin" alert="problem" note={note}>
+        No quorum
+      </Stat>
+    );
+  }
+  // A single member never has a margin, so that is no reason for a warning.
+  return (
+    <Stat label="Quorum margin" alert={margin === 0 && base > 1 ? "warning" : undefined} note={note}>
+      {formatCount(margin, "member")} <small>to spare</small>
+    </Stat>
+  );
+}

@@ -1,0 +1,67 @@
+import type { JobMessage, JobView } from "../../api-types.ts";
+import { Blockers } from "../components/blockers.tsx";
+import { CommandsPanel } from "../components/command.tsx";
+import { ConditionsPanel } from "../components/conditions.tsx";
+import { EventsPanel } from "../components/events.tsx";
+import { Fact } from "../components/facts.tsx";
+import { Operation } from "../components/operation.tsx";
+import { PageHeader } from "../components/page-header.tsx";
+import { PartContent } from "../components/part.tsx";
+import { Shell } from "../components/shell.tsx";
+import { dataOf, keepLatest, type Latest } from "../model/page-state.ts";
+import type { ObjectRoute } from "../model/routes.ts";
+import { useStream } from "../state/use-stream.ts";
+import { LastError } from "./last-error.tsx";
+import { LiveLoad } from "./live-load.tsx";
+import { LogsPanel } from "./logs.tsx";
+import { RevisionsPanel } from "./revisions.tsx";
+import { SnapshotsPanel } from "./snapshots.tsx";
+
+export function JobPage({ route }: { readonly route: ObjectRoute<"job"> }) {
+  const { state, connection } = useStream(route.stream, keepLatest<JobMessage>, {});
+  const known = dataOf(state.job?.part);
+  const parents = known ? [{ label: known.row.cluster, href: known.clusterPath }] : [];
+  return (
+    <Shell title={known?.row.name ?? route.name} parents={parents} session={state.session} connection={connection}>
+      <PartContent part={state.job?.part} what="the job">
+        {(job) => <Job job={job} state={state} />}
+      </PartContent>
+    </Shell>
+  );
+}
+
+function Job({ job, state }: { readonly job: JobView; readonly state: Latest<JobMessage> }) {
+  const { row, lastError } = job;
+  return (
+    <>
+      <PageHeader row={row}>
+        <Fact label="Namespace">{row.namespace}</Fact>
+        <Fact label="Cluster">
+          <a href={job.clusterPath}>{row.cluster}</a>
+        </Fact>
+        <Fact label="Revision">{row.revision}</Fact>
+        <Fact label="Engine status">{job.engineStatus}</Fact>
+        <Fact label="Restarts">{row.restarts}</Fact>
+        <Fact label="Split-brain protection">{job.protection}</Fact>
+        <Fact label="ID">{job.jobId && <code>{job.jobId}</code>}</Fact>
+      </PageHeader>
+      {job.rollout && <Operation operation={job.rollout} />}
+      <Blockers blockers={job.blockers} severity={row.severity} />
+      {lastError?.current && <LastError error={lastError} />}
+      <LiveLoad part={state.live?.part} stages={job.stages} />
+      <div class="columns">
+        <div class="column">
+          <RevisionsPanel job={job} />
+          {lastError?.current === false && <LastError error={lastError} />}
+          <EventsPanel part={state.events?.part} />
+        </div>
+        <div class="column">
+          <SnapshotsPanel job={job} />
+          <ConditionsPanel conditions={job.conditions} />
+          <CommandsPanel commands={job.commands} />
+        </div>
+      </div>
+      <LogsPanel part={state.logs?.part} />
+    </>
+  );
+}

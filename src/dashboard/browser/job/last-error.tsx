@@ -1,0 +1,24 @@
+import type { JobView } from "../../api-types.ts";
+import { Notice } from "../components/notice.tsx";
+import { Ago } from "../components/time.tsx";
+
+export function LastError({ error }: { readonly error: NonNullable<JobView["lastError"]> }) {
+  const { message, at, revision, current } = error;
+  const aside = (
+    <>
+      {revision !== undefined && `in revision ${revision} `}
+      {at && <Ago at={at} />}
+    </>
+  );
+  return (
+    <section aria-label="Last error">
+      <Notice
+        tone={current ? "problem" : "neutral"}
+        title={current ? "Last error" : "Last error (recovered)"}
+        aside={aside}
+      >
+        <pre>{message}</pre>
+      </Notice>
+    </section>
+  );
+}

@@ -1,0 +1,22 @@
+import { formatShortSize } from "../../../lib/format-numbers.ts";
+import type { JobView } from "../../api-types.ts";
+import { Fact } from "../components/facts.tsx";
+import { Panel } from "../components/panel.tsx";
+import { Ago } from "../components/time.tsx";
+import { formatMillis } from "../model/format.ts";
+
+export function SnapshotsPanel({ job: { row, lastSnapshot, snapshotCopies } }: { readonly job: JobView }) {
+  if (!row.managed) return null;
+  return (
+    <Panel title="Snapshots" aside="Refreshed every five minutes">
+      <dl class="panel-body facts">
+        <Fact label="Latest">
+          {lastSnapshot ? <Ago at={lastSnapshot.completedAt} /> : "None yet. Snapshots need a processing guarantee."}
+        </Fact>
+        <Fact label="Size">{lastSnapshot && formatShortSize(lastSnapshot.bytes)}</Fact>
+        <Fact label="Duration">{lastSnapshot && formatMillis(lastSnapshot.durationMillis)}</Fact>
+        <Fact label="Copies">{snapshotCopies.length > 0 ? <code>{snapshotCopies.join(", ")}</code> : "None"}</Fact>
+      </dl>
+    </Panel>
+  );
+}

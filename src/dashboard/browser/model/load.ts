@@ -1,0 +1,29 @@
+import type { LiveView, LoadFigures } from "../../api-types.ts";
+
+export type Pressure = "low" | "high";
+
+export function queuePressure(fill: number | undefined = 0): Pressure {
+  return fill >= 0.8 ? "high" : "low";
+}
+
+export interface TimedLoad {
+  readonly atMillis: number;
+  readonly load: LoadFigures;
+}
+
+/** The server samples every five seconds, but only while a page of the job is open. */
+const gapMillis = 20_000;
+
+/**
+ * Returns the history of one stage, or of the whole job if no stage has this name. An empty sample marks each period
+ * without samples, so that a chart draws no line across it.
+ */
+export function loadHistory({ vertices, history }: LiveView, stage: string): TimedLoad[] {
+  const index = vertices.findIndex(({ name }) => name === stage);
+  return history.flatMap((sample, position) => {
+    const { atMillis } = sample;
+    const point = { atMillis, load: index < 0 ? sample.job : (sample.vertices[index] ?? {}) };
+    const previous = history[position - 1]?.atMillis ?? atMillis;
+    return atMillis - previous > gapMillis ? [{ atMillis: previous + 1, load: {} }, point] : [point];
+  });
+}

@@ -1,0 +1,285 @@
+/** Drives the dashboard's pages in Chromium against a server that replays messages. */
+
+import type { Browser, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import type { LiveView } from "../../../src/dashboard/api-types.ts";
+import { launchChromium, openPage, region, waitForText } from "../../browser/chromium.ts";
+import { saveScreenshots, waitForLayout } from "../../browser/screenshots.ts";
+import {
+  clusterMessages,
+  clusterRow,
+  events,
+  healthyCluster,
+  jobRow,
+  overviewMessages,
+  overviewRows,
+  ready,
+  scalingCluster,
+  session,
+  splitCluster,
+} from "./cluster-fixtures.ts";
+import { type FixtureServer, type Message, startFixtureServer } from "./fixture-server.ts";
+import { jobMessages, logLines, overloadedGraph, stableJob } from "./job-fixtures.ts";
+
+const clusterPath = healthyCluster.row.path;
+const jobPath = stableJob.row.path;
+const overloadedJob = jobMessages(stableJob, ready(overloadedGraph));
+const polling = { timeout: 30_000 };
+
+let server: FixtureServer;
+let browser: Browser;
+let page: Page;
+let violations: readonly string[];
+
+beforeAll(async () => {
+  [server, browser] = await Promise.all([startFixtureServer(), launchChromium()]);
+});
+beforeEach(async () => {
+  server.answerWith(200);
+  ({ page, violations } = await openPage(browser, polling.timeout));
+});
+afterEach(async () => {
+  await page.context().close();
+  expect(violations).toEqual([]);
+});
+afterAll(async () => {
+  await browser?.close();
+  server?.close();
+});
+
+async function show(path: string, messages: readonly Message[]): Promise<void> {
+  server.replay(messages);
+  await page.goto(server.origin + path);
+  await waitForText(page.getByRole("banner"), "Live");
+}
+
+const main = () => page.getByRole("main");
+const namesIn = (panel: string) => region(page, panel).getByRole("rowheader").allTextContents();
+const focusedText = () => page.locator(":focus").textContent();
+
+describe("the overview", () => {
+  test("lists problems first, and keeps the search and the filter in the address", async () => {
+    await show("/", overviewMessages(overviewRows));
+    await expect.poll(() => namesIn("Needs attention"), polling).toEqual(["payments", "refunds", "telemetry"]);
+    expect(await namesIn("Clusters")).toEqual(["payments", "telemetry", "clicks", "orders", "staging"]);
+    await page.getByRole("searchbox").fill("ANALYTICS");
+    await page.getByRole("button", { name: "In progress" }).click();
+    await page.reload();
+    await expect.poll(() => namesIn("Clusters"), polling).toEqual(["clicks"]);
+    await page.getByRole("searchbox").fill("nothing");
+    await waitForText(main(), "No cluster or job matches");
+  });
+
+  const manyRows = Array.from({ length: 1_000 }, (_, index) => [
+    clusterRow(`cluster-${index}`),
+    jobRow(`job-${index}`),
+  ]).flat();
+
+  test("stays responsive while 1,000 clusters change", async () => {
+    await show("/", overviewMessages(manyRows));
+    await waitForText(region(page, "Clusters"), "10 of 1,000");
+    const devTools = await page.context().newCDPSession(page);
+    await devTools.send("Performance.enable", { timeDomain: "threadTicks" });
+    for (let round = 1; round <= 20; round++) {
+      const changed = manyRows.slice(0, 200).map((row) => ({ ...row, status: `Round${round}` }));
+      server.send({ type: "delta", changed, removed: [] });
+      await waitForText(region(page, "Clusters"), `Round${round}`);
+    }
+    // The thread's CPU time is measured, because the elapsed time depends on what else the machine runs.
+    const { metrics } = await devTools.send("Performance.getMetrics");
+    expect(metrics.find(({ name }) => name === "TaskDuration")!.value / 20).toBeLessThan(0.1);
+    expect(await page.locator("*").count()).toBeLessThan(1_000);
+    await page.getByRole("searchbox").pressSequentially("cluster-987");
+    await expect.poll(() => namesIn("Clusters"), polling).toEqual(["cluster-987"]);
+  });
+
+  test("keeps the focus on a row that an update moves", async () => {
+    await show("/", overviewMessages(manyRows));
+    await page.getByRole("link", { name: "cluster-1", exact: true }).focus();
+    server.send({
+      type: "delta",
+      changed: [clusterRow("cluster-1", { severity: "idle", status: "Suspended" })],
+      removed: [],
+    });
+    await waitForText(region(page, "Clusters").getByRole("row").last(), "Suspended");
+    expect(await focusedText()).toBe("cluster-1");
+  });
+});
+
+describe("a cluster's page", () => {
+  test("follows an operation", async () => {
+    await show(clusterPath, clusterMessages(healthyCluster));
+    await waitForText(main(), "1 member to spare");
+    server.send({ type: "cluster", part: ready(scalingCluster) });
+    const operation = region(page, "Scaling from 3 to 5 members");
+    expect(await operation.locator("[aria-current=step]").textContent()).toContain("Add members");
+    expect(await operation.textContent()).toContain("4 of 5 members");
+    expect(
+      await region(page, "Members").locator(".zone", { hasText: "eu-west-1b" }).locator("strong").allTextContents(),
+    ).toEqual(["orders-1", "orders-4"]);
+  });
+
+  test("shows each side of a split, and copies the blocker's command", async () => {
+    await show(clusterPath, clusterMessages(splitCluster));
+    expect(await region(page, "Side 1").textContent()).toMatch(/Has a quorum.*orders-0.*orders-1/);
+    expect(await region(page, "Side 2").textContent()).toMatch(/No quorum.*orders-2/);
+    await region(page, "Blockers").getByRole("button", { name: "Copy" }).press("Enter");
+    await waitForText(region(page, "Blockers"), "Copied");
+    expect(await page.evaluate("navigator.clipboard.readText()")).toBe(splitCluster.blockers[0]!.commands[0]);
+  });
+});
+
+describe("a job's page", () => {
+  test("marks the slow stage, and charts the stage that the address names", async () => {
+    await show(`${jobPath}?stage=sliding-window`, overloadedJob);
+    expect(await page.getByRole("button", { name: "Slow stage score" }).textContent()).toMatch(/2\.79k\/s.*34 s.*100%/);
+    expect(await region(page, "Load").getByRole("figure").first().textContent()).toMatch(/In 310\/s.*Out 96\/s/);
+  });
+
+  test("keeps the scroll position of the page and of the logs through updates and a reconnection", async () => {
+    await show(jobPath, jobMessages(stableJob, ready(overloadedGraph), logLines(100)));
+    const logs = page.getByRole("log");
+    const line = logs.getByText("Snapshot 50 ");
+    await waitForLayout(page);
+    await logs.focus();
+    await line.scrollIntoViewIfNeeded();
+    await waitForLayout(page);
+    const before = (await line.boundingBox())!.y;
+    server.replay([
+      session,
+      { type: "job", part: { state: "loading" } },
+      { type: "logs", part: ready(logLines(120).slice(20)) },
+    ]);
+    server.answerWith(200);
+    await waitForText(logs, "Snapshot 119 ");
+    await waitForText(page.getByRole("banner"), "Live");
+    await waitForLayout(page);
+    expect(Math.abs((await line.boundingBox())!.y - before)).toBeLessThan(2);
+    expect(await page.locator(":focus").getAttribute("role")).toBe("log");
+  });
+});
+
+test("the keyboard leads from the overview to the charts of a stage", async () => {
+  const tabTo = async (text: string) => {
+    for (let presses = 0; presses < 30; presses++) {
+      await page.keyboard.press("Tab");
+      if ((await focusedText())?.startsWith(text)) return;
+    }
+    throw new Error(`the Tab key does not reach ${text}`);
+  };
+  await show("/", overviewMessages(overviewRows));
+  await region(page, "Jobs").waitFor();
+  await waitForLayout(page);
+  await page.keyboard.type("/fraud");
+  await expect.poll(() => namesIn("Jobs"), polling).toEqual(["fraud-scoring"]);
+  await tabTo("fraud-scoring");
+  server.replay(overloadedJob);
+  await page.keyboard.press("Enter");
+  await page.getByRole("button", { name: "Slow stage score" }).waitFor();
+  await tabTo("score");
+  await page.keyboard.press("Space");
+  await expect.poll(() => page.getByRole("combobox").inputValue(), polling).toBe("score");
+  expect(page.url()).toBe(`${server.origin}${jobPath}?stage=score`);
+});
+
+describe("a page that lacks data says what to do", () => {
+  const forbidden = {
+    state: "forbidden",
+    right: "create pods/portforward in namespace shop",
+    message: "you may not create pods/portforward in namespace shop",
+    remedy: "ask an administrator for this permission",
+    command: "kubectl auth can-i create pods/portforward -n shop",
+  } as const;
+  const outdated = {
+    state: "disconnected",
+    message: "the API server does not respond",
+    remedy: "check your VPN",
+  } as const;
+  const missing = { state: "unavailable", message: "the cluster does not exist", remedy: "check the name" } as const;
+
+  test.each<[string, string, Message[], RegExp]>([
+    ["loading", "/", [session], /Loading clusters and jobs.*check the terminal/],
+    ["empty", "/", overviewMessages([]), /no clusters yet.*kubectl apply/],
+    ["forbidden", jobPath, jobMessages(stableJob, forbidden), /Ask an administrator.*can-i.*sliding-window.*Revisions/],
+    ["missing", clusterPath, [session, { type: "cluster", part: missing }], /does not exist.*Check the name/],
+    [
+      "outdated",
+      clusterPath,
+      [session, { type: "cluster", part: { ...outdated, data: healthyCluster } }],
+      /Check your VPN.*orders-2/,
+    ],
+  ])("%s", async (name, path, messages, advice) => {
+    await show(path, messages);
+    await expect.poll(() => main().textContent(), polling).toMatch(advice);
+    await saveScreenshots(page, `fixture-${name}`);
+  });
+
+  test("disconnected, until the server is back or the session has ended", async () => {
+    await show("/", overviewMessages(overviewRows));
+    server.answerWith(503);
+    await waitForText(main(), /does not respond.*run it again.*payments/);
+    await saveScreenshots(page, "fixture-disconnected");
+    server.replay(overviewMessages([clusterRow("fresh")]));
+    server.answerWith(200);
+    await expect.poll(() => namesIn("Clusters"), polling).toEqual(["fresh"]);
+    server.answerWith(401);
+    await waitForText(main(), /not signed in.*kubectl jet dashboard/);
+  });
+});
+
+describe("text from the cluster", () => {
+  const html = `<img src=x onerror=alert(1)></svg><script>alert(2)</script><a href="javascript:alert(3)">${"W".repeat(80)}`;
+  const vertices = [html, "__proto__", "constructor"].map((name) => ({ name }));
+  const edges = [1, 2].map((to) => ({ from: html, to: vertices[to]!.name, distributed: false, partitioned: false }));
+  const graph: LiveView = { member: "orders-0", vertices, edges, slowVertex: html, history: [] };
+  const row = jobRow("hostile", { name: html, severity: "problem", summary: html });
+  const blockers = [{ check: "Hostile", observed: html, commands: [html] }];
+  const job = { ...stableJob, row, lastError: { message: html, current: true } };
+  const hostileEvents: Message = { type: "events", part: ready([{ ...events[0]!, message: html }]) };
+
+  test.each<[string, Message[], string[]]>([
+    ["/", overviewMessages([row]), ["Needs attention", "Jobs"]],
+    [
+      clusterPath,
+      [...clusterMessages({ ...healthyCluster, jobs: [row], blockers }), hostileEvents],
+      ["Jobs", "Blockers", "Events"],
+    ],
+    [
+      jobPath,
+      jobMessages(job, ready(graph), [{ ...logLines(1)[0]!, text: html }]),
+      ["Last error", "Graph", "Stages", "Logs"],
+    ],
+  ])("appears as text on %s", async (path, messages, panels) => {
+    await show(path, messages);
+    for (const panel of panels) await waitForText(region(page, panel), html);
+    expect(await page.locator("#app").locator("img, script, a[href^=javascript]").count()).toBe(0);
+    await expectToFitEveryWidth();
+  });
+});
+
+async function expectToFitEveryWidth(): Promise<void> {
+  for (const width of [380, 760, 1000, 1200, 1600]) {
+    await page.setViewportSize({ width, height: 900 });
+    await waitForLayout(page);
+    const tooWide = await page.evaluate(
+      "[...document.querySelectorAll('html, .panel')].filter((e) => e.scrollWidth > e.clientWidth).map((e) => e.textContent.slice(0, 30))",
+    );
+    expect(tooWide, `at ${width} px`).toEqual([]);
+  }
+}
+
+test.each<[string, string, Message[]]>([
+  ["overview", "/", overviewMessages(overviewRows)],
+  ["scaling", clusterPath, clusterMessages(scalingCluster)],
+  ["split", clusterPath, clusterMessages(splitCluster)],
+  ["job", jobPath, overloadedJob],
+])("the %s page fits every width and follows the theme", async (name, path, messages) => {
+  await show(path, messages);
+  await page.getByRole("table").first().waitFor();
+  await saveScreenshots(page, `fixture-${name}`);
+  await expectToFitEveryWidth();
+  const textColor = () => page.evaluate("getComputedStyle(document.body).color");
+  const light = await textColor();
+  await page.emulateMedia({ colorScheme: "dark" });
+  expect(await textColor()).not.toBe(light);
+});
