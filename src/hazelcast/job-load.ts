@@ -40,7 +40,7 @@ export interface JobLoad {
 }
 
 /** A queue counts as full above this fill. */
-export const fullQueueFill = 0.8;
+const fullQueueFill = 0.8;
 
 /** A slow processor may take items from its queues only a few times a minute, so shorter histories give erratic rates. */
 const historyMillis = 60_000;

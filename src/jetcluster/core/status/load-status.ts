@@ -11,7 +11,7 @@ import type { Millis } from "../model/millis.ts";
 import type { Assessment } from "./condition-inputs.ts";
 import { toApiTimestamp } from "./truncate-text-and-format-time.ts";
 
-export type JobLoadStatus = NonNullable<JetClusterStatus["load"]>["jobs"][number];
+type JobLoadStatus = NonNullable<JetClusterStatus["load"]>["jobs"][number];
 type Figures = NonNullable<JobLoadStatus["figures"]>;
 
 const minRefreshMillis: Millis = 60_000;
