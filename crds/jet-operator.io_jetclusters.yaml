@@ -4845,9 +4845,9 @@ spec:
                             type: string
                             description: The vertex that causes back-pressure, if the queues are full.
                             maxLength: 1024
-                          figures:
+                          measurements:
                             type: object
-                            description: Rounded figures. They are refreshed every five minutes, after one minute if they have changed a lot, and whenever a job's state changes.
+                            description: Rounded measurements. They are refreshed every five minutes, after one minute if they have changed a lot, and whenever a job's state changes.
                             required:
                               - sampledAt
                               - itemsPerSecond
@@ -4855,7 +4855,7 @@ spec:
                             properties:
                               sampledAt:
                                 type: string
-                                description: When the figures were sampled.
+                                description: When the measurements were sampled.
                                 format: date-time
                                 maxLength: 64
                               itemsPerSecond:

@@ -7,7 +7,7 @@ export function findJobLoad({ status }: JetCluster, jobId: string) {
   return status?.load?.jobs.find(({ id }) => id === jobId);
 }
 
-/** Each text is empty if the status does not have the figure. */
+/** Each text is empty if the status does not have the measurement. */
 export interface JobLoadSummary {
   /** The state, followed by the slow stage if there is one. */
   readonly state: string;
@@ -18,13 +18,13 @@ export interface JobLoadSummary {
 }
 
 export function summarizeJobLoad(cluster: JetCluster, jobId: string): JobLoadSummary {
-  const { state = "", slowStage, figures } = findJobLoad(cluster, jobId) ?? {};
+  const { state = "", slowStage, measurements } = findJobLoad(cluster, jobId) ?? {};
   return {
     state: slowStage === undefined ? state : `${state} at ${slowStage}`,
-    itemsPerSecond: figures ? String(figures.itemsPerSecond) : "",
-    queueFill: figures ? `${figures.queueFillPercent}%` : "",
-    lag: formatLag(figures?.lagSeconds),
-    sampledAt: figures?.sampledAt,
+    itemsPerSecond: measurements ? String(measurements.itemsPerSecond) : "",
+    queueFill: measurements ? `${measurements.queueFillPercent}%` : "",
+    lag: formatLag(measurements?.lagSeconds),
+    sampledAt: measurements?.sampledAt,
   };
 }
 

@@ -70,9 +70,9 @@ const jobLoad = z.object({
     "KeepingUp, CatchingUp (full queues and a falling lag), FallingBehind (full queues and a lag that is not falling), BackPressured (full queues and no watermark) or Unknown (too few samples).",
   ),
   slowStage: name().describe("The vertex that causes back-pressure, if the queues are full.").exactOptional(),
-  figures: z
+  measurements: z
     .object({
-      sampledAt: time().describe("When the figures were sampled."),
+      sampledAt: time().describe("When the measurements were sampled."),
       itemsPerSecond: amount().describe("Rate at which items leave the job's sources."),
       queueFillPercent: z.int().min(0).max(100).describe("How full the input queues of the fullest processor are."),
       lagSeconds: amount()
@@ -80,7 +80,7 @@ const jobLoad = z.object({
         .exactOptional(),
     })
     .describe(
-      "Rounded figures. They are refreshed every five minutes, after one minute if they have changed a lot, and whenever a job's state changes.",
+      "Rounded measurements. They are refreshed every five minutes, after one minute if they have changed a lot, and whenever a job's state changes.",
     )
     .exactOptional(),
 });

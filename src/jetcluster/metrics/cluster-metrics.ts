@@ -7,7 +7,7 @@ import {
   type PerObjectGauges,
   singleSample,
 } from "../../observability/per-object-gauges.ts";
-import type { ClusterFacts, LoadFigures } from "./metric-values-from-status.ts";
+import type { ClusterFacts, LoadMeasurements } from "./metric-values-from-status.ts";
 
 export type ClusterMetrics = PerObjectGauges<ClusterFacts>;
 
@@ -196,10 +196,10 @@ function progressSamples({ progress }: ClusterFacts): readonly Sample[] {
   return [[{ step }, entriesTotal === 0 ? 1 : Math.min(1, done / entriesTotal)]];
 }
 
-function loadSamples(select: (figures: LoadFigures) => number | undefined): MetricDefinition["samples"] {
+function loadSamples(select: (measurements: LoadMeasurements) => number | undefined): MetricDefinition["samples"] {
   return ({ load }) =>
-    load.flatMap(({ job, figures }): Sample[] => {
-      const value = figures && select(figures);
+    load.flatMap(({ job, measurements }): Sample[] => {
+      const value = measurements && select(measurements);
       return value === undefined ? [] : [[{ job }, value]];
     });
 }

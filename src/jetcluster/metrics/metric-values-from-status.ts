@@ -44,8 +44,8 @@ export interface ClusterFacts {
   readonly load: readonly JobLoadFacts[];
 }
 
-/** The figures of a job's newest sample. Those in the status are rounded and can be minutes old. */
-export interface LoadFigures {
+/** The measurements of a job's newest sample. Those in the status are rounded and can be minutes old. */
+export interface LoadMeasurements {
   readonly itemsPerSecond: number | undefined;
   readonly queueFill: number;
   readonly lagMillis: number | undefined;
@@ -54,12 +54,12 @@ export interface LoadFigures {
 interface JobLoadFacts {
   /** The job's name, or its ID if it has no name. */
   readonly job: string;
-  readonly figures: LoadFigures | undefined;
+  readonly measurements: LoadMeasurements | undefined;
   /** The slow stage of a job that is falling behind. */
   readonly behindAt: string | undefined;
 }
 
-type FiguresByJobId = (id: string) => LoadFigures | undefined;
+type MeasurementsByJobId = (id: string) => LoadMeasurements | undefined;
 
 type JobStatus = NonNullable<JetClusterStatus["jobs"]>[number];
 
@@ -74,7 +74,7 @@ interface IncompleteSnapshot {
 export function clusterFacts(
   { metadata }: JetCluster,
   status: JetClusterStatus,
-  figuresOf: FiguresByJobId = () => undefined,
+  measurementsOf: MeasurementsByJobId = () => undefined,
 ): ClusterFacts {
   const { operation, archive } = status;
   return {
@@ -108,14 +108,14 @@ export function clusterFacts(
     jobs: countBy((status.jobs ?? []).map((job) => job.status)),
     snapshots: countBy((status.jobs ?? []).flatMap(({ snapshot }) => snapshot?.state ?? [])),
     incomplete: (status.jobs ?? []).flatMap(incompleteSnapshot),
-    load: jobLoads(status, figuresOf),
+    load: jobLoads(status, measurementsOf),
   };
 }
 
-function jobLoads({ load, jobs }: JetClusterStatus, figuresOf: FiguresByJobId): JobLoadFacts[] {
+function jobLoads({ load, jobs }: JetClusterStatus, measurementsOf: MeasurementsByJobId): JobLoadFacts[] {
   return (load?.jobs ?? []).map(({ id, state, slowStage }) => ({
     job: jobs?.find((job) => job.id === id)?.name ?? id,
-    figures: figuresOf(id),
+    measurements: measurementsOf(id),
     behindAt: state === "FallingBehind" ? slowStage : undefined,
   }));
 }

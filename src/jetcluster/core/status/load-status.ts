@@ -1,5 +1,5 @@
 /**
- * Builds `status.load`. The figures change with every sample, but each status write reaches every client that watches
+ * Builds `status.load`. The measurements change with every sample, but each status write reaches every client that watches
  * JetClusters. They are therefore refreshed together, and only when something has changed a lot or they have grown old.
  */
 
@@ -12,7 +12,7 @@ import type { Assessment } from "./condition-inputs.ts";
 import { toApiTimestamp } from "./truncate-text-and-format-time.ts";
 
 type JobLoadStatus = NonNullable<JetClusterStatus["load"]>["jobs"][number];
-type Figures = NonNullable<JobLoadStatus["figures"]>;
+type Measurements = NonNullable<JobLoadStatus["measurements"]>;
 
 const minRefreshMillis: Millis = 60_000;
 const maxRefreshMillis: Millis = 300_000;
@@ -29,14 +29,15 @@ export function loadStatus({ context, cluster, keepsPreviousJobs }: Assessment):
     const verdict = assessJobLoad({ history, previous, windowMillis: 1_000 * signals.windowSeconds, now });
     const point = currentLoad(history, now);
     // After a restart of the operator or the job, the rate is unknown until the second sample.
-    const figures = roundedFigures(point) ?? (point || verdict.state !== "Unknown" ? previous?.figures : undefined);
-    return { id, ...verdict, ...(figures && { figures }) };
+    const measurements =
+      roundedMeasurements(point) ?? (point || verdict.state !== "Unknown" ? previous?.measurements : undefined);
+    return { id, ...verdict, ...(measurements && { measurements }) };
   });
   const isCurrent = before?.jobs.length === jobs.length && !jobs.some((job) => needsRefresh(previousOf(job.id), job));
   return { load: isCurrent ? before : { jobs } };
 }
 
-function roundedFigures(point: LoadPoint | undefined): Figures | undefined {
+function roundedMeasurements(point: LoadPoint | undefined): Measurements | undefined {
   if (point?.itemsPerSecond === undefined) return undefined;
   const bounded = (value: number) => Math.min(Number.MAX_SAFE_INTEGER, Math.round(value));
   return {
@@ -49,13 +50,13 @@ function roundedFigures(point: LoadPoint | undefined): Figures | undefined {
 
 function needsRefresh(previous: JobLoadStatus | undefined, next: JobLoadStatus): boolean {
   if (previous?.state !== next.state || previous.slowStage !== next.slowStage) return true;
-  const [before, after] = [previous.figures, next.figures];
+  const [before, after] = [previous.measurements, next.measurements];
   if (!before || !after) return before !== after;
   const age = Math.abs(Date.parse(after.sampledAt) - Date.parse(before.sampledAt));
   return age >= maxRefreshMillis || (age >= minRefreshMillis && differGreatly(before, after));
 }
 
-function differGreatly(before: Figures, after: Figures): boolean {
+function differGreatly(before: Measurements, after: Measurements): boolean {
   // The constant keeps noise around zero from counting as a doubling.
   const hasDoubledOrHalved = (a = 0, b = 0) => Math.max(a, b) > 2 * Math.min(a, b) + 5;
   return (

@@ -93,8 +93,13 @@ describe("a user-provided name", () => {
 });
 
 describe("jobs", () => {
-  const figures = { sampledAt: "2026-01-01T11:57:00Z", itemsPerSecond: 237, queueFillPercent: 100, lagSeconds: 35 };
-  const load = { id: "0000-0001", state: "FallingBehind", slowStage: "look\u001bup", figures };
+  const measurements = {
+    sampledAt: "2026-01-01T11:57:00Z",
+    itemsPerSecond: 237,
+    queueFillPercent: 100,
+    lagSeconds: 35,
+  };
+  const load = { id: "0000-0001", state: "FallingBehind", slowStage: "look\u001bup", measurements };
 
   test("has no load columns without load signals", async () => {
     expect((await api.plugin("jobs")).printed).toMatch(/\tREASON\n/);

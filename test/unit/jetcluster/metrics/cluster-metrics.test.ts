@@ -59,9 +59,9 @@ describe("jetcluster metrics", () => {
       { id: "1", state: "Unknown" },
       { id: "4", state: "FallingBehind", slowStage: "lookup" },
     ];
-    const figuresOf = (id: string) =>
+    const measurementsOf = (id: string) =>
       id === "4" ? { itemsPerSecond: 2.5, queueFill: 1, lagMillis: 1_500 } : undefined;
-    metrics.record(clusterFacts(cluster("orders"), { ...status, load: { jobs } }, figuresOf));
+    metrics.record(clusterFacts(cluster("orders"), { ...status, load: { jobs } }, measurementsOf));
     const labels = 'namespace="shop",name="orders",job="large"';
     expect(await loadSamples()).toEqual([
       `jetcluster_job_items_per_second{${labels}} 2.5`,
@@ -69,7 +69,7 @@ describe("jetcluster metrics", () => {
       `jetcluster_job_watermark_lag_seconds{${labels}} 1.5`,
       `jetcluster_job_falling_behind{${labels},stage="lookup"} 1`,
     ]);
-    metrics.record(clusterFacts(cluster("orders"), { ...status, load: { jobs: [] } }, figuresOf));
+    metrics.record(clusterFacts(cluster("orders"), { ...status, load: { jobs: [] } }, measurementsOf));
     expect(await loadSamples()).toEqual([]);
   });
 

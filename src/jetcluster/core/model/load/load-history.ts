@@ -30,7 +30,7 @@ export interface LoadHistory {
 /** The histories by job ID. */
 export type LoadFacts = ReadonlyMap<string, LoadHistory>;
 
-/** Two samples in a row may fail before the figures count as missing. */
+/** Two samples in a row may fail before the measurements count as missing. */
 export const maxSampleAgeMillis: Millis = 3.5 * loadSampleIntervalMillis;
 
 /** Returns the newest sample, unless it is too old to describe the present. */

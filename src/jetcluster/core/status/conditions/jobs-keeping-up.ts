@@ -10,7 +10,7 @@ import { loadStatus } from "../load-status.ts";
 const type = "JobsKeepingUp";
 
 /**
- * False if a job is falling behind its input. The message has no figures, because they would cause a status write with
+ * False if a job is falling behind its input. The message has no measurements, because they would cause a status write with
  * every sample.
  */
 export function jobsKeepingUp(assessment: Assessment): ConditionResult {

@@ -60,7 +60,7 @@ describe("JobsKeepingUp", () => {
     expect([conditionOf(status)?.reason, status.load]).toEqual(["JobsUnknown", undefined]);
   });
 
-  test("disappears with the figures when load signals are turned off", () => {
+  test("disappears with the measurements when load signals are turned off", () => {
     const status = statusOf({ spec: {}, status: statusAfter(300, overloaded) });
     expect([conditionOf(status), status.load]).toEqual([undefined, undefined]);
   });
@@ -79,13 +79,18 @@ describe("status.load", () => {
     return times;
   }
 
-  test("has rounded figures with their time", () => {
-    const figures = { sampledAt: expect.any(String), itemsPerSecond: 1_230, queueFillPercent: 100, lagSeconds: 150 };
-    const jobs = [{ id: "1", state: "FallingBehind", slowStage: "lookup", figures }];
+  test("has rounded measurements with their time", () => {
+    const measurements = {
+      sampledAt: expect.any(String),
+      itemsPerSecond: 1_230,
+      queueFillPercent: 100,
+      lagSeconds: 150,
+    };
+    const jobs = [{ id: "1", state: "FallingBehind", slowStage: "lookup", measurements }];
     expect(statusAfter(300, overloaded).load).toEqual({ jobs });
   });
 
-  test("is refreshed every five minutes while the figures vary a little", () => {
+  test("is refreshed every five minutes while the measurements vary a little", () => {
     expect(writeTimes((second) => ({ itemsPerSecond: 1_000 + (second % 60) }))).toEqual([360, 660]);
   });
 
