@@ -30,7 +30,7 @@ export const fullOnlyFiles = [
     "archive/own-serializer",
   ]),
   // These are too slow to run before every merge.
-  ...paths("integration", ["archive/sql-catalog", "dashboard/pages", "engine/job-load"]),
+  ...paths("integration", ["archive/sql-catalog", "dashboard/api-server", "dashboard/pages", "engine/job-load"]),
   ...paths("e2e", [
     ...["archive-clients", "archive-contents", "archive-kills", "archive-losses", "conditions", "engine-upgrade"],
     ...["backup-commands", "example-claims", "previous-release", "public-images", "restore-repair", "data-safety"],

@@ -2,16 +2,19 @@
  * Installs the programs outside the checkout, as users do. It runs them on the machine's own Node instead of the one
  * that the project installs for its scripts. That is Node 20 on the machines that the README describes.
  */
-import { mkdtempSync, rmSync } from "node:fs";
+import { spawn } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import process from "node:process";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { createInterface } from "node:readline";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { packNpmPackage } from "../../scripts/release/npm-package.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { binary } from "../cluster/control-plane.ts";
 import { run } from "../cluster/run.ts";
 import { waitForJetClusterApi } from "../integration/api/served.ts";
+import { signIn } from "../unit/dashboard/dashboard-client.ts";
 import { importEngineImage, newestEngine } from "./engines.ts";
 import { disposableSpec, testedCluster } from "./jet-clusters.ts";
 import { startOperatorProcess } from "./operator-process.ts";
@@ -40,6 +43,28 @@ async function packedArchive(): Promise<string[]> {
 
 async function gitUrl(): Promise<string[]> {
   return [`git+file://${repository}#${(await run(["git", "rev-parse", "HEAD"], { cwd: repository })).trim()}`];
+}
+
+/** Starts the installed dashboard, and checks that it serves its browser code and shows the cluster `orders`. */
+async function expectDashboard({ cwd, env }: ReturnType<typeof shellIn>, namespace: string): Promise<void> {
+  const child = spawn("kubectl-jet", ["dashboard", "-n", namespace], {
+    cwd,
+    env,
+    stdio: ["ignore", "pipe", "inherit"],
+  });
+  onTestFinished(() => void child.kill());
+  let link = "";
+  for await (const line of createInterface(child.stdout)) {
+    link = line.trim();
+    if (link.startsWith("http://")) break;
+  }
+  const browser = await signIn(link);
+  expect((await browser.get("/assets/app.js")).body).toContain("EventSource");
+  expect((await browser.get("/assets/app.css")).status).toBe(200);
+  const page = await browser.open("/overview");
+  await page.until("snapshot", (message) => expect(message?.rows).toMatchObject([{ name: "orders", status: "Ready" }]));
+  const licenses = readFileSync(join(cwd, "node_modules/jet-operator/dist/third-party-licenses.txt"), "utf8");
+  for (const name of ["preact", "@dagrejs/dagre", "uplot"]) expect(licenses).toMatch(new RegExp(`^${name} \\d`, "m"));
 }
 
 describe.each([
@@ -91,6 +116,7 @@ describe.each([
       expect(status).toContain("orders");
       expect(await plugin("status", "orders")).toMatch(/\bReady\b/);
       expect(await plugin("logs", "orders")).toContain(`[orders] [${newestEngine}]`);
+      await expectDashboard(shell, namespace);
       expect(operator.log()).not.toMatch(/TypeError|is started again/);
       await cluster.remove();
     } finally {

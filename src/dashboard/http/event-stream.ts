@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import type { Writable } from "node:stream";
 
 /** Returns the messages that bring the browser up to date since the previous call. */
@@ -17,6 +18,8 @@ const coalesceMillis = 250;
  */
 export function streamPage(output: Writable, page: Page, onError: (error: unknown) => void): void {
   const open = new AbortController();
+  // Every request of the page listens to this signal, and Node would warn about more than ten.
+  setMaxListeners(0, open.signal);
   let timer: NodeJS.Timeout | undefined;
   const notify = () => {
     if (!open.signal.aborted) timer ??= setTimeout(flush, coalesceMillis);

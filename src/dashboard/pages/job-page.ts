@@ -102,8 +102,7 @@ function openEvents(context: PageContext, address: JobAddress): Section<readonly
   const pattern = page === "jetJob" ? jetJobEventPattern(name) : new RegExp(`^JetCluster/${name}$`);
   const events = watchEvents(context, namespace, pattern);
   return ({ engineJob }, presenter) => {
-    const isAboutJob = ({ message = "" }: KubeEvent) =>
-      !engineJob || message.includes(engineJob.id) || message.includes(`job ${engineJob.name} `);
+    const isAboutJob = ({ message = "" }: KubeEvent) => !engineJob || message.includes(engineJob.id);
     return withData(events.state(), eventViews(events.list().filter(isAboutJob), presenter));
   };
 }

@@ -23,7 +23,7 @@ export function jetJobView({ job, cluster, ledger }: JetJobFacts, presenter: Pre
   const rewrite = createCommandRewriter(commands, job);
   const revision = ledger?.job?.revision ?? ledger?.rollout?.revision ?? ledger?.stable;
   return {
-    row: jetJobRow(job, presenter),
+    row: jetJobRow(cluster, job, presenter),
     clusterPath: clusterPath({ namespace: job.metadata.namespace, name: job.spec.cluster }),
     jobId,
     engineStatus: jobStatus,

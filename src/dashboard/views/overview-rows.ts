@@ -6,6 +6,7 @@ import { truncateText } from "../../jetcluster/core/status/truncate-text-and-for
 import { findObstacles, findRisks, unobservedSpecObstacles } from "../../views/blockers-and-risks.ts";
 import { findCondition, summarizeHealth } from "../../views/health-and-job-summaries.ts";
 import { currentJobError, findJetJobObstacles, summarizeJetJobHealth } from "../../views/jet-job-summaries.ts";
+import { findJobLoad } from "../../views/job-load-summaries.ts";
 import type { ClusterRow, JobRow, Severity } from "../api-types.ts";
 import { operationTitle, rolloutTitle } from "./operation-steps.ts";
 import { clusterPath, engineJobPath, jetJobPath } from "./page-paths.ts";
@@ -67,7 +68,7 @@ function clusterSummary(cluster: JetCluster, severity: Severity): string | undef
 
 /** Returns the rows of a cluster's JetJobs, followed by those of its other jobs. */
 export function jobRows({ cluster, jetJobs }: ClusterObjects, presenter: Presenter): JobRow[] {
-  const managed = jetJobs.map((job) => jetJobRow(job, presenter));
+  const managed = jetJobs.map((job) => jetJobRow(cluster, job, presenter));
   if (!cluster) return managed;
   const others = (cluster.status?.jobs ?? []).filter((job) => !jetJobs.some((owner) => belongsTo(job, owner)));
   return [...managed, ...others.map((job) => engineJobRow(cluster, job, presenter))];
@@ -79,11 +80,22 @@ function belongsTo({ id, name }: EngineJob, { metadata, status = {} }: JetJob): 
   return status.rollout !== undefined && (name === metadata.name || name === dryRunJobName(metadata.name));
 }
 
-export function jetJobRow(job: JetJob, presenter: Presenter): JobRow {
+/** Describes a job that the load signals of its cluster report as falling behind. */
+function describeBacklog(cluster: JetCluster | undefined, jobId = ""): string | undefined {
+  const { state, slowStage } = (cluster && findJobLoad(cluster, jobId)) ?? {};
+  if (state !== "FallingBehind") return undefined;
+  return slowStage === undefined ? "The job is falling behind." : `The job is falling behind at ${slowStage}.`;
+}
+
+const withBacklog = (severity: Severity, backlog: string | undefined) =>
+  severity === "healthy" && backlog !== undefined ? "warning" : severity;
+
+export function jetJobRow(cluster: JetCluster | undefined, job: JetJob, presenter: Presenter): JobRow {
   const { metadata, spec, status = {} } = job;
-  const severity = jetJobSeverity(job);
+  const backlog = describeBacklog(cluster, status.jobId);
+  const severity = withBacklog(jetJobSeverity(job), backlog);
   const rollout = severity === "progressing" && status.rollout ? rolloutTitle(status.rollout) : undefined;
-  const summary = rollout ?? currentJobError(job)?.message ?? findJetJobObstacles(job)[0]?.observed;
+  const summary = rollout ?? currentJobError(job)?.message ?? findJetJobObstacles(job)[0]?.observed ?? backlog;
   return {
     kind: "job",
     path: jetJobPath(metadata),
@@ -110,14 +122,15 @@ function jetJobSeverity(job: JetJob): Severity {
 
 export function engineJobRow(cluster: JetCluster, job: EngineJob, presenter: Presenter): JobRow {
   const damage = job.snapshot?.state === "Incomplete" ? "Its snapshots are incomplete." : undefined;
+  const backlog = describeBacklog(cluster, job.id);
   return {
     kind: "job",
     path: engineJobPath(cluster.metadata, job.id),
     namespace: cluster.metadata.namespace,
     name: job.name === undefined ? job.id : presenter.mask(job.name),
-    severity: damage ? "problem" : engineJobSeverity(cluster, job),
+    severity: damage ? "problem" : withBacklog(engineJobSeverity(cluster, job), backlog),
     status: job.status,
-    summary: summaryLine(job.reason ?? damage, presenter),
+    summary: summaryLine(job.reason ?? damage ?? backlog, presenter),
     cluster: cluster.metadata.name,
     managed: false,
   };

@@ -3,19 +3,7 @@ import { describe, expect, test } from "vitest";
 import { parseJobGraph } from "../../../../src/engine/jobs/read-job-graph.ts";
 import { MalformedError } from "../../../../src/engine/protocol/errors.ts";
 import { expectParsedOrMalformed } from "../damaged-bytes.ts";
-
-function withLength(bytes: Buffer): Buffer {
-  const length = Buffer.alloc(4);
-  length.writeInt32BE(bytes.length);
-  return Buffer.concat([length, bytes]);
-}
-
-function jobRecord(version: string, graph: unknown): Buffer {
-  const clusterVersion = version.startsWith("5.") ? "fffffffe0100000000000000200507" : "";
-  const header = Buffer.from(`00000000fffffffe01ffffd8ee00000003${clusterVersion}`, "hex");
-  const fields = ["serialized DAG", JSON.stringify(graph)].map((text) => withLength(Buffer.from(text)));
-  return Buffer.concat([header, Buffer.alloc(16), ...fields]);
-}
+import { jobRecord } from "./job-record-fixture.ts";
 
 const graphJson = (from: string, to: string, distributedTo = "null") => ({
   vertices: [from, to].map((name) => ({ name, parallelism: 2 })),

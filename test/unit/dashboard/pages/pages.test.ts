@@ -1,0 +1,198 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import type { DashboardOptions } from "../../../../src/dashboard/start-dashboard.ts";
+import { cluster, condition } from "../../cli/cluster-fixture.ts";
+import { jetJob, jobId, ledgerConfigMap, since } from "../../cli/jetjob/job-fixture.ts";
+import { fakeMember } from "../../engine/fake-member.ts";
+import { jobRecord } from "../../engine/jobs/job-record-fixture.ts";
+import { signIn, testDashboard } from "../dashboard-client.ts";
+import { fakeKubernetes } from "../fake-kubernetes.ts";
+
+let kubernetes: Awaited<ReturnType<typeof fakeKubernetes>>;
+const unmanagedId = "0a1b-2c3d-4e5f-0002";
+const jobs = [
+  { id: jobId, name: "fraud", status: "RUNNING" },
+  { id: unmanagedId, name: "count", status: "RUNNING" },
+];
+
+beforeEach(async () => {
+  kubernetes = await fakeKubernetes();
+  kubernetes.put("jetclusters", cluster("orders", { jobs }));
+  kubernetes.put("jetjobs", jetJob("fraud"));
+  kubernetes.rejected["/portforward"] = 403;
+});
+afterEach(() => kubernetes.stop());
+
+async function open(path: string, options: Partial<DashboardOptions> = {}) {
+  const dashboard = await testDashboard({ config: kubernetes.config, ...options });
+  onTestFinished(() => dashboard.close());
+  return (await signIn(dashboard.link())).open(path);
+}
+
+function putPod(name: string, labels: Record<string, string>, log = "") {
+  const spec = { nodeName: "node-1", containers: [{ name: "engine" }] };
+  const status = { phase: "Running", conditions: [{ type: "Ready", status: "True" }] };
+  kubernetes.put("pods", { metadata: { name, namespace: "shop", uid: name, labels }, spec, status });
+  kubernetes.logs[name] = log;
+}
+
+function putEvent(kind: string, name: string, message: string) {
+  const metadata = { name: `${name}.${kind}`, namespace: "shop" };
+  kubernetes.put("events", { metadata, involvedObject: { kind, name }, message, lastTimestamp: since });
+}
+
+const member = { "jet-operator.io/cluster": "orders" };
+const ofFraud = { "jet-operator.io/job": "fraud" };
+
+describe("the overview", () => {
+  test("sends a snapshot, and then only the rows that changed", async () => {
+    const page = await open("/overview");
+    const paths = ["/clusters/shop/orders", "/jetjobs/shop/fraud", `/clusters/shop/orders/jobs/${unmanagedId}`];
+    await page.until("snapshot", (message) => expect(message?.rows.map(({ path }) => path)).toEqual(paths));
+    kubernetes.put("jetclusters", cluster("orders", { jobs: jobs.slice(0, 1), readyMembers: 2 }));
+    const delta = { changed: [{ path: paths[0], readyMembers: 2 }], removed: [paths[2]] };
+    await page.until("delta", (message) => expect(message).toMatchObject(delta));
+  });
+
+  test("falls back to the current namespace if all namespaces may not be listed", async () => {
+    kubernetes.rejected["v1beta1/jetclusters"] = 403;
+    const page = await open("/overview", { allNamespaces: true });
+    await page.until("snapshot", (message) => expect(message?.rows).toHaveLength(3));
+    const fallback = { message: expect.stringContaining("in all namespaces") };
+    expect(page.latest("session")).toMatchObject({ namespace: "shop", fallback });
+  });
+
+  test("shows every job as unmanaged without the JetJob CRD", async () => {
+    kubernetes.rejected["/jetjobs"] = 404;
+    const page = await open("/overview");
+    const rows = [{ kind: "cluster" }, { managed: false }, { managed: false }];
+    await page.until("snapshot", (message) => expect(message?.rows).toMatchObject(rows));
+    expect(page.latest("sources")).toMatchObject({ clusters: { state: "ready" }, jetJobs: { state: "unavailable" } });
+  });
+});
+
+describe("a cluster's page", () => {
+  test("has its pods and events, and ends its watches when it is closed", async () => {
+    putPod("orders-0", { ...member, "topology.kubernetes.io/zone": "a" });
+    putEvent("Pod", "orders-0", "own");
+    putEvent("JetCluster", "orders-eu", "of another cluster");
+    const page = await open("/clusters/shop/orders");
+    const members = [{ pod: "orders-0", master: true, node: "node-1", zone: "a", ready: true }, {}, {}];
+    await page.until("cluster", (message) => expect(message?.part).toMatchObject({ data: { members } }));
+    await page.until("events", (message) => expect(message?.part).toMatchObject({ data: [{ message: "own" }] }));
+    page.close();
+    await vi.waitFor(() => expect(kubernetes.openWatches()).toBe(2), { timeout: 30_000 });
+  });
+
+  test("names the missing permission of a part, and shows the others", async () => {
+    kubernetes.rejected["/pods"] = 403;
+    const page = await open("/clusters/shop/orders");
+    const forbidden = { state: "forbidden", right: "list and watch pods in namespace shop" };
+    await page.until("pods", (message) => expect(message?.part).toMatchObject(forbidden));
+    expect(page.latest("cluster")?.part.state).toBe("ready");
+  });
+
+  test("keeps its data while the API server fails, and recovers", async () => {
+    const page = await open("/clusters/shop/orders");
+    await page.until("cluster", (message) => expect(message?.part.state).toBe("ready"));
+    kubernetes.cutConnections();
+    const stale = { state: "disconnected", data: { row: { name: "orders" } } };
+    await page.until("cluster", (message) => expect(message?.part).toMatchObject(stale));
+    await page.until("cluster", (message) => expect(message?.part.state).toBe("ready"));
+  });
+
+  test.each([
+    ["/clusters/shop/other", "There is no JetCluster other in namespace shop."],
+    ["/clusters/bank/orders", "This dashboard shows only namespace shop."],
+  ])("%s explains why it is empty", async (path, message) => {
+    const page = await open(path);
+    await page.until("cluster", (latest) => expect(latest?.part).toMatchObject({ state: "unavailable", message }));
+  });
+});
+
+describe("a job's page", () => {
+  test("shows everything but the live figures without the permission to port-forward", async () => {
+    const revision = { number: 4, hash: "h", vertices: ["read", "write"] };
+    const ledger = ledgerConfigMap(jetJob("fraud"), { job: { id: jobId, revision } });
+    kubernetes.put("configmaps", {
+      ...ledger,
+      metadata: { name: ledger.metadata.name, namespace: "shop", labels: ofFraud },
+    });
+    putPod("orders-0", member, "2026-01-01T10:00:02Z started job 'fraud'\n2026-01-01T10:00:03Z other\n");
+    putPod("fraud-prepare-1-abcde", ofFraud, "2026-01-01T10:00:01Z prepared\n");
+    const page = await open("/jetjobs/shop/fraud");
+    const forbidden = { state: "forbidden", right: "get and create pods/portforward in namespace shop" };
+    await page.until("live", (message) => expect(message?.part).toMatchObject(forbidden));
+    const data = [
+      { source: "helper", text: "prepared" },
+      { source: "member", pod: "orders-0", text: "started job 'fraud'" },
+    ];
+    await page.until("logs", (message) => expect(message?.part).toMatchObject({ data }));
+    expect(page.latest("job")?.part).toMatchObject({ data: { stages: ["read", "write"] } });
+  });
+
+  test.each([
+    ["4.5.4", "4.2.6"],
+    ["5.7.0", "5.7.0"],
+  ])("reads an unmanaged job of %s through a port-forward, until the page is closed", async (engine, version) => {
+    const recorded = readFileSync(join(import.meta.dirname, "../../../fixtures/engine", engine, "jobs.json"), "utf8");
+    const record = jobRecord(version, { vertices: [{ name: "map-stateful-keyed", parallelism: 2 }], edges: [] });
+    const metrics = Buffer.from(JSON.parse(recorded).protected.metrics, "base64");
+    await using fake = await fakeMember({ 66048: { fields: [record] }, 16649472: { fields: [metrics] } }, version);
+    Object.assign(kubernetes, { rejected: {}, memberPort: fake.address.port });
+    const page = await open(`/clusters/shop/orders/jobs/${unmanagedId}`);
+    const vertices = [{ name: "map-stateful-keyed", parallelism: expect.toSatisfy((count) => count > 0) }];
+    const live = { state: "ready", data: { member: "orders-0", vertices, history: [{}] } };
+    await page.until("live", (message) => expect(message?.part).toMatchObject(live));
+    expect(kubernetes.requests).toContain("/api/v1/namespaces/shop/pods/orders-0/portforward?ports=5701");
+    page.close();
+    await fake.allClosed();
+  });
+
+  test("reports a member that closes the forwarded connection", async () => {
+    await using fake = await fakeMember({ 256: { raw: (socket) => socket.resetAndDestroy() } });
+    Object.assign(kubernetes, { rejected: {}, memberPort: fake.address.port });
+    const page = await open("/jetjobs/shop/fraud");
+    const failed = { state: "disconnected", message: expect.stringContaining("orders-0") };
+    await page.until("live", (message) => expect(message?.part).toMatchObject(failed));
+  });
+});
+
+test("no page contains a value of a spec, a recognizable secret or the user's credential", async () => {
+  const secrets = ["from-the-cluster", "from-the-job", "from-a-mapping", "hunter22", "line-two-of-a-key"];
+  const text = "saw from-the-cluster, from-the-job, from-a-mapping, line-two-of-a-key and password=hunter22";
+  const env = (value: string) => ({ env: [{ name: "SETTING", value }] });
+  const blockedBy = [{ check: "Failed", observed: text, needed: text, remedy: text, since }];
+  const conditions = [condition("Ready", "False", "Failed", text), condition("MemorySafe", "False", "Low", text)];
+  const operation = { kind: "Stop", step: "Saving", startedAt: since, waitingFor: text };
+  const failing = [{ id: unmanagedId, name: text, status: "SUSPENDED", reason: text, suspendedBy: "Engine" }];
+  const status = { blockedBy, conditions, operation, jobs: failing, lastBackupFailure: { since, message: text } };
+  kubernetes.put("jetclusters", cluster("orders", status, env("from-the-cluster")));
+  const sql = {
+    mappings: ["CREATE OR REPLACE MAPPING m TYPE Kafka OPTIONS ('login' = 'from-a-mapping')"],
+    statement: "SINK INTO a SELECT 1",
+  };
+  const lastError = { at: since, revision: 4, message: text };
+  kubernetes.put(
+    "jetjobs",
+    jetJob("fraud", { phase: "Failed", lastError, blockedBy, conditions }, { sql, pod: env("from-the-job") }),
+  );
+  kubernetes.put("jetjobs", jetJob("other", {}, { pod: env("line-one\nline-two-of-a-key") }));
+  putPod("orders-0", member, `2026-01-01T10:00:00Z job 'fraud' ${unmanagedId} ${text}\n`);
+  putEvent("JetCluster", "orders", `${unmanagedId} ${text}`);
+  putEvent("JetJob", "fraud", text);
+  const expected = [
+    ["/overview", ["snapshot"]],
+    ["/clusters/shop/orders", ["cluster", "events"]],
+    ["/jetjobs/shop/fraud", ["job", "events", "logs"]],
+    [`/clusters/shop/orders/jobs/${unmanagedId}`, ["job", "events", "logs"]],
+  ] as const;
+  const check = async ([path, types]: (typeof expected)[number]) => {
+    const page = await open(path);
+    for (const type of types)
+      await page.until(type, (message) => expect(JSON.stringify(message)).toContain("saw [redacted]"));
+    expect(JSON.stringify(page.messages)).not.toMatch(new RegExp([...secrets, "secret"].join("|")));
+  };
+  await Promise.all(expected.map(check));
+});
