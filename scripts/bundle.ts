@@ -89,6 +89,11 @@ async function writeAssets(directory: string): Promise<Metafile> {
   return metafile;
 }
 
+/** These packages are published with a dependency already bundled into them, where esbuild cannot see it. */
+const embeddedPackages: Readonly<Record<string, string>> = {
+  "node_modules/@dagrejs/dagre": "node_modules/@dagrejs/graphlib",
+};
+
 /** Lists only the packages that contribute to the output. Code that esbuild read and then dropped is not shipped. */
 function bundledPackages(builds: readonly Metafile[]): string[] {
   const inputs = builds
@@ -96,7 +101,8 @@ function bundledPackages(builds: readonly Metafile[]): string[] {
     .flatMap((output) => Object.entries(output.inputs));
   const shipped = inputs.filter(([, { bytesInOutput }]) => bytesInOutput > 0).map(([file]) => file);
   const directories = shipped.map((file) => /^(.*node_modules\/(?:@[^/]+\/)?[^/]+)\//.exec(file)?.[1]);
-  return [...new Set(directories.filter((directory) => directory !== undefined))].sort();
+  const found = directories.filter((directory) => directory !== undefined);
+  return [...new Set([...found, ...found.flatMap((directory) => embeddedPackages[directory] ?? [])])].sort();
 }
 
 /**
