@@ -291,8 +291,8 @@ export interface JobView {
   readonly commands: readonly SuggestedCommand[];
 }
 
-/** A figure is absent while the engine does not report it. Rates need two readings. */
-export interface LoadFigures {
+/** A measurement is absent while the engine does not report it. Rates need two readings. */
+export interface LoadMeasurements {
   readonly inPerSecond?: number | undefined;
   readonly outPerSecond?: number | undefined;
   /** The fullest input queue, from 0 to 1. */
@@ -300,7 +300,7 @@ export interface LoadFigures {
   readonly watermarkLagMillis?: number | undefined;
 }
 
-export interface VertexView extends LoadFigures {
+export interface VertexView extends LoadMeasurements {
   readonly name: string;
   /** The number of processors in the cluster. */
   readonly parallelism?: number | undefined;
@@ -318,19 +318,19 @@ export interface EdgeView {
 export interface LoadSample {
   readonly atMillis: number;
   /** What the sources emit and the sinks receive, the fullest queue and the largest lag. */
-  readonly job: LoadFigures;
+  readonly job: LoadMeasurements;
   /** In the order of `LiveView.vertices`. */
-  readonly vertices: readonly LoadFigures[];
+  readonly vertices: readonly LoadMeasurements[];
 }
 
 export interface LiveView {
-  /** The pod through which the figures are read. */
+  /** The pod through which the measurements are read. */
   readonly member: string;
   readonly vertices: readonly VertexView[];
   readonly edges: readonly EdgeView[];
   /** The vertex that holds the job back, if there is one. */
   readonly slowVertex?: string | undefined;
-  /** Set if the graph has no figures, for example because the job is suspended. */
+  /** Set if the graph has no measurements, for example because the job is suspended. */
   readonly note?: string | undefined;
   /** One sample every five seconds while a page of the job was open, for up to 15 minutes, oldest first. */
   readonly history: readonly LoadSample[];

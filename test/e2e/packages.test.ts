@@ -64,7 +64,8 @@ async function expectDashboard({ cwd, env }: ReturnType<typeof shellIn>, namespa
   const page = await browser.open("/overview");
   await page.until("snapshot", (message) => expect(message?.rows).toMatchObject([{ name: "orders", status: "Ready" }]));
   const licenses = readFileSync(join(cwd, "node_modules/jet-operator/dist/third-party-licenses.txt"), "utf8");
-  for (const name of ["preact", "@dagrejs/dagre", "@dagrejs/graphlib", "uplot"]) expect(licenses).toMatch(new RegExp(`^${name} \\d`, "m"));
+  for (const name of ["preact", "@dagrejs/dagre", "@dagrejs/graphlib", "uplot"])
+    expect(licenses).toMatch(new RegExp(`^${name} \\d`, "m"));
 }
 
 describe.each([

@@ -18,7 +18,7 @@ export const dashboard = defineCommand({
   name: "dashboard",
   description: "serves a read-only web page about clusters and jobs on 127.0.0.1",
   details: `Runs until you press Ctrl-C, and reads with the permissions of your kubeconfig. Each link that it prints works once.
-Live figures of a job need the permission to port-forward to its cluster's members.`,
+Live measurements of a job need the permission to port-forward to its cluster's members.`,
   positionals: [],
   options: {
     port: { type: "string", value: "PORT", description: "local port, which keeps bookmarks valid; default: random" },

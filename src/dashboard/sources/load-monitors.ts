@@ -124,7 +124,7 @@ async function askMember(
     if (answer.known) return answer.value;
     return {
       state: "disconnected",
-      message: `The member ${member.pod} did not return the job's figures (${answer.reason}).`,
+      message: `The member ${member.pod} did not return the job's measurements (${answer.reason}).`,
       remedy: "The dashboard keeps trying. If this lasts, check the page of the job's cluster.",
     };
   } catch (error) {

@@ -1,7 +1,7 @@
 import type { JobEdge, JobGraph } from "../../hazelcast/job-graph.ts";
 import type { JobLoad, VertexLoad } from "../../hazelcast/job-load.ts";
 import type { JobSample } from "../../hazelcast/job-sample.ts";
-import type { LiveView, LoadFigures, VertexView } from "../api-types.ts";
+import type { LiveView, LoadMeasurements, VertexView } from "../api-types.ts";
 import type { Presenter } from "./presenter.ts";
 
 export interface TimedLoad {
@@ -36,7 +36,7 @@ export function liveView({ member, graph, load, sample, history }: LoadReading, 
     vertices: graph.vertices.map(({ name }, index) => ({
       name: nameOf(name),
       parallelism: current[index]?.processors,
-      ...figures(current[index]),
+      ...measurements(current[index]),
       ...(sample && itemTotals(graph, sample, name)),
     })),
     edges: graph.edges.map(({ from, to, distributed, routing }) => ({
@@ -49,8 +49,8 @@ export function liveView({ member, graph, load, sample, history }: LoadReading, 
     note: load ? undefined : noMetricsNote,
     history: history.map((sample) => ({
       atMillis: sample.atMillis,
-      job: figures(sample.load),
-      vertices: inGraphOrder(sample.load.vertices).map(figures),
+      job: measurements(sample.load),
+      vertices: inGraphOrder(sample.load.vertices).map(measurements),
     })),
   };
 }
@@ -81,7 +81,7 @@ function itemTotals(graph: JobGraph, sample: JobSample, name: string): Pick<Vert
   };
 }
 
-function figures(load: JobLoad | VertexLoad | undefined): LoadFigures {
+function measurements(load: JobLoad | VertexLoad | undefined): LoadMeasurements {
   if (!load) return {};
   const round = (value: number | undefined) => value && Math.round(value * 100) / 100;
   return {

@@ -1,6 +1,13 @@
 /** Realistic messages of a job's page. */
 
-import type { JobView, LiveView, LoadFigures, LogLine, Part, VertexView } from "../../../src/dashboard/api-types.ts";
+import type {
+  JobView,
+  LiveView,
+  LoadMeasurements,
+  LogLine,
+  Part,
+  VertexView,
+} from "../../../src/dashboard/api-types.ts";
 import { ago, condition, events, jobRow, ready, session } from "./cluster-fixtures.ts";
 import type { Message } from "./fixture-server.ts";
 
@@ -27,7 +34,7 @@ const vertices: readonly VertexView[] = [
 }));
 
 /** The job keeps up for the first half of the samples, and then falls behind. */
-function loadAt(index: number): LoadFigures {
+function loadAt(index: number): LoadMeasurements {
   const behind = Math.max(0, index - 30);
   const rate = (behind > 0 ? 2_800 : 3_600) + 150 * Math.sin(index * 1.7);
   return {

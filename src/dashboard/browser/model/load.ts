@@ -1,4 +1,4 @@
-import type { LiveView, LoadFigures } from "../../api-types.ts";
+import type { LiveView, LoadMeasurements } from "../../api-types.ts";
 
 export type Pressure = "low" | "high";
 
@@ -8,7 +8,7 @@ export function queuePressure(fill: number | undefined = 0): Pressure {
 
 export interface TimedLoad {
   readonly atMillis: number;
-  readonly load: LoadFigures;
+  readonly load: LoadMeasurements;
 }
 
 /** The server samples every five seconds, but only while a page of the job is open. */

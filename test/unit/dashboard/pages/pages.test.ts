@@ -112,7 +112,7 @@ describe("a cluster's page", () => {
 });
 
 describe("a job's page", () => {
-  test("shows everything but the live figures without the permission to port-forward", async () => {
+  test("shows everything but the live measurements without the permission to port-forward", async () => {
     const revision = { number: 4, hash: "h", vertices: ["read", "write"] };
     const ledger = ledgerConfigMap(jetJob("fraud"), { job: { id: jobId, revision } });
     kubernetes.put("configmaps", {

@@ -21,7 +21,7 @@ const sample = sampleAt(5_000, 600);
 const load = computeJobLoad(chain("read", "write"), [sampleAt(0, 100), sample])!;
 const history = [{ atMillis: 1, load }];
 
-test("the graph has the figures of each vertex and names the slow one", () => {
+test("the graph has the measurements of each vertex and names the slow one", () => {
   expect(
     liveView({ member: "orders-0", graph: chain("read", "write"), load, sample, history }, presenter),
   ).toMatchObject({

@@ -1,12 +1,12 @@
 import type uPlot from "uplot";
-import type { LoadFigures } from "../../../api-types.ts";
+import type { LoadMeasurements } from "../../../api-types.ts";
 import { formatClock } from "../../model/format.ts";
 import type { TimedLoad } from "../../model/load.ts";
 
 export interface ChartDefinition {
   readonly title: string;
   /** At most two. The second one is dashed, so that the two differ in more than color. */
-  readonly series: readonly { readonly label: string; readonly field: keyof LoadFigures }[];
+  readonly series: readonly { readonly label: string; readonly field: keyof LoadMeasurements }[];
   format(value: number | undefined): string;
   /** Returns the upper end of the vertical axis. */
   top(largest: number): number;
