@@ -2,7 +2,7 @@ import { setMaxListeners } from "node:events";
 import type { Writable } from "node:stream";
 
 /** Returns the messages that bring the browser up to date since the previous call. */
-export type NextMessages = () => readonly object[];
+type NextMessages = () => readonly object[];
 
 /**
  * Starts to follow what one page shows, until the signal aborts.

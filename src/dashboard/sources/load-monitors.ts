@@ -20,7 +20,7 @@ export interface LoadTarget {
   readonly members: readonly Member[];
 }
 
-export interface LoadSubscription {
+interface LoadSubscription {
   /** Identifies the job across its revisions. Pages with the same key share one connection and one history. */
   readonly key: string;
   /** Called before each reading. It returns undefined while there is nothing to read. */

@@ -65,7 +65,8 @@ test("lists the clusters once, then only watches them, and sends an update as on
 
 test("notices a CRD that is installed later, and an API server that stops and returns", async () => {
   const page = await (await openDashboard(api.server.kubeconfig)).open("/overview");
-  await page.until("sources", (message) => expect(message?.jetJobs.state).toBe("unavailable"));
+  await page.until("snapshot", (message) => expect(message?.rows).toHaveLength(clusterCount + 1));
+  expect(page.latest("sources")?.jetJobs.state).toBe("unavailable");
   await installJetJobCrd(api.server.kubectl);
   await page.until("sources", (message) => expect(message?.jetJobs.state).toBe("ready"));
   await api.server.stopApiServer("SIGKILL");
