@@ -236,7 +236,7 @@ export interface ClusterView {
 }
 
 /** Events are sorted with the newest first. */
-export type EventsMessage = { readonly type: "events"; readonly part: Part<readonly EventView[]> };
+type EventsMessage = { readonly type: "events"; readonly part: Part<readonly EventView[]> };
 
 /** Each message replaces the previous one of its type. */
 export type ClusterMessage =
@@ -255,7 +255,7 @@ export interface RevisionView {
   readonly current: boolean;
 }
 
-export interface SnapshotView {
+interface SnapshotView {
   readonly completedAt: string;
   readonly bytes: number;
   readonly durationMillis: number;
@@ -315,7 +315,7 @@ export interface EdgeView {
   readonly partitioned: boolean;
 }
 
-export interface LoadSample {
+interface LoadSample {
   readonly atMillis: number;
   /** What the sources emit and the sinks receive, the fullest queue and the largest lag. */
   readonly job: LoadMeasurements;
