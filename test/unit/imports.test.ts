@@ -21,6 +21,7 @@ const allowed: Record<string, readonly string[]> = {
     "api",
     "config",
     "engine",
+    "hazelcast",
     "jetcluster/core",
     "jetcluster/metrics",
     "kube",
@@ -45,13 +46,14 @@ const allowed: Record<string, readonly string[]> = {
   engine: ["hazelcast"],
   archive: ["api", "engine", "hazelcast", "terminal"],
   terminal: [],
-  cli: ["api", "config", "jetcluster/core", "jetjob/core", "kube", "observability", "terminal", "views"],
+  cli: ["api", "config", "dashboard", "jetcluster/core", "jetjob/core", "kube", "observability", "terminal", "views"],
+  dashboard: ["api", "config", "engine", "hazelcast", "jetcluster/core", "jetjob/core", "kube", "views"],
   views: ["api", "jetcluster/core", "jetjob/core"],
   http: ["observability"],
   observability: ["kube"],
 };
 
-const files = readdirSync(source, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
+const files = readdirSync(source, { recursive: true, encoding: "utf8" }).filter((file) => /\.tsx?$/.test(file));
 
 function partForFile(file: string): string {
   return /^(?:jet(?:cluster|job)\/)?[^/.]+/.exec(file)?.[0] ?? "";
