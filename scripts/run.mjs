@@ -20,6 +20,7 @@ const tasks = {
   prepare: "scripts/build.ts",
   generate: "scripts/generate.ts",
   release: "scripts/release.ts",
+  screenshot: "scripts/screenshot.ts",
   test: "scripts/test.ts",
   "test:cluster": "scripts/test.ts",
   "test:full": "scripts/test.ts",
@@ -39,7 +40,7 @@ const readJson = (path) => JSON.parse(readFileSync(join(root, path), "utf8"));
 /** A selected part of the tests may not need the cluster, so only a whole task counts. */
 function startsCluster(name, [part]) {
   if (name === "cluster") return part === "up";
-  return ["demo", "test:cluster", "test:full", "test:e2e"].includes(name) && part === undefined;
+  return ["demo", "screenshot", "test:cluster", "test:full", "test:e2e"].includes(name) && part === undefined;
 }
 
 /** Fails before the npm packages are installed. test/cluster/prerequisites.ts checks the programs' versions later. */

@@ -12,7 +12,7 @@ import { currentCommit, slowestFiles, writeReport } from "./test/report.ts";
 import { countLine, type FileResult } from "./test/results.ts";
 import { type SelectedPart, select, type Task, tasks } from "./test/selection.ts";
 import { runSuite, type SuiteOptions } from "./test/suites.ts";
-import { dependsOnEngine, type Suite, tierOf } from "./test/tiers.ts";
+import { dependsOnEngine, needsBrowser, type Suite, tierOf } from "./test/tiers.ts";
 
 const [task = "test", ...argv] = process.argv.slice(2) as [Task?, ...string[]];
 const selected = selectOrExit();
@@ -103,6 +103,10 @@ function downloadStage(parts: readonly SelectedPart[]): Stage {
       const { prepareAllTests, prepareMainStory } = await import("./test/downloads.ts");
       const onlyStory = parts.every(({ files }) => files.every((file) => tierOf(file) === "quick"));
       await (onlyStory ? prepareMainStory : prepareAllTests)((line) => console.log(line));
+      if (parts.some(({ files }) => files.some(needsBrowser))) {
+        const { installChromium } = await import("../test/browser/chromium.ts");
+        await installChromium(console.log);
+      }
     },
   };
 }

@@ -35,7 +35,7 @@ export const fullOnlyFiles = [
     ...["archive-clients", "archive-contents", "archive-kills", "archive-losses", "conditions", "engine-upgrade"],
     ...["backup-commands", "example-claims", "previous-release", "public-images", "restore-repair", "data-safety"],
     ...["ip-families", "kubectl-plan", "maintenance-window", "mesh", "object-storage", "operator-killed"],
-    ...["jet-job-kafka", "jet-job-mistakes", "jet-job-operator-killed", "load-signals"],
+    ...["dashboard", "jet-job-kafka", "jet-job-mistakes", "jet-job-operator-killed", "load-signals"],
     ...[
       "outside-clients",
       "own-pod-mistakes",
@@ -68,6 +68,11 @@ export function testFiles(suite: Suite): string[] {
     .filter((name) => name.endsWith(".test.ts"))
     .map((name) => `test/${suite}/${name}`)
     .sort();
+}
+
+/** Whether a file drives Chromium, which is too large to install for runs without such a file. */
+export function needsBrowser(file: string): boolean {
+  return readFileSync(join(repositoryRoot, file), "utf8").includes("launchChromium");
 }
 
 /** Whether an end-to-end file uses the engine that `JET_TEST_ENGINES` names. The others need to run only once. */

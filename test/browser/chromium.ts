@@ -1,4 +1,5 @@
 import { type Browser, chromium, type Locator, type Page } from "playwright-core";
+import type { Progress } from "../cluster/binaries.ts";
 import { ensurePackages } from "../cluster/prerequisites.ts";
 
 const executablePath = "/usr/bin/chromium";
@@ -12,9 +13,13 @@ const packages = {
 
 export const viewports = { wide: { width: 1440, height: 900 }, narrow: { width: 380, height: 800 } } as const;
 
+export function installChromium(progress: Progress): Promise<void> {
+  return ensurePackages(progress, packages);
+}
+
 /** Starts Debian's Chromium without a window, and installs it first if it is missing. */
 export async function launchChromium(): Promise<Browser> {
-  await ensurePackages(console.log, packages);
+  await installChromium(console.log);
   return await chromium.launch({ executablePath, args: ["--disable-gpu"], timeout: 120_000 });
 }
 

@@ -3,6 +3,7 @@ import type { AddressInfo } from "node:net";
 import express, { type Response } from "express";
 import type { ClusterMessage, JobMessage, OverviewMessage } from "../../../src/dashboard/api-types.ts";
 import { buildAssets } from "../../../src/dashboard/build-assets.ts";
+import { appDocument, contentSecurityPolicy } from "../../../src/dashboard/http/html-documents.ts";
 
 export type Message = OverviewMessage | ClusterMessage | JobMessage;
 
@@ -17,10 +18,6 @@ export interface FixtureServer {
   answerWith(status: 200 | 401 | 503): void;
   close(): void;
 }
-
-const policy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:";
-const html = `<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
-<link rel="icon" href="data:,"><link rel="stylesheet" href="/app.css"><script type="module" src="/app.js"></script><div id="app"></div>`;
 
 const write = (stream: Response, message: Message) => stream.write(`data: ${JSON.stringify(message)}\n\n`);
 
@@ -57,9 +54,9 @@ export async function startFixtureServer(): Promise<FixtureServer> {
 async function pagesApp(answerApiRequest: (response: Response) => void) {
   const app = express();
   for (const [name, content] of (await buildAssets()).files) {
-    app.get(`/${name}`, (_, response) => void response.type(name).send(content));
+    app.get(`/assets/${name}`, (_, response) => void response.type(name).send(content));
   }
   app.get("/api/*path", (_, response) => answerApiRequest(response));
-  app.use((_, response) => void response.set("Content-Security-Policy", policy).send(html));
+  app.use((_, response) => void response.set("Content-Security-Policy", contentSecurityPolicy).send(appDocument));
   return app;
 }

@@ -186,20 +186,20 @@ describe("a page that lacks data says what to do", () => {
   const forbidden = {
     state: "forbidden",
     right: "create pods/portforward in namespace shop",
-    message: "you may not create pods/portforward in namespace shop",
-    remedy: "ask an administrator for this permission",
+    message: "You may not create pods/portforward in namespace shop.",
+    remedy: "Ask an administrator for this permission.",
     command: "kubectl auth can-i create pods/portforward -n shop",
   } as const;
   const outdated = {
     state: "disconnected",
-    message: "the API server does not respond",
-    remedy: "check your VPN",
+    message: "The API server does not respond.",
+    remedy: "Check your VPN.",
   } as const;
-  const missing = { state: "unavailable", message: "the cluster does not exist", remedy: "check the name" } as const;
+  const missing = { state: "unavailable", message: "The cluster does not exist.", remedy: "Check the name." } as const;
 
   test.each<[string, string, Message[], RegExp]>([
     ["loading", "/", [session], /Loading clusters and jobs.*check the terminal/],
-    ["empty", "/", overviewMessages([]), /no clusters yet.*kubectl apply/],
+    ["empty", "/", overviewMessages([]), /no clusters yet.*Apply a JetCluster/],
     ["forbidden", jobPath, jobMessages(stableJob, forbidden), /Ask an administrator.*can-i.*sliding-window.*Revisions/],
     ["missing", clusterPath, [session, { type: "cluster", part: missing }], /does not exist.*Check the name/],
     [

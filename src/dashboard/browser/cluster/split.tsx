@@ -40,8 +40,7 @@ function Side({ title, side: { pods, sees, hasQuorum }, cluster: { members, quor
         ))}
       </ul>
       <p class="secondary small">
-        Sees {formatCount(sees.length, "member")}
-        {quorum && ` and needs ${quorum.needed}`}: {sees.join(", ")}
+        Sees {formatCount(sees.length, "member")}: {sees.join(", ")}.{quorum && ` A quorum needs ${quorum.needed}.`}
       </p>
     </section>
   );

@@ -1,5 +1,4 @@
 import type { Blocker, Severity } from "../../api-types.ts";
-import { toSentence } from "../model/format.ts";
 import { Command } from "./command.tsx";
 import { Fact } from "./facts.tsx";
 import { Notice } from "./notice.tsx";
@@ -32,7 +31,7 @@ export function Blockers({ blockers, severity }: BlockersProps) {
           <dl class="facts">
             <Fact label="Observed">{observed}</Fact>
             <Fact label="Needed">{needed}</Fact>
-            <Fact label="What to do">{remedy && toSentence(remedy)}</Fact>
+            <Fact label="What to do">{remedy}</Fact>
           </dl>
           {commands.map((command) => (
             <Command key={command} text={command} />

@@ -1,6 +1,5 @@
 import type { ComponentChildren } from "preact";
 import type { Part, Problem } from "../../api-types.ts";
-import { toSentence } from "../model/format.ts";
 import { dataOf } from "../model/page-state.ts";
 import { Command } from "./command.tsx";
 import type { IconName } from "./icon.tsx";
@@ -55,8 +54,8 @@ interface ProblemProps {
 
 export function ProblemNotice({ problem: { message, remedy, command }, tone, icon }: ProblemProps) {
   return (
-    <Notice tone={tone} icon={icon} title={toSentence(message)}>
-      <p>{toSentence(remedy)}</p>
+    <Notice tone={tone} icon={icon} title={message}>
+      <p>{remedy}</p>
       {command && <Command text={command} />}
     </Notice>
   );

@@ -2,7 +2,7 @@ import type { LiveView, Part } from "../../api-types.ts";
 import { Notice } from "../components/notice.tsx";
 import { Panel } from "../components/panel.tsx";
 import { PartContent } from "../components/part.tsx";
-import { formatPercent, formatRate, toSentence } from "../model/format.ts";
+import { formatPercent, formatRate } from "../model/format.ts";
 import { loadHistory } from "../model/load.ts";
 import { dataOf } from "../model/page-state.ts";
 import { useQueryParameter } from "../state/use-query-parameter.ts";
@@ -42,11 +42,11 @@ export function LiveLoad({ part, stages }: LiveLoadProps) {
 }
 
 function Diagnosis({ live: { vertices, slowVertex, note } }: { readonly live: LiveView }) {
-  if (note !== undefined) return <Notice tone="neutral" title={toSentence(note)} />;
+  if (note !== undefined) return <Notice tone="neutral" title={note} />;
   const slow = vertices.find(({ name }) => name === slowVertex);
   if (!slow) return null;
   return (
-    <Notice tone="warning" title={`The stage ${slow.name} is holding the job back`}>
+    <Notice tone="warning" title={`The stage “${slow.name}” is holding the job back`}>
       <p>
         Its input queue is {formatPercent(slow.queueFill)} full while it processes {formatRate(slow.inPerSecond)}. Make
         the stage faster, raise its parallelism or add members.

@@ -49,9 +49,3 @@ export function formatInteger(value: number): string {
 export function formatClock(time: string | number): string {
   return new Date(time).toTimeString().slice(0, 8);
 }
-
-/** Turns a clause from a status into a sentence. A first word that may be a name, such as `orders-0`, is kept. */
-export function toSentence(clause: string): string {
-  const capitalized = /^[a-z]+[ ,]/.test(clause) ? clause.charAt(0).toUpperCase() + clause.slice(1) : clause;
-  return /[a-z]$/.test(clause) ? `${capitalized}.` : capitalized;
-}

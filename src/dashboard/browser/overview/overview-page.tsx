@@ -1,6 +1,5 @@
 import { useMemo } from "preact/hooks";
 import type { OverviewRow } from "../../api-types.ts";
-import { Command } from "../components/command.tsx";
 import { Notice } from "../components/notice.tsx";
 import { Loading, PartProblem, ProblemNotice } from "../components/part.tsx";
 import { Shell } from "../components/shell.tsx";
@@ -40,8 +39,10 @@ function NoRows({ state: { sources, rows } }: { readonly state: OverviewState })
   if (sources.clusters.state !== "ready") return null;
   return (
     <Notice tone="neutral" title="There are no clusters yet">
-      <p>Apply a JetCluster, such as this example from the project's repository. It appears here at once.</p>
-      <Command text="kubectl apply -f examples/orders.yaml" />
+      <p>
+        Apply a JetCluster, and it appears here at once. To look elsewhere, start the dashboard with{" "}
+        <code>--namespace</code>, <code>--all-namespaces</code> or <code>--context</code>.
+      </p>
     </Notice>
   );
 }

@@ -81,7 +81,7 @@ public final class VersionedJob {
         int stateBytes = arguments.stateBytes;
         Pipeline pipeline = Pipeline.create();
         StreamStage<Tuple2<Long, Long>> numbers = lookupMillis == NO_LOOKUP
-                ? pipeline.readFrom(numbers(arguments.rate, behavior)).withoutTimestamps()
+                ? pipeline.readFrom(numbers(arguments.rate, version, behavior)).withoutTimestamps()
                 : lookUp(pipeline.readFrom(timedNumbers(arguments.rate)).withNativeTimestamps(0), lookupMillis);
         if (behavior == Behavior.FailOnRequest) {
             numbers = failOnRequest(numbers, arguments.map);
@@ -96,11 +96,11 @@ public final class VersionedJob {
     }
 
     /** With FailAtStart, the source fails while it is created, so that no snapshot can complete first. */
-    private static StreamSource<Tuple2<Long, Long>> numbers(long rate, Behavior behavior) {
+    private static StreamSource<Tuple2<Long, Long>> numbers(long rate, String version, Behavior behavior) {
         return SourceBuilder
                 .stream("numbers", context -> {
                     if (behavior == Behavior.FailAtStart) {
-                        throw new IllegalStateException("this version fails on purpose");
+                        throw new IllegalStateException("version " + version + " fails on purpose");
                     }
                     return new Numbers(rate, 0);
                 })

@@ -15,6 +15,7 @@ export interface ChartDefinition {
 export const chartHeight = 150;
 
 const minSpanSeconds = 60;
+const tickSeconds = [15, 30, 60, 120, 180, 300, 600, 1_800, 3_600, 21_600, 86_400];
 
 const token = (name: string) => getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();
 
@@ -32,7 +33,7 @@ export function plotOptions(
   return {
     width: 300,
     height: chartHeight,
-    padding: [8, 20, 0, 0],
+    padding: [8, 26, 0, 0],
     legend: { show: false },
     cursor: { y: false, drag: { x: false, y: false }, points: { show: false }, sync: { key: "load" } },
     hooks: { setCursor: [({ cursor }) => onPoint(cursor.idx ?? undefined)] },
@@ -44,7 +45,8 @@ export function plotOptions(
       {
         ...axis,
         size: 24,
-        space: 90,
+        space: 70,
+        incrs: tickSeconds,
         grid: { show: false },
         values: (_, ticks) => ticks.map((at) => formatClock(at * 1_000)),
       },

@@ -1,7 +1,7 @@
 import { Graph, layout } from "@dagrejs/dagre";
 import type { EdgeView } from "../../../api-types.ts";
 
-export const vertexSize = { width: 176, height: 122 } as const;
+export const vertexSize = { width: 184, height: 122 } as const;
 
 export interface Point {
   readonly x: number;

@@ -6,7 +6,7 @@ import { vertexSize } from "./layout.ts";
 const { width, height } = vertexSize;
 const padding = 12;
 const inner = width - 2 * padding;
-const maxNameLength = 18;
+const maxNameLength = 19;
 
 interface VertexProps {
   readonly vertex: VertexView;
@@ -44,15 +44,20 @@ export function Vertex({ vertex, live, selected, onToggle }: VertexProps) {
   );
 }
 
-function Heading({ vertex: { name, parallelism } }: { readonly vertex: VertexView }) {
+/** Drops the middle of a long name, because generated names often differ only at the end. */
+function shorten(name: string): string {
   const characters = [...name];
-  const short = characters.length > maxNameLength ? `${characters.slice(0, maxNameLength - 1).join("")}…` : name;
+  if (characters.length <= maxNameLength) return name;
+  return `${characters.slice(0, maxNameLength - 9).join("")}…${characters.slice(-8).join("")}`;
+}
+
+function Heading({ vertex: { name, parallelism } }: { readonly vertex: VertexView }) {
   return (
     <>
       {/* The inner SVG clips a name whose letters are unusually wide. */}
       <svg x={padding} width={inner - 20} height={32} aria-hidden="true">
         <text class="vertex-name" y={22}>
-          {short}
+          {shorten(name)}
         </text>
       </svg>
       <text class="vertex-label" x={width - padding} y={22} text-anchor="end">
@@ -71,7 +76,7 @@ function Measurements({ vertex }: { readonly vertex: VertexView }) {
     ["Lag", formatMillis(watermarkLagMillis)],
     ["Queue", formatPercent(queueFill)],
   ];
-  const bar = { x: 56, y: 103, width: 68, height: 6, rx: 3 };
+  const bar = { x: 56, y: 103, width: inner - 84, height: 6, rx: 3 };
   return (
     <g class={`pressure-${queuePressure(queueFill)}`}>
       {rows.map(([label, value], index) => (
@@ -92,9 +97,9 @@ function Measurements({ vertex }: { readonly vertex: VertexView }) {
 
 function SlowFlag() {
   return (
-    <g class="slow-flag" transform={`translate(${padding - 2} -13)`}>
-      <rect width={78} height={19} rx={5} />
-      <text x={39} y={13.5} text-anchor="middle">
+    <g class="slow-flag" transform="translate(6 -13)">
+      <rect width={76} height={19} rx={5} />
+      <text x={38} y={13.5} text-anchor="middle">
         Slow stage
       </text>
     </g>

@@ -1,0 +1,20 @@
+import { expect, test } from "vitest";
+import type { LiveView } from "../../../../../src/dashboard/api-types.ts";
+import { loadHistory } from "../../../../../src/dashboard/browser/model/load.ts";
+
+const job = { queueFill: 1 };
+const sink = { queueFill: 0.2 };
+
+function sampledAt(...times: readonly number[]): LiveView {
+  const history = times.map((atMillis) => ({ atMillis, job, vertices: [{}, sink] }));
+  return { member: "orders-0", vertices: [{ name: "source" }, { name: "sink" }], edges: [], history };
+}
+
+test("returns the history of a stage, or of the job if no stage is named", () => {
+  expect(loadHistory(sampledAt(0), "sink")).toEqual([{ atMillis: 0, load: sink }]);
+  expect(loadHistory(sampledAt(0), "")).toEqual([{ atMillis: 0, load: job }]);
+});
+
+test("interrupts the line where nothing was sampled", () => {
+  expect(loadHistory(sampledAt(0, 5_000, 90_000), "").map(({ load }) => load)).toEqual([job, job, {}, job]);
+});
