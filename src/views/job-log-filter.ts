@@ -16,8 +16,9 @@ const continuation = /^(\s|}$|digraph |Caused by: |[\w$.]+(Exception|Error)\b)/;
  */
 export function createJobLogFilter({ metadata: { name }, status }: LoggedJob): (line: string) => boolean {
   const ids = [status?.jobId, ...(status?.revisions ?? []).map(({ jobId }) => jobId)].flatMap((id) => id || []);
-  // Hazelcast writes `job 'NAME'` in its own messages, and `[NAME/VERTEX#0]` before the messages of a processor.
-  const marks = [`'${name}'`, `'${name}.`, `[${name}/`, ...ids];
+  // Hazelcast writes `job 'NAME'` in its own messages, `[NAME/VERTEX#0]` before the messages of a processor, and
+  // `ProcessorTasklet{NAME/VERTEX#0}` before the stack trace of a processor that failed.
+  const marks = [`'${name}'`, `'${name}.`, `[${name}/`, `{${name}/`, ...ids];
   let isAboutJob = false;
   return (line) => {
     isAboutJob = marks.some((mark) => line.includes(mark)) || (isAboutJob && continuation.test(line));

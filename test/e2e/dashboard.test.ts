@@ -44,6 +44,8 @@ const title = () => page.locator(".page-title");
 beforeAll(async () => {
   operator = await operatorFor(namespace, { name: "dashboard", version });
   await healNetwork();
+  await job.remove();
+  await cluster.remove();
   await uploadVersionedJar(cluster, version);
   browser = await launchChromium();
   dashboard = await start(clusterHost.kubeconfigPath);
@@ -107,6 +109,8 @@ test("finds the slow stage of the overloaded job", async () => {
 /** Returns the kubeconfig of a user who has Kubernetes' `view` role and may read JetClusters and JetJobs. */
 async function createViewer(): Promise<string> {
   const subject = `--serviceaccount=${namespace}:viewer`;
+  const leftovers = ["serviceaccount/viewer", "role/jet-view", "rolebinding/jet-view", "rolebinding/view"];
+  await cluster.kubectl("delete", ...leftovers, "--ignore-not-found");
   await cluster.kubectl("create", "serviceaccount", "viewer");
   await cluster.kubectl("create", "role", "jet-view", "--verb=get,list,watch", "--resource=jetclusters,jetjobs");
   await cluster.kubectl("create", "rolebinding", "jet-view", "--role=jet-view", subject);

@@ -8,6 +8,7 @@ test("keeps the entries about the job with their stack traces, in a cluster of t
     [false, "\tMember [10.0.0.1]:5701"],
     [true, `11:00:01 [ INFO] Starting job ${jobId} based on submit request`],
     [true, "11:00:02 [ WARN] [orders/sum#0] late event dropped"],
+    [true, "11:00:02 [ INFO] Exception in ProcessorTasklet{orders/sum#0}"],
     [true, "11:00:03 [ERROR] Execution of job 'orders', execution 0a1b failed"],
     [true, "com.hazelcast.jet.JetException: Exception in ProcessorTasklet"],
     [true, "\tat com.example.Sum.apply(Sum.java:7)"],

@@ -15,9 +15,9 @@ export function Blockers({ blockers, severity }: BlockersProps) {
   const tone = severity === "problem" || severity === "progressing" ? severity : "warning";
   return (
     <section class="stack" aria-label="Blockers">
-      {blockers.map(({ check, observed, needed, remedy, commands, since }) => (
+      {blockers.map(({ check, observed, needed, remedy, commands, since }, index) => (
         <Notice
-          key={check}
+          key={`${check} ${index}`}
           tone={tone}
           title={check}
           aside={
