@@ -5,6 +5,7 @@
 
 import type { Condition, JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../api/jetjob/jet-job.ts";
+import { formatCount } from "../lib/format-numbers.ts";
 
 export function findCondition({ status }: JetCluster | JetJob, type: string): Condition | undefined {
   return status?.conditions?.find((condition) => condition.type === type);
@@ -52,5 +53,5 @@ export function summarizeJobs(cluster: JetCluster): JobSummary[] {
 function describeProtection(job: { readonly protected?: boolean; readonly quorum?: number }): string {
   if (job.protected === undefined) return "";
   if (!job.protected) return "no";
-  return job.quorum === undefined ? "yes" : `needs ${job.quorum} members`;
+  return job.quorum === undefined ? "yes" : `needs ${formatCount(job.quorum, "member")}`;
 }

@@ -14,14 +14,16 @@ export const readmePictureName = "readme.png";
 /** Saves the whole page in both themes, wide and narrow. */
 export async function saveScreenshots(page: Page, name: string): Promise<void> {
   if (directory === undefined) return;
-  for (const size of ["narrow", "wide"] as const) {
+  for (const size of ["wide", "narrow"] as const) {
     await page.setViewportSize(viewports[size]);
-    for (const colorScheme of ["dark", "light"] as const) {
+    for (const colorScheme of ["light", "dark"] as const) {
       await page.emulateMedia({ colorScheme });
       await waitForLayout(page);
       await page.screenshot({ path: join(directory, `${name}-${size}-${colorScheme}.png`), fullPage: true });
     }
   }
+  await page.setViewportSize(viewports.wide);
+  await page.emulateMedia({ colorScheme: "light" });
 }
 
 /** Saves a job's page down to its charts, after they have had time to fill. */

@@ -25,7 +25,7 @@ import { jetJobClusterSpec, uploadVersionedJar, versionedSpec } from "./versione
 const version = testedEngines[0]!;
 const namespace = "shop";
 const cluster = testedCluster(namespace, "orders");
-const job = testedJob(cluster, "order-totals", () => operator);
+const job = testedJob(cluster, "payments", () => operator);
 const jobPath = `/jetjobs/${namespace}/${job.name}`;
 const rate = 200;
 
@@ -70,7 +70,7 @@ test("shows a new cluster and its job, and leads to the job's live graph", async
   await cluster.apply(spec(1));
   await job.apply(versionedSpec(job.name, { version: "v1", rate }));
   await waitForText(region(page, "Clusters"), /orders.*Ready/);
-  await waitForText(region(page, "Jobs"), /order-totals.*Stable/);
+  await waitForText(region(page, "Jobs"), /payments.*Stable/);
   await region(page, "Jobs").getByRole("link", { name: job.name }).click();
   await waitForText(page.getByRole("button", { name: "Stage count" }), /In\d{3}\/s/);
   await waitForText(region(page, "Logs").getByRole("log"), job.name);

@@ -20,7 +20,10 @@ export function Command({ text }: { readonly text: string }) {
   };
   return (
     <div class="command">
-      <code ref={code}>{text}</code>
+      <code ref={code}>
+        {/* Each word is a box, because a line break after the hyphen of a flag is misleading. */}
+        {text.split(/(\s+)/).map((word, index) => (index % 2 === 0 ? <span key={index}>{word}</span> : word))}
+      </code>
       <button type="button" aria-live="polite" onClick={() => void copy()}>
         <Icon name={label === "Copy" ? "copy" : "check"} />
         {label}

@@ -32,6 +32,7 @@ export function JobPage({ route }: { readonly route: ObjectRoute<"job"> }) {
 
 function Job({ job, state }: { readonly job: JobView; readonly state: Latest<JobMessage> }) {
   const { row, lastError } = job;
+  const leadsWithError = lastError?.current && !job.blockers.some(({ observed }) => observed.includes(lastError.message));
   return (
     <>
       <PageHeader row={row}>
@@ -47,12 +48,12 @@ function Job({ job, state }: { readonly job: JobView; readonly state: Latest<Job
       </PageHeader>
       {job.rollout && <Operation operation={job.rollout} />}
       <Blockers blockers={job.blockers} severity={row.severity} />
-      {lastError?.current && <LastError error={lastError} />}
+      {leadsWithError && <LastError error={lastError} />}
       <LiveLoad part={state.live?.part} stages={job.stages} />
       <div class="columns">
         <div class="column">
           <RevisionsPanel job={job} />
-          {lastError?.current === false && <LastError error={lastError} />}
+          {lastError && !leadsWithError && <LastError error={lastError} />}
           <EventsPanel part={state.events?.part} />
         </div>
         <div class="column">

@@ -6,8 +6,8 @@ export function LastError({ error }: { readonly error: NonNullable<JobView["last
   const { message, at, revision, current } = error;
   const aside = (
     <>
-      {revision !== undefined && `in revision ${revision} `}
       {at && <Ago at={at} />}
+      {revision !== undefined && ` in revision ${revision}`}
     </>
   );
   return (

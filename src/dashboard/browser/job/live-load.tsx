@@ -3,7 +3,7 @@ import { Notice } from "../components/notice.tsx";
 import { Panel } from "../components/panel.tsx";
 import { PartContent } from "../components/part.tsx";
 import { formatPercent, formatRate } from "../model/format.ts";
-import { loadHistory } from "../model/load.ts";
+import { loadHistory, withoutMissingEnds } from "../model/load.ts";
 import { dataOf } from "../model/page-state.ts";
 import { useQueryParameter } from "../state/use-query-parameter.ts";
 import { LoadCharts } from "./charts/load-charts.tsx";
@@ -19,19 +19,18 @@ interface LiveLoadProps {
 /** Everything that is read from the engine. Selecting a stage narrows the charts to it. */
 export function LiveLoad({ part, stages }: LiveLoadProps) {
   const [stage, setStage] = useQueryParameter("stage");
-  const live = dataOf(part);
+  const reported = dataOf(part);
+  const live = reported && withoutMissingEnds(reported);
   const selected = live?.vertices.some(({ name }) => name === stage) ? stage : "";
   const toggle = (name: string) => setStage(name === selected ? "" : name);
   return (
     <>
       <Panel title="Graph" aside={live && `Read from ${live.member} every 5 s`}>
         <PartContent part={part} what="the graph from a member">
-          {(data) => (
-            <>
-              <Diagnosis live={data} />
-              <Graph live={data} selected={selected} onToggle={toggle} />
-            </>
-          )}
+          {() => live && (<>
+<Diagnosis live={live} />
+<Graph live={live} selected={selected} onToggle={toggle} />
+</>)}
         </PartContent>
         {!live && part && part.state !== "loading" && <StageNames stages={stages} />}
       </Panel>

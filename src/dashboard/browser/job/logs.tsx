@@ -24,20 +24,14 @@ export function LogsPanel({ part }: { readonly part: Part<readonly LogLine[]> | 
   );
 }
 
-/** Follows new lines while the user is at the end, and stays in place once the user has scrolled up. */
 function Lines({ lines, filter }: { readonly lines: readonly LogLine[]; readonly filter: string }) {
-  const box = useRef<HTMLDivElement>(null);
-  const { scrollTop = 0, clientHeight = 0, scrollHeight = 0 } = box.current ?? {};
-  const wasAtEnd = scrollHeight - scrollTop - clientHeight < 4;
-  useLayoutEffect(() => {
-    if (wasAtEnd) box.current?.scrollTo({ top: box.current.scrollHeight });
-  });
+  const { box, onScroll } = useFollowedEnd();
   if (lines.length === 0) return <p class="empty">No pod has logged a line about this job. New lines appear here.</p>;
   const shown = withKeys(lines).filter(({ pod, text }) => `${pod} ${text}`.toLowerCase().includes(filter));
   if (shown.length === 0) return <p class="empty">No line matches. Change or clear the filter.</p>;
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard can scroll the box only if it takes the focus.
-    <div ref={box} class="logs" role="log" aria-live="off" aria-label="Log lines" tabIndex={0}>
+    <div ref={box} class="logs" role="log" aria-live="off" aria-label="Log lines" tabIndex={0} onScroll={onScroll}>
       {shown.map(({ key, at, pod, text }) => (
         <p key={key}>
           <time dateTime={at} title={at}>
@@ -49,6 +43,23 @@ function Lines({ lines, filter }: { readonly lines: readonly LogLine[]; readonly
       ))}
     </div>
   );
+}
+
+/** Keeps a box scrolled to its end, unless the user has scrolled up. */
+function useFollowedEnd() {
+  const box = useRef<HTMLDivElement>(null);
+  const last = useRef({ isAtEnd: true, width: 0 });
+  useLayoutEffect(() => {
+    if (last.current.isAtEnd) box.current?.scrollTo({ top: box.current.scrollHeight });
+    last.current.width = box.current?.clientWidth ?? 0;
+  });
+  const onScroll = () => {
+    const { scrollTop = 0, scrollHeight = 0, clientHeight = 0, clientWidth: width = 0 } = box.current ?? {};
+    // A new width wraps the lines differently, which also scrolls the box.
+    const isAtEnd = width === last.current.width ? scrollHeight - scrollTop - clientHeight < 4 : last.current.isAtEnd;
+    last.current = { isAtEnd, width };
+  };
+  return { box, onScroll };
 }
 
 /** A line keeps its key when older lines are dropped, which lets the browser keep it in view. */

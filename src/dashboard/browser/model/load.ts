@@ -27,3 +27,16 @@ export function loadHistory({ vertices, history }: LiveView, stage: string): Tim
     return atMillis - previous > gapMillis ? [{ atMillis: previous + 1, load: {} }, point] : [point];
   });
 }
+
+/** The engine reports zeros for the input of a source and the output of a sink, which would look like a stalled stage. */
+export function withoutMissingEnds(live: LiveView): LiveView {
+  const noInput = { inPerSecond: undefined, totalIn: undefined, queueFill: undefined };
+  const noOutput = { outPerSecond: undefined, totalOut: undefined };
+  const blanks = live.vertices.map(({ name }) => ({
+    ...(!live.edges.some(({ to }) => to === name) && noInput),
+    ...(!live.edges.some(({ from }) => from === name) && noOutput),
+  }));
+  const blank = <Load extends LoadFigures>(load: Load, index: number): Load => ({ ...load, ...blanks[index] });
+  const history = live.history.map((sample) => ({ ...sample, vertices: sample.vertices.map(blank) }));
+  return { ...live, vertices: live.vertices.map(blank), history };
+}

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { LiveView } from "../../../../../src/dashboard/api-types.ts";
-import { loadHistory } from "../../../../../src/dashboard/browser/model/load.ts";
+import { loadHistory, withoutMissingEnds } from "../../../../../src/dashboard/browser/model/load.ts";
 
 const job = { queueFill: 1 };
 const sink = { queueFill: 0.2 };
@@ -17,4 +17,13 @@ test("returns the history of a stage, or of the job if no stage is named", () =>
 
 test("interrupts the line where nothing was sampled", () => {
   expect(loadHistory(sampledAt(0, 5_000, 90_000), "").map(({ load }) => load)).toEqual([job, job, {}, job]);
+});
+
+test("a source has no input and a sink has no output", () => {
+  const load = { inPerSecond: 0, outPerSecond: 0, queueFill: 0 };
+  const vertices = ["source", "sink"].map((name) => ({ name, ...load }));
+  const edges = [{ from: "source", to: "sink", distributed: false, partitioned: false }];
+  const live = withoutMissingEnds({ member: "orders-0", vertices, edges, history: [{ atMillis: 0, job, vertices }] });
+  const expected = [{ name: "source", outPerSecond: 0 }, { name: "sink", inPerSecond: 0, queueFill: 0 }];
+  expect([live.vertices, live.history[0]?.vertices]).toEqual([expected, expected]);
 });
