@@ -8,6 +8,7 @@ import { saveScreenshots, waitForLayout } from "../../browser/screenshots.ts";
 import {
   clusterMessages,
   clusterRow,
+  condition,
   events,
   healthyCluster,
   jobRow,
@@ -117,6 +118,16 @@ describe("a cluster's page", () => {
     expect(
       await region(page, "Members").locator(".zone", { hasText: "eu-west-1b" }).locator("strong").allTextContents(),
     ).toEqual(["orders-1", "orders-4"]);
+  });
+
+  test.each([
+    ["Unknown", "Unknown"],
+    ["False", "No quorum"],
+  ] as const)("with too few members and QuorumMet=%s, the quorum margin is %s", async (status, text) => {
+    const quorum = { base: 3, needed: 2, live: 1, margin: -1 };
+    const conditions = [condition("QuorumMet", status, "Any")];
+    await show(clusterPath, clusterMessages({ ...scalingCluster, quorum, conditions }));
+    await waitForText(main(), `Quorum margin${text}1 connected, 2 needed`);
   });
 
   test("shows each side of a split, and copies the blocker's command", async () => {

@@ -1,18 +1,18 @@
 import { formatCount } from "../../../lib/format-numbers.ts";
-import type { ClusterView, QuorumView } from "../../api-types.ts";
+import type { ClusterView } from "../../api-types.ts";
 import { Stat } from "../components/facts.tsx";
 import { Ago } from "../components/time.tsx";
 import { noValue } from "../model/format.ts";
 
 export function ClusterStats({ cluster }: { readonly cluster: ClusterView }) {
-  const { row, members, quorum, lastOperation } = cluster;
+  const { row, members, lastOperation } = cluster;
   const masters = members.filter(({ master }) => master).map(({ pod }) => pod);
   return (
     <dl class="stats">
       <Stat label="Members ready" note={masters.length > 0 ? `Master: ${masters.join(", ")}` : "No master"}>
         {row.readyMembers} <small>of {row.desiredMembers}</small>
       </Stat>
-      {quorum ? <QuorumStat quorum={quorum} /> : <Stat label="Quorum margin">{noValue}</Stat>}
+      <QuorumStat cluster={cluster} />
       <Stat
         label="Jobs running"
         note={row.totalJobs > row.runningJobs && `${row.totalJobs - row.runningJobs} not running`}
@@ -36,12 +36,16 @@ export function ClusterStats({ cluster }: { readonly cluster: ClusterView }) {
   );
 }
 
-function QuorumStat({ quorum: { base, live, needed, neededBy, margin } }: { readonly quorum: QuorumView }) {
+function QuorumStat({ cluster: { row, quorum, conditions } }: { readonly cluster: ClusterView }) {
+  if (!quorum || row.severity === "idle") return <Stat label="Quorum margin">{noValue}</Stat>;
+  const { base, live, needed, neededBy, margin } = quorum;
   const note = `${live} connected, ${needed} needed${neededBy ? ` by ${neededBy}` : ""}`;
   if (margin < 0) {
+    // Members that are starting count as missing, but the operator does not conclude that the quorum is lost.
+    const isLost = conditions.some(({ type, status }) => type === "QuorumMet" && status === "False");
     return (
-      <Stat label="Quorum margin" alert="problem" note={note}>
-        No quorum
+      <Stat label="Quorum margin" alert={isLost ? "problem" : undefined} note={note}>
+        {isLost ? "No quorum" : "Unknown"}
       </Stat>
     );
   }
