@@ -1,4 +1,4 @@
-import type { ClusterMessage, ClusterView, ConditionView, JobRow } from "../../api-types.ts";
+import type { ClusterMessage, ClusterView, JobRow } from "../../api-types.ts";
 import { Blockers } from "../components/blockers.tsx";
 import { CommandsPanel } from "../components/command.tsx";
 import { ConditionsPanel } from "../components/conditions.tsx";
@@ -47,7 +47,7 @@ function Cluster({ cluster, state }: { readonly cluster: ClusterView; readonly s
       {cluster.operation && <Operation operation={cluster.operation} />}
       {cluster.sides.length > 0 && <SplitPanel cluster={cluster} />}
       <Blockers blockers={cluster.blockers} severity={row.severity} />
-      <Risks risks={cluster.risks} />
+      <Risks cluster={cluster} />
       <div class="columns">
         <div class="column">
           <MembersPanel members={cluster.members} pods={state.pods?.part} />
@@ -64,7 +64,9 @@ function Cluster({ cluster, state }: { readonly cluster: ClusterView; readonly s
   );
 }
 
-function Risks({ risks }: { readonly risks: readonly ConditionView[] }) {
+/** A risk is left out if a blocker above already explains it. */
+function Risks({ cluster }: { readonly cluster: ClusterView }) {
+  const risks = cluster.risks.filter(({ reason }) => !cluster.blockers.some(({ check }) => check === reason));
   if (risks.length === 0) return null;
   return (
     <section class="stack" aria-label="Risks">

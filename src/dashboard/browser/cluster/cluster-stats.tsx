@@ -43,8 +43,9 @@ function QuorumStat({ cluster: { row, quorum, conditions } }: { readonly cluster
   if (margin < 0) {
     // Members that are starting count as missing, but the operator does not conclude that the quorum is lost.
     const isLost = conditions.some(({ type, status }) => type === "QuorumMet" && status === "False");
+    const doubt = row.severity === "progressing" ? undefined : "warning";
     return (
-      <Stat label="Quorum margin" alert={isLost ? "problem" : undefined} note={note}>
+      <Stat label="Quorum margin" alert={isLost ? "problem" : doubt} note={note}>
         {isLost ? "No quorum" : "Unknown"}
       </Stat>
     );
