@@ -147,6 +147,12 @@ describe("a job's page", () => {
     expect(await region(page, "Load").getByRole("figure").first().textContent()).toMatch(/In 310\/s.*Out 96\/s/);
   });
 
+  test("says that the job is falling behind while there is no graph to show it", async () => {
+    const row = jobRow("fraud-scoring", { severity: "warning", summary: "The job is falling behind at score." });
+    await show(jobPath, jobMessages({ ...stableJob, row }, { state: "loading" }));
+    await waitForText(main(), row.summary!);
+  });
+
   test("keeps the scroll position of the page and of the logs through updates and a reconnection", async () => {
     await show(jobPath, jobMessages(stableJob, ready(overloadedGraph), logLines(100)));
     const logs = page.getByRole("log");

@@ -4,6 +4,7 @@ import { CommandsPanel } from "../components/command.tsx";
 import { ConditionsPanel } from "../components/conditions.tsx";
 import { EventsPanel } from "../components/events.tsx";
 import { Fact } from "../components/facts.tsx";
+import { Notice } from "../components/notice.tsx";
 import { Operation } from "../components/operation.tsx";
 import { PageHeader } from "../components/page-header.tsx";
 import { PartContent } from "../components/part.tsx";
@@ -32,23 +33,16 @@ export function JobPage({ route }: { readonly route: ObjectRoute<"job"> }) {
 
 function Job({ job, state }: { readonly job: JobView; readonly state: Latest<JobMessage> }) {
   const { row, lastError } = job;
-  const leadsWithError = lastError?.current && !job.blockers.some(({ observed }) => observed.includes(lastError.message));
+  const leadsWithError =
+    lastError?.current && !job.blockers.some(({ observed }) => observed.includes(lastError.message));
+  const isExplained = job.rollout || job.blockers.length > 0 || leadsWithError || dataOf(state.live?.part)?.slowVertex;
   return (
     <>
-      <PageHeader row={row}>
-        <Fact label="Namespace">{row.namespace}</Fact>
-        <Fact label="Cluster">
-          <a href={job.clusterPath}>{row.cluster}</a>
-        </Fact>
-        <Fact label="Revision">{row.revision}</Fact>
-        <Fact label="Engine status">{job.engineStatus}</Fact>
-        <Fact label="Restarts">{row.restarts}</Fact>
-        <Fact label="Split-brain protection">{job.protection}</Fact>
-        <Fact label="ID">{job.jobId && <code>{job.jobId}</code>}</Fact>
-      </PageHeader>
+      <JobHeader job={job} />
       {job.rollout && <Operation operation={job.rollout} />}
       <Blockers blockers={job.blockers} severity={row.severity} />
       {leadsWithError && <LastError error={lastError} />}
+      {row.summary && !isExplained && <Notice tone={row.severity} title={row.summary} />}
       <LiveLoad part={state.live?.part} stages={job.stages} />
       <div class="columns">
         <div class="column">
@@ -64,5 +58,22 @@ function Job({ job, state }: { readonly job: JobView; readonly state: Latest<Job
       </div>
       <LogsPanel part={state.logs?.part} />
     </>
+  );
+}
+
+function JobHeader({ job }: { readonly job: JobView }) {
+  const { row } = job;
+  return (
+    <PageHeader row={row}>
+      <Fact label="Namespace">{row.namespace}</Fact>
+      <Fact label="Cluster">
+        <a href={job.clusterPath}>{row.cluster}</a>
+      </Fact>
+      <Fact label="Revision">{row.revision}</Fact>
+      <Fact label="Engine status">{job.engineStatus}</Fact>
+      <Fact label="Restarts">{row.restarts}</Fact>
+      <Fact label="Split-brain protection">{job.protection}</Fact>
+      <Fact label="ID">{job.jobId && <code>{job.jobId}</code>}</Fact>
+    </PageHeader>
   );
 }

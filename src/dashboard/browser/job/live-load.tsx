@@ -27,10 +27,14 @@ export function LiveLoad({ part, stages }: LiveLoadProps) {
     <>
       <Panel title="Graph" aside={live && `Read from ${live.member} every 5 s`}>
         <PartContent part={part} what="the graph from a member">
-          {() => live && (<>
-<Diagnosis live={live} />
-<Graph live={live} selected={selected} onToggle={toggle} />
-</>)}
+          {() =>
+            live && (
+              <>
+                <Diagnosis live={live} />
+                <Graph live={live} selected={selected} onToggle={toggle} />
+              </>
+            )
+          }
         </PartContent>
         {!live && part && part.state !== "loading" && <StageNames stages={stages} />}
       </Panel>

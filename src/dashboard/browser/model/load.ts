@@ -36,7 +36,7 @@ export function withoutMissingEnds(live: LiveView): LiveView {
     ...(!live.edges.some(({ to }) => to === name) && noInput),
     ...(!live.edges.some(({ from }) => from === name) && noOutput),
   }));
-  const blank = <Load extends LoadFigures>(load: Load, index: number): Load => ({ ...load, ...blanks[index] });
+  const blank = <Load extends LoadMeasurements>(load: Load, index: number): Load => ({ ...load, ...blanks[index] });
   const history = live.history.map((sample) => ({ ...sample, vertices: sample.vertices.map(blank) }));
   return { ...live, vertices: live.vertices.map(blank), history };
 }

@@ -24,6 +24,9 @@ test("a source has no input and a sink has no output", () => {
   const vertices = ["source", "sink"].map((name) => ({ name, ...load }));
   const edges = [{ from: "source", to: "sink", distributed: false, partitioned: false }];
   const live = withoutMissingEnds({ member: "orders-0", vertices, edges, history: [{ atMillis: 0, job, vertices }] });
-  const expected = [{ name: "source", outPerSecond: 0 }, { name: "sink", inPerSecond: 0, queueFill: 0 }];
+  const expected = [
+    { name: "source", outPerSecond: 0 },
+    { name: "sink", inPerSecond: 0, queueFill: 0 },
+  ];
   expect([live.vertices, live.history[0]?.vertices]).toEqual([expected, expected]);
 });
