@@ -8,6 +8,7 @@ import { saveScreenshots, waitForLayout } from "../../browser/screenshots.ts";
 import {
   clusterMessages,
   clusterRow,
+  condition,
   events,
   healthyCluster,
   jobRow,
@@ -119,6 +120,16 @@ describe("a cluster's page", () => {
     ).toEqual(["orders-1", "orders-4"]);
   });
 
+  test.each([
+    ["Unknown", "Unknown"],
+    ["False", "No quorum"],
+  ] as const)("with too few members and QuorumMet=%s, the quorum margin is %s", async (status, text) => {
+    const quorum = { base: 3, needed: 2, live: 1, margin: -1 };
+    const conditions = [condition("QuorumMet", status, "Any")];
+    await show(clusterPath, clusterMessages({ ...scalingCluster, quorum, conditions }));
+    await waitForText(main(), `Quorum margin${text}1 connected, 2 needed`);
+  });
+
   test("shows each side of a split, and copies the blocker's command", async () => {
     await show(clusterPath, clusterMessages(splitCluster));
     expect(await region(page, "Side 1").textContent()).toMatch(/Has a quorum.*orders-0.*orders-1/);
@@ -134,6 +145,12 @@ describe("a job's page", () => {
     await show(`${jobPath}?stage=sliding-window`, overloadedJob);
     expect(await page.getByRole("button", { name: "Slow stage score" }).textContent()).toMatch(/2\.79k\/s.*34 s.*100%/);
     expect(await region(page, "Load").getByRole("figure").first().textContent()).toMatch(/In 310\/s.*Out 96\/s/);
+  });
+
+  test("says that the job is falling behind while there is no graph to show it", async () => {
+    const row = jobRow("fraud-scoring", { severity: "warning", summary: "The job is falling behind at score." });
+    await show(jobPath, jobMessages({ ...stableJob, row }, { state: "loading" }));
+    await waitForText(main(), row.summary!);
   });
 
   test("keeps the scroll position of the page and of the logs through updates and a reconnection", async () => {
@@ -186,20 +203,20 @@ describe("a page that lacks data says what to do", () => {
   const forbidden = {
     state: "forbidden",
     right: "create pods/portforward in namespace shop",
-    message: "you may not create pods/portforward in namespace shop",
-    remedy: "ask an administrator for this permission",
+    message: "You may not create pods/portforward in namespace shop.",
+    remedy: "Ask an administrator for this permission.",
     command: "kubectl auth can-i create pods/portforward -n shop",
   } as const;
   const outdated = {
     state: "disconnected",
-    message: "the API server does not respond",
-    remedy: "check your VPN",
+    message: "The API server does not respond.",
+    remedy: "Check your VPN.",
   } as const;
-  const missing = { state: "unavailable", message: "the cluster does not exist", remedy: "check the name" } as const;
+  const missing = { state: "unavailable", message: "The cluster does not exist.", remedy: "Check the name." } as const;
 
   test.each<[string, string, Message[], RegExp]>([
     ["loading", "/", [session], /Loading clusters and jobs.*check the terminal/],
-    ["empty", "/", overviewMessages([]), /no clusters yet.*kubectl apply/],
+    ["empty", "/", overviewMessages([]), /no clusters yet.*Apply a JetCluster/],
     ["forbidden", jobPath, jobMessages(stableJob, forbidden), /Ask an administrator.*can-i.*sliding-window.*Revisions/],
     ["missing", clusterPath, [session, { type: "cluster", part: missing }], /does not exist.*Check the name/],
     [

@@ -1,5 +1,4 @@
 import type { Blocker, Severity } from "../../api-types.ts";
-import { toSentence } from "../model/format.ts";
 import { Command } from "./command.tsx";
 import { Fact } from "./facts.tsx";
 import { Notice } from "./notice.tsx";
@@ -16,9 +15,9 @@ export function Blockers({ blockers, severity }: BlockersProps) {
   const tone = severity === "problem" || severity === "progressing" ? severity : "warning";
   return (
     <section class="stack" aria-label="Blockers">
-      {blockers.map(({ check, observed, needed, remedy, commands, since }) => (
+      {blockers.map(({ check, observed, needed, remedy, commands, since }, index) => (
         <Notice
-          key={check}
+          key={`${check} ${index}`}
           tone={tone}
           title={check}
           aside={
@@ -32,7 +31,7 @@ export function Blockers({ blockers, severity }: BlockersProps) {
           <dl class="facts">
             <Fact label="Observed">{observed}</Fact>
             <Fact label="Needed">{needed}</Fact>
-            <Fact label="What to do">{remedy && toSentence(remedy)}</Fact>
+            <Fact label="What to do">{remedy}</Fact>
           </dl>
           {commands.map((command) => (
             <Command key={command} text={command} />

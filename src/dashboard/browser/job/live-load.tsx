@@ -2,8 +2,8 @@ import type { LiveView, Part } from "../../api-types.ts";
 import { Notice } from "../components/notice.tsx";
 import { Panel } from "../components/panel.tsx";
 import { PartContent } from "../components/part.tsx";
-import { formatPercent, formatRate, toSentence } from "../model/format.ts";
-import { loadHistory } from "../model/load.ts";
+import { formatPercent, formatRate } from "../model/format.ts";
+import { loadHistory, withoutMissingEnds } from "../model/load.ts";
 import { dataOf } from "../model/page-state.ts";
 import { useQueryParameter } from "../state/use-query-parameter.ts";
 import { LoadCharts } from "./charts/load-charts.tsx";
@@ -19,19 +19,22 @@ interface LiveLoadProps {
 /** Everything that is read from the engine. Selecting a stage narrows the charts to it. */
 export function LiveLoad({ part, stages }: LiveLoadProps) {
   const [stage, setStage] = useQueryParameter("stage");
-  const live = dataOf(part);
+  const reported = dataOf(part);
+  const live = reported && withoutMissingEnds(reported);
   const selected = live?.vertices.some(({ name }) => name === stage) ? stage : "";
   const toggle = (name: string) => setStage(name === selected ? "" : name);
   return (
     <>
       <Panel title="Graph" aside={live && `Read from ${live.member} every 5 s`}>
         <PartContent part={part} what="the graph from a member">
-          {(data) => (
-            <>
-              <Diagnosis live={data} />
-              <Graph live={data} selected={selected} onToggle={toggle} />
-            </>
-          )}
+          {() =>
+            live && (
+              <>
+                <Diagnosis live={live} />
+                <Graph live={live} selected={selected} onToggle={toggle} />
+              </>
+            )
+          }
         </PartContent>
         {!live && part && part.state !== "loading" && <StageNames stages={stages} />}
       </Panel>
@@ -42,11 +45,11 @@ export function LiveLoad({ part, stages }: LiveLoadProps) {
 }
 
 function Diagnosis({ live: { vertices, slowVertex, note } }: { readonly live: LiveView }) {
-  if (note !== undefined) return <Notice tone="neutral" title={toSentence(note)} />;
+  if (note !== undefined) return <Notice tone="neutral" title={note} />;
   const slow = vertices.find(({ name }) => name === slowVertex);
   if (!slow) return null;
   return (
-    <Notice tone="warning" title={`The stage ${slow.name} is holding the job back`}>
+    <Notice tone="warning" title={`The stage “${slow.name}” is holding the job back`}>
       <p>
         Its input queue is {formatPercent(slow.queueFill)} full while it processes {formatRate(slow.inPerSecond)}. Make
         the stage faster, raise its parallelism or add members.
