@@ -175,7 +175,7 @@ export interface MemberView {
   readonly startedAt?: string | undefined;
 }
 
-export interface QuorumView {
+interface QuorumView {
   readonly base: number;
   readonly needed: number;
   readonly live: number;

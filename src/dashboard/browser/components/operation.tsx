@@ -29,7 +29,7 @@ export function Operation({ operation: { title, startedAt, steps } }: { readonly
           ))}
         </ol>
         {current?.progress && <ProgressBar progress={current.progress} />}
-        {current?.detail && <p class="muted">{current.detail}</p>}
+        {current?.detail && <p class="muted">Waiting for: {current.detail}</p>}
       </div>
     </Panel>
   );

@@ -3,7 +3,7 @@ import type { EdgeView } from "../../../api-types.ts";
 
 export const vertexSize = { width: 184, height: 122 } as const;
 
-export interface Point {
+interface Point {
   readonly x: number;
   readonly y: number;
 }
