@@ -117,7 +117,8 @@ describe("the stateful vertices of a snapshot with three chunks", () => {
   const summaryKey = serializeString("summary");
 
   async function read(...keys: Buffer[]) {
-    const summary = jetObject(32, ints(0, 7, 0, 3));
+    // Five 64-bit fields: the snapshot ID, the chunks, the bytes, the start time and the job ID.
+    const summary = jetObject(32, ints(0, 7, 0, 3, 0, 0, 0, 0, 0, 1));
     await using member = await fakeMember({ [type.keys]: { fields: [keys] }, [type.get]: { fields: [summary] } });
     return await deployer.statefulVertices(at(member), { exported: "fraud.r2" }, signal);
   }
