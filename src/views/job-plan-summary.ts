@@ -61,7 +61,7 @@ function listSteps({ spec }: JetJob, rollout: PredictedRollout): string[] {
 function stateWarning({ spec }: JetJob, { state, replacesJob, kind }: PredictedRollout): string | undefined {
   if (state === "Snapshot") return "output that was produced since that snapshot is produced again";
   if (state === "Empty" && (replacesJob || kind === "Upgrade"))
-    return "the job's state is discarded, and its sources start anew, which can repeat or skip output";
+    return "the job's state is discarded, and its sources lose their positions, which can repeat or skip output";
   const { dropStateOf } = spec.upgrade;
   return state === "Kept" && dropStateOf.length > 0
     ? `the state of these stages is discarded if the new revision lacks them: ${dropStateOf.join(", ")}`
