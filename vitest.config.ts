@@ -27,6 +27,8 @@ export default defineConfig({
         test: {
           name: "sim",
           include: ["test/sim/**/*.test.ts"],
+          // Vite turns each use of an import into a getter call, which slows down these CPU-bound tests.
+          experimental: { viteModuleRunner: false, nodeLoader: false },
           maxWorkers: "100%",
           testTimeout: 900_000,
           hookTimeout: 120_000,
