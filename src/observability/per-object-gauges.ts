@@ -68,3 +68,11 @@ export const conditionGauge: GaugeDefinition<{
       oneHot("status", ["True", "False", "Unknown"], status, { condition: type }),
     ),
 };
+
+/** The `blocked` metric of any kind, without the kind's prefix. */
+export const blockedGauge: GaugeDefinition<{ readonly blockedBy: readonly string[] }> = {
+  name: "blocked",
+  help: "Has the value 1 for each check in status.blockedBy.",
+  labels: ["check"],
+  samples: ({ blockedBy }) => blockedBy.map((check) => [{ check }, 1]),
+};

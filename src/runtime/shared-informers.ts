@@ -1,4 +1,5 @@
 import { createInformer, type Informer, type InformerOptions } from "../kube/cache/informer.ts";
+import type { DropFields } from "../kube/cache/reflector.ts";
 import type { StoreChange } from "../kube/cache/store.ts";
 
 type Connection = Pick<InformerOptions<unknown>, "client" | "namespaces" | "observer">;
@@ -49,3 +50,12 @@ export function createSharedInformers(connection: Connection): SharedInformers {
     },
   };
 }
+
+/**
+ * Drops `pod.spec` except `nodeName` to save memory, because pods are the most numerous objects. All controllers that
+ * share the informer on pods must pass this same function as `drop`.
+ */
+export const dropPodSpec: DropFields = (pod) => {
+  const whole = pod as { spec?: { nodeName?: string | undefined } };
+  whole.spec = { nodeName: whole.spec?.nodeName };
+};

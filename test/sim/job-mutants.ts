@@ -1,7 +1,8 @@
 import type { WaitingJob } from "../../src/jetcluster/core/ledger/job-record-schemas.ts";
 import type { WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
+import type { JobFacts } from "../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
 import { membershipViews, undividedView } from "../../src/jetcluster/core/model/membership/group-members-by-view.ts";
-import type { JobFacts, Observation } from "../../src/jetcluster/core/model/observation.ts";
+import type { Observation } from "../../src/jetcluster/core/model/observation.ts";
 import { effectStep, type Mutant, mutateLedger, mutateObservation } from "./mutants.ts";
 import type { Planner } from "./operator.ts";
 

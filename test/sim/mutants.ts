@@ -6,7 +6,9 @@ import {
 import type { Ledger, WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
 import { recordMembershipChange } from "../../src/jetcluster/core/ledger/transitions.ts";
 import { clusterContext } from "../../src/jetcluster/core/model/cluster-context.ts";
-import type { JobFacts, KnownMember, MemberFacts, Observation } from "../../src/jetcluster/core/model/observation.ts";
+import type { JobFacts } from "../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
+import type { KnownMember, MemberFacts } from "../../src/jetcluster/core/model/membership/member-facts.ts";
+import type { Observation } from "../../src/jetcluster/core/model/observation.ts";
 import { capturePreconditions } from "../../src/jetcluster/core/plan/step/build-effect-step.ts";
 import type { Effect, Step } from "../../src/jetcluster/core/plan/step/step.ts";
 import type { JsonPatchOperation, KubeClient } from "../../src/kube/client/client.ts";

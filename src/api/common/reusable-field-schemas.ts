@@ -46,6 +46,15 @@ export const shortName = () => text(40, "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$");
 /** Key of a Secret or ConfigMap. */
 export const dataKey = () => text(253, "^[-._a-zA-Z0-9]+$");
 
+/** A container image, such as `registry.example.com/jobs:1.4`. */
+export const imageReference = () => text(512, "^[a-z0-9][-\\w.:/@]*$");
+
+/** An HTTP or HTTPS URL that has a path and no credentials. */
+export const downloadUrl = () => text(2_048, "^https?://[^\\s/@]+/\\S+$");
+
+/** A SHA-256 checksum in hexadecimal digits. */
+export const sha256Checksum = () => text(64, "^[0-9a-fA-F]{64}$");
+
 const qualifiedName = "([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]";
 const labelKeyPattern = `^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?${qualifiedName}$`;
 /** A label key, such as `example.com/name` or `name`. */

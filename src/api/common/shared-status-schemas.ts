@@ -1,14 +1,22 @@
 /** The parts of a status that are the same for every kind. */
 
 import * as z from "zod";
+import { atomic, listMap } from "./reusable-field-schemas.ts";
 import { statusLimit } from "./validation-limits.ts";
 
 export const name = () => z.string().max(statusLimit.name);
 export const longText = () => z.string().max(statusLimit.text);
 export const shortText = () => z.string().max(128);
 export const time = () => z.string().max(64).meta({ format: "date-time" });
+export const amount = () => z.int().min(0).max(Number.MAX_SAFE_INTEGER);
 
-export const condition = z.object({
+export const observedGeneration = (kind: string) =>
+  z
+    .int()
+    .min(-1)
+    .describe(`The metadata.generation that this status is based on, or -1 until the operator has seen the ${kind}.`);
+
+const condition = z.object({
   type: z
     .string()
     .max(316)
@@ -32,7 +40,7 @@ export const condition = z.object({
   message: z.string().max(statusLimit.message).describe("Human-readable explanation of the status."),
 });
 
-export const blockedBy = z.object({
+const blockedBy = z.object({
   check: shortText().describe("Name of the check that failed."),
   observed: longText().describe("What the operator observed."),
   needed: longText().describe("What the check requires."),
@@ -44,6 +52,18 @@ export const blockedBy = z.object({
     .exactOptional(),
   since: time().describe("When the check first failed."),
 });
+
+export const conditionList = (description: string) =>
+  z
+    .array(condition)
+    .max(statusLimit.conditions)
+    .meta({ ...listMap("type"), description });
+
+export const blockedByList = () =>
+  z
+    .array(blockedBy)
+    .max(statusLimit.blockedBy)
+    .meta({ ...atomic, description: "Failed checks that block the operator's next step." });
 
 export type Condition = z.output<typeof condition>;
 export type BlockedBy = z.output<typeof blockedBy>;

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { parseStoredJson } from "../common/parse-stored-json.ts";
 
 const item = z.object({
   /**
@@ -34,9 +35,5 @@ export type InventoryItem = z.output<typeof item>;
 
 /** Parses a log line that holds an inventory. Returns undefined for any other line. */
 export function readInventory(line: string): Inventory | undefined {
-  try {
-    return inventory.safeParse(JSON.parse(line)).data;
-  } catch {
-    return undefined;
-  }
+  return parseStoredJson(inventory, line);
 }

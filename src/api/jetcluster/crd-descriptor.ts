@@ -1,5 +1,6 @@
 import type { KindDescriptor, PrinterColumn } from "../common/kind-descriptor-types.ts";
-import { maxNameLength, namePattern } from "../common/validation-limits.ts";
+import { ageColumn, nameRule, readyReasonColumn } from "../common/shared-descriptor-parts.ts";
+import { maxNameLength } from "../common/validation-limits.ts";
 import { jetClusterSpec, jetClusterStatus } from "./jet-cluster.ts";
 import { jetClusterKind } from "./labels-annotations-and-names.ts";
 import { referencePage } from "./reference-page-text.ts";
@@ -9,10 +10,9 @@ import { ownedKeyAgreementRules } from "./spec/engine-config.ts";
  * The names of member pods, PVCs and hosts are derived from the cluster name, and must be valid DNS labels including
  * their suffixes.
  */
-const nameRule = {
-  rule: `self.metadata.name.size() <= ${maxNameLength} && self.metadata.name.matches('${namePattern}')`,
-  message: `metadata.name must have at most ${maxNameLength} characters, begin with a letter a-z, hold only a-z, 0-9 and "-", and not end with "-": names of pods and hosts are made from it`,
-};
+const validName = nameRule(
+  `metadata.name must have at most ${maxNameLength} characters, begin with a letter a-z, hold only a-z, 0-9 and "-", and not end with "-": names of pods and hosts are made from it`,
+);
 
 /** The columns of `kubectl get jet`. */
 const printerColumns: readonly PrinterColumn[] = [
@@ -31,13 +31,8 @@ const printerColumns: readonly PrinterColumn[] = [
     jsonPath: ".status.jobsSummary",
     description: "The number of running jobs, out of all active jobs.",
   },
-  {
-    name: "Status",
-    type: "string",
-    jsonPath: '.status.conditions[?(@.type=="Ready")].reason',
-    description: "The reason of the Ready condition.",
-  },
-  { name: "Age", type: "date", jsonPath: ".metadata.creationTimestamp", description: "Time since creation." },
+  readyReasonColumn("Status"),
+  ageColumn,
 ];
 
 export const jetClusterDescriptor: KindDescriptor = {
@@ -46,7 +41,7 @@ export const jetClusterDescriptor: KindDescriptor = {
     "A Hazelcast Jet cluster. The operator keeps the number of members odd and preserves the state of streaming jobs.",
   spec: jetClusterSpec,
   status: jetClusterStatus,
-  rules: [nameRule, ...ownedKeyAgreementRules],
+  rules: [validName, ...ownedKeyAgreementRules],
   printerColumns,
   scale: {
     specReplicasPath: ".spec.replicas",

@@ -30,8 +30,11 @@ export const label = {
   zone: "topology.kubernetes.io/zone",
 } as const;
 
-/** The value of `app.kubernetes.io/managed-by` on every child object. The operator's watches select by it. */
+/** The value of `app.kubernetes.io/managed-by` on every child object. */
 export const managedBy = "jet-operator";
+
+/** Selects all child objects. Controllers share an informer only if they watch with the same selector. */
+export const managedBySelector = `${label.managedBy}=${managedBy}`;
 
 export const annotation = {
   /** On the StatefulSet: the ledger (the operator's persistent state for the cluster) as JSON. */

@@ -1,6 +1,15 @@
 import * as z from "zod";
 import { atomic, listMap } from "../common/reusable-field-schemas.ts";
-import { blockedBy, condition, longText, name, shortText, time } from "../common/shared-status-schemas.ts";
+import {
+  amount,
+  blockedByList,
+  conditionList,
+  longText,
+  name,
+  observedGeneration,
+  shortText,
+  time,
+} from "../common/shared-status-schemas.ts";
 import { statusLimit } from "../common/validation-limits.ts";
 
 const count = () => z.int().min(0).max(2_147_483_647);
@@ -62,8 +71,6 @@ const job = z.object({
     .exactOptional(),
 });
 
-const amount = () => z.int().min(0).max(Number.MAX_SAFE_INTEGER);
-
 const jobLoad = z.object({
   id: shortText().describe("Hazelcast job ID, as in status.jobs."),
   state: shortText().describe(
@@ -122,13 +129,7 @@ const notKept = z.object({
 
 export const status = z
   .object({
-    observedGeneration: z
-      .int()
-      .min(-1)
-      .describe(
-        "The metadata.generation that this status is based on, or -1 until the operator has seen the JetCluster.",
-      )
-      .exactOptional(),
+    observedGeneration: observedGeneration("JetCluster").exactOptional(),
     replicas: count().describe("Current replica count of the StatefulSet.").exactOptional(),
     selector: name().describe("Label selector for the member pods, used by the scale subresource.").exactOptional(),
     version: shortText().describe("Hazelcast version that the cluster runs or is changing to.").exactOptional(),
@@ -244,11 +245,7 @@ export const status = z
       })
       .describe("The most recent operation that ended.")
       .exactOptional(),
-    blockedBy: z
-      .array(blockedBy)
-      .max(statusLimit.blockedBy)
-      .meta({ ...atomic, description: "Failed checks that block the operator's next step." })
-      .exactOptional(),
+    blockedBy: blockedByList().exactOptional(),
     acceptances: z
       .array(
         z.object({
@@ -319,14 +316,9 @@ export const status = z
       })
       .describe("A pod template that has not been applied yet, or not to every pod.")
       .exactOptional(),
-    conditions: z
-      .array(condition)
-      .max(statusLimit.conditions)
-      .meta({
-        ...listMap("type"),
-        description: "Standard Kubernetes conditions, including Ready, Reconciling and Stalled.",
-      })
-      .exactOptional(),
+    conditions: conditionList(
+      "Standard Kubernetes conditions, including Ready, Reconciling and Stalled.",
+    ).exactOptional(),
   })
   .describe("Observed state of the cluster. It does not change while the cluster is in a steady state.");
 

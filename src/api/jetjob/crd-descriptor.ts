@@ -1,14 +1,14 @@
 import type { KindDescriptor, PrinterColumn, ReferencePage } from "../common/kind-descriptor-types.ts";
-import { maxNameLength, namePattern } from "../common/validation-limits.ts";
+import { ageColumn, nameRule, readyReasonColumn } from "../common/shared-descriptor-parts.ts";
+import { maxNameLength } from "../common/validation-limits.ts";
 import { jetJobKind, jobChildNames, snapshotCopyName } from "./labels-annotations-and-names.ts";
 import { spec } from "./spec.ts";
 import { status } from "./status.ts";
 
 /** The names of helper Jobs are derived from the JetJob's name, and must be label values including their suffixes. */
-const nameRule = {
-  rule: `self.metadata.name.size() <= ${maxNameLength} && self.metadata.name.matches('${namePattern}')`,
-  message: `metadata.name must have at most ${maxNameLength} characters, begin with a letter a-z, contain only a-z, 0-9 and "-", and not end with "-": the names of helper pods are derived from it`,
-};
+const validName = nameRule(
+  `metadata.name must have at most ${maxNameLength} characters, begin with a letter a-z, contain only a-z, 0-9 and "-", and not end with "-": the names of helper pods are derived from it`,
+);
 
 /** The columns of `kubectl get jj`. */
 const printerColumns: readonly PrinterColumn[] = [
@@ -22,13 +22,8 @@ const printerColumns: readonly PrinterColumn[] = [
     jsonPath: ".status.restarts",
     description: "How often this revision was resumed after a failure.",
   },
-  {
-    name: "Reason",
-    type: "string",
-    jsonPath: '.status.conditions[?(@.type=="Ready")].reason',
-    description: "The reason of the Ready condition.",
-  },
-  { name: "Age", type: "date", jsonPath: ".metadata.creationTimestamp", description: "Time since creation." },
+  readyReasonColumn("Reason"),
+  ageColumn,
 ];
 
 const names = jobChildNames("<name>");
@@ -69,7 +64,7 @@ export const jetJobDescriptor: KindDescriptor = {
     "A streaming job in a JetCluster. The operator submits it, and upgrades it from its last snapshot when the spec changes.",
   spec,
   status,
-  rules: [nameRule],
+  rules: [validName],
   printerColumns,
   reference,
 };

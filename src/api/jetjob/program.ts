@@ -1,11 +1,20 @@
 /** The spec fields that define what a job runs. A change of any of them creates a new revision. */
 
 import * as z from "zod";
-import { atomic, dataKey, objectName, rules, text } from "../common/reusable-field-schemas.ts";
+import {
+  atomic,
+  dataKey,
+  downloadUrl,
+  imageReference,
+  objectName,
+  rules,
+  sha256Checksum,
+  text,
+} from "../common/reusable-field-schemas.ts";
 
 export const jar = z
   .object({
-    image: text(512, "^[a-z0-9][-\\w.:/@]*$")
+    image: imageReference()
       .describe(
         "Image that contains the jar, with a tag or digest. The image must contain `cp`. Use a new tag for new content, because pushing to the same tag does not create a revision.",
       )
@@ -13,10 +22,8 @@ export const jar = z
     path: text(512, "^(/[-+\\w][-+.\\w]*)+$")
       .describe("Absolute path of the jar in the image, such as /jobs/fraud.jar.")
       .exactOptional(),
-    url: text(2_048, "^https?://[^\\s/@]+/\\S+$")
-      .describe("URL of a jar that needs no authentication.")
-      .exactOptional(),
-    sha256: text(64, "^[0-9a-fA-F]{64}$")
+    url: downloadUrl().describe("URL of a jar that needs no authentication.").exactOptional(),
+    sha256: sha256Checksum()
       .describe("SHA-256 checksum of the jar, as printed by `sha256sum`. Required with url, and optional otherwise.")
       .exactOptional(),
     configMap: z

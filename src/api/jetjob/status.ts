@@ -1,6 +1,15 @@
 import * as z from "zod";
-import { atomic, listMap } from "../common/reusable-field-schemas.ts";
-import { blockedBy, condition, longText, name, shortText, time } from "../common/shared-status-schemas.ts";
+import { atomic } from "../common/reusable-field-schemas.ts";
+import {
+  amount,
+  blockedByList,
+  conditionList,
+  longText,
+  name,
+  observedGeneration,
+  shortText,
+  time,
+} from "../common/shared-status-schemas.ts";
 import { statusLimit } from "../common/validation-limits.ts";
 
 export const jobPhases = [
@@ -22,8 +31,6 @@ export type JobPhase = (typeof jobPhases)[number];
 /** The number of revisions that the ledger and the status keep. */
 export const maxRevisions = 10;
 
-const amount = () => z.int().min(0).max(Number.MAX_SAFE_INTEGER);
-
 const rollout = z.object({
   kind: shortText().describe("Deploy, Upgrade, Rollback, or Resubmit after a change of the cluster's version."),
   revision: amount().describe("The revision that is being rolled out."),
@@ -43,11 +50,7 @@ const revision = z.object({
 
 export const status = z
   .object({
-    observedGeneration: z
-      .int()
-      .min(-1)
-      .describe("The metadata.generation that this status is based on, or -1 until the operator has seen the JetJob.")
-      .exactOptional(),
+    observedGeneration: observedGeneration("JetJob").exactOptional(),
     phase: shortText()
       .describe(`One of ${jobPhases.join(", ")}.`)
       .exactOptional(),
@@ -94,18 +97,10 @@ export const status = z
       })
       .describe("Set while the JetJob needs the cluster's lock, which holds back scaling, restarts and backups.")
       .exactOptional(),
-    blockedBy: z
-      .array(blockedBy)
-      .max(statusLimit.blockedBy)
-      .meta({ ...atomic, description: "Failed checks that block the operator's next step." })
-      .exactOptional(),
+    blockedBy: blockedByList().exactOptional(),
     acceptance: name()
       .describe("The value of the accept annotation that confirms the risk in blockedBy, if it can be accepted.")
       .exactOptional(),
-    conditions: z
-      .array(condition)
-      .max(statusLimit.conditions)
-      .meta({ ...listMap("type"), description: "The conditions Ready, Reconciling and Stalled." })
-      .exactOptional(),
+    conditions: conditionList("The conditions Ready, Reconciling and Stalled.").exactOptional(),
   })
   .describe("Observed state of the job.");

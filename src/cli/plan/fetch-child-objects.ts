@@ -5,7 +5,7 @@ import {
   engineContainerName,
   jetClusterKind,
   label,
-  managedBy,
+  managedBySelector,
 } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { jetJobResource } from "../../api/jetjob/labels-annotations-and-names.ts";
@@ -43,7 +43,7 @@ export async function readClusterObjects(client: KubeClient, cluster: JetCluster
     child<V1ConfigMap>(resources.configMaps, names.config),
     child<V1Job>(resources.jobs, names.archiveJob),
     client.list<V1PersistentVolumeClaim>(resources.persistentVolumeClaims, {
-      ...{ namespace, labelSelector: `${label.managedBy}=${managedBy}` },
+      ...{ namespace, labelSelector: managedBySelector },
     }),
     child(resources.services, names.clientService),
     child(resources.services, names.headlessService),

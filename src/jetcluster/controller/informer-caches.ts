@@ -12,12 +12,11 @@ import type {
 } from "@kubernetes/client-node";
 import { jetClusterResource } from "../../api/jetcluster/group-version-resource.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import { label, managedBy } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import { label, managedBySelector } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import type { Informer, InformerOptions } from "../../kube/cache/informer.ts";
-import type { DropFields } from "../../kube/cache/reflector.ts";
 import type { StoreChange } from "../../kube/cache/store.ts";
 import { type KubeObject, keyOf, objectKey, type Resource, resources } from "../../kube/resource-types.ts";
-import type { SharedInformers } from "../../runtime/shared-informers.ts";
+import { dropPodSpec, type SharedInformers } from "../../runtime/shared-informers.ts";
 import type { Urgency } from "./predicates.ts";
 
 /**
@@ -66,7 +65,7 @@ export function createCaches(options: CacheOptions): Caches {
     options.informers.watch<T>({
       resource,
       ...settings,
-      labelSelector: `${label.managedBy}=${managedBy}`,
+      labelSelector: managedBySelector,
       onChange: (change) =>
         notifyOwners(change as StoreChange<KubeObject>, ownerKeys(change as StoreChange<KubeObject>)),
     });
@@ -88,15 +87,6 @@ export function createCaches(options: CacheOptions): Caches {
     cronJobs: childInformer(resources.cronJobs, { optional: true }),
   };
 }
-
-/**
- * Drops `pod.spec` except `nodeName` to save memory, since pods are the most numerous objects. The template-hash
- * annotation identifies the template.
- */
-export const dropPodSpec: DropFields = (pod) => {
-  const whole = pod as { spec?: { nodeName?: string | undefined } };
-  whole.spec = { nodeName: whole.spec?.nodeName };
-};
 
 /**
  * Returns the keys of the clusters named by the object's labels before and after the change, so that removing the label

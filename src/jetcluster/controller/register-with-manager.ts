@@ -7,7 +7,7 @@ import { createEngineRest, createPooledRestClient } from "../../engine/rest/clie
 import { systemClock } from "../../kube/clock.ts";
 import type { Controller } from "../../kube/queue/reconcile-workers.ts";
 import { backgroundPriority } from "../../kube/queue/workqueue.ts";
-import { keyOf } from "../../kube/resource-types.ts";
+import { keyOf, splitKey } from "../../kube/resource-types.ts";
 import type { ControllerContext, ControllerDefinition, ManagedController } from "../../runtime/manager.ts";
 import { currentLoad } from "../core/model/load/load-history.ts";
 import { createClusterMetrics } from "../metrics/cluster-metrics.ts";
@@ -53,7 +53,7 @@ function create(context: ControllerContext): ManagedController {
   return {
     informers: allCaches(caches),
     async run(signal) {
-      // Only the signal rejects the wait for the JetJobs.
+      // The wait for the JetJobs fails only when the signal aborts, so its error can be ignored.
       const jetJobsListed = jetJobs.synced(signal).then(
         () => enqueueClustersWithJetJobs(caches, enqueue),
         () => {},
@@ -64,7 +64,10 @@ function create(context: ControllerContext): ManagedController {
   };
 }
 
-/** An empty list of JetJobs causes no change event, although it may release a lock. */
+/**
+ * Queues the clusters that allow JetJobs, after the JetJobs were first listed. An empty list causes no change event,
+ * but a cluster may have to release the lock of a JetJob that no longer exists.
+ */
 function enqueueClustersWithJetJobs({ jetClusters }: Caches, enqueue: Controller["enqueue"]): void {
   for (const cluster of jetClusters.list()) {
     if (cluster.spec.jobs.allowJetJobs) enqueue(keyOf(cluster), enqueueOptions.Now);
@@ -85,7 +88,7 @@ function engineClients() {
 function metricsRecorder({ registry }: ControllerContext): ReconcilerDependencies["onObserved"] {
   const metrics = createClusterMetrics(registry, Date.now);
   return (key, seen) => {
-    const [namespace = "", name = ""] = key.split("/");
+    const [namespace, name] = splitKey(key);
     if (!seen) return metrics.forget(namespace, name);
     const { cluster, load, now } = seen.observation;
     metrics.record(clusterFacts(cluster, seen.status, (id) => currentLoad(load?.get(id), now)));

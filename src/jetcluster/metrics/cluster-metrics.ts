@@ -1,6 +1,7 @@
 import type { Registry } from "prom-client";
 import type { Sample } from "../../observability/high-cardinality-gauge.ts";
 import {
+  blockedGauge,
   conditionGauge,
   createPerObjectGauges,
   oneHot,
@@ -108,12 +109,7 @@ const metricDefinitions: readonly MetricDefinition[] = [
     (c) => Object.entries(c.notKept).map(([kind, n]) => [{ kind }, n]),
     ["kind"],
   ),
-  defineMetric(
-    "blocked",
-    "Has the value 1 for each check in status.blockedBy.",
-    (c) => c.blockedBy.map((check) => [{ check }, 1]),
-    ["check"],
-  ),
+  defineMetric(blockedGauge.name, blockedGauge.help, blockedGauge.samples, blockedGauge.labels),
   defineMetric(
     "jobs",
     "Number of active streaming jobs by status, counting at most 100 per cluster. VANISHED means that a job disappeared without ending.",

@@ -3,15 +3,14 @@
 import type { V1ConfigMap, V1Job, V1Pod, V1StatefulSet } from "@kubernetes/client-node";
 import { jetClusterResource } from "../../api/jetcluster/group-version-resource.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import { label, managedBy } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import { managedBySelector } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { jobLabel } from "../../api/jetjob/labels-annotations-and-names.ts";
-import { dropPodSpec } from "../../jetcluster/controller/informer-caches.ts";
 import { jetJobsOfCluster, watchJetJobs } from "../../jetcluster/controller/watch-jet-jobs.ts";
 import type { Informer } from "../../kube/cache/informer.ts";
 import type { IndexFunction, StoreChange } from "../../kube/cache/store.ts";
 import { type KubeObject, keyOf, objectKey, resources } from "../../kube/resource-types.ts";
-import type { SharedInformers } from "../../runtime/shared-informers.ts";
+import { dropPodSpec, type SharedInformers } from "../../runtime/shared-informers.ts";
 
 export interface JobCaches {
   readonly jetJobs: Informer<JetJob>;
@@ -30,28 +29,33 @@ export const byJetJob: IndexFunction = ({ metadata }) => {
 
 /** @param enqueue Called with the key of each JetJob that a change may affect. */
 export function createJobCaches(informers: Pick<SharedInformers, "watch">, enqueue: (key: string) => void): JobCaches {
-  const changed = ({ object, previous }: StoreChange<unknown>) => (object ?? previous) as KubeObject;
-  const jetJobs = watchJetJobs(informers, (change) => enqueue(keyOf(changed(change))));
-  // A cluster's StatefulSet has the cluster's name. Its ledger shows operations and the lock.
-  const ofCluster = (change: StoreChange<unknown>) => {
-    const { namespace = "", name } = changed(change).metadata;
+  const changedObject = ({ object, previous }: StoreChange<unknown>) => (object ?? previous) as KubeObject;
+  const jetJobs = watchJetJobs(informers, (change) => enqueue(keyOf(changedObject(change))));
+  // This also handles a cluster's StatefulSet, which has the same name. Its ledger records operations and the lock.
+  const enqueueJobsOfCluster = (change: StoreChange<unknown>) => {
+    const { namespace = "", name } = changedObject(change).metadata;
     for (const jetJob of jetJobsOfCluster(jetJobs, namespace, name)) enqueue(keyOf(jetJob));
   };
-  const ofChild = (change: StoreChange<unknown>) => {
-    const key = byJetJob(changed(change));
+  const enqueueOwner = (change: StoreChange<unknown>) => {
+    const key = byJetJob(changedObject(change));
     if (key !== undefined) enqueue(key);
   };
-  const labelSelector = `${label.managedBy}=${managedBy}`;
+  const labelSelector = managedBySelector;
   return {
     jetJobs,
-    jetClusters: informers.watch<JetCluster>({ resource: jetClusterResource, onChange: ofCluster }),
+    jetClusters: informers.watch<JetCluster>({ resource: jetClusterResource, onChange: enqueueJobsOfCluster }),
     statefulSets: informers.watch<V1StatefulSet>({
       resource: resources.statefulSets,
       labelSelector,
-      onChange: ofCluster,
+      onChange: enqueueJobsOfCluster,
     }),
-    pods: informers.watch<V1Pod>({ resource: resources.pods, labelSelector, drop: dropPodSpec, onChange: ofChild }),
-    configMaps: informers.watch<V1ConfigMap>({ resource: resources.configMaps, labelSelector, onChange: ofChild }),
-    jobs: informers.watch<V1Job>({ resource: resources.jobs, labelSelector, onChange: ofChild }),
+    pods: informers.watch<V1Pod>({
+      resource: resources.pods,
+      labelSelector,
+      drop: dropPodSpec,
+      onChange: enqueueOwner,
+    }),
+    configMaps: informers.watch<V1ConfigMap>({ resource: resources.configMaps, labelSelector, onChange: enqueueOwner }),
+    jobs: informers.watch<V1Job>({ resource: resources.jobs, labelSelector, onChange: enqueueOwner }),
   };
 }

@@ -19,7 +19,7 @@ export interface JobState {
   refusal?: JobObservation["refusal"];
   /** The monotonic time since which the status has been out of date. */
   statusDelayedSince?: number | undefined;
-  /** Whether the last step waits for something that happens soon, so that a recent job list is not recent enough. */
+  /** True if the last step expects a change soon. The next reconcile then lists the jobs instead of reusing a list. */
   needsNewJobList?: boolean;
 }
 

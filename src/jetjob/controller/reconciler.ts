@@ -2,7 +2,7 @@ import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { jetJobsOfCluster } from "../../jetcluster/controller/watch-jet-jobs.ts";
 import type { Reconcile, ReconcileResult } from "../../kube/queue/reconcile-workers.ts";
 import { backgroundPriority, livePriority } from "../../kube/queue/workqueue.ts";
-import { keyOf, objectKey } from "../../kube/resource-types.ts";
+import { keyOf, objectKey, splitKey } from "../../kube/resource-types.ts";
 import { forReconcile } from "../../observability/logger.ts";
 import { planJob } from "../core/plan/plan.ts";
 import type { EffectStep, JobStep } from "../core/plan/step/step.ts";
@@ -23,13 +23,13 @@ export function createJobReconciler(deps: JobControllerDependencies): Reconcile 
   const states = new Map<string, JobState>();
   const lister = createClusterJobLister(deps);
   const forget = (key: string, { clusterKey }: JobState) => {
-    const [namespace = "", cluster = ""] = clusterKey.split("/");
+    const [namespace, cluster] = splitKey(clusterKey);
     states.delete(key);
     deps.onObserved(key, undefined);
     if (jetJobsOfCluster(deps.caches.jetJobs, namespace, cluster).length === 0) lister.forget(clusterKey);
   };
   return async (key, signal) => {
-    const [namespace, name = ""] = key.split("/");
+    const [namespace, name] = splitKey(key);
     const cached = deps.caches.jetJobs.get(namespace, name);
     const previous = states.get(key);
     if (previous && previous.uid !== cached?.metadata.uid) forget(key, previous);
@@ -55,7 +55,7 @@ async function reconcile(
   const jetJob = state.statusCache.restore(found);
   let observed = await observe(deps, lister, { jetJob, state, signal, depth: "Routine" });
   let step = plan(observed.observation);
-  if (step.kind === "effect" || raisesAlarm(jetJob, step)) {
+  if (step.kind === "effect" || reportsNewLossOrConflict(jetJob, step)) {
     observed = await observe(deps, lister, { jetJob, state, signal, depth: "BeforeEffect" });
     step = plan(observed.observation);
   }
@@ -64,7 +64,7 @@ async function reconcile(
   if (step.kind === "effect") {
     const effectStep = step;
     await writes.attempt({ object: `JetJob/${jetJob.metadata.name}`, effect: step.effect.kind }, () =>
-      run(context, effectStep),
+      executeAndRecord(context, effectStep),
     );
   }
   writes.end();
@@ -80,15 +80,18 @@ async function reconcile(
   };
 }
 
-/** A cached ledger that is older than the job list makes the JetJob's own job look lost, or like someone else's. */
-function raisesAlarm({ status }: JetJob, step: JobStep): boolean {
+/**
+ * Returns whether the step newly reports that the job is lost or that another job has its name. Such a report needs a
+ * second observation, because a cached ledger that is older than the job list can cause it by mistake.
+ */
+function reportsNewLossOrConflict({ status }: JetJob, step: JobStep): boolean {
   const check = step.kind === "wait" ? step.for.check : undefined;
   return (check === "StateLost" || check === "NameInUse") && status?.blockedBy?.[0]?.check !== check;
 }
 
 const rejectedRetryMillis = 1_000;
 
-async function run(context: EffectContext, { effect, message, event }: EffectStep): Promise<void> {
+async function executeAndRecord(context: EffectContext, { effect, message, event }: EffectStep): Promise<void> {
   const { logger, events } = context.deps;
   const { jetJob } = context.observation;
   await execute(context, effect);

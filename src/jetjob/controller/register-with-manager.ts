@@ -5,6 +5,7 @@ import { createEngineJobs, createPooledJobsClient, defaultLimits } from "../../e
 import { createEngineRest } from "../../engine/rest/client.ts";
 import { settingsFrom } from "../../jetcluster/controller/operator-settings.ts";
 import { systemClock } from "../../kube/clock.ts";
+import { splitKey } from "../../kube/resource-types.ts";
 import type { ControllerContext, ControllerDefinition, ManagedController } from "../../runtime/manager.ts";
 import { createJobMetrics } from "../metrics/job-metrics.ts";
 import type { JobControllerDependencies } from "./dependencies.ts";
@@ -44,7 +45,7 @@ function create(context: ControllerContext): ManagedController {
 function metricsRecorder({ registry }: ControllerContext): JobControllerDependencies["onObserved"] {
   const metrics = createJobMetrics(registry);
   return (key, observed) => {
-    const [namespace = "", name = ""] = key.split("/");
+    const [namespace, name] = splitKey(key);
     if (!observed) return metrics.forget(namespace, name);
     const { jetJob, status, observation } = observed;
     const listed = observation.engine.known ? observation.engine.jobs : [];

@@ -22,6 +22,6 @@ export function requeueMillis({ ledger, now }: JobObservation, step: JobStep): n
   const rollout = ledger.kind === "ledger" ? ledger.ledger.rollout : undefined;
   const isReplacingJob = rollout !== undefined && rollout.step !== "Preparing" && rollout.step !== "Verifying";
   if (!isReplacingJob) return waitingMillis;
-  // The interval grows with the wait, so it adds at most a fiftieth to a long one.
+  // The interval grows with the time in this step, so polling prolongs a long step by at most 2 percent.
   return Math.min(waitingMillis, Math.max(pausedMillis, (now - Date.parse(rollout.stepStartedAt)) / 50));
 }

@@ -2,6 +2,7 @@ import type { Registry } from "prom-client";
 import type { JetJob, JetJobStatus } from "../../api/jetjob/jet-job.ts";
 import { jobPhases } from "../../api/jetjob/status.ts";
 import {
+  blockedGauge,
   conditionGauge,
   createPerObjectGauges,
   type GaugeDefinition,
@@ -47,12 +48,7 @@ const definitions: readonly GaugeDefinition<JobFacts>[] = [
     labels: ["reason"],
     samples: ({ stalledReason }) => (stalledReason === undefined ? [] : [[{ reason: stalledReason }, 1]]),
   },
-  {
-    name: "blocked",
-    help: "Has the value 1 for each check in status.blockedBy.",
-    labels: ["check"],
-    samples: ({ blockedBy }) => blockedBy.map((check) => [{ check }, 1]),
-  },
+  blockedGauge,
   {
     name: "revision",
     help: "Number of the revision that runs or ran last. Absent before the first submission.",

@@ -3,7 +3,8 @@ import { createEngineJobs } from "../../../src/engine/jobs/client.ts";
 import { createEngineRest } from "../../../src/engine/rest/client.ts";
 import { createSnapshotSource } from "../../../src/jetcluster/controller/observe/check-snapshot-completeness.ts";
 import { createJobSource } from "../../../src/jetcluster/controller/observe/list-and-cache-jet-jobs.ts";
-import type { JobsFacts, KnownMember } from "../../../src/jetcluster/core/model/observation.ts";
+import type { JobsFacts } from "../../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
+import type { KnownMember } from "../../../src/jetcluster/core/model/membership/member-facts.ts";
 import { clusterName, type TestMember } from "./members.ts";
 
 const addresses = podOrLoopbackAddresses();

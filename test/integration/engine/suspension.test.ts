@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import { createEngineJobs } from "../../../src/engine/jobs/client.ts";
+import type { JobFacts } from "../../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
 import { wasSuspendedByMemberLoss } from "../../../src/jetcluster/core/model/jobs/infer-suspension-cause.ts";
 import { hasDamagedSnapshot } from "../../../src/jetcluster/core/model/jobs/job-status-queries.ts";
-import type { JobFacts } from "../../../src/jetcluster/core/model/observation.ts";
 import { eventually } from "./eventually.ts";
 import { clusterName, enginesToTest, startCluster, type TestCluster, type TestMember } from "./members.ts";
 import { createTestJobObserver } from "./seen-jobs.ts";

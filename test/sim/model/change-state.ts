@@ -1,4 +1,4 @@
-import type { ClusterState } from "../../../src/jetcluster/core/model/observation.ts";
+import type { ClusterState } from "../../../src/jetcluster/core/model/membership/member-facts.ts";
 import type { Engine } from "./engine.ts";
 import { currentMaster, type Island, isBecomingPassive, isClosedToNewMembers, pendingMigrations } from "./island.ts";
 import { isAlive, isInCluster, type Member } from "./member.ts";

@@ -1,4 +1,4 @@
-import type { ClusterState } from "../../../src/jetcluster/core/model/observation.ts";
+import type { ClusterState } from "../../../src/jetcluster/core/model/membership/member-facts.ts";
 import type { Island } from "./island.ts";
 import { Jobs } from "./jobs.ts";
 import { PartitionTable } from "./partitions.ts";

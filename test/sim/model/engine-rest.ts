@@ -1,6 +1,6 @@
 import { unknown } from "../../../src/engine/known-or-unknown.ts";
 import type { Answer, EngineRest, MemberAddress } from "../../../src/engine/rest/client.ts";
-import type { ClusterState } from "../../../src/jetcluster/core/model/observation.ts";
+import type { ClusterState } from "../../../src/jetcluster/core/model/membership/member-facts.ts";
 import { changeState, type SnapshotTime } from "./change-state.ts";
 import type { Engine } from "./engine.ts";
 import { currentMaster, pendingMigrations } from "./island.ts";

@@ -1,4 +1,4 @@
-import type { ClusterState } from "../../../src/jetcluster/core/model/observation.ts";
+import type { ClusterState } from "../../../src/jetcluster/core/model/membership/member-facts.ts";
 import type { Jobs } from "./jobs.ts";
 import type { Maps } from "./maps.ts";
 import { isInCluster, type Member } from "./member.ts";

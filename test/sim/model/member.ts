@@ -1,4 +1,4 @@
-import type { SeenMember } from "../../../src/jetcluster/core/model/observation.ts";
+import type { SeenMember } from "../../../src/jetcluster/core/model/membership/member-facts.ts";
 import type { Island } from "./island.ts";
 
 type Phase =

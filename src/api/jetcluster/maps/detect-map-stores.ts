@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { matchingConfigName } from "../../../hazelcast/match-config-name-pattern.ts";
+import { parseStoredJson } from "../../common/parse-stored-json.ts";
 import type { JetClusterSpec } from "../jet-cluster.ts";
 import { isObject, userMapConfigs } from "./read-map-configs.ts";
 
@@ -28,12 +29,7 @@ export function hasMapStore(stores: MapStores, map: string): boolean {
 
 /** Parses the JSON of the StatefulSet's `map-stores` annotation. Returns undefined if it is missing or invalid. */
 export function readMapStores(text: string | undefined): MapStores | undefined {
-  if (text === undefined) return undefined;
-  try {
-    return mapStoresSchema.safeParse(JSON.parse(text)).data;
-  } catch {
-    return undefined;
-  }
+  return parseStoredJson(mapStoresSchema, text);
 }
 
 function hasStore(store: unknown): boolean {

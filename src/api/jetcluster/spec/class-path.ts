@@ -1,5 +1,14 @@
 import * as z from "zod";
-import { listMap, objectName, rules, shortName, text } from "../../common/reusable-field-schemas.ts";
+import {
+  downloadUrl,
+  imageReference,
+  listMap,
+  objectName,
+  rules,
+  sha256Checksum,
+  shortName,
+  text,
+} from "../../common/reusable-field-schemas.ts";
 
 /** Matches a relative path without `..` segments. */
 const relativePathPattern = "[-+\\w][-+.\\w]*(/[-+\\w][-+.\\w]*)*/?";
@@ -9,9 +18,7 @@ const source = z
     name: shortName().describe("Name of the entry, used in status messages."),
     image: z
       .object({
-        reference: text(512, "^[a-z0-9][-\\w.:/@]*$").describe(
-          "Image reference with a tag or digest. The image must contain `cp`.",
-        ),
+        reference: imageReference().describe("Image reference with a tag or digest. The image must contain `cp`."),
         path: text(512, `^/${relativePathPattern}$`).describe("Directory in the image, such as /jars."),
       })
       .describe("Copies a directory from a container image. The image is pulled with imagePullSecrets.")
@@ -31,14 +38,12 @@ const source = z
       })
       .describe("Uses a PVC that all members can mount at once (ReadOnlyMany or ReadWriteMany).")
       .exactOptional(),
-    url: text(2_048, "^https?://[^\\s/@]+/\\S+$")
+    url: downloadUrl()
       .describe(
         "URL of a jar that needs no authentication. Every new pod downloads it and cannot start while it is unavailable.",
       )
       .exactOptional(),
-    sha256: text(64, "^[0-9a-fA-F]{64}$")
-      .describe("SHA-256 checksum of the jar at url, as printed by `sha256sum`.")
-      .exactOptional(),
+    sha256: sha256Checksum().describe("SHA-256 checksum of the jar at url, as printed by `sha256sum`.").exactOptional(),
   })
   .meta(
     rules(

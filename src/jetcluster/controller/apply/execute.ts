@@ -18,23 +18,19 @@ import { usesFieldsAfterFirstReleases } from "../../core/desired/spec-and-restar
 import { type Ledger, ledgerVersion, rollbackGuardVersion } from "../../core/ledger/ledger.ts";
 import { writeLedger } from "../../core/ledger/ledger-annotation.ts";
 import { clusterContext } from "../../core/model/cluster-context.ts";
-import type { ClusterState, Observation } from "../../core/model/observation.ts";
+import type { ClusterState } from "../../core/model/membership/member-facts.ts";
+import type { Observation } from "../../core/model/observation.ts";
 import { belongsTo } from "../../core/model/pods/belongs-to-jetcluster.ts";
 import { capturePreconditions } from "../../core/plan/step/build-effect-step.ts";
 import type { Effect, Preconditions } from "../../core/plan/step/step.ts";
+import {
+  removesMembers,
+  requirePodsStillReady,
+  requireUnchanged,
+  StaleObservationError,
+} from "./recheck-preconditions.ts";
 import { restoreManagedByLabel } from "./restore-managed-by-label.ts";
 import type { EngineCommands } from "./send-engine-commands.ts";
-
-/**
- * The cluster has changed since the observation that the effect was planned from. The effect was not executed, and the
- * cluster must be observed again.
- */
-export class StaleObservationError extends Error {
-  constructor(what: string) {
-    super(`${what} changed after the step was planned`);
-    this.name = "StaleObservationError";
-  }
-}
 
 export interface ExecutionContext {
   readonly client: KubeClient;
@@ -165,26 +161,6 @@ async function requireNoStatefulSet(now: Observation, { client, signal }: Execut
   if (!live || live.metadata.deletionTimestamp !== undefined || !belongsTo(now.cluster.metadata, live)) return;
   await restoreManagedByLabel(client, ref, live, signal);
   throw new StaleObservationError("the StatefulSet's label");
-}
-
-function requireUnchanged(planned: Preconditions, now: Preconditions): void {
-  if (planned.clusterUid !== now.clusterUid) throw new StaleObservationError("the JetCluster");
-  if (planned.generation !== now.generation) throw new StaleObservationError("the spec");
-  if (planned.statefulSetUid !== now.statefulSetUid) throw new StaleObservationError("the StatefulSet");
-  if (planned.ledgerEpoch !== now.ledgerEpoch) throw new StaleObservationError("the ledger");
-  if (planned.view !== now.view) throw new StaleObservationError("the members' view");
-}
-
-function removesMembers(effect: Effect): boolean {
-  return effect.kind === "DeletePod" || (effect.kind === "Scale" && effect.to < effect.from);
-}
-
-/**
- * Fails if a pod has stopped being ready since planning, because removing a member as well would leave one member fewer
- * than planned. A pod's status shows the loss immediately, while member responses may be a minute old.
- */
-function requirePodsStillReady(planned: Preconditions, now: Preconditions): void {
-  if (planned.pods.some((uid) => !now.pods.includes(uid))) throw new StaleObservationError("the set of ready pods");
 }
 
 const statefulSetRef = ({ cluster: { metadata } }: Observation): ObjectRef => ({

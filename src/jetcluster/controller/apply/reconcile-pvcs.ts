@@ -15,7 +15,8 @@ import { archivePvc } from "../../core/desired/archive/archive-pvc.ts";
 import { type DesiredContext, desiredClusterName } from "../../core/desired/desired-state-inputs.ts";
 import { isLedgerIdle, type Ledger } from "../../core/ledger/ledger.ts";
 import { type ClaimRecord, toClaimRecord } from "../../core/ledger/pvc-recovery-annotation.ts";
-import type { ClaimFacts, Observation } from "../../core/model/observation.ts";
+import type { ClaimFacts } from "../../core/model/child-object-facts.ts";
+import type { Observation } from "../../core/model/observation.ts";
 import { observedLedger } from "../../core/model/observed-ledger.ts";
 import { ownedPvcs } from "../../core/model/pods/owned-pvcs.ts";
 

@@ -12,7 +12,8 @@ import type { Step } from "../../core/plan/step/step.ts";
 import { eventForEffect } from "../../core/status/events-for-effects.ts";
 import { beginWrites, type ReconcileContext, type ReconcilerDependencies } from "../reconcile-context.ts";
 import { buildDesiredContext } from "./collect-desired-state-inputs.ts";
-import { type ExecutionResult, execute, StaleObservationError } from "./execute.ts";
+import { type ExecutionResult, execute } from "./execute.ts";
+import { StaleObservationError } from "./recheck-preconditions.ts";
 
 /**
  * Executes the step's effect, if any, and records the outcome.

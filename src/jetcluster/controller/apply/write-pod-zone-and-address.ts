@@ -6,7 +6,8 @@ import { NotFoundError } from "../../../kube/errors.ts";
 import { type KubeObject, resources } from "../../../kube/resource-types.ts";
 import { WriteRejectedError, type WriteTracker } from "../../../runtime/rejected-write-backoff.ts";
 import { addressSource, requiredPlacements } from "../../core/desired/pod/wait-for-zone-and-address.ts";
-import type { Observation, Placement, PodFacts } from "../../core/model/observation.ts";
+import type { Observation } from "../../core/model/observation.ts";
+import type { Placement, PodFacts } from "../../core/model/pods/pod-facts.ts";
 import {
   formatAddress,
   missingPlacement,

@@ -1,5 +1,5 @@
 import { sameJson } from "../../../lib/same-json.ts";
-import type { JobFacts, JobsFacts } from "../../core/model/observation.ts";
+import type { JobFacts, JobsFacts } from "../../core/model/jobs/engine-job-facts.ts";
 
 /**
  * Returns whether a reconcile would treat both job lists the same. The periodic snapshots of a running job do not count

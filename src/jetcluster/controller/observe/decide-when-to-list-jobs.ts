@@ -1,6 +1,7 @@
 /** Decides whether a reconcile lists the jobs, which members it queries, and whether a cached list is good enough. */
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { isLedgerIdle, type Ledger, remainingMemberCount } from "../../core/ledger/ledger.ts";
+import type { SplitSideFacts } from "../../core/model/jobs/engine-job-facts.ts";
 import {
   isJoining,
   membershipViews,
@@ -8,7 +9,8 @@ import {
   undividedView,
 } from "../../core/model/membership/group-members-by-view.ts";
 import { partitionShareCount } from "../../core/model/membership/group-members-by-zone.ts";
-import type { KnownMember, Observation, SplitSideFacts } from "../../core/model/observation.ts";
+import type { KnownMember } from "../../core/model/membership/member-facts.ts";
+import type { Observation } from "../../core/model/observation.ts";
 import { observedLedger } from "../../core/model/observed-ledger.ts";
 import { podPhase } from "../../core/model/pods/pod-state-per-ordinal.ts";
 import { podSpecChanged, runningClusterName } from "../../core/model/spec/stop-or-restart-needed.ts";

@@ -8,7 +8,8 @@ import {
 } from "../../../engine/jobs/confirm-job-list-is-complete.ts";
 import type { JobId } from "../../../engine/jobs/job-id.ts";
 import { known } from "../../../engine/known-or-unknown.ts";
-import type { JobsFacts, KnownMember } from "../../core/model/observation.ts";
+import type { JobsFacts } from "../../core/model/jobs/engine-job-facts.ts";
+import type { KnownMember } from "../../core/model/membership/member-facts.ts";
 import type { SnapshotCluster, SnapshotSource, SnapshotState } from "./check-snapshot-completeness.ts";
 import { areJobsEquivalent } from "./compare-job-lists.ts";
 import { type JobDetailSources, readJobFacts, unconfirmedJobFacts } from "./read-jet-job-details.ts";

@@ -5,8 +5,9 @@ import { estimateStateSize, hasStateSizeChanged } from "../../core/model/archive
 import { sqlObjectCount, unsavedStructures } from "../../core/model/archive/list-state-lost-by-stop.ts";
 import type { StateSizeFacts } from "../../core/model/archive/state-size-types.ts";
 import { memberIp } from "../../core/model/membership/group-members-by-view.ts";
+import type { KnownMember } from "../../core/model/membership/member-facts.ts";
 import { underReplicatedStructures } from "../../core/model/membership/under-replicated-structures.ts";
-import type { ConfigFacts, KnownMember } from "../../core/model/observation.ts";
+import type { ConfigFacts } from "../../core/model/spec/config-facts.ts";
 import type { Engine } from "../../core/model/spec/engine-capabilities.ts";
 import { beginBackgroundWork, type WorkOwner } from "./background-work-abort-signal.ts";
 

@@ -4,11 +4,13 @@
 
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { splitKey } from "../../../kube/resource-types.ts";
 import { isLedgerIdle } from "../../core/ledger/ledger.ts";
 import { jobsWithoutDryRuns } from "../../core/model/jobs/managed-jobs.ts";
 import { jobsToSample } from "../../core/model/load/load-history.ts";
 import { membershipViews, undividedView } from "../../core/model/membership/group-members-by-view.ts";
-import type { KnownMember, Observation } from "../../core/model/observation.ts";
+import type { KnownMember } from "../../core/model/membership/member-facts.ts";
+import type { Observation } from "../../core/model/observation.ts";
 import { observedLedger, runningEngine } from "../../core/model/observed-ledger.ts";
 import { runningClusterName } from "../../core/model/spec/stop-or-restart-needed.ts";
 import { unreadableKinds } from "../informer-caches.ts";
@@ -55,37 +57,12 @@ export interface ObserverDependencies extends CacheReaderDependencies {
 
 export function createObserver(deps: ObserverDependencies): Observer {
   return {
-    cluster(key) {
-      const [namespace, name] = key.split("/");
-      return deps.caches.jetClusters.get(namespace, name ?? "");
-    },
+    cluster: (key) => deps.caches.jetClusters.get(...splitKey(key)),
     observe: (state, cluster, signal) => observeCluster(deps, state, cluster, signal),
     rereadCaches(state, observation) {
       const { namespace, name } = observation.cluster.metadata;
       const cluster = deps.caches.jetClusters.get(namespace, name) ?? observation.cluster;
-      const {
-        members,
-        jobs,
-        sides,
-        namespaceTerminating,
-        warningEvents,
-        claimsAwaitingPod,
-        archiveProgress,
-        stateSize,
-        load,
-      } = observation;
-      const responses = {
-        members,
-        jobs,
-        sides,
-        namespaceTerminating,
-        warningEvents,
-        claimsAwaitingPod,
-        archiveProgress,
-        stateSize,
-        load,
-      };
-      return { ...readCaches(deps, state, cluster), ...responses };
+      return { ...readCaches(deps, state, cluster), ...queriedFacts(observation) };
     },
     async isUnchanged(state, signal) {
       const request = state.stateSizeRequest;
@@ -99,6 +76,21 @@ export function createObserver(deps: ObserverDependencies): Observer {
       deps.members.invalidate(state);
       deps.jobs.closeConnection(state);
     },
+  };
+}
+
+/** Returns the parts of an observation that come from requests and not from the caches. */
+function queriedFacts(observation: Observation) {
+  return {
+    members: observation.members,
+    jobs: observation.jobs,
+    sides: observation.sides,
+    namespaceTerminating: observation.namespaceTerminating,
+    warningEvents: observation.warningEvents,
+    claimsAwaitingPod: observation.claimsAwaitingPod,
+    archiveProgress: observation.archiveProgress,
+    stateSize: observation.stateSize,
+    load: observation.load,
   };
 }
 
@@ -162,7 +154,7 @@ async function queryEngine(
 }
 
 /**
- * Jobs are also sampled while members are added or replaced, because that can take long and is the usual answer to
+ * Jobs are also sampled while members are added or replaced, because that can take long and is the usual remedy for
  * overload. They are not sampled during a split, a stop or a start.
  */
 function loadRequest(

@@ -11,7 +11,8 @@ import type {
   ReadOnlyRestClient,
 } from "../../../engine/rest/client.ts";
 import { memberIp } from "../../core/model/membership/group-members-by-view.ts";
-import type { MemberFacts, PodFacts } from "../../core/model/observation.ts";
+import type { MemberFacts } from "../../core/model/membership/member-facts.ts";
+import type { PodFacts } from "../../core/model/pods/pod-facts.ts";
 
 /** How long a response is reused, so that back-to-back reconciles do not query a member twice. */
 const responseTtlMillis = 1_000;

@@ -4,7 +4,12 @@ import type { EngineJobs, Job, JobDetails, JobList } from "../../../engine/jobs/
 import { hasEnded } from "../../../engine/jobs/confirm-job-list-is-complete.ts";
 import type { ExecutionRecord } from "../../../engine/jobs/job-config-and-record-codec.ts";
 import { unknown } from "../../../engine/known-or-unknown.ts";
-import type { JobFacts, JobsFacts, SnapshotCompleteness, SnapshotFacts } from "../../core/model/observation.ts";
+import type {
+  JobFacts,
+  JobsFacts,
+  SnapshotCompleteness,
+  SnapshotFacts,
+} from "../../core/model/jobs/engine-job-facts.ts";
 import type {
   SnapshotCheckRequest,
   SnapshotCluster,

@@ -1,7 +1,7 @@
 import { port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { MemberTarget } from "../../../engine/jobs/client.ts";
 import { memberIp } from "../../core/model/membership/group-members-by-view.ts";
-import type { KnownMember } from "../../core/model/observation.ts";
+import type { KnownMember } from "../../core/model/membership/member-facts.ts";
 
 /**
  * Selects the member to query. Any member works, but the master is preferred because it responds without forwarding the

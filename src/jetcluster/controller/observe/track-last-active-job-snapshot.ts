@@ -1,4 +1,4 @@
-import type { JobFacts, JobsFacts } from "../../core/model/observation.ts";
+import type { JobFacts, JobsFacts } from "../../core/model/jobs/engine-job-facts.ts";
 
 /** Each job's snapshot at the last time that the job was seen neither suspended nor suspending. */
 export type LastActive = Map<string, NonNullable<JobFacts["lastActive"]>>;

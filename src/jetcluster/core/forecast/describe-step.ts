@@ -1,9 +1,11 @@
 /** Describes a simulated step for the user: which members, jobs and clients it affects. */
 
+import type { JobFacts } from "../model/jobs/engine-job-facts.ts";
 import { unfinishedJobs } from "../model/jobs/job-status-queries.ts";
 import { clientAccess } from "../model/membership/when-clients-may-connect.ts";
-import type { JobFacts, Observation, PodFacts } from "../model/observation.ts";
+import type { Observation } from "../model/observation.ts";
 import { observedLedger } from "../model/observed-ledger.ts";
+import type { PodFacts } from "../model/pods/pod-facts.ts";
 import type { NextWindow } from "../model/spec/maintenance-windows.ts";
 import type { Effect, Step, Warning } from "../plan/step/step.ts";
 import { type EventReason, eventForEffect } from "../status/events-for-effects.ts";

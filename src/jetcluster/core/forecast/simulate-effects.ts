@@ -5,7 +5,9 @@ import type { Ledger } from "../ledger/ledger.ts";
 import { writeLedger } from "../ledger/ledger-annotation.ts";
 import type { ArchiveJobFacts } from "../model/archive/archive-pvc-and-job-types.ts";
 import { archiveRunId } from "../model/archive/build-archive-record.ts";
-import type { ClusterState, Observation, StatefulSetFacts } from "../model/observation.ts";
+import type { StatefulSetFacts } from "../model/child-object-facts.ts";
+import type { ClusterState } from "../model/membership/member-facts.ts";
+import type { Observation } from "../model/observation.ts";
 import { observedLedger } from "../model/observed-ledger.ts";
 import type { Effect } from "../plan/step/step.ts";
 import {

@@ -1,8 +1,9 @@
 /** Simulates the state changes of Jet jobs for the forecast. */
 
 import type { Ledger } from "../ledger/ledger.ts";
+import type { JobFacts } from "../model/jobs/engine-job-facts.ts";
 import { majorityOf } from "../model/membership/majority-arithmetic.ts";
-import type { JobFacts, Observation } from "../model/observation.ts";
+import type { Observation } from "../model/observation.ts";
 
 /**
  * Fills in defaults for the facts that the forecast does not know. By default a job keeps state and its snapshots are

@@ -1,7 +1,9 @@
 /** Simulates pods and cluster membership for the forecast. */
 
 import { memberIp, membershipViews } from "../model/membership/group-members-by-view.ts";
-import type { ClusterState, Observation, PodFacts, SeenMember } from "../model/observation.ts";
+import type { ClusterState, SeenMember } from "../model/membership/member-facts.ts";
+import type { Observation } from "../model/observation.ts";
+import type { PodFacts } from "../model/pods/pod-facts.ts";
 
 /**
  * Returns a pod as it will be once it runs. The timestamp in its UID distinguishes it from earlier pods of the same

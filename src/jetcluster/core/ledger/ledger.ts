@@ -6,7 +6,7 @@ import { finishedOperationSchema, type LedgerOperation, operationSchema } from "
 /**
  * The ledger holds only what the operator must remember between reconciles. It is stored in one annotation of the
  * StatefulSet. It is written before the step that it describes, and in the same patch as the replicas that it refers
- * to. Its transitions are in transitions.ts, stop-transitions.ts and start-transitions.ts.
+ * to. Its transitions are in transitions.ts and in the files named `*-transitions.ts`.
  */
 export const ledgerVersion = 1;
 

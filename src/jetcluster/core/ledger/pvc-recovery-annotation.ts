@@ -4,6 +4,7 @@
  */
 
 import * as z from "zod";
+import { parseStoredJson } from "../../../api/common/parse-stored-json.ts";
 import { archiveSchema } from "./archive-record-schema.ts";
 import { suspendedJobSchema, waitingJobSchema } from "./job-record-schemas.ts";
 import { type Ledger, suspendedJobs, unsavedSchema } from "./ledger.ts";
@@ -65,10 +66,5 @@ function isOnlyInArchive({ stopped, operation }: Ledger): boolean {
 
 /** @returns Undefined if the annotation is missing or unreadable. */
 export function parseClaimRecord(annotation: string | undefined): ClaimRecord | undefined {
-  if (annotation === undefined) return undefined;
-  try {
-    return claimRecordSchema.safeParse(JSON.parse(annotation)).data;
-  } catch {
-    return undefined;
-  }
+  return parseStoredJson(claimRecordSchema, annotation);
 }

@@ -1,14 +1,13 @@
-import type { Archive } from "./archive-record-schema.ts";
 import { currentOperation } from "./convert-legacy-operation.ts";
-import type { LedgerJobRecords, SuspendedJob, WaitingJob } from "./job-record-schemas.ts";
+import type { LedgerJobRecords } from "./job-record-schemas.ts";
 import { expectedReplicas, type Ledger, ledgerVersion, type MembershipChange, suspendedJobs } from "./ledger.ts";
 import { isOperation, type LedgerOperation } from "./operation.ts";
 import { joiningOperation, usedAcceptance, withNextEpoch, withStepStartedAt } from "./transition-helpers.ts";
 
 /**
- * The valid transitions of the ledger, in the order of a cluster's lifecycle. Those for stopping and restarting are in
- * stop-transitions.ts and start-transitions.ts. Each function returns a new ledger with the next epoch, and the caller
- * decides when to apply it. Times are in ISO 8601.
+ * The valid transitions of the ledger, in the order of a cluster's lifecycle. The files named `*-transitions.ts`
+ * have those for stops, starts, losses, the job lock and a lost ledger. Each function returns a new ledger with the
+ * next epoch, and the caller decides when to apply it. Times are in ISO 8601.
  */
 
 /**
@@ -37,89 +36,6 @@ export function resizeBootstrap(ledger: Ledger, size: number, at: string): Ledge
     quorumBase: Math.max(ledger.quorumBase, size),
     operation: joiningOperation("Form", size, at),
   };
-}
-
-interface RecoveredFields {
-  readonly size: number;
-  readonly quorumBase: number;
-  readonly epoch: number;
-  readonly version: string;
-  readonly clusterId?: string | undefined;
-  readonly archive?: Archive | undefined;
-  readonly unsaved?: Ledger["unsaved"];
-  readonly suspended?: readonly SuspendedJob[];
-  readonly waiting?: readonly WaitingJob[];
-}
-
-export interface ReopenOptions {
-  readonly uid: string;
-  readonly at: string;
-  /** An acceptance that already exists. It is marked as used, because its purpose is no longer known. */
-  readonly accepted?: string;
-}
-
-/**
- * Rebuilds a ledger that was lost, alone or with its StatefulSet. The size and `quorumBase` are never lower than the
- * recovered values. The cluster counts as formed, because its members may be running jobs, so its size changes only
- * step by step.
- */
-export function reopenLedger(recovered: RecoveredFields, start: ReopenOptions): Ledger {
-  return {
-    v: ledgerVersion,
-    epoch: recovered.epoch + 1,
-    uid: start.uid,
-    version: recovered.version,
-    quorumBase: Math.max(recovered.quorumBase, recovered.size),
-    formedSize: recovered.size,
-    ...usedAcceptance(start.accepted),
-    // All pods may have been deleted with the StatefulSet. Only the cluster ID shows whether this is still the same
-    // cluster.
-    ...(recovered.clusterId !== undefined && { clusterId: recovered.clusterId }),
-    ...(recovered.unsaved && { unsaved: recovered.unsaved }),
-    // If the members turn out to be a new cluster, the user can restore this archive.
-    ...(recovered.archive && { archive: recovered.archive }),
-    ...(recovered.waiting?.length && { jobs: { waiting: [...recovered.waiting], vanished: [] } }),
-    operation: joiningOperation("Form", recovered.size, start.at),
-  };
-}
-
-/**
- * Like `reopenLedger`, but everything since the archive counts as lost. The user decides how to continue, as after any
- * loss.
- */
-export function reopenLost(recovered: RecoveredFields, start: ReopenOptions): Ledger {
-  return { ...reopenLedger(recovered, start), stateLost: { at: start.at, jobs: [] } };
-}
-
-/**
- * Like `reopenLedger`, for a cluster with no running members. If its state is lost and an older archive exists, the old
- * cluster ID is kept. The next start is then detected as another cluster, and the user decides how to continue.
- */
-export function reopenStopped(recovered: RecoveredFields, lossless: boolean, start: ReopenOptions): Ledger {
-  const { operation: _, clusterId, ...ledger } = reopenLedger(recovered, start);
-  const keepsOldClusterId = !lossless && recovered.archive !== undefined && clusterId !== undefined;
-  return { ...ledger, ...(keepsOldClusterId && { clusterId }), stopped: { lossless, at: start.at } };
-}
-
-/**
- * Like `reopenLedger`, for a cluster whose members keep their state on volumes. All members start together, and then
- * the jobs that were suspended for a stop resume.
- * @param start.alive True if members may be running. The start can then no longer be aborted.
- */
-export function reopenFromVolumes(
-  recovered: RecoveredFields,
-  start: ReopenOptions & { readonly alive: boolean },
-): Ledger {
-  const { suspended = [] } = recovered;
-  const jobs = suspended.length > 0 ? { jobs: [...suspended] } : {};
-  const reopened = reopenLedger(recovered, start);
-  // The jobs' split-brain protection may be switched off, so they resume as they would after the scale-down that
-  // suspended them.
-  if (start.alive && suspended.some((job) => job.refresh)) {
-    return { ...recordMembershipChange(reopened, { suspended: [...suspended] }, start.at), epoch: reopened.epoch };
-  }
-  const operation = { ...joiningOperation("Start", recovered.size, start.at), lossless: true, ...jobs };
-  return { ...reopened, operation: start.alive ? { ...operation, step: "Activating" } : operation };
 }
 
 /**
@@ -236,60 +152,10 @@ export function withIdentity(ledger: Ledger, { members, groups, clusterId }: Clu
   };
 }
 
-/**
- * Records that the JetCluster is being deleted and its state can no longer be saved. The record is for a later
- * JetCluster of the same name.
- */
-export function recordUnsaved(ledger: Ledger, jobs: readonly string[], at: string): Ledger {
-  return { ...withNextEpoch(ledger), unsaved: { at, jobs: jobs.slice(0, 100) } };
-}
-
-/**
- * Records a total loss: no member of the last complete view is left, the cluster ID has changed, and no stop was
- * requested.
- */
-export function recordTotalLoss(
-  ledger: Ledger,
-  loss: ClusterIdentity & { jobs: readonly string[] },
-  at: string,
-): Ledger {
-  const { jobs: _, partLost: __, unsaved: ___, toSubmit: ____, ...rest } = recordClusterIdentity(ledger, loss);
-  const { unsaved } = ledger;
-  const { toSubmit } = ledger.stateLost ?? ledger;
-  const jobs = [...(unsaved?.jobs ?? loss.jobs), ...(ledger.toSubmit ?? [])].slice(0, 100);
-  const clusterId = lostClusterId(ledger);
-  const waiting = ledger.stateLost ? ledger.stateLost.waiting : ledger.jobs?.waiting;
-  const known = { ...(unsaved && { deletedAt: unsaved.at }), ...(clusterId !== undefined && { clusterId }) };
-  const inBackups = { ...(waiting?.length && { waiting }), ...(toSubmit && { toSubmit }) };
-  return { ...rest, stateLost: { at, jobs, ...known, ...inBackups } };
-}
-
-/**
- * Returns the ID of the cluster whose backups the user would want to restore. After an earlier total loss, this is
- * still the original cluster, because its replacement had no state. After a partial loss, the result is undefined if an
- * archive exists, because newer backups may lack data that the archive still has.
- */
-function lostClusterId({ stateLost, archive, partLost, jobs, clusterId }: Ledger): string | undefined {
-  if (stateLost) return stateLost.clusterId;
-  const hadPartialLoss = partLost !== undefined || (jobs?.vanished.length ?? 0) > 0;
-  return archive && hadPartialLoss ? undefined : clusterId;
-}
-
 /** Updates the job records. This is written before the operator asks the engine to suspend any of the jobs. */
 export function withJobRecords(ledger: Ledger, jobs: LedgerJobRecords | undefined): Ledger {
   const { jobs: _, ...rest } = withNextEpoch(ledger);
   return { ...rest, ...(jobs && { jobs }) };
-}
-
-/**
- * Records the user's acknowledgment of a partial loss, of vanished jobs, and of jobs that were suspended for an unknown
- * reason.
- */
-export function acknowledgeLostJobs(ledger: Ledger, accepted: string): Ledger {
-  const { jobs } = ledger;
-  const waiting = jobs?.waiting.filter((job) => job.snapshots.length > 0) ?? [];
-  const { partLost: _, earlierLoss: __, ...rest } = withJobRecords(ledger, jobs && { ...jobs, waiting, vanished: [] });
-  return { ...rest, accepted };
 }
 
 /**
@@ -308,29 +174,6 @@ export function acceptSubmitAgain(ledger: Ledger, version: string | undefined, a
 export function recordResubmitted(ledger: Ledger, left: readonly string[], accepted?: string): Ledger {
   const { toSubmit: _, statements, ...rest } = { ...withNextEpoch(ledger), ...usedAcceptance(accepted) };
   return left.length > 0 ? { ...rest, toSubmit: [...left], ...(statements && { statements }) } : rest;
-}
-
-/**
- * Records a certain or possible partial loss of state. The archive is not overwritten until the user has decided how to
- * continue.
- */
-export function withPartialLoss(ledger: Ledger, partLost: NonNullable<Ledger["partLost"]>): Ledger {
-  return { ...withNextEpoch(ledger), partLost };
-}
-
-/** Records the user's acknowledgment of a loss. */
-export function recordLossAcknowledged(ledger: Ledger, accepted: string): Ledger {
-  const { stateLost: _, earlierLoss: __, ...rest } = withNextEpoch(ledger);
-  return { ...rest, accepted };
-}
-
-/**
- * Records that, during a stop or a membership change, the user accepted losing the entries that are missing from job
- * snapshots.
- */
-export function acceptSnapshotLoss(ledger: Ledger, accepted: string, at: string): Ledger {
-  if (!ledger.operation) return recordMembershipChange(ledger, {}, at, accepted);
-  return { ...withNextEpoch(ledger), accepted, operation: { ...ledger.operation, lossAccepted: true } };
 }
 
 /** Marks an acceptance as used because it is no longer needed. */

@@ -1,5 +1,5 @@
 import type { JetClusterSpec } from "../../../api/jetcluster/jet-cluster.ts";
-import type { ContainerTermination } from "../model/observation.ts";
+import type { ContainerTermination } from "../model/pods/pod-facts.ts";
 import { describeCommand, editCommand, type PodRef, previousLogCommand } from "./kubectl-commands.ts";
 
 /**

@@ -4,8 +4,10 @@
  */
 
 import type { Ledger } from "../ledger/ledger.ts";
+import type { JobFacts } from "./jobs/engine-job-facts.ts";
 import { membershipViews, type Views } from "./membership/group-members-by-view.ts";
-import type { JobFacts, MemberFacts, Observation } from "./observation.ts";
+import type { MemberFacts } from "./membership/member-facts.ts";
+import type { Observation } from "./observation.ts";
 import { observedLedger } from "./observed-ledger.ts";
 import { computePodSlots, type PodSlot } from "./pods/pod-state-per-ordinal.ts";
 

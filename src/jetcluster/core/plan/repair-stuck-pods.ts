@@ -5,13 +5,13 @@ import {
 } from "../../../api/jetcluster/spec/lossless-restart.ts";
 import type { StartOperation, StopOperation } from "../ledger/operation.ts";
 import type { ClusterContext, LedgerContext } from "../model/cluster-context.ts";
-import type { PodFacts } from "../model/observation.ts";
 import {
   anyCannotJoin,
   anyPodStuck,
   noPodRuns,
   replaceablePods,
 } from "../model/pods/find-stuck-and-non-member-pods.ts";
+import type { PodFacts } from "../model/pods/pod-facts.ts";
 import { nextWindow } from "../model/spec/maintenance-windows.ts";
 import { isStopRequested, needsFullRestart, podSpecChanged } from "../model/spec/stop-or-restart-needed.ts";
 import { deleteArchiveJob } from "./archive/manage-archive-job.ts";

@@ -5,8 +5,9 @@
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import type { Ledger } from "../ledger/ledger.ts";
+import type { JobFacts, SnapshotCompleteness } from "../model/jobs/engine-job-facts.ts";
 import { isLongUnchecked } from "../model/jobs/snapshot-completeness.ts";
-import type { JobFacts, Observation, SnapshotCompleteness } from "../model/observation.ts";
+import type { Observation } from "../model/observation.ts";
 
 import type { ConditionResult } from "./condition-result.ts";
 

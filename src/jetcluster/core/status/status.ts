@@ -1,17 +1,11 @@
 import { statusLimit } from "../../../api/common/validation-limits.ts";
-import type { BlockedBy, Condition, JetClusterStatus, MemberStatus } from "../../../api/jetcluster/jet-cluster.ts";
-import { annotation, label } from "../../../api/jetcluster/labels-annotations-and-names.ts";
-import type { Ledger } from "../ledger/ledger.ts";
-import { operationStartTime } from "../ledger/transition-helpers.ts";
-import { editCommand } from "../messages/kubectl-commands.ts";
-import { secondsLeft } from "../model/archive/archive-job-progress.ts";
-import { isJoining } from "../model/membership/group-members-by-view.ts";
-import type { MemberFacts } from "../model/observation.ts";
-import { placementInUse } from "../model/pods/pod-zone-and-public-address.ts";
+import type { Condition, JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
+import { label } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { currentClusterSize } from "../model/spec/desired-and-current-replicas.ts";
-import { acceptCommand, ineffectiveAcceptance } from "../model/spec/risk-acceptance-annotation.ts";
-import type { Blocker } from "../plan/step/step.ts";
-import { type Assessment, largestView } from "./condition-inputs.ts";
+import { archiveStatus } from "./archive-status.ts";
+import { blockedByStatus, withIneffectiveAcceptanceNote } from "./blocked-by-status.ts";
+import { conditionEntry } from "./condition-and-blocker-entries.ts";
+import type { Assessment } from "./condition-inputs.ts";
 import type { ConditionResult } from "./condition-result.ts";
 import { allStateKept, notKeptStatus } from "./conditions/all-state-kept.ts";
 import { backedUp, backupInBucketStatus, lastBackupFailureStatus } from "./conditions/backed-up.ts";
@@ -20,7 +14,6 @@ import { jobsHealthy } from "./conditions/jobs-healthy.ts";
 import { jobsKeepingUp } from "./conditions/jobs-keeping-up.ts";
 import { jobsProtected } from "./conditions/jobs-protected.ts";
 import { losslessReady } from "./conditions/lossless-ready.ts";
-import { archiveBytesPerSecond } from "./conditions/lossless-ready-in-archive-mode.ts";
 import { memorySafe } from "./conditions/memory-safe.ts";
 import { minorityLossSafe } from "./conditions/minority-loss-safe.ts";
 import { partitionsSafe } from "./conditions/partitions-safe.ts";
@@ -33,13 +26,14 @@ import { stalled } from "./conditions/stalled.ts";
 import { stateLost } from "./conditions/state-lost.ts";
 import { suspended } from "./conditions/suspended.ts";
 import { zoneLossSafe } from "./conditions/zone-loss-safe.ts";
-import { observedWithOperation } from "./describe-blocked-operation.ts";
 import { jobsStatus } from "./job-list-status.ts";
 import { jobsToSubmitStatus } from "./jobs-to-resubmit.ts";
 import { loadStatus } from "./load-status.ts";
+import { countUpdatedMembers, memberStatuses, reportedClusterStates, viewStatuses } from "./member-status.ts";
 import { acceptancesStatus } from "./offered-acceptances.ts";
+import { operationStatus } from "./operation-status.ts";
 import { pendingTemplateStatus } from "./pending-pod-template.ts";
-import { toApiTimestamp, truncateText } from "./truncate-text-and-format-time.ts";
+import { truncateText } from "./truncate-text-and-format-time.ts";
 
 const conditions = [
   ready,
@@ -76,7 +70,7 @@ function optionalConditions({ cluster: { spec } }: Assessment) {
 export function buildStatus(assessment: Assessment): JetClusterStatus {
   const { context, cluster } = assessment;
   const size = currentClusterSize(context);
-  const divided = assessment.views.views.length > 1;
+  const isSplit = assessment.views.views.length > 1;
   const blockedBy = blockedByStatus(assessment);
   const clusterState = reportedClusterStates(assessment);
   return {
@@ -85,9 +79,9 @@ export function buildStatus(assessment: Assessment): JetClusterStatus {
     selector: `${label.cluster}=${cluster.metadata.name}`,
     version: assessment.ledger?.version ?? cluster.status?.version ?? context.engine.version,
     readyMembers: context.pods.filter((pod) => pod.ready && !pod.terminating).length,
-    updatedMembers: updatedMembers(assessment),
+    updatedMembers: countUpdatedMembers(assessment),
     members: memberStatuses(assessment),
-    ...(divided && { views: viewStatuses(assessment) }),
+    ...(isSplit && { views: viewStatuses(assessment) }),
     ...clusterIdStatus(assessment),
     ...(clusterState !== undefined && { clusterState }),
     ...(assessment.quorum && {
@@ -110,105 +104,15 @@ export function buildStatus(assessment: Assessment): JetClusterStatus {
     ...(blockedBy.length > 0 && { blockedBy }),
     ...acceptancesStatus(assessment),
     ...pendingTemplateStatus(assessment),
-    conditions: [...conditions, ...optionalConditions(assessment)].map((of) => toCondition(assessment, of(assessment))),
+    conditions: [...conditions, ...optionalConditions(assessment)].map((compute) =>
+      toCondition(assessment, compute(assessment)),
+    ),
   };
 }
 
-function toCondition(assessment: Assessment, conditionResult: ConditionResult): Condition {
-  const previous = assessment.cluster.status?.conditions?.find((c) => c.type === conditionResult.type);
-  const lastTransitionTime =
-    previous?.status === conditionResult.status ? previous.lastTransitionTime : toApiTimestamp(assessment.context.now);
-  const message = truncateText(withIneffectiveAcceptanceNote(assessment, conditionResult.message), statusLimit.message);
-  return {
-    ...conditionResult,
-    message,
-    observedGeneration: assessment.cluster.metadata.generation ?? 0,
-    lastTransitionTime,
-  };
-}
-
-function blockedByStatus(assessment: Assessment): BlockedBy[] {
-  const previous = assessment.cluster.status?.blockedBy ?? [];
-  return assessment.blockers.map((blocker) => ({
-    check: blocker.check,
-    observed: truncateText(observedWithOperation(assessment, blocker), statusLimit.text),
-    needed: truncateText(blocker.needed, statusLimit.text),
-    remedy: truncateText(withIneffectiveAcceptanceNote(assessment, blocker.remedy), statusLimit.text),
-    ...commandField(assessment, blocker),
-    since: previous.find((p) => p.check === blocker.check)?.since ?? toApiTimestamp(assessment.context.now),
-  }));
-}
-
-/** The checks that fail because the spec cannot be fulfilled. Their remedy is to edit the spec again. */
-const checksResolvedByEdit: readonly string[] = [
-  "ArchiveOfOtherVersion",
-  "BelowProtectionMinimum",
-  "ConfigurationLosesState",
-  "JobsWouldStrand",
-  "MinorVersionChanged",
-  "RestartWaits",
-];
-
-/**
- * Returns the command that resolves a failed check. A command that is too long is omitted, because a truncated one
- * could do something else.
- */
-function commandField({ context }: Assessment, { check, ...blocker }: Blocker): Pick<BlockedBy, "command"> {
-  const [accepted] = blocker.accepts ?? [];
-  const edit = checksResolvedByEdit.includes(check) ? editCommand("jetcluster", context.cluster.metadata) : undefined;
-  const command = blocker.command ?? (accepted ? acceptCommand(context, accepted) : edit);
-  return command === undefined || command.length > statusLimit.text ? {} : { command };
-}
-
-/**
- * If the text contains an accept command and the accept annotation is set to a value that accepts nothing, appends a
- * note with that value.
- */
-function withIneffectiveAcceptanceNote({ context }: Assessment, text: string): string {
-  if (!text.includes(`${annotation.accept}=`)) return text;
-  const given = ineffectiveAcceptance(context);
-  return given === undefined
-    ? text
-    : `${text} (the annotation is "${truncateText(given, 100)}" now, which accepts nothing)`;
-}
-
-function memberStatuses(assessment: Assessment): MemberStatus[] {
-  const master = largestView(assessment.views)?.master;
-  // A user may have scaled the StatefulSet manually to more pods than the status can list.
-  return assessment.context.pods.slice(0, statusLimit.members).map((pod) => {
-    const facts = assessment.context.members.find((m) => m.podUid === pod.uid);
-    const [zone, publicAddress] = [placementInUse(pod, "zone"), placementInUse(pod, "public-address")];
-    return {
-      pod: pod.name,
-      ...(pod.address !== undefined && { address: pod.address }),
-      ...(zone !== undefined && { zone }),
-      ...(publicAddress !== undefined && { publicAddress: truncateText(publicAddress, statusLimit.name) }),
-      state: pod.terminating ? "Leaving" : memberState(assessment, facts),
-      ...(facts?.known && {
-        uuid: facts.uuid,
-        master: facts.uuid === master,
-        safe: facts.safe && facts.migrations === 0,
-      }),
-    };
-  });
-}
-
-function memberState(assessment: Assessment, facts: MemberFacts | undefined): string {
-  if (!facts?.known) return "Unknown";
-  if (isJoining(facts, assessment.context)) return "Joining";
-  return facts.nodeState === "PASSIVE" && facts.clusterState === "ACTIVE" ? "Leaving" : "Joined";
-}
-
-function viewStatuses(assessment: Assessment): NonNullable<JetClusterStatus["views"]> {
-  return assessment.views.views.slice(0, statusLimit.members).map((view) => ({
-    members: view.members.slice(0, statusLimit.members).map((m) => m.address),
-    heldBy: view.heldBy.slice(0, statusLimit.members),
-  }));
-}
-
-function reportedClusterStates(assessment: Assessment): string | undefined {
-  const states = new Set(assessment.context.members.flatMap((m) => (m.known ? [m.clusterState] : [])));
-  return states.size === 0 ? undefined : [...states].sort().join(", ");
+function toCondition(assessment: Assessment, result: ConditionResult): Condition {
+  const message = withIneffectiveAcceptanceNote(assessment, result.message);
+  return conditionEntry(assessment.cluster, { ...result, message }, assessment.context.now);
 }
 
 /**
@@ -224,83 +128,4 @@ function clusterIdStatus({ ledger, cluster }: Assessment): Pick<JetClusterStatus
 function jobLockStatus({ ledger, cluster }: Assessment): Pick<JetClusterStatus, "jobLock"> {
   const { jobLock } = ledger ?? cluster.status ?? {};
   return jobLock ? { jobLock } : {};
-}
-
-function updatedMembers(assessment: Assessment): number {
-  const applied = assessment.context.statefulSet?.templateHash;
-  return assessment.context.pods.filter((pod) => pod.templateHash === applied && !pod.terminating).length;
-}
-
-function operationStatus(assessment: Assessment): Pick<JetClusterStatus, "operation" | "lastOperation"> {
-  const running = assessment.currentOperation;
-  const last = assessment.ledger?.lastOperation;
-  const first = assessment.blockers[0];
-  return {
-    ...(running && {
-      operation: {
-        kind: running.kind,
-        from: running.from,
-        to: running.to,
-        step: jobStepName(assessment) ?? running.step,
-        startedAt: operationStartTime(running),
-        stepStartedAt: running.startedAt,
-        ...(first && { waitingFor: truncateText(`${first.check}: ${first.observed}`, statusLimit.text) }),
-        ...progressStatus(assessment),
-      },
-    }),
-    ...(last && { lastOperation: lastOperationStatus(last) }),
-  };
-}
-
-/**
- * Derives the step name from the planned effect, because the ledger does not record whether a membership change is
- * suspending jobs, refreshing their quorum or resuming them.
- */
-function jobStepName({ ledger, step }: Assessment): string | undefined {
-  if (!ledger?.changing || step.kind !== "effect") return undefined;
-  const stepByEffectKind: Partial<Record<typeof step.effect.kind, string>> = {
-    SuspendJob: "SuspendingJobs",
-    SetJobProtection: "RefreshingQuorum",
-    ResumeJob: "ResumingJobs",
-  };
-  return stepByEffectKind[step.effect.kind];
-}
-
-function progressStatus({ context: { archiveProgress } }: Assessment) {
-  if (!archiveProgress?.known || !archiveProgress.progress) return {};
-  const { millisLeft: _, ...progress } = archiveProgress.progress;
-  const left = secondsLeft(archiveProgress.progress);
-  return { progress: { ...progress, ...(left !== undefined && { secondsLeft: left }) } };
-}
-
-function lastOperationStatus({ kind, result, finishedAt, message }: NonNullable<Ledger["lastOperation"]>) {
-  return {
-    kind,
-    result,
-    finishedAt,
-    ...(message !== undefined && { message: truncateText(message, statusLimit.text) }),
-  };
-}
-
-function archiveStatus({ ledger }: Assessment): Pick<JetClusterStatus, "archive"> {
-  if (!ledger?.archive) return {};
-  const { generation, digest, at, version, entries, bytes, jobs, storedBytes, millis, live, location } = ledger.archive;
-  const rate = archiveBytesPerSecond(ledger.archive);
-  const verifiedAt = live ? new Date(Date.parse(at) + (millis ?? 0)).toISOString() : at;
-  return {
-    archive: {
-      generation,
-      digest,
-      verifiedAt,
-      version,
-      entries,
-      bytes,
-      jobs: live?.jobs ?? jobs.length,
-      ...(live && { copiedSince: at }),
-      ...(location !== undefined && { location }),
-      ...(storedBytes !== undefined && { storedBytes }),
-      ...(millis !== undefined && { seconds: Math.ceil(millis / 1_000) }),
-      ...(rate !== undefined && { bytesPerSecond: rate }),
-    },
-  };
 }

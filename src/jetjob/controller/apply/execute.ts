@@ -32,19 +32,19 @@ export async function execute(context: EffectContext, effect: JobEffect): Promis
       await deleteHelper(context, effect.name, effect.uid);
       return discardReport(context, effect.attempt);
     case "Suspend":
-      return confirmed(await jobs.suspend(commandTarget(context), effect.jobId, signal));
+      return requireConfirmation(await jobs.suspend(commandTarget(context), effect.jobId, signal));
     case "SuspendForcefully":
-      return confirmed(await deployer.suspendForcefully(commandTarget(context), effect.jobId, signal));
+      return requireConfirmation(await deployer.suspendForcefully(commandTarget(context), effect.jobId, signal));
     case "Cancel":
-      return confirmed(await deployer.cancel(commandTarget(context), effect.jobId, signal));
+      return requireConfirmation(await deployer.cancel(commandTarget(context), effect.jobId, signal));
     case "Resume":
       if (effect.ledger) await writeLedger(context, effect.ledger);
-      return confirmed(await jobs.resume(commandTarget(context), effect.jobId, signal));
+      return requireConfirmation(await jobs.resume(commandTarget(context), effect.jobId, signal));
     case "Submit":
       await writeLedger(context, effect.ledger);
       return submit(context, effect);
     case "DeleteSnapshot":
-      confirmed(await deployer.deleteSnapshot(commandTarget(context), effect.name, signal));
+      requireConfirmation(await deployer.deleteSnapshot(commandTarget(context), effect.name, signal));
       return effect.ledger && writeLedger(context, effect.ledger);
   }
 }
@@ -56,11 +56,14 @@ function commandTarget({ deps, target }: EffectContext): MemberTarget {
   return target;
 }
 
-function confirmed(answer: Answer<unknown>): void {
+function requireConfirmation(answer: Answer<unknown>): void {
   if (!answer.known) throw new WriteRejectedError(answer.reason);
 }
 
-/** The outcome is taken from the job list. A rejection only explains a job that does not appear there. */
+/**
+ * Submits the job. The planner learns the outcome from the job list, and uses a recorded rejection only to explain why
+ * the job is missing from that list.
+ */
 async function submit(context: EffectContext, effect: Extract<JobEffect, { kind: "Submit" }>): Promise<void> {
   const { deps, state, signal, observation } = context;
   const { deployer } = deps.engine;
@@ -91,7 +94,10 @@ async function submit(context: EffectContext, effect: Extract<JobEffect, { kind:
 const unrelatedRejections =
   /JobAlreadyExists|NotPrepared|NotActive|MemberLeft|TargetNotMember|TargetDisconnected|Timeout|Retryable|WrongTarget/;
 
-/** A staged pipeline can contain the values of Secrets. If this fails, the entry expires. */
+/**
+ * Deletes what a helper has staged in the cluster, because a staged pipeline can contain the values of Secrets. A
+ * failure is ignored, because the entry also expires.
+ */
 async function discardReport({ deps, target, observation, signal }: EffectContext, attempt: number | undefined) {
   if (!target || attempt === undefined || !deps.isLeader()) return;
   await deps.engine.deployer.discard(target, stagingKey(observation.jetJob, attempt), signal);

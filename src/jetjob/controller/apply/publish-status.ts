@@ -46,10 +46,17 @@ export async function publishStatus(context: EffectContext, step: JobStep, publi
 }
 
 function recordStalledEvent({ deps, observation: { jetJob } }: EffectContext, status: JetJobStatus): void {
-  const stalled = (of: JetJobStatus | undefined) =>
-    of?.conditions?.find((one) => one.type === "Stalled" && one.status === "True");
-  const now = stalled(status);
-  // The step that recorded a failure has its own event.
-  if (!now || now.reason === stalled(jetJob.status)?.reason || /Failed$|^RolledBack$/.test(now.reason)) return;
-  deps.events.record({ involved: jetJob, type: "Warning", reason: now.reason, message: now.message });
+  const stalled = stalledCondition(status);
+  // A failure or a rollback is skipped here, because the step that recorded it has already emitted an event.
+  if (
+    !stalled ||
+    stalled.reason === stalledCondition(jetJob.status)?.reason ||
+    /Failed$|^RolledBack$/.test(stalled.reason)
+  )
+    return;
+  deps.events.record({ involved: jetJob, type: "Warning", reason: stalled.reason, message: stalled.message });
+}
+
+function stalledCondition(status: JetJobStatus | undefined) {
+  return status?.conditions?.find((condition) => condition.type === "Stalled" && condition.status === "True");
 }

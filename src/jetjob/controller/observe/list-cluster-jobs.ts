@@ -13,7 +13,7 @@ import type { JobControllerDependencies } from "../dependencies.ts";
 
 interface ListRequest {
   readonly clusterKey: string;
-  /** A list is not reused after this has changed. */
+  /** Changes with the JetCluster and its ledger. A list that was read for another value is not reused. */
   readonly clusterVersion: string;
   readonly targets: readonly MemberTarget[];
   /** The number of members that the cluster should have. Undefined while that number is changing. */
@@ -65,7 +65,7 @@ export function createClusterJobLister(deps: JobControllerDependencies): Cluster
         const { last } = memory;
         const isRecent =
           last?.clusterVersion === request.clusterVersion && deps.clock.monotonic() - last.at < request.maxAgeMillis;
-        // A list that began while this request waited for its turn is as new as its own would be.
+        // A list that began while this request was waiting is newer than the request, so it can be reused.
         const sample =
           last && (isRecent || memory.lists > listsBefore)
             ? last.sample

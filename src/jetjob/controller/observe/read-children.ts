@@ -19,7 +19,10 @@ export interface LedgerObject {
   readonly reading: JobLedgerReading;
 }
 
-/** An own write is preferred to the cache for this long. A ConfigMap that was deleted meanwhile is noticed after it. */
+/**
+ * For this long after the controller has written the ledger, it uses the written version instead of an older cached
+ * one. If the ConfigMap is deleted in that time, a routine observation notices it only afterward.
+ */
 const ownWriteMillis = 10_000;
 
 /**

@@ -1,10 +1,9 @@
 /** The conditions of a JetJob. Reconciling and Stalled follow the kstatus convention that True is the abnormal state. */
 
 import type { BlockedBy, Condition } from "../../../api/common/shared-status-schemas.ts";
-import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { JobPhase } from "../../../api/jetjob/status.ts";
+import { conditionEntry } from "../../../jetcluster/core/status/condition-and-blocker-entries.ts";
 import { waitDeadlineMillis } from "../../../jetcluster/core/status/conditions/stalled.ts";
-import { toApiTimestamp, truncateText } from "../../../jetcluster/core/status/truncate-text-and-format-time.ts";
 import { jobBlockReasons } from "../plan/step/block-reasons.ts";
 import type { JobStep } from "../plan/step/step.ts";
 import type { PhaseInputs } from "./phase.ts";
@@ -21,16 +20,7 @@ export function jobConditions(inputs: ConditionInputs): Condition[] {
   const { jetJob, now } = inputs.observation;
   const isStalled = stalled(inputs);
   const results = { Ready: ready(inputs), Reconciling: reconciling(inputs, isStalled), Stalled: isStalled };
-  return Object.entries(results).map(([type, result]) => {
-    const previous = jetJob.status?.conditions?.find((condition) => condition.type === type);
-    return {
-      type,
-      ...result,
-      message: truncateText(result.message, statusLimit.message),
-      observedGeneration: jetJob.metadata.generation ?? 0,
-      lastTransitionTime: previous?.status === result.status ? previous.lastTransitionTime : toApiTimestamp(now),
-    };
-  });
+  return Object.entries(results).map(([type, result]) => conditionEntry(jetJob, { type, ...result }, now));
 }
 
 /** Whether the job is as the spec asks, or does not run only because its cluster was stopped on purpose. */

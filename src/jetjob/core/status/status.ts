@@ -2,6 +2,7 @@ import type { BlockedBy } from "../../../api/common/shared-status-schemas.ts";
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
 import type { Millis } from "../../../jetcluster/core/model/millis.ts";
+import { blockedByEntry } from "../../../jetcluster/core/status/condition-and-blocker-entries.ts";
 import { toApiTimestamp, truncateText } from "../../../jetcluster/core/status/truncate-text-and-format-time.ts";
 import type { JobLedger } from "../ledger/ledger.ts";
 import { recoverLedger } from "../ledger/recover-ledger.ts";
@@ -19,7 +20,7 @@ export function buildJobStatus(observation: JobObservation, step: JobStep): JetJ
   const ledger = observation.ledger.kind === "ledger" ? observation.ledger.ledger : recoverLedger(jetJob, now);
   const owned = engine.known ? engine.jobs.find(({ id }) => id === ledger.job?.id) : undefined;
   const waitingFor = rejectedRequest(observation, step) ?? (step.kind === "wait" ? step.for : undefined);
-  const blocker = waitingFor && describeBlocker(observation, waitingFor);
+  const blocker = waitingFor && blockedByEntry(jetJob, waitingFor, now);
   const inputs = { observation, ledger, owned, blockedBy: waitingFor?.check };
   const phase = jobPhase(inputs);
   const lastSnapshot = describeSnapshot(observation, ledger, owned);
@@ -47,20 +48,6 @@ function rejectedRequest({ rejectedRequests: [rejected] }: JobObservation, step:
     observed: `a request for ${rejected.object} was rejected: ${rejected.message}`,
     needed: `permission for this step: ${step.message}`,
     remedy: "remove the cause, such as a quota or an admission policy; the operator keeps trying",
-  };
-}
-
-function describeBlocker({ jetJob, now }: JobObservation, blocker: JobBlocker): BlockedBy {
-  const { check, observed, needed, remedy, command } = blocker;
-  const text = (whole: string) => truncateText(whole, statusLimit.text);
-  return {
-    check,
-    observed: text(observed),
-    needed: text(needed),
-    remedy: text(remedy),
-    // A truncated command would do something else.
-    ...(command !== undefined && command.length <= statusLimit.text && { command }),
-    since: jetJob.status?.blockedBy?.find((previous) => previous.check === check)?.since ?? toApiTimestamp(now),
   };
 }
 

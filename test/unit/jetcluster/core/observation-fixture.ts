@@ -9,19 +9,12 @@ import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import { type LedgerReading, writeLedger } from "../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
 
 import type { ArchiveFacts } from "../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
-import type {
-  BudgetFacts,
-  ClaimFacts,
-  JobFacts,
-  JobsFacts,
-  KnownMember,
-  MemberFacts,
-  Observation,
-  PodFacts,
-  PreviousPod,
-  SharedSettingChange,
-  StatefulSetFacts,
-} from "../../../../src/jetcluster/core/model/observation.ts";
+import type { BudgetFacts, ClaimFacts, StatefulSetFacts } from "../../../../src/jetcluster/core/model/child-object-facts.ts";
+import type { JobFacts, JobsFacts } from "../../../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
+import type { KnownMember, MemberFacts } from "../../../../src/jetcluster/core/model/membership/member-facts.ts";
+import type { Observation } from "../../../../src/jetcluster/core/model/observation.ts";
+import type { PodFacts, PreviousPod } from "../../../../src/jetcluster/core/model/pods/pod-facts.ts";
+import type { SharedSettingChange } from "../../../../src/jetcluster/core/model/spec/config-facts.ts";
 import { engineCapabilities } from "../../../../src/jetcluster/core/model/spec/engine-capabilities.ts";
 
 export const now = Date.parse("2026-01-01T12:00:00.000Z");

@@ -11,7 +11,7 @@ import {
   keepsStateReadable,
   type SerializationSettings,
 } from "../../../../api/jetcluster/engine-keys/saved-state-compatibility.ts";
-import type { SharedSettingChange } from "../../model/observation.ts";
+import type { SharedSettingChange } from "../../model/spec/config-facts.ts";
 import { leaves } from "../config-tree.ts";
 import { canonicalJson } from "../hash.ts";
 import { withoutSecretReplacer } from "./inject-config-secrets.ts";

@@ -1,5 +1,5 @@
 import { dynamicSections } from "../../../../hazelcast/data-structure-config.ts";
-import type { ConfigFacts, StructureProtection } from "../../model/observation.ts";
+import type { ConfigFacts, StructureProtection } from "../../model/spec/config-facts.ts";
 import type { ParsedEngineConfig } from "./detect-full-restart-changes.ts";
 
 /** `SplitBrainProtectionConfig` uses this when no `minimum-cluster-size` is given. */

@@ -5,7 +5,7 @@
 
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import { annotation, label, operatorNamePrefix } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
-import type { Placement } from "../../model/observation.ts";
+import type { Placement } from "../../model/pods/pod-facts.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
 import { type PodPart, partsDirectory, shellCommand } from "./pod-template-fragment.ts";
 

@@ -4,7 +4,8 @@ import * as z from "zod";
 import type { Archive } from "../../ledger/archive-record-schema.ts";
 import type { BusyJob, WaitingJob } from "../../ledger/job-record-schemas.ts";
 import { recordedStatements } from "../jobs/create-job-sql-statements.ts";
-import type { JobFacts, Observation } from "../observation.ts";
+import type { JobFacts } from "../jobs/engine-job-facts.ts";
+import type { Observation } from "../observation.ts";
 import type { ArchiveJobFacts, ArchiveJobKind } from "./archive-pvc-and-job-types.ts";
 import type { ArchiveResult } from "./parse-archive-job-result.ts";
 

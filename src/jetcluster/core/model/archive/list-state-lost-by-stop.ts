@@ -15,7 +15,8 @@ import {
 } from "../../../../hazelcast/data-structure-config.ts";
 import { sqlCatalog } from "../../../../hazelcast/sql-catalog-compatibility.ts";
 import { unfinishedJobs } from "../jobs/job-status-queries.ts";
-import type { ConfigFacts, Observation } from "../observation.ts";
+import type { Observation } from "../observation.ts";
+import type { ConfigFacts } from "../spec/config-facts.ts";
 import type { Engine } from "../spec/engine-capabilities.ts";
 import { type MapStats, mapsWithStore } from "./classify-maps-for-archive.ts";
 import type { UnsavedItem } from "./state-size-types.ts";

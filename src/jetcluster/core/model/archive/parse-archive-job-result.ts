@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { parseStoredJson } from "../../../../api/common/parse-stored-json.ts";
 
 const archiveResultSchema = z.object({
   generation: z.int().min(1),
@@ -48,10 +49,5 @@ export type ArchiveResult = z.output<typeof archiveResultSchema>;
 
 /** Parses the termination message of a successful Job. Returns undefined for any other text. */
 export function readArchiveResult(text: string | undefined): ArchiveResult | undefined {
-  if (text === undefined) return undefined;
-  try {
-    return archiveResultSchema.safeParse(JSON.parse(text)).data;
-  } catch {
-    return undefined;
-  }
+  return parseStoredJson(archiveResultSchema, text);
 }

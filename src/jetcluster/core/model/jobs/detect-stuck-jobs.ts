@@ -6,8 +6,8 @@
 import type { StopOperation } from "../../ledger/operation.ts";
 import type { ClusterContext } from "../cluster-context.ts";
 import type { Millis } from "../millis.ts";
-import type { JobFacts } from "../observation.ts";
 import { stopPolicy } from "../spec/deletion-waivers.ts";
+import type { JobFacts } from "./engine-job-facts.ts";
 import { unfinishedJobs } from "./job-status-queries.ts";
 
 /**

@@ -2,7 +2,7 @@
 
 import type { WaitingJob } from "../../ledger/job-record-schemas.ts";
 import type { Millis } from "../millis.ts";
-import type { JobFacts } from "../observation.ts";
+import type { JobFacts } from "./engine-job-facts.ts";
 
 /**
  * The engine suspends a job without auto-scaling when a member or the master is lost. It reports the same cause as for

@@ -3,7 +3,8 @@
 import type { ClusterContext } from "../cluster-context.ts";
 import { majorityOf } from "../membership/majority-arithmetic.ts";
 import type { Millis } from "../millis.ts";
-import type { JobFacts, Observation } from "../observation.ts";
+import type { JobFacts } from "./engine-job-facts.ts";
+import type { Observation } from "../observation.ts";
 
 /**
  * Returns the jobs that have not ended. COMPLETING jobs are included, because a job that is being suspended also has

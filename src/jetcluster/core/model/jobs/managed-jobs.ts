@@ -2,7 +2,8 @@
 
 import { dryRunJobName } from "../../../../api/jetjob/labels-annotations-and-names.ts";
 import type { ClusterContext } from "../cluster-context.ts";
-import type { JobFacts, Observation } from "../observation.ts";
+import type { Observation } from "../observation.ts";
+import type { JobFacts } from "./engine-job-facts.ts";
 import type { JetJobFacts } from "./jet-job-facts.ts";
 import { jobById, unfinishedJobs } from "./job-status-queries.ts";
 

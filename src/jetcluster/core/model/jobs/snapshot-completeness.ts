@@ -4,7 +4,7 @@
  */
 
 import type { Millis } from "../millis.ts";
-import type { SnapshotCompleteness } from "../observation.ts";
+import type { SnapshotCompleteness } from "./engine-job-facts.ts";
 
 /**
  * The number of in-flight operations on one member at which the engine may lose snapshot entries. It is a constant of

@@ -6,9 +6,9 @@
 import type { LedgerJobRecords } from "../../ledger/job-record-schemas.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import type { ClusterContext } from "../cluster-context.ts";
+import type { JobFacts } from "../jobs/engine-job-facts.ts";
 import { hasDamagedSnapshot } from "../jobs/job-status-queries.ts";
 import { jobsWithoutDryRuns } from "../jobs/managed-jobs.ts";
-import type { JobFacts } from "../observation.ts";
 
 type Recorded<Field extends keyof Ledger> = Readonly<NonNullable<Ledger[Field]>>;
 

@@ -3,7 +3,7 @@
 import type { LedgerOperation, StopOperation } from "../../ledger/operation.ts";
 import type { ClusterContext } from "../cluster-context.ts";
 import type { Millis } from "../millis.ts";
-import type { MemberFacts } from "../observation.ts";
+import type { MemberFacts } from "./member-facts.ts";
 
 /**
  * How long after an aborted stop the cluster may still become PASSIVE. Snapshots can take hours, but the abort does not

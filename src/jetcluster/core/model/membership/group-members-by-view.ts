@@ -6,9 +6,11 @@
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { formatCount } from "../../../../lib/format-numbers.ts";
 import type { Millis } from "../millis.ts";
-import type { KnownMember, MemberFacts, Observation, PodFacts, SeenMember } from "../observation.ts";
+import type { Observation } from "../observation.ts";
 import { observedLedger } from "../observed-ledger.ts";
 import { canonicalAddress } from "../pods/ip-families.ts";
+import type { PodFacts } from "../pods/pod-facts.ts";
+import type { KnownMember, MemberFacts, SeenMember } from "./member-facts.ts";
 
 /**
  * How long a new Jet 4.x member that sees only itself counts as joining. The engine searches for other members for this

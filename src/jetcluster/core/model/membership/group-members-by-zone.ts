@@ -1,5 +1,6 @@
 import { groupBy } from "../../../../lib/group-by.ts";
-import type { Observation, PodFacts } from "../observation.ts";
+import type { Observation } from "../observation.ts";
+import type { PodFacts } from "../pods/pod-facts.ts";
 import { placementInUse } from "../pods/pod-zone-and-public-address.ts";
 
 /**

@@ -1,6 +1,7 @@
 import type { ClusterContext } from "../cluster-context.ts";
-import type { MemberFacts, PodFacts } from "../observation.ts";
+import type { PodFacts } from "../pods/pod-facts.ts";
 import { memberIp, undividedView } from "./group-members-by-view.ts";
+import type { MemberFacts } from "./member-facts.ts";
 
 /**
  * Returns the response of the pod's member, or the reason why there was none. Returns undefined if the member was not

@@ -3,9 +3,10 @@ import { explainTermination } from "../../messages/explain-container-termination
 import { describeCommand, type PodRef } from "../../messages/kubectl-commands.ts";
 import { remedyCommandFor, remedyFor } from "../../messages/kubernetes-error-remedies.ts";
 import type { ClusterContext } from "../cluster-context.ts";
-import type { Observation, PodFacts } from "../observation.ts";
+import type { Observation } from "../observation.ts";
 import { findWarningEvent } from "./find-warning-event.ts";
 import { explainContainer } from "./init-and-sidecar-status.ts";
+import type { PodFacts } from "./pod-facts.ts";
 import { missingPlacement, placementError } from "./pod-zone-and-public-address.ts";
 
 /** An expected pod that is not ready, with the reason. */

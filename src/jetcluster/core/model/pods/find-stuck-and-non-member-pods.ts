@@ -2,7 +2,7 @@
 
 import type { ClusterContext } from "../cluster-context.ts";
 import { joinTimeoutMillis } from "../membership/group-members-by-view.ts";
-import type { PodFacts } from "../observation.ts";
+import type { PodFacts } from "./pod-facts.ts";
 import type { PodSlot } from "./pod-state-per-ordinal.ts";
 
 /** Returns whether the member is not running, either because it never started or because it is in a crash loop. */

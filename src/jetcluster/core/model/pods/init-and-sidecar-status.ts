@@ -6,7 +6,7 @@ import {
 } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { extractTerminationCause } from "../../messages/extract-termination-cause.ts";
 import type { PodRef } from "../../messages/kubectl-commands.ts";
-import type { OtherContainer } from "../observation.ts";
+import type { OtherContainer } from "./pod-facts.ts";
 
 /** Interprets the statuses of the init containers and sidecars in a member's pod. */
 

@@ -7,9 +7,10 @@ import { readMapStores } from "../../../../api/jetcluster/maps/detect-map-stores
 import { readLedger } from "../../ledger/ledger-annotation.ts";
 import { type ClaimRecord, parseClaimRecord } from "../../ledger/pvc-recovery-annotation.ts";
 import { extractTerminationCause } from "../../messages/extract-termination-cause.ts";
-import type { BudgetFacts, ClaimFacts, ContainerTermination, PodFacts, StatefulSetFacts } from "../observation.ts";
+import type { BudgetFacts, ClaimFacts, StatefulSetFacts } from "../child-object-facts.ts";
 import { changedSecrets, normalWaitingReasons, unreadyContainer } from "./init-and-sidecar-status.ts";
 import { memberAddress, memberFamily, podFamilies } from "./ip-families.ts";
+import type { ContainerTermination, PodFacts } from "./pod-facts.ts";
 import { missingPlacement, readPlacement } from "./pod-zone-and-public-address.ts";
 
 /** Marks raw JSON from the API server. Its times are strings, although the client's types declare them as Date. */

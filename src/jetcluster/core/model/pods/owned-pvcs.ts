@@ -6,7 +6,8 @@
 import { keepsStateOnMemberVolumes, usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 
 import type { ArchiveFacts } from "../archive/archive-pvc-and-job-types.ts";
-import type { ClaimFacts, Observation } from "../observation.ts";
+import type { ClaimFacts } from "../child-object-facts.ts";
+import type { Observation } from "../observation.ts";
 import { observedLedger } from "../observed-ledger.ts";
 import { isStampedByThisCluster } from "../reconstruct-lost-ledger.ts";
 

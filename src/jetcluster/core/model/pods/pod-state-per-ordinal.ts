@@ -2,8 +2,9 @@
 
 import { inSomeView, type Views } from "../membership/group-members-by-view.ts";
 import type { Millis } from "../millis.ts";
-import type { Observation, PodFacts } from "../observation.ts";
+import type { Observation } from "../observation.ts";
 import { findWarningEvent } from "./find-warning-event.ts";
+import type { PodFacts } from "./pod-facts.ts";
 
 /** Longer than a pod normally takes to start, and longer than members take to notice that one of them is gone. */
 const podStartMillis: Millis = 120_000;

@@ -1,9 +1,11 @@
 import type { V1Pod, V1Service } from "@kubernetes/client-node";
 import { annotation, label, memberServiceName } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { describeCommand } from "../../messages/kubectl-commands.ts";
-import type { MemberService, Observation, Placement, PodFacts, PodPlacement } from "../observation.ts";
+import type { MemberService } from "../child-object-facts.ts";
+import type { Observation } from "../observation.ts";
 import { observedLedger } from "../observed-ledger.ts";
 import { desiredReplicas } from "../spec/desired-and-current-replicas.ts";
+import type { Placement, PodFacts, PodPlacement } from "./pod-facts.ts";
 
 /**
  * A member's placement is its zone and its address for external clients. Both are known only after its pod has been

@@ -1,7 +1,7 @@
 import { childNames } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { bucketName } from "../../desired/archive/s3-arguments-and-mounts.ts";
 import type { Archive } from "../../ledger/archive-record-schema.ts";
-import { type ReopenOptions, reopenStopped } from "../../ledger/transitions.ts";
+import { type ReopenOptions, reopenStopped } from "../../ledger/rebuild-transitions.ts";
 import { toArchiveRecord } from "../../model/archive/build-archive-record.ts";
 import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/find-archive-job.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";

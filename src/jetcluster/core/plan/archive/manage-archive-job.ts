@@ -14,8 +14,8 @@ import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-ty
 import { type ArchiveAttempt, isArchiveBeingChecked } from "../../model/archive/find-archive-job.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { memberIp } from "../../model/membership/group-members-by-view.ts";
+import type { KnownMember } from "../../model/membership/member-facts.ts";
 import type { Millis } from "../../model/millis.ts";
-import type { KnownMember } from "../../model/observation.ts";
 import { findWarningEvent } from "../../model/pods/find-warning-event.ts";
 import { userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
 import { runningClusterName } from "../../model/spec/stop-or-restart-needed.ts";

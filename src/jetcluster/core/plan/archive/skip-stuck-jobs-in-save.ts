@@ -10,9 +10,10 @@ import {
   isSkippedAsStuck,
   mayBeStuck,
 } from "../../model/jobs/detect-stuck-jobs.ts";
+import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
 import { wasSuspensionRequestedByStop } from "../../model/jobs/infer-suspension-cause.ts";
 import { jobById, nameAndId, unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
-import { type JobFacts, observationTime } from "../../model/observation.ts";
+import { observationTime } from "../../model/observation.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitFor } from "../step/step.ts";
 import { attemptNonce } from "./manage-archive-job.ts";

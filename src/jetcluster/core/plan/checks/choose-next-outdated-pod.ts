@@ -1,6 +1,6 @@
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { findMasterPod } from "../../model/membership/member-of-pod.ts";
-import type { PodFacts } from "../../model/observation.ts";
+import type { PodFacts } from "../../model/pods/pod-facts.ts";
 import { placementInUse } from "../../model/pods/pod-zone-and-public-address.ts";
 
 /** Returns the pods whose template differs from the current template of the StatefulSet, highest ordinal first. */

@@ -3,12 +3,12 @@
 import { formatCount } from "../../../../lib/format-numbers.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
 import { isRunningOrStarting, nameAndId, unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
 import { engineInFlightLimit } from "../../model/jobs/snapshot-completeness.ts";
 import { findLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partitionShareCount } from "../../model/membership/group-members-by-zone.ts";
 import { roundUpToOdd } from "../../model/membership/majority-arithmetic.ts";
-import type { JobFacts } from "../../model/observation.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
 import type { Blocker } from "../step/step.ts";
 import { firstBlocker, type Gate } from "./gates.ts";

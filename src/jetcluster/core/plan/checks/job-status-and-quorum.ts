@@ -3,6 +3,7 @@
 import { formatCount } from "../../../../lib/format-numbers.ts";
 import type { SuspendedJob } from "../../ledger/job-record-schemas.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
+import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
 import {
   jobsStrandedAtSize,
   jobsWithUnknownQuorum,
@@ -11,7 +12,6 @@ import {
   unfinishedJobs,
 } from "../../model/jobs/job-status-queries.ts";
 import { roundUpToOdd } from "../../model/membership/majority-arithmetic.ts";
-import type { JobFacts } from "../../model/observation.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
 import { cannotReadJobs } from "../../model/spec/stop-or-restart-needed.ts";
 import type { Blocker } from "../step/step.ts";

@@ -5,8 +5,8 @@ import { setActiveCommand, setActiveExecCommand } from "../../messages/change-cl
 import { isStateSetByOperator } from "../../model/membership/cluster-state-set-by-operator.ts";
 import { formatViews, memberIp, undividedView, type Views } from "../../model/membership/group-members-by-view.ts";
 import { memberOfPod } from "../../model/membership/member-of-pod.ts";
-import type { PodFacts } from "../../model/observation.ts";
 import { nonMembers } from "../../model/pods/find-stuck-and-non-member-pods.ts";
+import type { PodFacts } from "../../model/pods/pod-facts.ts";
 import type { Blocker } from "../step/step.ts";
 import { firstBlocker, type Gate, noActionNeeded } from "./gates.ts";
 import { expectedPods } from "./pods-ready-or-terminated.ts";

@@ -6,7 +6,7 @@
 import { formatCount } from "../../../../lib/format-numbers.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { roundUpToOdd } from "../../model/membership/majority-arithmetic.ts";
-import type { StructureProtection } from "../../model/observation.ts";
+import type { StructureProtection } from "../../model/spec/config-facts.ts";
 import type { Blocker } from "../step/step.ts";
 import type { Gate } from "./gates.ts";
 

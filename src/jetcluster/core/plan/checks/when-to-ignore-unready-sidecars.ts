@@ -1,5 +1,5 @@
 import type { ClusterContext } from "../../model/cluster-context.ts";
-import type { PodFacts } from "../../model/observation.ts";
+import type { PodFacts } from "../../model/pods/pod-facts.ts";
 import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { nextWindow } from "../../model/spec/maintenance-windows.ts";
 import { isStopRequested, needsFullRestart, podSpecChanged } from "../../model/spec/stop-or-restart-needed.ts";

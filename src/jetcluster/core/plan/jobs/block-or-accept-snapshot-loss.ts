@@ -1,4 +1,4 @@
-import { acceptSnapshotLoss } from "../../ledger/transitions.ts";
+import { acceptSnapshotLoss } from "../../ledger/loss-transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { observationTime } from "../../model/observation.ts";
 import { requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";

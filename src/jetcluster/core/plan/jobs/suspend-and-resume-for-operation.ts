@@ -7,6 +7,7 @@ import type { SuspendedJob } from "../../ledger/job-record-schemas.ts";
 import { suspendedJobs } from "../../ledger/ledger.ts";
 import { recordMembershipChange } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
 import {
   jobById,
   jobsNeedingMoreThanMajority,
@@ -15,7 +16,7 @@ import {
 } from "../../model/jobs/job-status-queries.ts";
 import { isResumeLeftToJetJob } from "../../model/jobs/managed-jobs.ts";
 import { majorityOf } from "../../model/membership/majority-arithmetic.ts";
-import { type JobFacts, observationTime } from "../../model/observation.ts";
+import { observationTime } from "../../model/observation.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
 import { healthy } from "../checks/cluster-health.ts";
 import { firstBlocker, type Gate } from "../checks/gates.ts";

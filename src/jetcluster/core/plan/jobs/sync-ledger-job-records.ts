@@ -9,6 +9,7 @@ import type { LedgerJobRecords, WaitingJob } from "../../ledger/job-record-schem
 import { suspendedJobs } from "../../ledger/ledger.ts";
 import { withJobRecords } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
 import {
   hasNoSnapshotSinceActive,
   isAtRecordedSnapshot,
@@ -24,7 +25,7 @@ import {
 } from "../../model/loss/detect-vanished-jobs.ts";
 import { membersMissingFrom, undividedView, type View } from "../../model/membership/group-members-by-view.ts";
 import type { Millis } from "../../model/millis.ts";
-import { type JobFacts, observationTime } from "../../model/observation.ts";
+import { observationTime } from "../../model/observation.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
 import { isHealthy } from "../checks/cluster-health.ts";
 import { consumeEarlierAcceptance } from "../loss/detect-partial-loss.ts";

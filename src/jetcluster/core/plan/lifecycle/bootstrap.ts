@@ -3,18 +3,15 @@ import { formatCount } from "../../../../lib/format-numbers.ts";
 import { withRecoveredJobLock } from "../../ledger/job-lock-transitions.ts";
 import { expectedReplicas, type Ledger } from "../../ledger/ledger.ts";
 import type { FormOperation } from "../../ledger/operation.ts";
-import { recordTemplateVersion } from "../../ledger/start-transitions.ts";
 import {
-  finishOperation,
-  openLedger,
   type ReopenOptions,
   reopenFromVolumes,
   reopenLedger,
   reopenLost,
   reopenStopped,
-  resizeBootstrap,
-  withIdentity,
-} from "../../ledger/transitions.ts";
+} from "../../ledger/rebuild-transitions.ts";
+import { recordTemplateVersion } from "../../ledger/start-transitions.ts";
+import { finishOperation, openLedger, resizeBootstrap, withIdentity } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { currentIdentity } from "../../model/membership/current-cluster-identity.ts";

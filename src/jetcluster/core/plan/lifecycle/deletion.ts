@@ -1,7 +1,7 @@
 import { finalizer } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { keepsStateWhenStopped, usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { recordUnsaved } from "../../ledger/loss-transitions.ts";
 import { toClaimRecord } from "../../ledger/pvc-recovery-annotation.ts";
-import { recordUnsaved } from "../../ledger/transitions.ts";
 import { type ClusterContext, hasLedger, type LedgerContext } from "../../model/cluster-context.ts";
 import { nameAndId, unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
 import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";

@@ -2,12 +2,12 @@ import { keepsStateOnMemberVolumes, keepsStateWhenStopped } from "../../../../ap
 import { withRecoveredJobLock } from "../../ledger/job-lock-transitions.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import {
-  openLedger,
   type ReopenOptions,
   reopenFromVolumes,
   reopenLedger,
   reopenStopped,
-} from "../../ledger/transitions.ts";
+} from "../../ledger/rebuild-transitions.ts";
+import { openLedger } from "../../ledger/transitions.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { observationTime } from "../../model/observation.ts";
 import { type RecoveredState, recoverState } from "../../model/reconstruct-lost-ledger.ts";

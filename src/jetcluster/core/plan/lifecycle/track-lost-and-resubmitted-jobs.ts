@@ -1,16 +1,12 @@
+import { acknowledgeLostJobs } from "../../ledger/loss-transitions.ts";
 import type { LedgerOperation } from "../../ledger/operation.ts";
-import {
-  acceptSubmitAgain,
-  acknowledgeLostJobs,
-  markAcceptanceUsed,
-  recordResubmitted,
-} from "../../ledger/transitions.ts";
+import { acceptSubmitAgain, markAcceptanceUsed, recordResubmitted } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
+import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
 import { areJetJobsLoading, jobsForUserToSubmit } from "../../model/jobs/managed-jobs.ts";
 import { lostAtOnce } from "../../model/loss/detect-simultaneous-member-loss.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
-import type { JobFacts } from "../../model/observation.ts";
 import { isOtherMinorVersion } from "../../model/spec/compare-minor-versions.ts";
 import { lossAcknowledgement, requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";

@@ -1,5 +1,5 @@
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import { withPartialLoss } from "../../ledger/transitions.ts";
+import { withPartialLoss } from "../../ledger/loss-transitions.ts";
 import { isArchiveBeingChecked } from "../../model/archive/find-archive-job.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { lostAtOnce, restartedWhilePassive } from "../../model/loss/detect-simultaneous-member-loss.ts";

@@ -1,10 +1,6 @@
 import { keepsStateWhenStopped } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import {
-  type ClusterIdentity,
-  recordClusterIdentity,
-  recordLossAcknowledged,
-  recordTotalLoss,
-} from "../../ledger/transitions.ts";
+import { recordLossAcknowledged, recordTotalLoss } from "../../ledger/loss-transitions.ts";
+import { type ClusterIdentity, recordClusterIdentity } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { nameAndId } from "../../model/jobs/job-status-queries.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";

@@ -1,8 +1,9 @@
 import { isSizeRecorded, type MembershipChange } from "../../ledger/ledger.ts";
 import { recordMembershipChange } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
-import { observationTime, type PodFacts } from "../../model/observation.ts";
+import { observationTime } from "../../model/observation.ts";
 import { anyCannotJoin, nonMembers, noPodRuns } from "../../model/pods/find-stuck-and-non-member-pods.ts";
+import type { PodFacts } from "../../model/pods/pod-facts.ts";
 import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { nextWindow } from "../../model/spec/maintenance-windows.ts";
 import {

@@ -2,7 +2,7 @@
 
 import type { ArchiveTask } from "../../desired/archive/archive-job.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
-import type { ClusterState } from "../../model/observation.ts";
+import type { ClusterState } from "../../model/membership/member-facts.ts";
 import type { NextWindow } from "../../model/spec/maintenance-windows.ts";
 import type { AcceptedAction } from "../../model/spec/risk-acceptance-annotation.ts";
 import { type BlockReason, blockReasons } from "./block-reasons.ts";

@@ -1,6 +1,6 @@
 import { restartCommand } from "../../messages/kubectl-commands.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
-import type { PodFacts } from "../../model/observation.ts";
+import type { PodFacts } from "../../model/pods/pod-facts.ts";
 import { formatAddress, placementInUse, reachedAt } from "../../model/pods/pod-zone-and-public-address.ts";
 import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { externalAddressesAssigned } from "../../plan/checks/zone-and-address-assigned.ts";

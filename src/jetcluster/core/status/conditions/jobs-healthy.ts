@@ -1,5 +1,6 @@
 import { withoutSecrets } from "../../../../lib/mask-secrets.ts";
 import { type ClusterContext, hasLedger } from "../../model/cluster-context.ts";
+import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
 import {
   hasDamagedSnapshot,
   isRunningOrStarting,
@@ -11,7 +12,6 @@ import { isLongUnchecked } from "../../model/jobs/snapshot-completeness.ts";
 import { findLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
 import { findMasterPod } from "../../model/membership/member-of-pod.ts";
-import type { JobFacts } from "../../model/observation.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
 import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
 import { resumeBlocker, suspendedWaitingJobs } from "../../plan/checks/job-may-resume.ts";

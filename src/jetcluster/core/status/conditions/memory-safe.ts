@@ -1,5 +1,5 @@
 import { groupBy } from "../../../../lib/group-by.ts";
-import type { PodFacts } from "../../model/observation.ts";
+import type { PodFacts } from "../../model/pods/pod-facts.ts";
 import { type Assessment, unknownIfStopped } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 

@@ -6,7 +6,7 @@ import { groupBy } from "../../../../lib/group-by.ts";
 import { currentBackupCount, formatFewBackups } from "../../model/membership/effective-backup-count.ts";
 import { membersByZone } from "../../model/membership/group-members-by-zone.ts";
 import { backupsForMinorityLoss } from "../../model/membership/majority-arithmetic.ts";
-import type { PodFacts } from "../../model/observation.ts";
+import type { PodFacts } from "../../model/pods/pod-facts.ts";
 import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { type Assessment, unknownIfStopped } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";

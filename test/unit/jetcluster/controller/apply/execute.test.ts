@@ -1,10 +1,7 @@
 import type { V1Job } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
-import {
-  type ExecutionContext,
-  execute,
-  StaleObservationError,
-} from "../../../../../src/jetcluster/controller/apply/execute.ts";
+import { type ExecutionContext, execute } from "../../../../../src/jetcluster/controller/apply/execute.ts";
+import { StaleObservationError } from "../../../../../src/jetcluster/controller/apply/recheck-preconditions.ts";
 import type { EngineCommands } from "../../../../../src/jetcluster/controller/apply/send-engine-commands.ts";
 import { beginStop, enterHalting } from "../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { clusterContext } from "../../../../../src/jetcluster/core/model/cluster-context.ts";

@@ -8,7 +8,7 @@ import {
   type SnapshotCheckRequest,
 } from "../../../../../src/jetcluster/controller/observe/check-snapshot-completeness.ts";
 import type { ClusterStates } from "../../../../../src/jetcluster/controller/per-cluster-state.ts";
-import type { SnapshotCompleteness } from "../../../../../src/jetcluster/core/model/observation.ts";
+import type { SnapshotCompleteness } from "../../../../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
 import { naming } from "../../../../naming.ts";
 import { emptyStates } from "../state-fixture.ts";
 

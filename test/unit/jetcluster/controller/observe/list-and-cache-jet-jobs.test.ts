@@ -11,7 +11,7 @@ import {
   type JobState,
 } from "../../../../../src/jetcluster/controller/observe/list-and-cache-jet-jobs.ts";
 import { splitSideState } from "../../../../../src/jetcluster/controller/per-cluster-state.ts";
-import type { KnownMember } from "../../../../../src/jetcluster/core/model/observation.ts";
+import type { KnownMember } from "../../../../../src/jetcluster/core/model/membership/member-facts.ts";
 import { observe } from "../../core/observation-fixture.ts";
 import { emptyStates } from "../state-fixture.ts";
 

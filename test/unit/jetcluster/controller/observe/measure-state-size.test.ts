@@ -3,7 +3,7 @@ import type { MemberTarget } from "../../../../../src/engine/jobs/client.ts";
 import { type Answer, unknown } from "../../../../../src/engine/known-or-unknown.ts";
 import type { ClusterStats } from "../../../../../src/engine/metrics/read-map-and-object-stats.ts";
 import { createStateSizeSource } from "../../../../../src/jetcluster/controller/observe/measure-state-size.ts";
-import type { KnownMember } from "../../../../../src/jetcluster/core/model/observation.ts";
+import type { KnownMember } from "../../../../../src/jetcluster/core/model/membership/member-facts.ts";
 import { archiveMode } from "../../core/archive-fixture.ts";
 import { observe } from "../../core/observation-fixture.ts";
 import { emptyStates } from "../state-fixture.ts";

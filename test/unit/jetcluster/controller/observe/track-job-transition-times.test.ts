@@ -3,7 +3,7 @@ import {
   type JobTransitions,
   withTransitionTimes,
 } from "../../../../../src/jetcluster/controller/observe/track-job-transition-times.ts";
-import type { JobFacts, JobsFacts } from "../../../../../src/jetcluster/core/model/observation.ts";
+import type { JobFacts, JobsFacts } from "../../../../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
 
 /**
  * Builds the facts for one job. The times below come from a clock that starts with the process, like the operator's,

@@ -2,15 +2,15 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Ledger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { readLedger, writeLedger } from "../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
+import { recordTotalLoss } from "../../../../../src/jetcluster/core/ledger/loss-transitions.ts";
 import { parseClaimRecord, toClaimRecord } from "../../../../../src/jetcluster/core/ledger/pvc-recovery-annotation.ts";
+import { reopenLedger } from "../../../../../src/jetcluster/core/ledger/rebuild-transitions.ts";
 import { abandonRestoreAsLost, beginStart } from "../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { enterHalting, finishStop } from "../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import {
   finishOperation,
   openLedger,
   recordMembershipChange,
-  recordTotalLoss,
-  reopenLedger,
   resizeBootstrap,
 } from "../../../../../src/jetcluster/core/ledger/transitions.ts";
 import { formedLedger } from "../observation-fixture.ts";

@@ -11,7 +11,7 @@ import {
   finishStop,
 } from "../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { finishOperation } from "../../../../../src/jetcluster/core/ledger/transitions.ts";
-import type { KnownMember } from "../../../../../src/jetcluster/core/model/observation.ts";
+import type { KnownMember } from "../../../../../src/jetcluster/core/model/membership/member-facts.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
 import type { Step } from "../../../../../src/jetcluster/core/plan/step/step.ts";
 import { assess } from "../../../../../src/jetcluster/core/status/condition-inputs.ts";

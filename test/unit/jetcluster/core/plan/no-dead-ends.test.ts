@@ -3,13 +3,14 @@ import { annotation, finalizer } from "../../../../../src/api/jetcluster/labels-
 import { currentOperation } from "../../../../../src/jetcluster/core/ledger/convert-legacy-operation.ts";
 import type { Ledger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { toClaimRecord } from "../../../../../src/jetcluster/core/ledger/pvc-recovery-annotation.ts";
+import { reopenFromVolumes, reopenLedger } from "../../../../../src/jetcluster/core/ledger/rebuild-transitions.ts";
 import {
   beginArchiveStop,
   beginStopAbort,
   suspendForArchive,
 } from "../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
-import { openLedger, reopenFromVolumes, reopenLedger } from "../../../../../src/jetcluster/core/ledger/transitions.ts";
-import type { PodFacts } from "../../../../../src/jetcluster/core/model/observation.ts";
+import { openLedger } from "../../../../../src/jetcluster/core/ledger/transitions.ts";
+import type { PodFacts } from "../../../../../src/jetcluster/core/model/pods/pod-facts.ts";
 import { acceptanceValue } from "../../../../../src/jetcluster/core/model/spec/risk-acceptance-annotation.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, savedArchive, savingCase } from "../archive-fixture.ts";

@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { annotation } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { currentOperation } from "../../../../../src/jetcluster/core/ledger/convert-legacy-operation.ts";
-import { openLedger, reopenLedger, resizeBootstrap } from "../../../../../src/jetcluster/core/ledger/transitions.ts";
+import { reopenLedger } from "../../../../../src/jetcluster/core/ledger/rebuild-transitions.ts";
+import { openLedger, resizeBootstrap } from "../../../../../src/jetcluster/core/ledger/transitions.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
 import type { Step } from "../../../../../src/jetcluster/core/plan/step/step.ts";
 import { beginLegacyScaleUp, revertLegacyScaleUp } from "../legacy-ledger-fixture.ts";

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { annotation, finalizer } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { reopenFromVolumes, reopenLedger } from "../../../../../src/jetcluster/core/ledger/rebuild-transitions.ts";
 import {
   beginReleasing,
   beginRestore,
@@ -11,8 +12,7 @@ import {
   finishStop,
   suspendForArchive,
 } from "../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
-import { reopenFromVolumes, reopenLedger } from "../../../../../src/jetcluster/core/ledger/transitions.ts";
-import type { PodFacts } from "../../../../../src/jetcluster/core/model/observation.ts";
+import type { PodFacts } from "../../../../../src/jetcluster/core/model/pods/pod-facts.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
 import { savedArchive, savingCase } from "../archive-fixture.ts";
 import {

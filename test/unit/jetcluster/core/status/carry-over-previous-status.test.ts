@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { JetClusterStatus } from "../../../../../src/api/jetcluster/jet-cluster.ts";
-import type { JobFacts, Observation, UnconfirmedJobs } from "../../../../../src/jetcluster/core/model/observation.ts";
+import type { JobFacts, UnconfirmedJobs } from "../../../../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
+import type { Observation } from "../../../../../src/jetcluster/core/model/observation.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts";

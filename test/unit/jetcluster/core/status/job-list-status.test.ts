@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { JetClusterStatus } from "../../../../../src/api/jetcluster/jet-cluster.ts";
 import type { LedgerJobRecords, WaitingJob } from "../../../../../src/jetcluster/core/ledger/job-record-schemas.ts";
-import type { JobFacts, Observation } from "../../../../../src/jetcluster/core/model/observation.ts";
+import type { JobFacts } from "../../../../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
+import type { Observation } from "../../../../../src/jetcluster/core/model/observation.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts";

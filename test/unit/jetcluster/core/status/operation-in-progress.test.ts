@@ -9,7 +9,7 @@ import {
   finishStop,
 } from "../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { enterStep, finishOperation } from "../../../../../src/jetcluster/core/ledger/transitions.ts";
-import type { ClusterState } from "../../../../../src/jetcluster/core/model/observation.ts";
+import type { ClusterState } from "../../../../../src/jetcluster/core/model/membership/member-facts.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts";

@@ -11,7 +11,7 @@ import {
   suspendForArchive,
 } from "../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { finishOperation, openLedger } from "../../../../../src/jetcluster/core/ledger/transitions.ts";
-import type { JobFacts } from "../../../../../src/jetcluster/core/model/observation.ts";
+import type { JobFacts } from "../../../../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { waitDeadlineMillis } from "../../../../../src/jetcluster/core/status/conditions/stalled.ts";

@@ -1,6 +1,6 @@
 import { recordedStatements } from "../../../model/jobs/create-job-sql-statements.ts";
+import type { JobFacts } from "../../../model/jobs/engine-job-facts.ts";
 import { unfinishedJobs } from "../../../model/jobs/job-status-queries.ts";
-import type { JobFacts } from "../../../model/observation.ts";
 import { isOtherMinorVersion } from "../../../model/spec/compare-minor-versions.ts";
 import type { Gate } from "../gates.ts";
 

@@ -2,7 +2,7 @@
 
 import { incompatibleSerializationKeys } from "../../../../../api/jetcluster/engine-keys/saved-state-compatibility.ts";
 import type { Archive } from "../../../ledger/archive-record-schema.ts";
-import type { SharedSettingChange } from "../../../model/observation.ts";
+import type { SharedSettingChange } from "../../../model/spec/config-facts.ts";
 import type { Blocker } from "../../step/step.ts";
 import type { Gate } from "../gates.ts";
 

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
+import type { JobFacts, SnapshotFacts } from "../../../../../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
 import {
   lastSnapshotKey,
   wasSuspendedByMemberLoss,
 } from "../../../../../../src/jetcluster/core/model/jobs/infer-suspension-cause.ts";
-import type { JobFacts, SnapshotFacts } from "../../../../../../src/jetcluster/core/model/observation.ts";
 
 /** Timings from real engines, with a snapshot every 5 s. */
 const third: SnapshotFacts = { id: 3, startedAt: 100_000, endedAt: 100_050 };

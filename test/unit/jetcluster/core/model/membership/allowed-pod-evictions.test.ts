@@ -1,8 +1,11 @@
 import { expect, test } from "vitest";
 import { annotation } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
+import type {
+  JobFacts,
+  SnapshotCompleteness,
+} from "../../../../../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
 import { allowedDisruptions } from "../../../../../../src/jetcluster/core/model/membership/allowed-pod-evictions.ts";
-import type { JobFacts, SnapshotCompleteness } from "../../../../../../src/jetcluster/core/model/observation.ts";
 import { type Case, clusterUid, now, observe } from "../../observation-fixture.ts";
 
 const open = { budget: { maxUnavailable: 1 } };

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
-import type { ContainerTermination } from "../../../../../../src/jetcluster/core/model/observation.ts";
 import { unreadyPods } from "../../../../../../src/jetcluster/core/model/pods/explain-unready-pods.ts";
+import type { ContainerTermination } from "../../../../../../src/jetcluster/core/model/pods/pod-facts.ts";
 import { type Case, observe } from "../../observation-fixture.ts";
 
 const log = "kubectl logs -n shop orders-2 --previous";

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
-import type { PodFacts } from "../../../../../../src/jetcluster/core/model/observation.ts";
 import {
   noPodRuns,
   replaceablePods,
 } from "../../../../../../src/jetcluster/core/model/pods/find-stuck-and-non-member-pods.ts";
+import type { PodFacts } from "../../../../../../src/jetcluster/core/model/pods/pod-facts.ts";
 import { type Case, now, observe } from "../../observation-fixture.ts";
 
 const notReady: Partial<PodFacts> = { ready: false, createdAt: now - 20_000 };

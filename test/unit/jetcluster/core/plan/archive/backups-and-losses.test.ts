@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { recordTotalLoss, withPartialLoss } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
+import { recordTotalLoss, withPartialLoss } from "../../../../../../src/jetcluster/core/ledger/loss-transitions.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { partialLossSinceArchive } from "../../../../../../src/jetcluster/core/model/loss/partial-loss-since-archive.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { recordTotalLoss, withPartialLoss } from "../../../../../../src/jetcluster/core/ledger/loss-transitions.ts";
 import { beginRestore, enterLoading } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { beginArchiveStop, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
-import { recordTotalLoss, withPartialLoss } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 
 import type {
   ArchiveFacts,

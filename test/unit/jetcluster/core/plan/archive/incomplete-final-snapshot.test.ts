@@ -10,7 +10,7 @@ import {
 import { finishOperation } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 
 import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
-import type { JobFacts } from "../../../../../../src/jetcluster/core/model/observation.ts";
+import type { JobFacts } from "../../../../../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";

@@ -2,9 +2,10 @@ import { describe, expect, test } from "vitest";
 import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Archive } from "../../../../../../src/jetcluster/core/ledger/archive-record-schema.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { recordTotalLoss } from "../../../../../../src/jetcluster/core/ledger/loss-transitions.ts";
 import { beginReleasing, beginRestore } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
-import { enterStep, recordTotalLoss } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
+import { enterStep } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 
 import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";

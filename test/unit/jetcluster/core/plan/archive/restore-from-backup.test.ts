@@ -3,9 +3,9 @@ import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labe
 import { forecast } from "../../../../../../src/jetcluster/core/forecast/predict-operator-steps.ts";
 import type { Archive } from "../../../../../../src/jetcluster/core/ledger/archive-record-schema.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { recordTotalLoss } from "../../../../../../src/jetcluster/core/ledger/loss-transitions.ts";
 import { beginRestore, enterLoading } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { beginArchiveStop, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
-import { recordTotalLoss } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 
 import type { ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import type { ArchiveResult } from "../../../../../../src/jetcluster/core/model/archive/parse-archive-job-result.ts";

@@ -9,7 +9,7 @@ import type {
   ArchiveFacts,
   ArchiveJobFacts,
 } from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
-import type { JobFacts } from "../../../../../../src/jetcluster/core/model/observation.ts";
+import type { JobFacts } from "../../../../../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { naming } from "../../../../../naming.ts";
 import { archiveMode, claim } from "../../archive-fixture.ts";

@@ -1,7 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
-import type { JobFacts, SnapshotCompleteness } from "../../../../../../src/jetcluster/core/model/observation.ts";
+import type {
+  JobFacts,
+  SnapshotCompleteness,
+} from "../../../../../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import type { Blocker, Step } from "../../../../../../src/jetcluster/core/plan/step/step.ts";
 import { naming } from "../../../../../naming.ts";

@@ -1,8 +1,9 @@
 import { describe, expect, test } from "vitest";
+import type { MemberService } from "../../../../../../src/jetcluster/core/model/child-object-facts.ts";
 import { clusterContext, hasLedger } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { tooManyMissing } from "../../../../../../src/jetcluster/core/model/loss/detect-simultaneous-member-loss.ts";
 import { currentIdentity } from "../../../../../../src/jetcluster/core/model/membership/current-cluster-identity.ts";
-import type { MemberService, PodFacts, PodPlacement } from "../../../../../../src/jetcluster/core/model/observation.ts";
+import type { PodFacts, PodPlacement } from "../../../../../../src/jetcluster/core/model/pods/pod-facts.ts";
 import {
   desiredMemberServiceCount,
   placementRejectionKey,

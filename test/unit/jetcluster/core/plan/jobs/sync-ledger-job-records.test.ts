@@ -6,7 +6,7 @@ import { toClaimRecord } from "../../../../../../src/jetcluster/core/ledger/pvc-
 import { beginStart } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { beginStop, enterHalting, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { finishOperation, recordClusterIdentity } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
-import type { JobFacts } from "../../../../../../src/jetcluster/core/model/observation.ts";
+import type { JobFacts } from "../../../../../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import type { Step } from "../../../../../../src/jetcluster/core/plan/step/step.ts";
 import { beginLegacyRollout, beginLegacyScaleDown, withOperationRecord } from "../../legacy-ledger-fixture.ts";

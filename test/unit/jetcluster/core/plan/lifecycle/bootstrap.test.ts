@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { openLedger } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
-import type { JobsFacts } from "../../../../../../src/jetcluster/core/model/observation.ts";
+import type { JobsFacts } from "../../../../../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { clusterUid, formedLedger, observe } from "../../observation-fixture.ts";
 import { summarizeStep } from "../summarize-step.ts";

@@ -3,16 +3,16 @@ import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labe
 import { forecast } from "../../../../../../src/jetcluster/core/forecast/predict-operator-steps.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
 import {
+  recordLossAcknowledged,
+  recordTotalLoss,
+} from "../../../../../../src/jetcluster/core/ledger/loss-transitions.ts";
+import {
   beginReleasing,
   beginRestore,
   enterLoading,
 } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { enterHalting, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
-import {
-  finishOperation,
-  recordLossAcknowledged,
-  recordTotalLoss,
-} from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
+import { finishOperation } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { runningEngine } from "../../../../../../src/jetcluster/core/model/observed-ledger.ts";
 import { ledgerFitsAnnotation } from "../../../../../../src/jetcluster/core/plan/checks/archive/ledger-fits-annotation.ts";

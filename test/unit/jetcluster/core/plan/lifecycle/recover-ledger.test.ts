@@ -5,6 +5,7 @@ import {
   type ClaimRecord,
   toClaimRecord,
 } from "../../../../../../src/jetcluster/core/ledger/pvc-recovery-annotation.ts";
+import { reopenFromVolumes } from "../../../../../../src/jetcluster/core/ledger/rebuild-transitions.ts";
 import {
   beginReleasing,
   beginRestore,
@@ -17,7 +18,6 @@ import {
   finishStop,
   suspendForArchive,
 } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
-import { reopenFromVolumes } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 
 import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { recordTotalLoss } from "../../../../../../src/jetcluster/core/ledger/loss-transitions.ts";
 import {
   type ClaimRecord,
   toClaimRecord,
 } from "../../../../../../src/jetcluster/core/ledger/pvc-recovery-annotation.ts";
 import { enterHalting, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
-import { recordTotalLoss } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 
 import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import { ownedPvcs } from "../../../../../../src/jetcluster/core/model/pods/owned-pvcs.ts";

@@ -10,7 +10,7 @@ import { beginArchiveStop, beginStopAbort } from "../../../../../../src/jetclust
 import { finishOperation } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 
 import type { ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
-import type { KnownMember } from "../../../../../../src/jetcluster/core/model/observation.ts";
+import type { KnownMember } from "../../../../../../src/jetcluster/core/model/membership/member-facts.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";

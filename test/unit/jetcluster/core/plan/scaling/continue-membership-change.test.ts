@@ -3,7 +3,7 @@ import { finalizer } from "../../../../../../src/api/jetcluster/labels-annotatio
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
 import type { OperationRecord } from "../../../../../../src/jetcluster/core/ledger/operation.ts";
 import { beginArchiveStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
-import type { PodFacts } from "../../../../../../src/jetcluster/core/model/observation.ts";
+import type { PodFacts } from "../../../../../../src/jetcluster/core/model/pods/pod-facts.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim } from "../../archive-fixture.ts";
 import { withOperationRecord } from "../../legacy-ledger-fixture.ts";

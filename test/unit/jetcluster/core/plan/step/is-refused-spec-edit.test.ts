@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
-import type { ConfigFacts } from "../../../../../../src/jetcluster/core/model/observation.ts";
+import type { ConfigFacts } from "../../../../../../src/jetcluster/core/model/spec/config-facts.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { isRefusedEdit } from "../../../../../../src/jetcluster/core/plan/step/is-refused-spec-edit.ts";
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";

@@ -1,0 +1,78 @@
+/** The transitions that record a loss of state, or the user's acknowledgment or acceptance of one. */
+
+import type { Ledger } from "./ledger.ts";
+import { withNextEpoch } from "./transition-helpers.ts";
+import { type ClusterIdentity, recordClusterIdentity, recordMembershipChange, withJobRecords } from "./transitions.ts";
+
+/**
+ * Records that the JetCluster is being deleted and its state can no longer be saved. The record is for a later
+ * JetCluster of the same name.
+ */
+export function recordUnsaved(ledger: Ledger, jobs: readonly string[], at: string): Ledger {
+  return { ...withNextEpoch(ledger), unsaved: { at, jobs: jobs.slice(0, 100) } };
+}
+
+/**
+ * Records a total loss: no member of the last complete view is left, the cluster ID has changed, and no stop was
+ * requested.
+ */
+export function recordTotalLoss(
+  ledger: Ledger,
+  loss: ClusterIdentity & { jobs: readonly string[] },
+  at: string,
+): Ledger {
+  const { jobs: _, partLost: __, unsaved: ___, toSubmit: ____, ...rest } = recordClusterIdentity(ledger, loss);
+  const { unsaved } = ledger;
+  const { toSubmit } = ledger.stateLost ?? ledger;
+  const jobs = [...(unsaved?.jobs ?? loss.jobs), ...(ledger.toSubmit ?? [])].slice(0, 100);
+  const clusterId = lostClusterId(ledger);
+  const waiting = ledger.stateLost ? ledger.stateLost.waiting : ledger.jobs?.waiting;
+  const known = { ...(unsaved && { deletedAt: unsaved.at }), ...(clusterId !== undefined && { clusterId }) };
+  const inBackups = { ...(waiting?.length && { waiting }), ...(toSubmit && { toSubmit }) };
+  return { ...rest, stateLost: { at, jobs, ...known, ...inBackups } };
+}
+
+/**
+ * Returns the ID of the cluster whose backups the user would want to restore. After an earlier total loss, this is
+ * still the original cluster, because its replacement had no state. After a partial loss, the result is undefined if an
+ * archive exists, because newer backups may lack data that the archive still has.
+ */
+function lostClusterId({ stateLost, archive, partLost, jobs, clusterId }: Ledger): string | undefined {
+  if (stateLost) return stateLost.clusterId;
+  const hadPartialLoss = partLost !== undefined || (jobs?.vanished.length ?? 0) > 0;
+  return archive && hadPartialLoss ? undefined : clusterId;
+}
+
+/**
+ * Records the user's acknowledgment of a partial loss, of vanished jobs, and of jobs that were suspended for an unknown
+ * reason.
+ */
+export function acknowledgeLostJobs(ledger: Ledger, accepted: string): Ledger {
+  const { jobs } = ledger;
+  const waiting = jobs?.waiting.filter((job) => job.snapshots.length > 0) ?? [];
+  const { partLost: _, earlierLoss: __, ...rest } = withJobRecords(ledger, jobs && { ...jobs, waiting, vanished: [] });
+  return { ...rest, accepted };
+}
+
+/**
+ * Records a certain or possible partial loss of state. The archive is not overwritten until the user has decided how to
+ * continue.
+ */
+export function withPartialLoss(ledger: Ledger, partLost: NonNullable<Ledger["partLost"]>): Ledger {
+  return { ...withNextEpoch(ledger), partLost };
+}
+
+/** Records the user's acknowledgment of a loss. */
+export function recordLossAcknowledged(ledger: Ledger, accepted: string): Ledger {
+  const { stateLost: _, earlierLoss: __, ...rest } = withNextEpoch(ledger);
+  return { ...rest, accepted };
+}
+
+/**
+ * Records that, during a stop or a membership change, the user accepted losing the entries that are missing from job
+ * snapshots.
+ */
+export function acceptSnapshotLoss(ledger: Ledger, accepted: string, at: string): Ledger {
+  if (!ledger.operation) return recordMembershipChange(ledger, {}, at, accepted);
+  return { ...withNextEpoch(ledger), accepted, operation: { ...ledger.operation, lossAccepted: true } };
+}

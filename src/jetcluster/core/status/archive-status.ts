@@ -1,0 +1,26 @@
+import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
+import type { Assessment } from "./condition-inputs.ts";
+import { archiveBytesPerSecond } from "./conditions/lossless-ready-in-archive-mode.ts";
+
+export function archiveStatus({ ledger }: Assessment): Pick<JetClusterStatus, "archive"> {
+  if (!ledger?.archive) return {};
+  const { generation, digest, at, version, entries, bytes, jobs, storedBytes, millis, live, location } = ledger.archive;
+  const rate = archiveBytesPerSecond(ledger.archive);
+  const verifiedAt = live ? new Date(Date.parse(at) + (millis ?? 0)).toISOString() : at;
+  return {
+    archive: {
+      generation,
+      digest,
+      verifiedAt,
+      version,
+      entries,
+      bytes,
+      jobs: live?.jobs ?? jobs.length,
+      ...(live && { copiedSince: at }),
+      ...(location !== undefined && { location }),
+      ...(storedBytes !== undefined && { storedBytes }),
+      ...(millis !== undefined && { seconds: Math.ceil(millis / 1_000) }),
+      ...(rate !== undefined && { bytesPerSecond: rate }),
+    },
+  };
+}

@@ -1,0 +1,53 @@
+/** Builds `status.blockedBy`. */
+
+import type { BlockedBy } from "../../../api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { editCommand } from "../messages/kubectl-commands.ts";
+import { acceptCommand, ineffectiveAcceptance } from "../model/spec/risk-acceptance-annotation.ts";
+import type { Blocker } from "../plan/step/step.ts";
+import { blockedByEntry } from "./condition-and-blocker-entries.ts";
+import type { Assessment } from "./condition-inputs.ts";
+import { observedWithOperation } from "./describe-blocked-operation.ts";
+import { truncateText } from "./truncate-text-and-format-time.ts";
+
+export function blockedByStatus(assessment: Assessment): BlockedBy[] {
+  return assessment.blockers.map((blocker) => {
+    const failed = {
+      check: blocker.check,
+      observed: observedWithOperation(assessment, blocker),
+      needed: blocker.needed,
+      remedy: withIneffectiveAcceptanceNote(assessment, blocker.remedy),
+      command: remedyCommand(assessment, blocker),
+    };
+    return blockedByEntry(assessment.cluster, failed, assessment.context.now);
+  });
+}
+
+/** The checks that fail because the spec cannot be fulfilled. Their remedy is to edit the spec again. */
+const checksResolvedByEdit: readonly string[] = [
+  "ArchiveOfOtherVersion",
+  "BelowProtectionMinimum",
+  "ConfigurationLosesState",
+  "JobsWouldStrand",
+  "MinorVersionChanged",
+  "RestartWaits",
+];
+
+/** Returns the command that resolves a failed check, if there is one. */
+function remedyCommand({ context }: Assessment, { check, ...blocker }: Blocker): string | undefined {
+  const [accepted] = blocker.accepts ?? [];
+  const edit = checksResolvedByEdit.includes(check) ? editCommand("jetcluster", context.cluster.metadata) : undefined;
+  return blocker.command ?? (accepted ? acceptCommand(context, accepted) : edit);
+}
+
+/**
+ * If the text contains an accept command and the accept annotation is set to a value that accepts nothing, appends a
+ * note with that value.
+ */
+export function withIneffectiveAcceptanceNote({ context }: Assessment, text: string): string {
+  if (!text.includes(`${annotation.accept}=`)) return text;
+  const given = ineffectiveAcceptance(context);
+  return given === undefined
+    ? text
+    : `${text} (the annotation is "${truncateText(given, 100)}" now, which accepts nothing)`;
+}

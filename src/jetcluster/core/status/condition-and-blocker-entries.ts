@@ -1,0 +1,47 @@
+/**
+ * Builds the entries of `status.conditions` and `status.blockedBy` for any kind. Each entry keeps its previous
+ * timestamp while it describes the same state, so that a steady state causes no status writes.
+ */
+
+import type { BlockedBy, Condition } from "../../../api/common/shared-status-schemas.ts";
+import { statusLimit } from "../../../api/common/validation-limits.ts";
+import type { Millis } from "../model/millis.ts";
+import type { ConditionResult } from "./condition-result.ts";
+import { toApiTimestamp, truncateText } from "./truncate-text-and-format-time.ts";
+
+/** An object with the status that was last written for it. */
+interface ObjectWithStatus {
+  readonly metadata: { readonly generation?: number };
+  readonly status?: { readonly conditions?: readonly Condition[]; readonly blockedBy?: readonly BlockedBy[] };
+}
+
+interface FailedCheck extends Omit<BlockedBy, "command" | "since"> {
+  readonly command?: string | undefined;
+}
+
+export function conditionEntry(
+  { metadata, status }: ObjectWithStatus,
+  result: ConditionResult,
+  now: Millis,
+): Condition {
+  const previous = status?.conditions?.find(({ type }) => type === result.type);
+  return {
+    ...result,
+    message: truncateText(result.message, statusLimit.message),
+    observedGeneration: metadata.generation ?? 0,
+    lastTransitionTime: previous?.status === result.status ? previous.lastTransitionTime : toApiTimestamp(now),
+  };
+}
+
+/** Omits a command that is too long, because a truncated command could do something else. */
+export function blockedByEntry({ status }: ObjectWithStatus, failed: FailedCheck, now: Millis): BlockedBy {
+  const { check, command } = failed;
+  return {
+    check,
+    observed: truncateText(failed.observed, statusLimit.text),
+    needed: truncateText(failed.needed, statusLimit.text),
+    remedy: truncateText(failed.remedy, statusLimit.text),
+    ...(command !== undefined && command.length <= statusLimit.text && { command }),
+    since: status?.blockedBy?.find((previous) => previous.check === check)?.since ?? toApiTimestamp(now),
+  };
+}
