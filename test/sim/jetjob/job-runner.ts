@@ -67,7 +67,7 @@ export class JobRunner {
     if (initialSnapshot === undefined) return true;
     const initialState = completeState(island.maps.read(exportedSnapshotMapName(initialSnapshot), island.jobs));
     if (initialState) job.deployment = { ...deployment, initialState };
-    else this.#fail(job, island, `State for job ${job.id} in ${initialSnapshot} is missing or corrupted`);
+    else this.#fail(job, island, `State for job '${job.id}' in ${initialSnapshot} is missing or corrupted`);
     return initialState !== undefined;
   }
 

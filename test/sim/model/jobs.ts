@@ -212,7 +212,7 @@ export class Jobs {
     job.status = "SUSPENDED";
     job.suspendedBy = by;
     job.sizeAtSuspension = members;
-    job.cause = by === "engine" && job.damaged ? "its snapshot is damaged" : undefined;
+    job.cause = by === "engine" && job.damaged ? `State for job '${job.id}' is corrupted` : undefined;
     job.recordedAt = Math.max(this.#now(), (job.snapshot?.endedAt ?? 0) + suspensionDelayMillis);
   }
 

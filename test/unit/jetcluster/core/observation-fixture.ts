@@ -9,7 +9,11 @@ import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import { type LedgerReading, writeLedger } from "../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
 
 import type { ArchiveFacts } from "../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
-import type { BudgetFacts, ClaimFacts, StatefulSetFacts } from "../../../../src/jetcluster/core/model/child-object-facts.ts";
+import type {
+  BudgetFacts,
+  ClaimFacts,
+  StatefulSetFacts,
+} from "../../../../src/jetcluster/core/model/child-object-facts.ts";
 import type { JobFacts, JobsFacts } from "../../../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
 import type { KnownMember, MemberFacts } from "../../../../src/jetcluster/core/model/membership/member-facts.ts";
 import type { Observation } from "../../../../src/jetcluster/core/model/observation.ts";
@@ -19,6 +23,10 @@ import { engineCapabilities } from "../../../../src/jetcluster/core/model/spec/e
 
 export const now = Date.parse("2026-01-01T12:00:00.000Z");
 export const clusterUid = "cluster-uid";
+
+/** The engine's error for a job that cannot start from its snapshot. */
+export const damagedSnapshotError =
+  "snapshot with ID 3 in IMap __jet.snapshot.0f3c-1a2b-3c40-0001.0 (12 entries) is damaged.";
 
 /**
  * The overrides of a test case. Everything else defaults to a formed, idle and safe cluster of `size` members in

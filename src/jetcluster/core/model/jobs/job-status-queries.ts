@@ -3,8 +3,8 @@
 import type { ClusterContext } from "../cluster-context.ts";
 import { majorityOf } from "../membership/majority-arithmetic.ts";
 import type { Millis } from "../millis.ts";
-import type { JobFacts } from "./engine-job-facts.ts";
 import type { Observation } from "../observation.ts";
+import type { JobFacts } from "./engine-job-facts.ts";
 
 /**
  * Returns the jobs that have not ended. COMPLETING jobs are included, because a job that is being suspended also has
@@ -69,12 +69,21 @@ export function snapshotsStalledSince(job: JobFacts, now: Millis): Millis | unde
 }
 
 /**
- * Returns whether the engine found the job's snapshot incomplete when starting from it. The engine's message begins
- * with "State for job 'x'" or "snapshot "x" … is damaged" (observed on real engines).
+ * The messages of the engine's `SnapshotValidator`. The operator keeps only an excerpt of an error, and a long job or
+ * snapshot name can push the words "is corrupted" or "is damaged" out of it. The patterns therefore match the
+ * beginning of each message.
  */
+const damagedSnapshotMessages = [
+  // Entries are missing from the snapshot.
+  /State for job '/,
+  // The snapshot's validation record is missing. Jet 4.5 uses the second wording.
+  /snapshot (".*"|with ID -?\d+) (in IMap |doesn't exist or is damaged)/,
+];
+
+/** Returns whether the engine found the job's snapshot incomplete when starting from it. */
 export function hasDamagedSnapshot({ status, suspension, failure }: JobFacts): boolean {
   const engineMessage = status === "SUSPENDED" ? suspension : status === "FAILED" ? failure : undefined;
-  return engineMessage !== undefined && /State for job|is corrupted|is damaged/.test(engineMessage);
+  return engineMessage !== undefined && damagedSnapshotMessages.some((pattern) => pattern.test(engineMessage));
 }
 
 export function jobById(context: ClusterContext, id: string): JobFacts | undefined {

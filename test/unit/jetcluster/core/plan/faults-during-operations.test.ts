@@ -19,7 +19,7 @@ import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts
 import { naming } from "../../../../naming.ts";
 import { archiveMode, claim } from "../archive-fixture.ts";
 import { beginLegacyRollout, beginLegacyScaleDown, enterStep, withOperationRecord } from "../legacy-ledger-fixture.ts";
-import { type Case, formedLedger, now, observe, uuidAt } from "../observation-fixture.ts";
+import { type Case, damagedSnapshotError, formedLedger, now, observe, uuidAt } from "../observation-fixture.ts";
 import { summarizeStep } from "./summarize-step.ts";
 
 /** Faults in the middle of an operation. The simulation found these cases first. */
@@ -128,7 +128,7 @@ describe("a scale-down", () => {
     const suspended = (suspension: string) => [{ id: "j", status: "SUSPENDED" as const, suspension }];
     const scenario = { size: 1, ledger, spec: { replicas: 1 } };
     expect(effectOrStep(plan(observe({ ...scenario, jobs: suspended("") })))).toMatchObject({ kind: "ResumeJob" });
-    expect(effectOrStep(plan(observe({ ...scenario, jobs: suspended("snapshot is damaged") })))).toMatchObject({
+    expect(effectOrStep(plan(observe({ ...scenario, jobs: suspended(damagedSnapshotError) })))).toMatchObject({
       kind: "WriteLedger",
     });
   });

@@ -6,7 +6,7 @@ import {
   type Loss,
   losses,
 } from "../../../../../../src/jetcluster/core/model/loss/list-unresolved-losses.ts";
-import { type Case, formedLedger, observe } from "../../observation-fixture.ts";
+import { type Case, damagedSnapshotError, formedLedger, observe } from "../../observation-fixture.ts";
 
 const at = "2026-01-01T11:00:00.000Z";
 const partial = { says: "two members were missing", certain: false };
@@ -23,7 +23,7 @@ test.each<[string, Case, Loss["kind"][]]>([
   ["a deletion that timed out", withLedger({ unsaved: { at, jobs: [] } }), ["Unsaved"]],
   [
     "a damaged snapshot",
-    { size: 3, jobs: [{ status: "SUSPENDED", suspension: "snapshot is damaged" }] },
+    { size: 3, jobs: [{ status: "SUSPENDED", suspension: damagedSnapshotError }] },
     ["DamagedSnapshots"],
   ],
   ["an aborted stop that lost entries", withLedger({ lastOperation: { ...aborted, lacking: true } }), ["LastSnapshot"]],

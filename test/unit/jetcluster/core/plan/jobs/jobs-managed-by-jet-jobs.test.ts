@@ -16,7 +16,7 @@ import {
   unreadable,
   withJetJob,
 } from "../../jet-job-fixture.ts";
-import { type Case, formedLedger, observe, uuidAt } from "../../observation-fixture.ts";
+import { type Case, damagedSnapshotError, formedLedger, observe, uuidAt } from "../../observation-fixture.ts";
 import { summarizeStep } from "../summarize-step.ts";
 
 const nextStep = (scenario: Case) => summarizeStep(plan(observe(withJetJob(scenario))));
@@ -117,7 +117,7 @@ describe("after a member loss", () => {
 });
 
 describe("the status", () => {
-  const dryRun = { id: "c1", name: "fraud.check", status: "SUSPENDED" as const, suspension: "the snapshot is damaged" };
+  const dryRun = { id: "c1", name: "fraud.check", status: "SUSPENDED" as const, suspension: damagedSnapshotError };
   const backedUp = {
     spec: archiveMode,
     archive: { claim, work: undefined },

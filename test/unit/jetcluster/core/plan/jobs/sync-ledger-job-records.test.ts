@@ -10,7 +10,15 @@ import type { JobFacts } from "../../../../../../src/jetcluster/core/model/jobs/
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import type { Step } from "../../../../../../src/jetcluster/core/plan/step/step.ts";
 import { beginLegacyRollout, beginLegacyScaleDown, withOperationRecord } from "../../legacy-ledger-fixture.ts";
-import { type Case, clusterUid, formedLedger, now, observe, uuidAt } from "../../observation-fixture.ts";
+import {
+  type Case,
+  clusterUid,
+  damagedSnapshotError,
+  formedLedger,
+  now,
+  observe,
+  uuidAt,
+} from "../../observation-fixture.ts";
 
 const at = "2026-01-01T11:00:00.000Z";
 const accepted = { annotations: { [annotation.accept]: `${clusterUid}/1/lose-data` } };
@@ -132,7 +140,7 @@ describe("jobs without auto-scaling", () => {
     ["those that have ended", { jobs: [{ ...running, status: "COMPLETED" }] }],
     [
       "those that the engine suspended because of their snapshot",
-      { jobs: [{ ...suspended, suspension: "is corrupted" }] },
+      { jobs: [{ ...suspended, suspension: damagedSnapshotError }] },
     ],
     ["those that no longer keep state", { jobs: [{ ...running, keepsState: false }] }],
   ])("are dropped from the records: %s", (_, scenario) => {
@@ -227,7 +235,7 @@ describe("a waiting job", () => {
     ["runs", running],
     ["has since run to a newer snapshot, so the user suspended it", later],
     ["has ended", { ...running, status: "FAILED" }],
-    ["is damaged", { ...suspended, suspension: "is corrupted" }],
+    ["is damaged", { ...suspended, suspension: damagedSnapshotError }],
     ["is gone", undefined],
   ])("is dropped from the records when it %s", (_, job) => {
     const records = planned({ size: 3, ledger: waiting(), jobs: job ? [job] : [] }) as LedgerJobRecords | undefined;
