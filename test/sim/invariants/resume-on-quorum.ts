@@ -43,8 +43,10 @@ export const resumeOnQuorum: Invariant = {
     if (operation?.kind !== "Stop" && !world.truth.wasWhole(specReplicas(world.statefulSet)))
       return `${job.id} resumed while the cluster was not whole`;
     const base = Math.max(world.ledger?.quorumBase ?? 0, job.sizeAtSuspension ?? 0);
+    // Undoing a scale-up is a scale-down too, but the ledger records its last step as a Roll from the larger size.
+    const isScaleDown = operation?.kind === "Shrink" || (operation?.kind === "Roll" && operation.from > operation.to);
     // After a restore, no members of the earlier cluster remain that could count.
-    const usesTargetSize = operation?.kind === "Shrink" || operation?.archive !== undefined;
+    const usesTargetSize = operation !== undefined && (isScaleDown || operation.archive !== undefined);
     const needed = majorityOf(usesTargetSize ? operation.replicas : base);
     // A member that has only just left was still present when the operator polled.
     if (island.members.length >= needed || world.truth.recently(world.truth.membersChangedAt)) return undefined;
