@@ -45,14 +45,18 @@ export function excerpt(text: string): string {
   return trimmed.length > excerptLimit ? `${trimmed.slice(0, excerptLimit - 3)}...` : trimmed;
 }
 
+const firstStackFrame = /\n\t(?:at |\.\.\. \d)/;
+const maxCauses = 3;
+
 /**
- * Returns an excerpt of a job's stack trace. The first lines name the stage and often only wrap the real error, so the
- * innermost cause is added if the excerpt does not contain it.
+ * Returns an excerpt of a job's stack trace without the frames. The exception names the stage and often only wraps the
+ * real error, so the innermost causes follow it, unless an earlier message already quotes them.
  */
 export function failureExcerpt(stackTrace: string): string {
-  const start = excerpt(stackTrace);
-  const marker = "\nCaused by: ";
-  const at = stackTrace.lastIndexOf(marker);
-  const cause = at < 0 ? "" : excerpt(stackTrace.slice(at + marker.length).split("\n", 1)[0] ?? "");
-  return start.includes(cause) ? start : `${start} Caused by: ${cause}`;
+  const [exception = "", ...causes] = stackTrace.split("\nCaused by: ");
+  const messageOf = (text: string) => excerpt(text.split(firstStackFrame, 1)[0] ?? "");
+  return causes
+    .slice(-maxCauses)
+    .map(messageOf)
+    .reduce((shown, cause) => (shown.includes(cause) ? shown : `${shown} Caused by: ${cause}`), messageOf(exception));
 }
