@@ -1,4 +1,5 @@
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
+import { snapshotCopyName } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { contentHash } from "../../../jetcluster/core/desired/hash.ts";
 import type { Millis } from "../../../jetcluster/core/model/millis.ts";
 import { programHash, programOf } from "../model/program.ts";
@@ -8,8 +9,9 @@ import { type JobLedger, jobLedgerVersion, unknownProgram } from "./ledger.ts";
  * Returns the first ledger of a JetJob. If an earlier one was deleted or damaged, it is rebuilt from the status, so that
  * the job is still recognized and a lost job is not taken for a new one. A rollout in progress is not recovered.
  */
-export function recoverLedger({ spec, status = {} }: JetJob, now: Millis): JobLedger {
-  const { jobId: id, revision: number = 0, revisions = [], snapshotCopies = [], rollout } = status;
+export function recoverLedger(jetJob: JetJob, now: Millis): JobLedger {
+  const { spec, status = {} } = jetJob;
+  const { jobId: id, revision: number = 0, revisions = [], rollout } = status;
   // The attempts of the lost ledger must not be used again, and its epoch was far below the time in seconds.
   const epoch = id === undefined && !rollout ? 1 : Math.floor(now / 1_000);
   const lastRevision = Math.max(number, rollout?.revision ?? 0, ...revisions.map(({ revision }) => revision));
@@ -24,7 +26,7 @@ export function recoverLedger({ spec, status = {} }: JetJob, now: Millis): JobLe
     job: { id, revision, startedFrom, ...(status.phase === "Completed" && { completed: true }) },
     // Applying `startFrom` a second time would discard state, whereas a new token is easy to set.
     usedStartFrom: spec.startFrom && [contentHash(spec.startFrom)],
-    copies: snapshotCopies.map((name) => ({ name, at: new Date(now).toISOString() })),
+    copies: recoverCopies(jetJob, now),
     history: revisions.map((entry) => ({
       id: entry.jobId,
       revision: entry.jobId === id ? revision : { number: entry.revision, hash: unknownProgram },
@@ -33,4 +35,16 @@ export function recoverLedger({ spec, status = {} }: JetJob, now: Millis): JobLe
       submittedAt: entry.submittedAt,
     })),
   };
+}
+
+/**
+ * The status does not list a copy that is being made, so its name is derived. That copy is not marked as discarded,
+ * because the status may be outdated and the copy may be all that is left of the state. It expires like any other.
+ */
+function recoverCopies({ metadata, status = {} }: JetJob, now: Millis): JobLedger["copies"] {
+  const { snapshotCopies = [], rollout } = status;
+  const listed = snapshotCopies.map((name) => ({ name, at: new Date(now).toISOString() }));
+  if (rollout?.step !== "Copying" || rollout.kind === "Rollback") return listed;
+  const name = snapshotCopyName(metadata.name, rollout.revision);
+  return snapshotCopies.includes(name) ? listed : [...listed, { name, at: rollout.stepStartedAt }];
 }

@@ -4,7 +4,7 @@ import { readJobLedger } from "../../../../../src/jetjob/core/ledger/ledger.ts";
 import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
 import { planJob } from "../../../../../src/jetjob/core/plan/plan.ts";
 import { buildJobStatus } from "../../../../../src/jetjob/core/status/status.ts";
-import { canceled, deleted, edit, jar, ledgerOf } from "../job-fixture.ts";
+import { blockerOf, canceled, deleted, edit, jar, ledgerOf } from "../job-fixture.ts";
 import { commands, settle } from "../run-planner.ts";
 import { copying, stable, submitting, upgraded, verifying } from "../situations.ts";
 
@@ -65,11 +65,24 @@ describe("after the ledger is deleted", () => {
     ["startFrom is not applied again", settle(stable, { spec: { startFrom: { empty: true, token: "1" } } }), ["done"]],
     ["a lost job stays lost", edit(stable, { job: canceled }), ["wait StateLost"]],
     ["a completed job stays completed", settle(stable, { job: { status: "COMPLETED", details: undefined } }), ["done"]],
-    ["an interrupted copy is begun again", copying, ["Resume", "Suspend", "Cancel", "Submit 3 from fraud.r3", "done"]],
+    [
+      "an interrupted copy is begun again, and the first one is deleted",
+      copying,
+      ["Resume", "Suspend", "Cancel", "Submit 3 from fraud.r3", "Delete fraud.r2", "done"],
+    ],
     ["nothing is submitted between two jobs", submitting, ["wait StateLost"]],
     ["a job that is being verified is recognized", verifying, ["wait Verifying"]],
     ["a deletion still cancels the job", edit(upgraded, { metadata: deleted }), ["Cancel", "Delete fraud.r2", "done"]],
   ])("%s", (_, observation, expected) => expect(commands(withoutLedger(observation))).toEqual(expected));
+
+  test("a copy that an outdated status shows as unfinished is kept if it is the only state", () => {
+    const { status } = withoutLedger(copying).jetJob;
+    const lost = edit(withoutLedger(submitting), { ...(status && { status }), seconds: 100_000 });
+    expect(commands(lost)).toEqual(["wait StateLost"]);
+    expect(blockerOf(settle(lost)).command).toContain('"snapshot":"fraud.r2"');
+    const startFrom = { snapshot: "fraud.r2", token: "1" };
+    expect(commands(settle(lost), { spec: { startFrom } })[0]).toBe("Submit 3 from fraud.r2");
+  });
 
   test("no attempt is used again", () => {
     expect(ledgerOf(settle(withoutLedger(upgraded))).epoch).toBeGreaterThan(ledgerOf(upgraded).epoch);
