@@ -10,7 +10,10 @@ import { act, type JobStep, record } from "./step/step.ts";
 /** The newest copy is kept for this long, so that the user can return to it with `startFrom`. */
 const copyRetentionMillis: Millis = 24 * 3_600_000;
 
-/** A failed helper stays until the next attempt, so that its log can be read. */
+/**
+ * A failed preparation stays until the next attempt, so that its log can be read. A failed copy does not, because its
+ * pod may still be writing.
+ */
 export function deleteUnusedHelper(
   { helpers }: Pick<JobObservation, "helpers">,
   rollout: JobLedger["rollout"],

@@ -5,8 +5,9 @@ import type { JobObservation } from "../model/observation.ts";
 import { clusterAcceptsJobs, clusterAvailable } from "./checks/cluster-available.ts";
 import { deleteUnusedHelper } from "./clean-up.ts";
 import { isJobOf } from "./identify-job.ts";
+import { awaitCopyPodTermination } from "./rollout/prepare.ts";
 import { awaitArrival, pendingSubmission } from "./rollout/submit.ts";
-import { act, done, inProgress, type JobStep, normal, waitFor } from "./step/step.ts";
+import { act, done, type JobStep, normal, waitFor } from "./step/step.ts";
 
 /**
  * Cancels the job and deletes its snapshot copies, and then removes the finalizer. It never writes the ledger, because
@@ -36,7 +37,7 @@ function cancelOwnJob(context: JobContext): JobStep | undefined {
 
 function deleteCopy({ ledger, engine, helpers, cluster, jetJob }: JobContext): JobStep | undefined {
   const copying = helpers.find(({ task, succeeded }) => task === "copy" && !succeeded);
-  if (copying) return inProgress("Copying", `the pod of the Job ${copying.name} is still terminating`, "its end");
+  if (copying) return awaitCopyPodTermination(copying);
   const carriedOver = cluster.awaitingResubmission.filter(({ name }) => name === jetJob.metadata.name);
   const name = [...(ledger.copies ?? []), ...carriedOver].find((copy) => engine.snapshots?.includes(copy.name))?.name;
   return name === undefined ? undefined : act({ kind: "DeleteSnapshot", name }, `deleting the snapshot copy ${name}`);

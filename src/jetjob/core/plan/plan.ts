@@ -107,7 +107,7 @@ function ledgerUsable({ ledger, jetJob }: JobObservation): JobBlocker | undefine
     return {
       check: "LedgerTooNew",
       observed: `a newer operator has written version ${ledger.version} of the ledger in the ConfigMap ${configMap}`,
-      needed: "an operator that can read it",
+      needed: "an operator that can read the JetJob's ledger",
       remedy: "upgrade the operator again; the job keeps running meanwhile",
     };
   }
@@ -115,7 +115,7 @@ function ledgerUsable({ ledger, jetJob }: JobObservation): JobBlocker | undefine
   return {
     check: "LedgerNameTaken",
     observed: `the ConfigMap ${configMap} exists and belongs to something else`,
-    needed: "that name for the JetJob's ledger",
+    needed: `the name ${configMap} for the JetJob's ledger`,
     remedy:
       "wait if an earlier JetJob of this name was just deleted; otherwise delete the ConfigMap or use another name",
     command: `kubectl describe configmap -n ${namespace} ${configMap}`,

@@ -7,8 +7,9 @@ import { nextLedger, type OwnedJob } from "../ledger/ledger.ts";
 import { type JobContext, timeOf } from "../model/job-context.ts";
 import type { EngineJob } from "../model/observation.ts";
 import { heldByCluster } from "./checks/cluster-available.ts";
+import { awaitTransition } from "./checks/job-in-transition.ts";
 import { snapshotsComplete, snapshotUndamaged } from "./checks/snapshots-complete.ts";
-import { hasProvenItself, verified } from "./rollout/verify.ts";
+import { awaitProof, hasProvenItself, verified } from "./rollout/verify.ts";
 import { jobLogsCommand } from "./step/kubectl-commands.ts";
 import { act, inProgress, type JobStep, normal, record, waitFor, warning } from "./step/step.ts";
 
@@ -23,13 +24,7 @@ export function suspendOrResume(context: JobContext): JobStep | undefined {
   // A change of `suspend` waits until a new revision has been verified, but the verification needs a running job.
   const suspends = jetJob.spec.suspend && ledger.rollout?.step !== "Verifying";
   if (active.status === "SUSPENDED") return suspends ? undefined : resume(context, active, ledger.job);
-  if (active.status !== "RUNNING") {
-    return inProgress(
-      suspends ? "Suspending" : "JobNotRunning",
-      `job ${active.id} is ${active.status}`,
-      suspends ? "its final snapshot" : "a running job",
-    );
-  }
+  if (active.status !== "RUNNING") return awaitTransition(context, active, suspends ? "Suspending" : "JobNotRunning");
   if (!suspends) return undefined;
   const blocker = snapshotsComplete(context, active);
   if (blocker) return waitFor(blocker);
@@ -85,15 +80,13 @@ function awaitSettledCluster(context: JobContext, job: EngineJob): JobStep | und
   return inProgress(
     "ViewSettling",
     `the operator has seen the same members since ${toApiTimestamp(engine.stableSince)}`,
-    `${cluster.settleMillis / 1_000} s without a change (spec.splitBrain.settleSeconds of the JetCluster)`,
+    `${cluster.settleMillis / 1_000} s without a change of the members (spec.splitBrain.settleSeconds of the JetCluster)`,
   );
 }
 
 /** Reports a running job that has outlasted its rollout without becoming stable, so that the JetJob becomes Stalled. */
 export function awaitLateVerification({ active, ledger: { job } }: JobContext): JobStep | undefined {
-  if (active?.status !== "RUNNING" || job?.verified) return undefined;
-  const needed = active.details?.takesSnapshots ? "its first snapshot" : "a minute of running";
-  return inProgress("Verifying", `job ${active.id} is running, but has not completed ${needed}`, needed);
+  return active?.status === "RUNNING" && !job?.verified ? awaitProof(active) : undefined;
 }
 
 /** Makes a job the stable revision if it has recovered from a failure before its first snapshot, or was restored. */

@@ -32,7 +32,7 @@ export function startSnapshotExists({ rollout: { start }, engine }: RolloutConte
   return {
     check: "SnapshotNotFound",
     observed: `the job is to start from the exported snapshot "${start.name}", which the cluster does not have`,
-    needed: engine.snapshots?.length ? `one of ${quoted(engine.snapshots)}` : "an exported snapshot, but there is none",
+    needed: `an exported snapshot that exists; the cluster has ${quoted(engine.snapshots ?? []) || "none"}`,
     remedy: "correct spec.startFrom",
   };
 }
@@ -96,7 +96,7 @@ function generatedNamesAreStable(context: RolloutContext, { vertices }: Preparat
   return {
     check: "StagesAmbiguous",
     observed: `the stages ${quoted(family(before, name))} would become ${quoted(family(vertices, name))}, so their state could go to the wrong stage`,
-    needed: "the same number of stages with this generated name",
+    needed: `an unchanged number of stages with the generated name "${name}"`,
     remedy: "give the added stage a different name with setName",
   };
 }
@@ -120,7 +120,7 @@ function sqlStateIsAccepted(context: RolloutContext, { sqlState = [] }: Preparat
     observed: isUnkeyed
       ? "the statement has a window without a grouping key, so each open window would be emitted twice, in parts"
       : "the statement has changed and has window or join state, and the operator cannot tell whether that state still fits",
-    needed: "your decision",
+    needed: "your decision whether the SQL job keeps its state",
     remedy: `accept it${isUnkeyed ? "" : " if the keys, windows and aggregates are unchanged"}, or start without state by setting spec.startFrom`,
     ...offerAcceptance(jetJob, value),
   };

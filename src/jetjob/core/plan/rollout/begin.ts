@@ -65,7 +65,7 @@ function waitsForEngineUpgrade({ jetJob, cluster, ledger }: JobContext): JobBloc
   return {
     check: "EngineUpgradePending",
     observed: `the cluster is about to change from ${cluster.version} to ${cluster.pendingVersion}`,
-    needed: "the new version, with which the revision is prepared",
+    needed: "the cluster's new Hazelcast version, with which the revision is prepared",
     remedy:
       "wait until the cluster has been upgraded; if that upgrade waits for this job, set spec.version of the JetCluster back first",
     command: explainClusterCommand(jetJob),

@@ -1,6 +1,7 @@
 import type { JobLedger } from "../../ledger/ledger.ts";
 import { availableMillisSince, type RolloutContext } from "../../model/job-context.ts";
-import { act, inProgress, type JobStep, normal, record } from "../step/step.ts";
+import { awaitTransition } from "../checks/job-in-transition.ts";
+import { act, type JobStep, normal, record } from "../step/step.ts";
 import { atStep, backToPreparing, helperDeadlineMillis } from "./transitions.ts";
 
 /**
@@ -29,7 +30,7 @@ export function cancel(context: RolloutContext): JobStep {
   // so it is given up only when another status or a newer snapshot shows that the job was resumed.
   const hasNewerSnapshot = (active.details?.snapshot?.id ?? snapshotId) !== snapshotId;
   if (!hasNewerSnapshot && (active.status === "COMPLETING" || active.status === "NOT_RUNNING")) {
-    return inProgress("Canceling", `the old job is ${active.status}`, "its end");
+    return awaitTransition(context, active, "Canceling");
   }
   return record(context, backToPreparing(context), "the copy no longer holds the job's latest state");
 }

@@ -3,6 +3,7 @@
 import { snapshotCopyName } from "../../../../api/jetjob/labels-annotations-and-names.ts";
 import { availableMillisSince, findHelper, type RolloutContext } from "../../model/job-context.ts";
 import type { EngineJob } from "../../model/observation.ts";
+import { awaitTransition } from "../checks/job-in-transition.ts";
 import { stateFitsRevision } from "../checks/state-fits-revision.ts";
 import { act, type EffectStep, inProgress, type JobStep, normal, record, warning } from "../step/step.ts";
 import { unusedPreparation } from "./prepare.ts";
@@ -32,12 +33,14 @@ export function copy(context: RolloutContext, job: EngineJob): JobStep {
     return act({ kind: "CreateHelper", task }, "starting the pod that copies the snapshot");
   }
   // The job keeps running until the pod is ready, so that the pod's start does not pause the output.
-  if (!engine.copy) return inProgress("Copying", `the pod of the Job ${helper.name} is starting`, "its connection");
+  if (!engine.copy) {
+    return inProgress("Copying", `the pod of the Job ${helper.name} is starting`, "the start of the snapshot copy pod");
+  }
   if (job.status === "RUNNING") {
     return act({ kind: "Suspend", jobId: job.id }, `suspending job ${job.id} to copy its state`, normal("Suspending"));
   }
-  if (job.status !== "SUSPENDED") return inProgress("Suspending", `the old job is ${job.status}`, "its final snapshot");
-  return inProgress("Copying", `the snapshot is being copied to ${name}`, "a complete copy");
+  if (job.status !== "SUSPENDED") return awaitTransition(context, job, "Suspending");
+  return inProgress("Copying", `the snapshot is being copied to ${name}`, "a complete copy of the job's snapshot");
 }
 
 /** An adopted job may have started from an exported snapshot that the ledger does not know. */

@@ -22,7 +22,8 @@ export function acquireLock(context: RolloutContext): JobStep | undefined {
       cluster.lock && !isOwn
         ? `the JetJob ${cluster.lock.name} holds the cluster's lock`
         : "the cluster has not granted its lock yet",
-    needed: "the lock, which is granted when the cluster is healthy and no backup or other change is in progress",
+    needed:
+      "the cluster's lock, which is granted when the cluster is healthy and no backup or other change is in progress",
     remedy: "wait",
     command: explainClusterCommand(jetJob),
   });

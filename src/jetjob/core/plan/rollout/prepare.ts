@@ -5,9 +5,10 @@ import { toApiTimestamp } from "../../../../jetcluster/core/status/truncate-text
 import { stagingKey } from "../../desired/helper-inputs.ts";
 import type { Revision, RolloutFailure } from "../../ledger/ledger.ts";
 import { findHelper, type RolloutContext, timeOf } from "../../model/job-context.ts";
-import type { EngineJob, Preparation } from "../../model/observation.ts";
+import type { EngineJob, HelperFacts, Preparation } from "../../model/observation.ts";
 import type { Program } from "../../model/program.ts";
 import { heldByCluster } from "../checks/cluster-available.ts";
+import { awaitTransition } from "../checks/job-in-transition.ts";
 import { stateFitsRevision } from "../checks/state-fits-revision.ts";
 import { jobLogsCommand } from "../step/kubectl-commands.ts";
 import { act, inProgress, type JobBlocker, type JobStep, record, waitFor, warning } from "../step/step.ts";
@@ -54,7 +55,8 @@ function runPreparation(context: RolloutContext): JobStep {
   const cause = helper.failure ?? (isOverdue ? "the pod did not finish in time" : undefined);
   if (cause !== undefined) return recordFailure(context, cause);
   if (failure) return waitFor(describeFailure(context, failure, "the operator is trying again"));
-  return inProgress("Preparing", `the pod of the Job ${helper.name} is preparing the revision`, "its result");
+  const observed = `the pod of the Job ${helper.name} is preparing the revision`;
+  return inProgress("Preparing", observed, "the result of the preparation pod");
 }
 
 /** A preparation expires after an hour, and it does not survive a stop of the cluster. */
@@ -98,7 +100,9 @@ const failureTexts: Record<RolloutFailure["reason"], { readonly needed: string; 
 
 function describeFailure({ jetJob }: RolloutContext, { reason, message }: RolloutFailure, retry: string): JobBlocker {
   const { needed, remedy } = failureTexts[reason];
-  return { check: reason, observed: message, needed, remedy: `${remedy}; ${retry}`, command: jobLogsCommand(jetJob) };
+  // The pod of a failed copy is deleted at once, so it has no log. The message has its error.
+  const command = reason === "CopyFailed" ? undefined : jobLogsCommand(jetJob);
+  return { check: reason, observed: message, needed, remedy: `${remedy}; ${retry}`, command };
 }
 
 function proceedIfReady(context: RolloutContext, preparation: Preparation): JobStep {
@@ -145,12 +149,15 @@ function oldJobCanBeCopied(context: RolloutContext, job: EngineJob): JobStep | u
     });
   }
   if (context.cluster.heldJobs.includes(job.id)) return heldByCluster(context);
-  if (job.status !== "RUNNING" && job.status !== "SUSPENDED") {
-    return inProgress("JobNotRunning", `the old job is ${job.status}`, "a running or suspended job to copy");
-  }
+  if (job.status !== "RUNNING" && job.status !== "SUSPENDED") return awaitTransition(context, job, "JobNotRunning");
   // Two pods must never write to the same exported snapshot.
   const earlier = context.helpers.find(({ task }) => task === "copy");
-  return earlier && inProgress("Copying", `the pod of the Job ${earlier.name} is still terminating`, "its end");
+  return earlier && awaitCopyPodTermination(earlier);
+}
+
+export function awaitCopyPodTermination({ name }: HelperFacts): JobStep {
+  const observed = `the pod of the Job ${name} is still terminating`;
+  return inProgress("Copying", observed, "the termination of the previous snapshot copy pod");
 }
 
 function preparedRevision(context: RolloutContext, { vertices, jarSha256, guarantee }: Preparation): Revision {

@@ -62,7 +62,8 @@ export function pendingSubmission({ ledger }: Pick<JobContext, "ledger">): Submi
 /** @returns undefined once the submission has been missing for long enough. */
 export function awaitArrival(context: JobContext, { at, revision }: Submission): JobStep | undefined {
   if (availableMillisSince(context, at) >= arrivalMillis) return undefined;
-  return inProgress("Submitting", `revision ${revision.number} was submitted and is not listed yet`, "its job");
+  const observed = `revision ${revision.number} was submitted and is not listed yet`;
+  return inProgress("Submitting", observed, "the new job in Hazelcast's list of jobs");
 }
 
 /** The next attempt needs a new job ID, and thus a new preparation. */

@@ -26,14 +26,23 @@ export function verify(context: RolloutContext, job: EngineJob): JobStep {
   if (context.cluster.heldJobs.includes(job.id)) return heldByCluster(context);
   const deadline = jetJob.spec.upgrade.progressDeadlineSeconds;
   const { takesSnapshots = true, snapshotIntervalMillis = 0 } = job.details ?? {};
-  const needed = takesSnapshots ? "its first snapshot" : "a minute of running";
   const allowedMillis = deadline * 1_000 + (takesSnapshots ? snapshotIntervalMillis : stableRunMillis);
   const isLate = availableMillisSince(context, rollout.stepStartedAt) > allowedMillis;
-  const late = `the job did not complete ${needed} within ${deadline} s (spec.upgrade.progressDeadlineSeconds)`;
+  const late = `the job did not complete ${proofOfStability(job)} within ${deadline} s (spec.upgrade.progressDeadlineSeconds)`;
   const cause = (job.status === "SUSPENDED" ? job.error : undefined) ?? (isLate ? late : undefined);
-  if (cause === undefined) return inProgress("Verifying", `job ${job.id} is ${job.status}`, needed);
+  if (cause === undefined) return awaitProof(job);
   // Without a revision to go back to, the job stays and is restarted like any other.
   return rollBack(context, rollout.fallback, cause) ?? record(context, finished(context), cause, warning("NotStable"));
+}
+
+function proofOfStability({ details }: EngineJob): string {
+  return details?.takesSnapshots === false ? "a minute of running" : "its first snapshot";
+}
+
+export function awaitProof(job: EngineJob): JobStep {
+  const observed = `job ${job.id} is ${job.status} and has not completed ${proofOfStability(job)}`;
+  const proof = job.details?.takesSnapshots === false ? "minute of running" : "snapshot";
+  return inProgress("Verifying", observed, `the new job's first ${proof}`);
 }
 
 export function hasProvenItself(context: JobContext, { details, status }: EngineJob, since: string): boolean {

@@ -32,6 +32,7 @@ export type JobEffect =
 export interface JobBlocker {
   readonly check: JobBlockReason;
   readonly observed: string;
+  /** A noun phrase that is shown without `observed`, after "waiting for". It must name its own subject. */
   readonly needed: string;
   readonly remedy: string;
   readonly command?: string | undefined;

@@ -38,6 +38,30 @@ test.each(Object.entries(blockedSituations))("explains %s", (check, [observation
   expect(summarize(observation)).not.toContain("Ready");
 });
 
+test("names what each step waits for, so that the text is clear on its own", () => {
+  const steps = [...run(edited), ...run(failing), ...Object.values(blockedSituations).map(([one]) => one)];
+  const texts = steps.flatMap((observation) => statusOf(observation).rollout?.waitingFor ?? []);
+  expect(texts).toContain("the result of the preparation pod");
+  expect(texts.filter((text) => /^(its|that|this) /.test(text))).toEqual([]);
+});
+
+test("suggests the log of a failed preparation, but not that of a failed copy, whose pod is gone", () => {
+  expect(statusOf(blocked("PreparationFailed")).blockedBy?.[0]?.command).toContain("logs");
+  expect(blocked("CopyFailed").helpers.map(({ task }) => task)).toEqual(["prepare"]);
+  expect(statusOf(blocked("CopyFailed")).blockedBy?.[0]).not.toHaveProperty("command");
+});
+
+test.each([
+  ["Suspending", blocked("Suspending")],
+  ["Canceling", blocked("Canceling")],
+  ["JobNotRunning", edit(prepared, { job: { status: "COMPLETING" } })],
+  ["Suspending", edit(stable, { spec: { suspend: true }, job: { status: "COMPLETING" } })],
+])("explains how to unblock a job that has been COMPLETING for a minute: %s (%#)", (check, observation) => {
+  const after = (seconds: number) => statusOf(edit(published(settle(observation)), { seconds })).blockedBy?.[0];
+  expect(after(59)).toMatchObject({ check, remedy: "wait" });
+  expect(after(61)).toMatchObject({ check, remedy: naming("delete the pod"), command: naming("logs") });
+});
+
 describe("the phase and the conditions", () => {
   const deploying = runUntil("wait Verifying", created);
   test.each<readonly [string, JobObservation, string]>([
