@@ -10,6 +10,11 @@ test("a marker and its statement are read back unchanged", () => {
   fc.assert(roundTrip, { seed: 1 });
 });
 
+test("reads the marker that earlier releases have stored with a job", () => {
+  const stored = "/* jet-operator 0b1c-4d2e/7 */ CREATE JOB a AS x";
+  expect(splitMarker(stored)).toEqual({ marker: "0b1c-4d2e/7", statement: "CREATE JOB a AS x" });
+});
+
 test.each(["CREATE JOB a AS x", "/* mine */ CREATE JOB a AS x", "CREATE JOB a AS /* jet-operator 1 */ x"])(
   "%s has no marker",
   (statement) => {

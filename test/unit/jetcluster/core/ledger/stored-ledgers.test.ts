@@ -7,6 +7,7 @@ import { withoutLegacyOperation } from "../../../../../src/jetcluster/core/ledge
 import { withoutJobLock } from "../../../../../src/jetcluster/core/ledger/job-lock-transitions.ts";
 import { type Ledger, suspendedJobs, type WrittenLedger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { readLedger, writeLedger } from "../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
+import * as firstRelease from "../../../../fixtures/planners/f63df2d.mjs";
 import { archiveMode, claim } from "../archive-fixture.ts";
 import { observe, uuidAt } from "../observation-fixture.ts";
 
@@ -93,6 +94,14 @@ describe.each(readStoredLedgers("5c58f26"))("a ledger with a JetJob's lock: $sto
     expect(JSON.parse(writeLedger(reading.ledger))).toEqual({ ...one.ledger, v: 3 });
     const released = withoutJobLock(reading.ledger, "2026-01-01T12:00:00.000Z");
     expect([1, 2].map((v) => JSON.parse(writeLedger(released, v)).v)).toEqual([1, 2]);
+  });
+
+  test("is refused by the first release, which reads it again once the lock is released", () => {
+    const reading = readLedger(text);
+    if (reading.kind !== "ledger") throw new Error(`the ledger is ${reading.kind}`);
+    expect(firstRelease.readLedger(text)).toEqual({ kind: "tooNew", version: 3 });
+    const released = withoutJobLock(reading.ledger, "2026-01-01T12:00:00.000Z");
+    expect(firstRelease.readLedger(writeLedger(released)).kind).toBe("ledger");
   });
 
   test("converges when the JetJob is gone", () => {
