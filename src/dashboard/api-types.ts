@@ -114,6 +114,7 @@ export interface ConditionView {
   readonly reason: string;
   readonly message: string;
   readonly since: string;
+  readonly needsAttention?: boolean | undefined;
 }
 
 /** An action that the user can take in a terminal, because the dashboard only reads. */
@@ -261,12 +262,17 @@ interface SnapshotView {
   readonly durationMillis: number;
 }
 
+/** The states of a job whose queues are full, which the load signals of a cluster also use. */
+export type Backlog = "FallingBehind" | "CatchingUp" | "BackPressured";
+
 export interface JobView {
   readonly row: JobRow;
   readonly clusterPath: string;
   readonly jobId?: string | undefined;
   /** The engine's status, such as RUNNING. */
   readonly engineStatus?: string | undefined;
+  /** From the load signals, if the cluster has them. */
+  readonly backlog?: Backlog | undefined;
   /** The split-brain protection, such as `needs 2 members`. */
   readonly protection?: string | undefined;
   readonly rollout?: OperationView | undefined;
@@ -330,6 +336,8 @@ export interface LiveView {
   readonly edges: readonly EdgeView[];
   /** The vertex that holds the job back, if there is one. */
   readonly slowVertex?: string | undefined;
+  /** Absent if the job keeps up, or while there are too few samples to tell. */
+  readonly backlog?: Backlog | undefined;
   /** Set if the graph has no measurements, for example because the job is suspended. */
   readonly note?: string | undefined;
   /** One sample every five seconds while a page of the job was open, for up to 15 minutes, oldest first. */

@@ -26,8 +26,8 @@ const formats: readonly (readonly [RegExp, string])[] = [
   [/(?<![\w-])eyJ[\w-]{8,}\.[\w-]{8,}\.[\w-]*/g, redacted],
   [/\b(bearer\s+)[\w+/.~=-]{6,}/gi, `$1${redacted}`],
   [/\b([Bb]asic\s+)(?![A-Z]?[a-z]+\b)[\w+/.~=-]{8,}/g, `$1${redacted}`],
-  // The user and password of a URL.
-  [/(:\/\/)[^\s/@]+@/g, `$1${redacted}@`],
+  // The user and password of a URL. Either may contain an unescaped "@".
+  [/(:\/\/)[^\s/@]+@(?:[^\s/"']*@)?/g, `$1${redacted}@`],
   // A Hazelcast license key: the product, options and a signature, separated by "#".
   [/(?<![\w-])[\w-]+(#[\w-]+){2,}/g, redacted],
 ];
@@ -48,6 +48,8 @@ const minKeyLength = 24;
 const longRun = new RegExp(String.raw`[\w+/=-]{${minKeyLength},}`, "g");
 /** Image digests and container IDs look random, but are public and help with debugging. */
 const beforeIdentifier = /(?:sha256|containerd|cri-o|docker):$/;
+/** The engine logs these IDs whenever it starts a job. */
+const jetIdentifier = /^(?:job|execution)Id=[0-9a-f]{4}(?:-[0-9a-f]{4}){3}$/;
 
 /**
  * Replaces everything that looks like a secret with `[redacted]`. Masking a text twice gives the same result as masking
@@ -61,7 +63,8 @@ export function withoutSecrets(text: string): string {
     )
     .replace(argument, `$1${redacted}`)
     .replace(longRun, (run, offset: number, whole: string) => {
-      const isIdentifier = beforeIdentifier.test(whole.slice(Math.max(0, offset - 12), offset));
+      const isIdentifier =
+        jetIdentifier.test(run) || beforeIdentifier.test(whole.slice(Math.max(0, offset - 12), offset));
       return !isIdentifier && looksRandom(run) ? redacted : run;
     });
 }

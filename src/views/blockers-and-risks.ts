@@ -87,6 +87,12 @@ function withAlternativeCommands(cluster: JetCluster, blockedBy: BlockedBy): Obs
   return { ...blockedBy, ...(otherCommands.length > 0 && { otherCommands }) };
 }
 
+/** Whether the condition has its bad value, which is True for some types and False for others. */
+export function needsAttention(condition: Condition): boolean {
+  if (condition.type === "Stalled") return condition.status === "True";
+  return !progressConditionTypes.includes(condition.type) && reportsProblem(condition);
+}
+
 function reportsProblem({ type, status }: Condition): boolean {
   return type === "StateLost" ? status !== "False" : status === "False";
 }

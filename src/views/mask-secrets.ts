@@ -14,26 +14,37 @@ const omittedFields = ["managedFields", "kubectl.kubernetes.io/last-applied-conf
 
 /**
  * Creates a mask that redacts the values of environment variables wherever they appear: in the spec, in pods, and in
- * logs, where a program may print its environment. It also redacts anything whose name or format identifies it as a
- * secret.
+ * logs, where a program may print its environment. It also redacts the queries of URLs, which may be signed, and
+ * anything whose name or format identifies it as a secret.
  * @param jobObjects JetJobs and their ledgers, which also hold the programs of earlier revisions
  */
 export function createMask(clusters: readonly JetCluster[], jobObjects: readonly object[] = []): Mask {
-  const variables = clusters.flatMap(({ spec }) => spec.env ?? []);
+  const ofClusters = clusters.flatMap(({ spec }) => [...programValues(spec), ...secretSettings(spec.config)]);
   // Each line of a value counts too, because a log may be masked line by line.
-  const values = [...variables, ...jobObjects.flatMap((object) => programValues(object))].flatMap(
-    ({ name, value = "" }) => [value, ...value.split(/\r?\n/)].filter((part) => isLongEnoughToMask(name, part)),
+  const values = [...ofClusters, ...jobObjects.flatMap((object) => programValues(object))].flatMap(({ name, value }) =>
+    [value, ...value.split(/\r?\n/)].filter((part) => isLongEnoughToMask(name, part)),
   );
   // Replace the longest values first, because a shorter value may be a substring of a longer one.
   const known = [...new Set(values)].sort((a, b) => b.length - a.length);
-  const text = (given: string) =>
-    withoutSecrets(known.reduce((result, value) => result.replaceAll(value, redacted), withoutColorCodes(given)));
+  const withoutKnown = (given: string) => known.reduce((result, value) => result.replaceAll(value, redacted), given);
+  const text = (given: string) => withoutSecrets(withoutQueries(withoutKnown(withoutColorCodes(given))));
   return { text, object: (value) => maskValue(value, [], text) };
 }
 
 interface NamedValue {
   readonly name: string;
-  readonly value?: string;
+  readonly value: string;
+}
+
+/** The beginning of a URL may already have been masked as a known value. */
+function withoutQueries(text: string): string {
+  return text.replace(/(?:https?:\/\/|\[redacted\])[^\s"']+/gi, (url) => url.replace(/\?.+/, `?${redacted}`));
+}
+
+/** The API server does not validate all of a pod template, so an item may have any type. */
+function isNamedValue(item: unknown): item is NamedValue {
+  const { name, value } = (item ?? {}) as { readonly name?: unknown; readonly value?: unknown };
+  return typeof name === "string" && typeof value === "string";
 }
 
 /** Finds the variables, SQL options and secret arguments of all programs in an object, at any depth. */
@@ -41,11 +52,28 @@ function programValues(value: unknown, field = ""): NamedValue[] {
   if (typeof value === "string") return field === "mappings" ? sqlOptions(value) : [];
   if (typeof value !== "object" || value === null) return [];
   if (!Array.isArray(value)) return Object.entries(value).flatMap(([name, inner]) => programValues(inner, name));
-  if (field === "env") return value as NamedValue[];
+  if (field === "env") return value.filter(isNamedValue);
   const secretArguments = value.flatMap((item, index) =>
-    followsSecretFlag(value, index) ? [{ name: value[index - 1], value: item }] : [],
+    followsSecretFlag(value, index) ? [{ name: value[index - 1], value: item }] : secretAssignment(item),
   );
   return [...secretArguments, ...value.flatMap((item) => programValues(item, field))];
+}
+
+/** Finds the value of an argument such as `--password=…` or `-Dstore.password=…`. */
+function secretAssignment(item: unknown): NamedValue[] {
+  const [, name = "", value = ""] = (typeof item === "string" && /^([-\w.]+)=(.+)$/s.exec(item)) || [];
+  return isSecretSetting(name, value) ? [{ name, value }] : [];
+}
+
+/** Finds the secrets in the engine's configuration, at any depth. The engine quotes values that it rejects. */
+function secretSettings(value: unknown, name = ""): NamedValue[] {
+  if (typeof value === "string") return isSecretSetting(name, value) ? [{ name, value }] : [];
+  return Object.entries(value ?? {}).flatMap(([field, inner]) => secretSettings(inner, field));
+}
+
+/** Switches and placeholders are not secret, and masking them would make other messages unreadable. */
+function isSecretSetting(name: string, value: string): boolean {
+  return isSecretName(name) && !/^(true|false|\$SECRET\{[^}]*\})$/.test(value);
 }
 
 /** Whether the item of a list is the value of a flag such as `--password`. */

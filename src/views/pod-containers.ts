@@ -3,8 +3,13 @@
 import { engineContainerName } from "../api/jetcluster/labels-annotations-and-names.ts";
 import { helperContainerName, jarContainerName } from "../api/jetjob/labels-annotations-and-names.ts";
 
+interface Container {
+  readonly name: string;
+  readonly env?: readonly { readonly name: string }[];
+}
+
 export interface PodContainers {
-  readonly spec: { readonly containers: readonly { readonly name: string }[] };
+  readonly spec: { readonly containers: readonly Container[] };
   readonly status?: {
     readonly containerStatuses?: readonly { readonly name: string; readonly restartCount: number }[];
     readonly initContainerStatuses?: readonly {

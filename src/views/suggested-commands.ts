@@ -48,7 +48,7 @@ export function withAcceptCommands(session: CommandFormatter, cluster: JetCluste
       const short = session.plugin(`accept ${name} ${offer.action} -n ${namespace}`);
       return shortened.replaceAll(session.kubectl(acceptanceCommand(cluster, offer)), () => short);
     }, text);
-  return mapObstacleTexts(obstacle, shorten);
+  return mapObstacleTexts(obstacle, shorten, shorten);
 }
 
 export function withConnectionFlags(
@@ -56,18 +56,21 @@ export function withConnectionFlags(
   object: JetCluster | JetJob,
   obstacle: Obstacle,
 ): Obstacle {
-  return mapObstacleTexts(obstacle, createCommandRewriter(session, object));
+  // A command contains no job names, so a job must not be able to exempt it from the flags. Its patch is only data.
+  const rewriteCommand = (command: string) => command.replace(/^.*?(?= --patch=|$)/s, (head) => session.kubectl(head));
+  return mapObstacleTexts(obstacle, createCommandRewriter(session, object), rewriteCommand);
 }
 
 function mapObstacleTexts(
   { command, otherCommands, remedy, ...obstacle }: Obstacle,
   change: (text: string) => string,
+  changeCommand: (command: string) => string,
 ): Obstacle {
   return {
     ...obstacle,
     observed: change(obstacle.observed),
     ...(remedy !== undefined && { remedy: change(remedy) }),
-    ...(command !== undefined && { command: change(command) }),
-    ...(otherCommands && { otherCommands: otherCommands.map((other) => change(other)) }),
+    ...(command !== undefined && { command: changeCommand(command) }),
+    ...(otherCommands && { otherCommands: otherCommands.map((other) => changeCommand(other)) }),
   };
 }

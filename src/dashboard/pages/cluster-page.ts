@@ -1,7 +1,7 @@
 import { label } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import { type KubeObject, resources } from "../../kube/resource-types.ts";
 import type { ClusterMessage } from "../api-types.ts";
-import { findClusterObjects, isLoading } from "../sources/catalog.ts";
+import { awaitCatalog, findClusterObjects } from "../sources/catalog.ts";
 import { withData } from "../sources/watch-resource.ts";
 import { clusterView } from "../views/cluster-view.ts";
 import { clusterEventPattern, eventViews } from "../views/event-views.ts";
@@ -24,9 +24,9 @@ export function openClusterPage(context: PageContext, address: ObjectName): () =
   const parts = (): ClusterMessage[] => {
     const scope = context.catalog.current();
     const { cluster, jetJobs } = findClusterObjects(scope, address);
-    if (isLoading(scope) || !cluster) {
-      const source = isLoading(scope) ? ({ state: "loading" } as const) : scope.clusters.state;
-      const part = missingObject(context, source, { ...address, kind: "JetCluster" });
+    const pending = awaitCatalog(scope);
+    if (pending || !cluster) {
+      const part = missingObject(context, pending ?? scope.clusters.state, { ...address, kind: "JetCluster" });
       return (["cluster", "pods", "events"] as const).map((type) => ({ type, part }));
     }
     const presenter = createPresenter({ cluster, jetJobs }, context.api.commands);

@@ -1,10 +1,11 @@
+import { childNames } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import { jobChildNames, jobLabel } from "../../api/jetjob/labels-annotations-and-names.ts";
 import { type JobLedger, ledgerKey, readJobLedger } from "../../jetjob/core/ledger/ledger.ts";
 import { type KubeObject, resources } from "../../kube/resource-types.ts";
 import type { KubeEvent } from "../../views/kubernetes-events.ts";
 import type { EventView, JobMessage, LiveView, LogLine, Part } from "../api-types.ts";
 import { createJobLogs, type LogSource } from "../sources/job-logs.ts";
-import { type Watched, watchResource, withData } from "../sources/watch-resource.ts";
+import { awaitFirstList, type Watched, watchResource, withData } from "../sources/watch-resource.ts";
 import type { Pod } from "../views/cluster-view.ts";
 import { eventViews, jetJobEventPattern } from "../views/event-views.ts";
 import { engineJobView, jetJobView } from "../views/job-view.ts";
@@ -12,7 +13,14 @@ import { liveView } from "../views/live-view.ts";
 import { engineJobPath, type JobAddress, jetJobPath } from "../views/page-paths.ts";
 import { createPresenter, type Presenter } from "../views/presenter.ts";
 import { type LocatedJob, loadTarget, locateJob } from "./locate-job.ts";
-import { createChangeFilter, type PageContext, sessionMessage, watchEvents, watchMemberPods } from "./page-parts.ts";
+import {
+  createChangeFilter,
+  type PageContext,
+  sessionMessage,
+  watchEvents,
+  watchMemberPods,
+  watchStatefulSet,
+} from "./page-parts.ts";
 
 type Section<Data> = (job: LocatedJob, presenter: Presenter) => Part<Data>;
 
@@ -22,10 +30,8 @@ export function openJobPage(context: PageContext, address: JobAddress): () => Jo
   const isChanged = createChangeFilter();
   const parts = (): JobMessage[] => {
     const [job, ledger] = [locateJob(context, address), readLedger()];
-    if ("state" in job || ledger === "loading") {
-      const part = "state" in job ? job : ({ state: "loading" } as const);
-      return (["job", "live", "logs", "events"] as const).map((type) => ({ type, part }));
-    }
+    if ("state" in job) return everySection(job);
+    if (ledger && "state" in ledger) return everySection(ledger);
     const presenter = createPresenter(job, context.api.commands, ledger ? [ledger] : []);
     const view = job.jetJob
       ? jetJobView({ job: job.jetJob, cluster: job.cluster, ledger }, presenter)
@@ -40,6 +46,10 @@ export function openJobPage(context: PageContext, address: JobAddress): () => Jo
   return () => [sessionMessage(context), ...parts()].filter(isChanged);
 }
 
+function everySection(part: Part<never>): JobMessage[] {
+  return (["job", "live", "logs", "events"] as const).map((type) => ({ type, part }));
+}
+
 type ConfigMap = KubeObject & { readonly data?: Readonly<Record<string, string>> };
 
 function watchChildren<T>(context: PageContext, { namespace, name }: JobAddress, kind: "configMaps" | "pods") {
@@ -47,12 +57,13 @@ function watchChildren<T>(context: PageContext, { namespace, name }: JobAddress,
   return watchResource<T>(context.api, request, context.notify, context.signal);
 }
 
-/** The page works without the ledger, but waits for the first attempt, because the ledger has values to mask. */
-function watchLedger(context: PageContext, address: JobAddress): () => JobLedger | "loading" | undefined {
+/** The page works without the ledger, but waits for it if it may be read, because it has values to mask. */
+function watchLedger(context: PageContext, address: JobAddress): () => JobLedger | Part<never> | undefined {
   if (address.page !== "jetJob") return () => undefined;
   const configMaps = watchChildren<ConfigMap>(context, address, "configMaps");
   return () => {
-    if (configMaps.state.state === "loading") return "loading";
+    const pending = awaitFirstList(configMaps);
+    if (pending) return pending;
     const found = configMaps.objects.get(address.namespace, jobChildNames(address.name).ledger);
     const reading = readJobLedger(found?.data?.[ledgerKey]);
     return reading.kind === "ledger" ? reading.ledger : undefined;
@@ -60,9 +71,14 @@ function watchLedger(context: PageContext, address: JobAddress): () => JobLedger
 }
 
 function openLive(context: PageContext, address: JobAddress): Section<LiveView> {
+  let statefulSets: Watched<KubeObject> | undefined;
   const locate = () => {
     const job = locateJob(context, address);
-    const target = "state" in job ? job : loadTarget(job);
+    if ("state" in job || !job.cluster) return undefined;
+    const { namespace, name } = job.cluster.metadata;
+    statefulSets ??= watchStatefulSet(context, { namespace, name });
+    if (statefulSets.state.state === "loading") return undefined;
+    const target = loadTarget(job, statefulSets.objects.get(namespace, childNames(name).statefulSet));
     return "state" in target ? undefined : target;
   };
   const key = address.page === "jetJob" ? jetJobPath(address) : engineJobPath(address, address.id);
@@ -81,7 +97,7 @@ function openLogs(context: PageContext, address: JobAddress): Section<readonly L
   const logs = createJobLogs(context.api, context.notify, context.signal);
   const helpers = address.page === "jetJob" ? watchChildren<Pod>(context, address, "pods") : undefined;
   let members: Watched<Pod> | undefined;
-  return ({ jetJob, engineJob }, { mask }) => {
+  return ({ cluster, jetJob, engineJob }, { maskWith }) => {
     members ??= watchMemberPods(context, { ...address, name: jetJob?.spec.cluster ?? address.name });
     if (members.state.state !== "ready" && members.state.state !== "disconnected") return members.state;
     const sources = (pods: Watched<Pod> | undefined, source: LogSource["source"]) =>
@@ -91,9 +107,18 @@ function openLogs(context: PageContext, address: JobAddress): Section<readonly L
     logs.follow(job, [...sources(members, "member"), ...sources(helpers, "helper")]);
     const part = logs.read();
     const lines = "data" in part ? (part.data ?? []) : [];
+    const mask = maskWith(
+      variablesInPods(logs.pods(), [...(cluster?.spec.env ?? []), ...(jetJob?.spec.pod?.env ?? [])]),
+    );
     const masked = lines.map((line) => ({ ...line, text: mask(line.text) }));
     return withData(members.state.state === "ready" ? part : members.state, masked);
   };
+}
+
+/** Returns the user's variables as the pods have them, because a pod keeps the old value after an edit of the spec. */
+function variablesInPods(pods: readonly Pod[], declared: readonly { readonly name: string }[]) {
+  const containers = pods.flatMap(({ spec }) => spec.containers);
+  return containers.flatMap(({ env = [] }) => env.filter(({ name }) => declared.some((each) => each.name === name)));
 }
 
 /** A job without a JetJob has no events of its own, so those of its cluster that mention it are shown. */

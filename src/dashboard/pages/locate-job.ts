@@ -1,10 +1,12 @@
 /** Finds the job that a page's address refers to, and the members that can report its load. */
 
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { desiredClusterName } from "../../jetcluster/core/desired/desired-state-inputs.ts";
+import type { KubeObject } from "../../kube/resource-types.ts";
 import type { Part } from "../api-types.ts";
-import { findClusterObjects, isLoading } from "../sources/catalog.ts";
+import { awaitCatalog, findClusterObjects } from "../sources/catalog.ts";
 import type { Failure } from "../sources/explain-failure.ts";
 import type { LoadTarget } from "../sources/load-monitors.ts";
 import type { EngineJob } from "../views/overview-rows.ts";
@@ -20,7 +22,8 @@ export type LocatedJob = ClusterObjects & { readonly source: Part<null> } & (
 
 export function locateJob(sources: PageSources, address: JobAddress): LocatedJob | Part<never> {
   const scope = sources.catalog.current();
-  if (isLoading(scope)) return { state: "loading" };
+  const pending = awaitCatalog(scope);
+  if (pending) return pending;
   const { namespace, name } = address;
   if (address.page === "jetJob") {
     const [jetJob, source] = [scope.jetJobs.objects.get(namespace, name), scope.jetJobs.state];
@@ -39,7 +42,8 @@ export function locateJob(sources: PageSources, address: JobAddress): LocatedJob
   };
 }
 
-export function loadTarget({ cluster, jetJob, engineJob }: LocatedJob): LoadTarget | Failure {
+/** @param statefulSet records the name that the members run with, which lags behind an edit of `spec.clusterName` */
+export function loadTarget({ cluster, jetJob, engineJob }: LocatedJob, statefulSet?: KubeObject): LoadTarget | Failure {
   const jobId = engineJob?.id ?? jetJob?.status?.jobId;
   if (jobId === undefined) {
     return { state: "unavailable", message: "No job has been submitted.", remedy: "The graph appears once it runs." };
@@ -47,11 +51,16 @@ export function loadTarget({ cluster, jetJob, engineJob }: LocatedJob): LoadTarg
   const { members = [], views = [] } = cluster?.status ?? {};
   // In a split, a protected job runs only on the largest side.
   const largestSide = views.toSorted((a, b) => b.heldBy.length - a.heldBy.length)[0]?.heldBy;
-  const joined = members.filter(({ pod, state }) => state === "Joined" && (largestSide?.includes(pod) ?? true));
+  // The name becomes part of a request with the user's credentials, so the status must not lead to any other pod.
+  const ownPod = new RegExp(`^${cluster?.metadata.name}-\\d+$`);
+  const joined = members
+    .filter(({ pod, state }) => state === "Joined" && ownPod.test(pod))
+    .filter(({ pod }) => largestSide?.includes(pod) ?? true);
   if (!cluster || joined.length === 0) {
     const remedy = "The graph appears once the cluster runs. Its page shows why it does not.";
     return { state: "unavailable", message: "No member of the job's cluster is known to be running.", remedy };
   }
-  const [{ namespace }, clusterName] = [cluster.metadata, desiredClusterName({ cluster })];
+  const { namespace } = cluster.metadata;
+  const clusterName = statefulSet?.metadata.annotations?.[annotation.clusterName] ?? desiredClusterName({ cluster });
   return { jobId, members: joined.map(({ pod }) => ({ namespace, pod, clusterName })) };
 }

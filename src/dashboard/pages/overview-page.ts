@@ -2,7 +2,7 @@ import { objectKey } from "../../kube/resource-types.ts";
 import { groupBy } from "../../lib/group-by.ts";
 import { sameJson } from "../../lib/same-json.ts";
 import type { OverviewMessage, OverviewRow } from "../api-types.ts";
-import { isLoading } from "../sources/catalog.ts";
+import { awaitCatalog } from "../sources/catalog.ts";
 import { clusterRow, jobRows } from "../views/overview-rows.ts";
 import { type ClusterObjects, createPresenter } from "../views/presenter.ts";
 import { createChangeFilter, type PageSources, sessionMessage } from "./page-parts.ts";
@@ -48,12 +48,12 @@ export function openOverviewPage(sources: PageSources, currentRows: () => Rows):
   let sent: Rows | undefined;
   return () => {
     const scope = sources.catalog.current();
-    const clusters = isLoading(scope) ? ({ state: "loading" } as const) : scope.clusters.state;
+    const pending = awaitCatalog(scope);
     const states: OverviewMessage[] = [
       sessionMessage(sources),
-      { type: "sources", clusters, jetJobs: scope.jetJobs.state },
+      { type: "sources", clusters: pending ?? scope.clusters.state, jetJobs: scope.jetJobs.state },
     ];
-    const [previous, rows] = [sent, isLoading(scope) ? sent : currentRows()];
+    const [previous, rows] = [sent, pending ? sent : currentRows()];
     sent = rows;
     return [...states.filter(isChanged), ...(rows ? rowMessages(previous, rows) : [])];
   };

@@ -71,6 +71,11 @@ export function watchMemberPods({ api, notify, signal }: PageContext, { namespac
   return watchResource(api, { resource: resources.pods, namespace, labelSelector }, notify, signal);
 }
 
+export function watchStatefulSet({ api, notify, signal }: PageContext, { namespace, name }: ObjectName) {
+  const request = { resource: resources.statefulSets, namespace, labelSelector: `${label.cluster}=${name}` };
+  return watchResource<KubeObject>(api, request, notify, signal);
+}
+
 /** Watches the events whose `Kind/name` matches. The API server cannot select by pattern, so others are emptied. */
 export function watchEvents({ api, notify, signal }: PageContext, namespace: string, pattern: RegExp) {
   const matches = (event: KubeEvent) => pattern.test(involvedObject(event));

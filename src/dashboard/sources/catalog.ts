@@ -4,10 +4,10 @@ import { jetClusterResource } from "../../api/jetcluster/group-version-resource.
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { jetJobResource } from "../../api/jetjob/labels-annotations-and-names.ts";
-import type { Problem } from "../api-types.ts";
+import type { Part, Problem } from "../api-types.ts";
 import type { ObjectName } from "../views/page-paths.ts";
 import type { ClusterObjects } from "../views/presenter.ts";
-import { type Api, type Watched, watchResource } from "./watch-resource.ts";
+import { type Api, awaitFirstList, type Watched, watchResource } from "./watch-resource.ts";
 
 export interface CatalogScope {
   /** Undefined for all namespaces. */
@@ -57,9 +57,9 @@ export function watchCatalog(
   };
 }
 
-/** Nothing is shown while this is true, because the specs of both kinds hold values that must be masked. */
-export function isLoading({ clusters, jetJobs }: CatalogScope): boolean {
-  return clusters.state.state === "loading" || jetJobs.state.state === "loading";
+/** Returns what to show until both kinds have been read, because their specs hold values that must be masked. */
+export function awaitCatalog({ clusters, jetJobs }: CatalogScope): Part<never> | undefined {
+  return awaitFirstList(clusters) ?? awaitFirstList(jetJobs);
 }
 
 export function findClusterObjects(

@@ -26,7 +26,7 @@ export function explainFailure(error: unknown, access: Access, { kubectl }: Comm
       command: kubectl("kubectl auth whoami"),
     };
   }
-  if (error instanceof NotFoundError && error.reason === "" && access.resource.includes(".")) {
+  if (error instanceof NotFoundError && access.resource.includes(".")) {
     return {
       state: "unavailable",
       message: `The CustomResourceDefinition ${access.resource} is not installed.`,

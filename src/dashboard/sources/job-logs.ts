@@ -2,6 +2,7 @@
 
 import { sleep, systemClock } from "../../kube/clock.ts";
 import { ApiError } from "../../kube/errors.ts";
+import { redacted } from "../../lib/mask-secrets.ts";
 import { withoutColorCodes } from "../../lib/strip-ansi-colors.ts";
 import { createJobLogFilter, type LoggedJob } from "../../views/job-log-filter.ts";
 import { helperLogContainer, mainContainer } from "../../views/pod-containers.ts";
@@ -20,6 +21,8 @@ export interface JobLogs {
   follow(job: LoggedJob, sources: readonly LogSource[]): void;
   /** The lines are not masked yet. */
   read(): Part<readonly LogLine[]>;
+  /** Returns the pods whose lines are kept, including deleted ones. */
+  pods(): Pod[];
 }
 
 const maxLines = 500;
@@ -49,7 +52,8 @@ export function createJobLogs(api: Api, notify: () => void, signal: AbortSignal)
       for (const source of sources) {
         const subject = { ...source, job };
         const known = logs.get(keyOf(source));
-        if (known) known.subject = subject;
+        // A helper's main container is wanted again once its jar has been fetched.
+        if (known && !known.following.signal.aborted) known.subject = subject;
         else logs.set(keyOf(source), startFollowing(api, subject, notify));
       }
       const wanted = new Set(sources.map(keyOf));
@@ -58,6 +62,7 @@ export function createJobLogs(api: Api, notify: () => void, signal: AbortSignal)
       for (const [key] of ended.slice(0, -maxEndedLogs)) logs.delete(key);
     },
     read: () => mergeLogs([...logs.values()]),
+    pods: () => [...logs.values()].map(({ subject }) => subject.pod),
   };
 }
 
@@ -108,18 +113,31 @@ async function readLog({ logs }: Api, log: FollowedLog, notify: () => void): Pro
   const query = { container: containerOf(log.subject), follow: true, timestamps: true, tailLines };
   const readUntil = log.lines.at(-1)?.at ?? "";
   const accepts = source === "helper" ? () => true : createCurrentFilter(log);
+  const withoutKey = createPrivateKeyFilter();
   for await (const line of logs.lines({ namespace, name }, query, log.following.signal)) {
     if (log.state.state !== "ready") {
       log.state = { state: "ready", data: null };
       notify();
     }
-    const space = line.indexOf(" ");
-    const [at, text] = [line.slice(0, space), withoutColorCodes(line.slice(space + 1))];
+    // The kubelet's own errors have no timestamp. Taking their first word as one would hide all later lines.
+    const [at] = /^\d{4}-[\d:.TZ+-]{15,35}(?= )/.exec(line) ?? [];
+    if (at === undefined) continue;
+    const text = withoutKey(withoutColorCodes(line.slice(at.length + 1)));
     if (!accepts(text) || at <= readUntil) continue;
     const shown = text.length > maxLineLength ? `[a line of ${text.length} characters was left out]` : text;
     if (log.lines.push({ at, pod: name, source, text: shown }) > maxLines) log.lines.shift();
     notify();
   }
+}
+
+/** Lines are masked one at a time later, when the lines of a private key can no longer be recognized as such. */
+function createPrivateKeyFilter(): (line: string) => string {
+  let isInKey = false;
+  return (line) => {
+    const isBody = isInKey && /^\s*[\w+/=]+\s*$/.test(line);
+    isInKey = isBody || /-----BEGIN [A-Z ]*PRIVATE KEY-----\s*$/.test(line);
+    return isBody ? redacted : line;
+  };
 }
 
 /** Creates a filter that also knows the IDs of revisions that are submitted later. */

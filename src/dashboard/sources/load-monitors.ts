@@ -10,7 +10,8 @@ import type { JobSample } from "../../hazelcast/job-sample.ts";
 import { type Clock, sleep, systemClock } from "../../kube/clock.ts";
 import type { CommandFormatter } from "../../views/suggested-commands.ts";
 import type { Part } from "../api-types.ts";
-import type { LoadReading, TimedLoad } from "../views/live-view.ts";
+import { assessLiveLoad, type TimedLoad } from "../views/backlog.ts";
+import type { LoadReading } from "../views/live-view.ts";
 import { explainFailure, type Failure } from "./explain-failure.ts";
 import { createMemberTunnel, type ForwardPort, type Member, type MemberTunnel } from "./member-tunnel.ts";
 
@@ -85,6 +86,8 @@ function createMonitor(): Monitor {
   return { subscriptions: new Set(), polling, part: { state: "loading" }, job: undefined, history: [] };
 }
 
+const lastReading = ({ part }: Monitor) => ("data" in part ? part.data : undefined);
+
 async function poll(
   monitor: Monitor,
   tunnel: MemberTunnel,
@@ -102,8 +105,7 @@ async function poll(
       const part = await askMember(tunnel, member, read, commands);
       if (signal.aborted) return;
       if (part.state === "disconnected") failures += 1;
-      const previous = "data" in monitor.part ? monitor.part.data : undefined;
-      monitor.part = part.state === "disconnected" ? { ...part, data: previous } : part;
+      monitor.part = part.state === "disconnected" ? { ...part, data: lastReading(monitor) } : part;
       for (const { notify } of monitor.subscriptions) notify();
     } else {
       monitor.part = { state: "loading" };
@@ -157,6 +159,8 @@ async function takeReading(
   const load = computeJobLoad(job.graph, job.samples);
   const atMillis = clock.wall();
   const recent = monitor.history.filter((each) => each.atMillis > atMillis - historyMillis);
-  monitor.history = load ? [...recent, { atMillis, load }] : recent;
-  return { state: "ready", data: { member: member.pod, graph: job.graph, load, sample, history: monitor.history } };
+  const history = load ? [...recent, { atMillis, load }] : recent;
+  monitor.history = history;
+  const verdict = load && assessLiveLoad(history, lastReading(monitor)?.verdict);
+  return { state: "ready", data: { member: member.pod, graph: job.graph, load, sample, verdict, history } };
 }

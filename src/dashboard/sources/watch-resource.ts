@@ -18,6 +18,8 @@ export interface Watched<T> {
   /** The objects stay while the watch is disconnected. */
   readonly objects: Lister<T>;
   readonly state: Part<null>;
+  /** False until the objects have been read once. */
+  readonly hasListed: boolean;
 }
 
 export interface WatchRequest<T> extends Pick<InformerOptions<T>, "resource" | "labelSelector" | "drop"> {
@@ -45,14 +47,23 @@ export function watchResource<T>(
     ...{ ...request, client, silenceMillis, onChange: notify },
     namespaces: namespace === undefined ? undefined : [namespace],
     observer: {
+      listed() {
+        watched.hasListed = true;
+      },
       watchStarted: () => setState({ state: "ready", data: null }),
       // An expired watch is routine, and a new list follows.
       failed: (_, error) => error instanceof GoneError || setState(explainFailure(error, access, commands)),
     },
   });
-  const watched: { objects: Lister<T>; state: Part<null> } = { objects: informer, state: { state: "loading" } };
+  const watched = { objects: informer, state: { state: "loading" } as Part<null>, hasListed: false };
   void informer.run(signal);
   return watched;
+}
+
+/** Returns why the objects are not known yet, or undefined if they are known or there is no point in waiting. */
+export function awaitFirstList({ state, hasListed }: Watched<unknown>): Part<never> | undefined {
+  if (state.state === "loading") return state;
+  return state.state === "disconnected" && !hasListed ? { ...state, data: undefined } : undefined;
 }
 
 /** Gives a part the state of the source that its data was read from. */

@@ -4,8 +4,10 @@ import type { JobLedger } from "../../jetjob/core/ledger/ledger.ts";
 import { patchJobCommand } from "../../jetjob/core/plan/step/kubectl-commands.ts";
 import { summarizeJobs } from "../../views/health-and-job-summaries.ts";
 import { currentJobError, findJetJobObstacles } from "../../views/jet-job-summaries.ts";
+import { findJobLoad } from "../../views/job-load-summaries.ts";
 import { createCommandRewriter, withConnectionFlags } from "../../views/suggested-commands.ts";
-import type { JobView, SuggestedCommand } from "../api-types.ts";
+import type { Blocker, JobView, SuggestedCommand } from "../api-types.ts";
+import { toBacklog } from "./backlog.ts";
 import { rolloutView } from "./operation-steps.ts";
 import { type EngineJob, engineJobRow, jetJobRow } from "./overview-rows.ts";
 import { clusterPath } from "./page-paths.ts";
@@ -27,6 +29,7 @@ export function jetJobView({ job, cluster, ledger }: JetJobFacts, presenter: Pre
     clusterPath: clusterPath({ namespace: job.metadata.namespace, name: job.spec.cluster }),
     jobId,
     engineStatus: jobStatus,
+    backlog: cluster && toBacklog(findJobLoad(cluster, jobId ?? "")?.state),
     protection: cluster && protectionOf(cluster, jobId),
     rollout: rollout && rolloutView(rollout, presenter),
     revisions: (status.revisions ?? []).map((each) => ({
@@ -37,11 +40,24 @@ export function jetJobView({ job, cluster, ledger }: JetJobFacts, presenter: Pre
     lastSnapshot,
     snapshotCopies: status.snapshotCopies ?? [],
     lastError: lastError && { ...lastError, message: mask(lastError.message), current: !!currentJobError(job) },
-    blockers: findJetJobObstacles(job).map((each) => blockerView(withConnectionFlags(commands, job, each), presenter)),
+    blockers: jetJobBlockers(job, presenter),
     conditions: (status.conditions ?? []).map((condition) => conditionView(condition, (text) => rewrite(mask(text)))),
     stages: (revision?.vertices ?? []).map((name) => mask(name)),
     commands: jetJobCommands(job, presenter),
   };
+}
+
+/** A command that would reveal a masked stage name is replaced with the one that prints it in the terminal. */
+function jetJobBlockers(job: JetJob, presenter: Presenter): Blocker[] {
+  const { mask, commands } = presenter;
+  const explain = commands.plugin(`why jetjob/${job.metadata.name} -n ${job.metadata.namespace}`);
+  const revealsSecret = (command: string) => {
+    const [stages = ""] = /"dropStateOf".*/s.exec(command) ?? [];
+    return mask(stages) !== stages;
+  };
+  return findJetJobObstacles(job)
+    .map((obstacle) => blockerView(withConnectionFlags(commands, job, obstacle), presenter))
+    .map((blocker) => (blocker.commands.some(revealsSecret) ? { ...blocker, commands: [explain] } : blocker));
 }
 
 /** Describes a job that has no JetJob, of which only the cluster's status knows anything. */
@@ -58,6 +74,7 @@ export function engineJobView(cluster: JetCluster, job: EngineJob, presenter: Pr
     clusterPath: clusterPath(cluster.metadata),
     jobId: job.id,
     engineStatus: job.status,
+    backlog: toBacklog(findJobLoad(cluster, job.id)?.state),
     protection: protectionOf(cluster, job.id),
     lastError: error === undefined ? undefined : { message: presenter.mask(error), current: true },
     ...{ revisions: [], snapshotCopies: [], blockers: [], conditions: [], stages: [] },

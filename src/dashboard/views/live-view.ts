@@ -1,14 +1,10 @@
 import type { JobEdge, JobGraph } from "../../hazelcast/job-graph.ts";
 import type { JobLoad, VertexLoad } from "../../hazelcast/job-load.ts";
 import type { JobSample } from "../../hazelcast/job-sample.ts";
+import type { LoadVerdict } from "../../jetcluster/core/model/load/assess-job-load.ts";
 import type { LiveView, LoadMeasurements, VertexView } from "../api-types.ts";
+import { type TimedLoad, toBacklog } from "./backlog.ts";
 import type { Presenter } from "./presenter.ts";
-
-export interface TimedLoad {
-  /** On this machine's clock, which the browser shares. */
-  readonly atMillis: number;
-  readonly load: JobLoad;
-}
 
 export interface LoadReading {
   readonly member: string;
@@ -16,6 +12,7 @@ export interface LoadReading {
   /** Undefined while the engine reports no metrics for the job. */
   readonly load: JobLoad | undefined;
   readonly sample: JobSample | undefined;
+  readonly verdict?: LoadVerdict | undefined;
   /** It can include earlier revisions, whose vertices are matched by name. */
   readonly history: readonly TimedLoad[];
 }
@@ -23,7 +20,10 @@ export interface LoadReading {
 const noMetricsNote =
   "The engine reports no metrics for this job. It is not running, has only just started, or has metrics disabled in its JobConfig.";
 
-export function liveView({ member, graph, load, sample, history }: LoadReading, { mask }: Presenter): LiveView {
+export function liveView(
+  { member, graph, load, sample, verdict, history }: LoadReading,
+  { mask }: Presenter,
+): LiveView {
   const shown = maskedNames(graph, mask);
   const nameOf = (vertex: string) => shown.get(vertex) ?? "";
   const inGraphOrder = (vertices: readonly VertexLoad[] = []) => {
@@ -46,6 +46,7 @@ export function liveView({ member, graph, load, sample, history }: LoadReading, 
       partitioned: routing === "partitioned",
     })),
     slowVertex: load?.slowStage && nameOf(load.slowStage),
+    backlog: toBacklog(verdict?.state),
     note: load ? undefined : noMetricsNote,
     history: history.map((sample) => ({
       atMillis: sample.atMillis,

@@ -2,7 +2,7 @@
 
 import type { Condition, JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
-import type { Obstacle } from "../../views/blockers-and-risks.ts";
+import { needsAttention, type Obstacle } from "../../views/blockers-and-risks.ts";
 import { createMask } from "../../views/mask-secrets.ts";
 import type { CommandFormatter } from "../../views/suggested-commands.ts";
 import type { Blocker, ConditionView } from "../api-types.ts";
@@ -16,6 +16,8 @@ export interface ClusterObjects {
 export interface Presenter {
   /** Masks the secrets in a text, as `kubectl jet report` does. */
   mask(text: string): string;
+  /** Creates a mask that also knows the values of these environment variables. */
+  maskWith(env: readonly object[]): (text: string) => string;
   readonly commands: CommandFormatter;
 }
 
@@ -25,11 +27,12 @@ export function createPresenter(
   commands: CommandFormatter,
   ledgers: readonly object[] = [],
 ): Presenter {
-  const { text } = createMask(cluster ? [cluster] : [], [...jetJobs.map(({ spec }) => spec), ...ledgers]);
-  return { mask: text, commands };
+  const maskWith = (env: readonly object[]) =>
+    createMask(cluster ? [cluster] : [], [...jetJobs.map(({ spec }) => spec), ...ledgers, { env }]).text;
+  return { mask: maskWith([]), maskWith, commands };
 }
 
-/** The commands are not masked, because that could change what they do. The operator builds them only from names. */
+/** The commands are not masked, because that could change what they do. They consist of names. */
 export function blockerView(obstacle: Obstacle, { mask }: Presenter): Blocker {
   const { check, observed, needed, remedy, command, otherCommands = [], since } = obstacle;
   return {
@@ -44,5 +47,5 @@ export function blockerView(obstacle: Obstacle, { mask }: Presenter): Blocker {
 
 export function conditionView(condition: Condition, mask: Presenter["mask"]): ConditionView {
   const { type, status, reason, message, lastTransitionTime: since } = condition;
-  return { type, status, reason, message: mask(message), since };
+  return { type, status, reason, message: mask(message), since, needsAttention: needsAttention(condition) };
 }

@@ -142,6 +142,10 @@ export const splitCluster: ClusterView = {
   row: clusterRow("orders", { severity: "problem", status: "Split" }),
   members: [member(0), member(1), member(2, { master: true, safe: false })],
   quorum: { base: 3, needed: 2, live: 2, margin: 0 },
+  conditions: [
+    ...healthyCluster.conditions,
+    { ...condition("SingleView", "False", "ViewsDiffer"), needsAttention: true },
+  ],
   sides: [
     { pods: ["orders-0", "orders-1"], sees: ["orders-0", "orders-1"], hasQuorum: true },
     { pods: ["orders-2"], sees: ["orders-2"], hasQuorum: false },

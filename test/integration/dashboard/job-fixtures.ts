@@ -62,6 +62,7 @@ export const overloadedGraph: LiveView = {
     partitioned: from === 4,
   })),
   slowVertex: "score",
+  backlog: "FallingBehind",
   history: Array.from({ length: 60 }, (_, index) => ({
     atMillis: Date.now() - (60 - index) * 5_000,
     job: loadAt(index),

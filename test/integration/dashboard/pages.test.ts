@@ -51,7 +51,7 @@ afterAll(async () => {
 async function show(path: string, messages: readonly Message[]): Promise<void> {
   server.replay(messages);
   await page.goto(server.origin + path);
-  await waitForText(page.getByRole("banner"), "Live");
+  await waitForText(page.getByRole("banner"), /Live|Out of date/);
 }
 
 const main = () => page.getByRole("main");
@@ -144,6 +144,7 @@ describe("a job's page", () => {
   test("marks the slow stage, and charts the stage that the address names", async () => {
     await show(`${jobPath}?stage=sliding-window`, overloadedJob);
     expect(await page.getByRole("button", { name: "Slow stage score" }).textContent()).toMatch(/2\.79k\/s.*34 s.*100%/);
+    expect(await main().getByRole("status").first().textContent()).toMatch(/Stable.*Falling behind/);
     expect(await region(page, "Load").getByRole("figure").first().textContent()).toMatch(/In 310\/s.*Out 96\/s/);
   });
 
@@ -228,6 +229,7 @@ describe("a page that lacks data says what to do", () => {
   ])("%s", async (name, path, messages, advice) => {
     await show(path, messages);
     await expect.poll(() => main().textContent(), polling).toMatch(advice);
+    await waitForText(page.getByRole("banner"), name === "outdated" ? "Out of date" : "Live");
     await saveScreenshots(page, `fixture-${name}`);
   });
 

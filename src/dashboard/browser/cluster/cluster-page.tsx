@@ -25,7 +25,7 @@ import { SplitPanel } from "./split.tsx";
 export function ClusterPage({ route }: { readonly route: ObjectRoute<"cluster"> }) {
   const { state, connection } = useStream(route.stream, keepLatest<ClusterMessage>, {});
   return (
-    <Shell title={route.name} session={state.session} connection={connection}>
+    <Shell title={route.name} session={state.session} connection={connection} source={state.cluster?.part}>
       <PartContent part={state.cluster?.part} what="the cluster">
         {(cluster) => <Cluster cluster={cluster} state={state} />}
       </PartContent>

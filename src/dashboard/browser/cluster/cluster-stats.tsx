@@ -4,6 +4,13 @@ import { Stat } from "../components/facts.tsx";
 import { Ago } from "../components/time.tsx";
 import { noValue } from "../model/format.ts";
 
+const operationNames = new Map([
+  ["Form", "First start"],
+  ["Grow", "Scale-up"],
+  ["Shrink", "Scale-down"],
+  ["Roll", "Rolling update"],
+]);
+
 export function ClusterStats({ cluster }: { readonly cluster: ClusterView }) {
   const { row, members, lastOperation } = cluster;
   const masters = members.filter(({ master }) => master).map(({ pod }) => pod);
@@ -30,7 +37,7 @@ export function ClusterStats({ cluster }: { readonly cluster: ClusterView }) {
           )
         }
       >
-        {lastOperation?.kind ?? noValue}
+        {lastOperation ? (operationNames.get(lastOperation.kind) ?? lastOperation.kind) : noValue}
       </Stat>
     </dl>
   );

@@ -3,14 +3,15 @@ import type { Connection } from "../state/use-stream.ts";
 import { Command } from "./command.tsx";
 import { Notice } from "./notice.tsx";
 
-const statuses: Readonly<Record<Connection, readonly [Severity, string]>> = {
+const statuses: Readonly<Record<Connection | "outdated", readonly [Severity, string]>> = {
   connecting: ["idle", "Connecting"],
   open: ["healthy", "Live"],
+  outdated: ["warning", "Out of date"],
   lost: ["problem", "Disconnected"],
   "signed-out": ["problem", "Signed out"],
 };
 
-export function ConnectionStatus({ connection }: { readonly connection: Connection }) {
+export function ConnectionStatus({ connection }: { readonly connection: keyof typeof statuses }) {
   const [severity, label] = statuses[connection];
   return (
     <span class={`connection tone-${severity}`} role="status">

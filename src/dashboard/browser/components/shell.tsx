@@ -1,6 +1,6 @@
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
-import type { SessionMessage } from "../../api-types.ts";
+import type { Part, SessionMessage } from "../../api-types.ts";
 import type { Connection } from "../state/use-stream.ts";
 import { ConnectionNotice, ConnectionStatus } from "./connection.tsx";
 import { Icon } from "./icon.tsx";
@@ -11,11 +11,13 @@ interface ShellProps {
   readonly parents?: readonly { readonly label: string; readonly href: string }[];
   readonly session: SessionMessage | undefined;
   readonly connection: Connection;
+  /** The main part of the page, which is out of date while the API server does not respond. */
+  readonly source?: Part<unknown> | undefined;
   readonly children: ComponentChildren;
 }
 
 /** The frame of every page. */
-export function Shell({ title, parents = [], session, connection, children }: ShellProps) {
+export function Shell({ title, parents = [], session, connection, source, children }: ShellProps) {
   useEffect(() => {
     document.title = `${title} · Jet dashboard`;
   }, [title]);
@@ -40,7 +42,9 @@ export function Shell({ title, parents = [], session, connection, children }: Sh
           </span>
         </nav>
         {session && <span class="context wide-only">Context: {session.context}</span>}
-        <ConnectionStatus connection={connection} />
+        <ConnectionStatus
+          connection={connection === "open" && source?.state === "disconnected" ? "outdated" : connection}
+        />
       </header>
       <main id="content" class="page" tabIndex={-1}>
         <ConnectionNotice connection={connection} />

@@ -1,4 +1,4 @@
-import type { JobMessage, JobView } from "../../api-types.ts";
+import type { Backlog, JobMessage, JobView, LiveView, Part, Severity } from "../../api-types.ts";
 import { Blockers } from "../components/blockers.tsx";
 import { CommandsPanel } from "../components/command.tsx";
 import { ConditionsPanel } from "../components/conditions.tsx";
@@ -9,6 +9,7 @@ import { Operation } from "../components/operation.tsx";
 import { PageHeader } from "../components/page-header.tsx";
 import { PartContent } from "../components/part.tsx";
 import { Shell } from "../components/shell.tsx";
+import { Status } from "../components/status.tsx";
 import { dataOf, keepLatest, type Latest } from "../model/page-state.ts";
 import type { ObjectRoute } from "../model/routes.ts";
 import { useStream } from "../state/use-stream.ts";
@@ -23,7 +24,13 @@ export function JobPage({ route }: { readonly route: ObjectRoute<"job"> }) {
   const known = dataOf(state.job?.part);
   const parents = known ? [{ label: known.row.cluster, href: known.clusterPath }] : [];
   return (
-    <Shell title={known?.row.name ?? route.name} parents={parents} session={state.session} connection={connection}>
+    <Shell
+      title={known?.row.name ?? route.name}
+      parents={parents}
+      session={state.session}
+      connection={connection}
+      source={state.job?.part}
+    >
       <PartContent part={state.job?.part} what="the job">
         {(job) => <Job job={job} state={state} />}
       </PartContent>
@@ -38,7 +45,7 @@ function Job({ job, state }: { readonly job: JobView; readonly state: Latest<Job
   const isExplained = job.rollout || job.blockers.length > 0 || leadsWithError || dataOf(state.live?.part)?.slowVertex;
   return (
     <>
-      <JobHeader job={job} />
+      <JobHeader job={job} live={state.live?.part} />
       {job.rollout && <Operation operation={job.rollout} />}
       <Blockers blockers={job.blockers} severity={row.severity} />
       {leadsWithError && <LastError error={lastError} />}
@@ -61,10 +68,18 @@ function Job({ job, state }: { readonly job: JobView; readonly state: Latest<Job
   );
 }
 
-function JobHeader({ job }: { readonly job: JobView }) {
+const backlogBadges: Readonly<Record<Backlog, { readonly severity: Severity; readonly label: string }>> = {
+  FallingBehind: { severity: "warning", label: "Falling behind" },
+  BackPressured: { severity: "warning", label: "Back-pressured" },
+  CatchingUp: { severity: "progressing", label: "Catching up" },
+};
+
+function JobHeader({ job, live }: { readonly job: JobView; readonly live: Part<LiveView> | undefined }) {
   const { row } = job;
+  const backlog = (live?.state === "ready" ? live.data.backlog : undefined) ?? job.backlog;
+  const badge = backlog && backlogBadges[backlog];
   return (
-    <PageHeader row={row}>
+    <PageHeader row={row} badge={badge && <Status severity={badge.severity}>{badge.label}</Status>}>
       <Fact label="Namespace">{row.namespace}</Fact>
       <Fact label="Cluster">
         <a href={job.clusterPath}>{row.cluster}</a>

@@ -61,10 +61,13 @@ function Diagnosis({ live: { vertices, slowVertex, note } }: { readonly live: Li
 function StageNames({ stages }: { readonly stages: readonly string[] }) {
   if (stages.length === 0) return null;
   return (
-    <ul class="panel-body stage-names" aria-label="Stages">
-      {stages.map((name) => (
-        <li key={name}>{name}</li>
-      ))}
-    </ul>
+    <div class="panel-body">
+      <p class="muted small">The stages of this revision</p>
+      <ul class="stage-names" aria-label="Stages">
+        {stages.map((name) => (
+          <li key={name}>{name}</li>
+        ))}
+      </ul>
+    </div>
   );
 }

@@ -24,6 +24,9 @@ export function LogsPanel({ part }: { readonly part: Part<readonly LogLine[]> | 
   );
 }
 
+/** Each line already begins with its time, in the user's time zone. */
+const engineTimestamp = /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d,\d{3} /;
+
 function Lines({ lines, filter }: { readonly lines: readonly LogLine[]; readonly filter: string }) {
   const { box, onScroll } = useFollowedEnd();
   if (lines.length === 0) return <p class="empty">No pod has logged a line about this job. New lines appear here.</p>;
@@ -38,7 +41,7 @@ function Lines({ lines, filter }: { readonly lines: readonly LogLine[]; readonly
             {formatClock(at)}
           </time>
           <span class="log-pod">{pod}</span>
-          <span>{text}</span>
+          <span class="log-text">{text.replace(engineTimestamp, "")}</span>
         </p>
       ))}
     </div>

@@ -16,7 +16,7 @@ export function OverviewPage() {
   const { session, sources } = state;
   const rows = useMemo(() => sortRows(state.rows?.values() ?? []), [state.rows]);
   return (
-    <Shell title="Overview" session={session} connection={connection}>
+    <Shell title="Overview" session={session} connection={connection} source={sources?.clusters}>
       <header class="page-header">
         <h1>Clusters and jobs</h1>
         <p class="muted">{session && (session.namespace ? `Namespace ${session.namespace}` : "All namespaces")}</p>
@@ -41,7 +41,8 @@ function NoRows({ state: { sources, rows } }: { readonly state: OverviewState })
     <Notice tone="neutral" title="There are no clusters yet">
       <p>
         Apply a JetCluster, and it appears here at once. To look elsewhere, start the dashboard with{" "}
-        <code>--namespace</code>, <code>--all-namespaces</code> or <code>--context</code>.
+        <code class="no-wrap">--namespace</code>, <code class="no-wrap">--all-namespaces</code> or{" "}
+        <code class="no-wrap">--context</code>.
       </p>
     </Notice>
   );

@@ -100,7 +100,9 @@ describe("a signed-in browser", () => {
     ["a cross-site request", () => ({ "sec-fetch-site": "cross-site", "sec-fetch-dest": "document" })],
     ["a same-site request", () => ({ "sec-fetch-site": "same-site" })],
   ])("is refused with %s", async (_, headers) => {
-    expect((await browser.get(`/api/session?key=${browser.key}`, { headers: headers() })).status).toBe(403);
+    for (const path of ["/", "/assets/app.js", "/api/session", "/api/overview"]) {
+      expect((await browser.get(`${path}?key=${browser.key}`, { headers: headers() })).status).toBe(403);
+    }
   });
 
   test("is served at localhost, from its own origin", async () => {

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { jarContainerName } from "../../../../src/api/jetjob/labels-annotations-and-names.ts";
 import type { DashboardOptions } from "../../../../src/dashboard/start-dashboard.ts";
 import { cluster, condition } from "../../cli/cluster-fixture.ts";
 import { jetJob, jobId, ledgerConfigMap, since } from "../../cli/jetjob/job-fixture.ts";
@@ -30,8 +31,8 @@ async function open(path: string, options: Partial<DashboardOptions> = {}) {
   return (await signIn(dashboard.link())).open(path);
 }
 
-function putPod(name: string, labels: Record<string, string>, log = "") {
-  const spec = { nodeName: "node-1", containers: [{ name: "engine" }] };
+function putPod(name: string, labels: Record<string, string>, log = "", env: readonly object[] = []) {
+  const spec = { nodeName: "node-1", containers: [{ name: "engine", env }] };
   const status = { phase: "Running", conditions: [{ type: "Ready", status: "True" }] };
   kubernetes.put("pods", { metadata: { name, namespace: "shop", uid: name, labels }, spec, status });
   kubernetes.logs[name] = log;
@@ -150,6 +151,54 @@ describe("a job's page", () => {
     await fake.allClosed();
   });
 
+  test("connects with the name that the members run with while spec.clusterName has another", async () => {
+    kubernetes.put("jetclusters", cluster("orders", { jobs }, { clusterName: "renamed" }));
+    const annotations = { "jet-operator.io/cluster-name": "running" };
+    kubernetes.put("statefulsets", { metadata: { name: "orders", namespace: "shop", labels: member, annotations } });
+    const names: string[] = [];
+    await using fake = await fakeMember({ 256: { raw: (_, { fields }) => void names.push(String(fields[0])) } });
+    Object.assign(kubernetes, { rejected: {}, memberPort: fake.address.port });
+    await open("/jetjobs/shop/fraud");
+    await vi.waitFor(() => expect(names).toEqual(["running"]), { timeout: 30_000 });
+  });
+
+  test("does not connect to a pod that the status names but that is not a member", async () => {
+    const members = [{ pod: "database-0", state: "Joined" }];
+    kubernetes.put("jetclusters", cluster("orders", { jobs, members }));
+    const page = await open("/jetjobs/shop/fraud");
+    await page.until("live", (message) => expect(message?.part.state).toBe("unavailable"));
+    expect(kubernetes.requests.join()).not.toContain("portforward");
+  });
+
+  test("follows a helper's main container again after the container that fetches the jar", async () => {
+    const putHelper = (initContainerStatuses: readonly object[], log: string) => {
+      const metadata = { name: "helper", namespace: "shop", uid: "helper", labels: ofFraud };
+      kubernetes.logs["helper"] = `2026-01-01T10:00:00Z ${log}\n`;
+      kubernetes.put("pods", { metadata, spec: { containers: [] }, status: { initContainerStatuses } });
+    };
+    const page = await open("/jetjobs/shop/fraud");
+    const phases = [
+      [[], "pending"],
+      [[{ name: jarContainerName }], "fetching"],
+      [[{ name: jarContainerName, state: { terminated: { exitCode: 0 } } }], "prepared"],
+    ] as const;
+    for (const [statuses, log] of phases) {
+      putHelper(statuses, log);
+      await page.until("logs", (message) => expect(JSON.stringify(message)).toContain(log));
+    }
+  });
+
+  test("masks a private key and a variable's previous value in logs, and skips lines without a time", async () => {
+    const env = (value: string) => [{ name: "SETTING", value }];
+    kubernetes.put("jetjobs", jetJob("fraud", {}, { pod: { env: env("the-new-value") } }));
+    const lines = ["-----BEGIN PRIVATE KEY-----", "c2hvcnQ=", "-----END PRIVATE KEY-----", "saw the-old-value"];
+    const log = lines.map((line, second) => `2026-01-01T10:00:0${second}Z ${line}\n`).join("");
+    putPod("fraud-prepare-1-abcde", ofFraud, `unable to retrieve logs\n${log}`, env("the-old-value"));
+    const page = await open("/jetjobs/shop/fraud");
+    const data = ["[redacted]", "[redacted]", lines[2], "saw [redacted]"].map((text) => ({ text }));
+    await page.until("logs", (message) => expect(message?.part).toMatchObject({ data }));
+  });
+
   test("reports a member that closes the forwarded connection", async () => {
     await using fake = await fakeMember({ 256: { raw: (socket) => socket.resetAndDestroy() } });
     Object.assign(kubernetes, { rejected: {}, memberPort: fake.address.port });
@@ -157,6 +206,17 @@ describe("a job's page", () => {
     const failed = { state: "disconnected", message: expect.stringContaining("orders-0") };
     await page.until("live", (message) => expect(message?.part).toMatchObject(failed));
   });
+});
+
+test.each([
+  ["/jetjobs", "/clusters/shop/orders", "cluster"],
+  ["/jetclusters", "/jetjobs/shop/fraud", "job"],
+  ["/configmaps", "/jetjobs/shop/fraud", "job"],
+] as const)("while the values to mask cannot be read from %s, %s has no data", async (resource, path, type) => {
+  kubernetes.rejected[resource] = 500;
+  const page = await open(path);
+  await page.until(type, (message) => expect(message?.part.state).toBe("disconnected"));
+  expect(JSON.stringify(page.messages)).not.toContain('"data"');
 });
 
 test("no page contains a value of a spec, a recognizable secret or the user's credential", async () => {

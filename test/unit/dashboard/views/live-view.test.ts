@@ -35,6 +35,12 @@ test("the graph has the measurements of each vertex and names the slow one", () 
   });
 });
 
+test("passes on that the job is falling behind", () => {
+  const reading = { member: "orders-0", graph: chain("read", "write"), load, sample, history };
+  expect(liveView({ ...reading, verdict: { state: "FallingBehind" } }, presenter).backlog).toBe("FallingBehind");
+  expect(liveView({ ...reading, verdict: { state: "KeepingUp" } }, presenter).backlog).toBeUndefined();
+});
+
 const idle = { member: "orders-0", load: undefined, sample: undefined, history };
 
 test("the history of an earlier revision is matched by vertex name", () => {

@@ -1,0 +1,29 @@
+import { expect, test } from "vitest";
+import type { JetJob } from "../../../../src/api/jetjob/jet-job.ts";
+import { jetJobView } from "../../../../src/dashboard/views/job-view.ts";
+import { patchJobCommand } from "../../../../src/jetjob/core/plan/step/kubectl-commands.ts";
+import { condition } from "../../cli/cluster-fixture.ts";
+import { jetJob, stalledStatus } from "../../cli/jetjob/job-fixture.ts";
+import { presenter } from "./presenter-fixture.ts";
+
+const view = (job: JetJob) => jetJobView({ job, cluster: undefined, ledger: undefined }, presenter);
+
+test.each([
+  ["count", '--patch=\'{"spec":{"upgrade":{"dropStateOf":["count"]}}}\''],
+  ["read(https://shop:hunter2@db/orders)", "kubectl jet why jetjob/fraud -n shop"],
+])("the command that drops the state of %s is shown only if it has no secret", (stage, expected) => {
+  const command = patchJobCommand(jetJob("fraud"), { upgrade: { dropStateOf: [stage] } });
+  const { blockers } = view(jetJob("fraud", stalledStatus("StateDropped", command)));
+  expect(blockers[0]?.commands).toEqual([expect.stringContaining(expected)]);
+});
+
+test("marks the conditions that have their bad value", () => {
+  const conditions = [
+    condition("Reconciling", "False", "Stalled"),
+    condition("Stalled", "True", "RolledBack"),
+    condition("MemorySafe", "False", "Low"),
+    condition("StateLost", "False", "StateKept"),
+  ];
+  const marked = view(jetJob("fraud", { conditions })).conditions.filter(({ needsAttention }) => needsAttention);
+  expect(marked.map(({ type }) => type)).toEqual(["Stalled", "MemorySafe"]);
+});
