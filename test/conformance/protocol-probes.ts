@@ -99,10 +99,15 @@ async function describeQuorum(target: Target, id: string): Promise<string> {
   return quorum === Math.floor(target.members.length / 2) + 1 ? "a majority" : String(quorum);
 }
 
-async function describeSnapshotCompleteness(target: Target, id: string): Promise<string> {
+/**
+ * A busy member can report a count that is older than its timestamp, so that more entries seem stored than emitted.
+ * The operator discards such a comparison and makes another, and so does this probe.
+ */
+async function describeSnapshotCompleteness(target: Target, id: string, retries = 2): Promise<string> {
   const { emitted, stored } = unwrap(
     await jobs.checkSnapshot(memberTarget(target), id, { snapshots: 1, watchMillis: 60_000 }, signal),
   );
+  if (stored > emitted && retries > 0) return describeSnapshotCompleteness(target, id, retries - 1);
   return emitted > 0 && emitted === stored ? "as many stored as given" : `${emitted} given, ${stored} stored`;
 }
 
