@@ -8,7 +8,13 @@ import type { WriteOutcome } from "./model/client.ts";
 import { expectLaneToPass } from "./report.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 
-const stormSeeds = Array.from({ length: isFullRun ? 1_000 : 15 }, (_, index) => firstSeed + index);
+/**
+ * Storms that reach rare cases. In 528, a job that applied `startFrom` takes a snapshot after its rollback was dropped.
+ * In 562, the engine is upgraded while a job that was never verified has a damaged snapshot.
+ */
+const rareSeeds = [528, 562];
+const consecutiveSeeds = Array.from({ length: isFullRun ? 1_000 : 15 }, (_, index) => firstSeed + index);
+const stormSeeds = [...new Set([...consecutiveSeeds, ...rareSeeds])];
 /** A crash before a write leaves nearly the same state as one after the previous write, so the short run omits it. */
 const outcomes: readonly WriteOutcome[] = isFullRun
   ? ["crash-before", "crash-after", "response-lost", "held", "not-sent"]

@@ -52,12 +52,8 @@ const sentOnce: JobInvariant = {
 };
 
 /** Returns whether the spec has asked for this program to start from something other than the last state. */
-function isRequestedStart(history: JobHistory, { program, initialSnapshot }: Deployment): boolean {
-  const isFromScratch = history.requests.some(
-    (each) => each.program === program && each.spec.upgrade.mode === "FromScratch",
-  );
-  if (isFromScratch && initialSnapshot === undefined && history.committed.program !== program) return true;
-  return history.unusedStarts.some(({ snapshot }) => snapshot === initialSnapshot);
+function isRequestedStart(history: JobHistory, deployment: Deployment): boolean {
+  return history.startsFromScratch(deployment) || history.startAppliedBy(deployment) >= 0;
 }
 
 const exactlyOnce: JobInvariant = {
@@ -114,7 +110,8 @@ const rollbackIsFinal: JobInvariant = {
       return undefined;
     const runsAgain =
       failed.generation === last.generation && failed.program === last.program && stable?.program !== last.program;
-    return runsAgain && mayFailToStart(last.program)
+    // A slow program can become the stable revision, and the next revision is then rolled back to it.
+    return runsAgain && !last.isRollback && mayFailToStart(last.program)
       ? `${last.program} runs again without a change of the spec`
       : undefined;
   },

@@ -1,6 +1,6 @@
 import type { JetJob, JetJobSpec } from "../../../src/api/jetjob/jet-job.ts";
 import { sameJson } from "../../../src/lib/same-json.ts";
-import { emptyState, type JobState } from "../model/deployment.ts";
+import { type Deployment, emptyState, type JobState } from "../model/deployment.ts";
 import { requestedProgram } from "./programs.ts";
 
 interface Request {
@@ -9,6 +9,15 @@ interface Request {
   readonly program: string;
   /** The state behind the committed output when the spec was written. */
   readonly state: JobState;
+}
+
+interface AcceptedJob {
+  readonly id: string;
+  readonly program: string;
+  /** The JetJob's generation when the engine accepted the job. */
+  readonly generation: number | undefined;
+  /** The spec asked for another program at that time, and this one had committed the last output. */
+  readonly isRollback: boolean;
 }
 
 /** What the user has asked of one JetJob and what has happened to its jobs, whatever the operator has recorded. */
@@ -20,8 +29,8 @@ export class JobHistory {
   readonly unusedStarts: NonNullable<JetJobSpec["startFrom"]>[] = [];
   /** The state behind the last output that was committed, and the program that committed it. */
   committed: JobState & { readonly program?: string } = emptyState;
-  /** The jobs that the engine has accepted, oldest first, with the JetJob's generation at that time. */
-  readonly jobs: { readonly id: string; readonly program: string; readonly generation: number | undefined }[] = [];
+  /** The jobs that the engine has accepted, oldest first. */
+  readonly jobs: AcceptedJob[] = [];
   /** When each program last ran. */
   readonly ranAt = new Map<string, number>();
   /** When the JetJob last had no Ready condition that was wrongly True. */
@@ -56,6 +65,31 @@ export class JobHistory {
     if (previous?.generation === generation) return;
     if (spec.startFrom && !sameJson(spec.startFrom, previous?.spec.startFrom)) this.unusedStarts.push(spec.startFrom);
     this.requests.push({ generation, spec, program: requestedProgram(spec), state: this.committed });
+  }
+
+  accepted(id: string, program: string): void {
+    const { spec, metadata } = this.jetJob;
+    const isRollback = program !== requestedProgram(spec) && program === this.committed.program;
+    this.jobs.push({ id, program, generation: metadata.generation, isRollback });
+  }
+
+  /** Returns whether the mode `FromScratch` explains that this job starts without state. */
+  startsFromScratch({ program, initialSnapshot }: Deployment): boolean {
+    const isRequested = this.requests.some(
+      (each) => each.program === program && each.spec.upgrade.mode === "FromScratch",
+    );
+    return isRequested && initialSnapshot === undefined && this.committed.program !== program;
+  }
+
+  /**
+   * Returns the index of the unused start that a job has applied, or -1. A job that starts from scratch anyway does not
+   * use up a start that was set after its program, because its rollout may already have been under way.
+   */
+  startAppliedBy(deployment: Deployment): number {
+    const first = this.requests.find(({ program }) => program === deployment.program);
+    const canApply = (start: JetJobSpec["startFrom"]) =>
+      !this.startsFromScratch(deployment) || sameJson(start, first?.spec.startFrom);
+    return this.unusedStarts.findIndex((start) => start.snapshot === deployment.initialSnapshot && canApply(start));
   }
 }
 

@@ -207,7 +207,7 @@ export class JobWorld {
     if (!deployment) return;
     const history = this.histories.get(deployment.name);
     const { program } = deployment;
-    if (!this.#deployments.has(id)) history?.jobs.push({ id, program, generation: history.jetJob.metadata.generation });
+    if (!this.#deployments.has(id)) history?.accepted(id, program);
     this.#deployments.set(id, deployment);
     if (job.status === "RUNNING") history?.ranAt.set(program, this.base.timeline.now);
     const [from, to] = [this.#accounted.get(job), currentState(job)];
@@ -221,9 +221,7 @@ export class JobWorld {
     const isFirst = from.position === deployment.initialState.position;
     this.#check(history, (each) => each.output?.(history, { deployment, from }));
     if (from.position !== history.committed.position) {
-      const used = isFirst
-        ? history.unusedStarts.findIndex(({ snapshot }) => snapshot === deployment.initialSnapshot)
-        : -1;
+      const used = isFirst ? history.startAppliedBy(deployment) : -1;
       if (used >= 0) history.unusedStarts.splice(used, 1);
       else history.mayGoBack = false;
     }

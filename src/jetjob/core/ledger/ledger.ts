@@ -33,6 +33,8 @@ const submissionSchema = z.object({
   jobId: z.string().optional(),
   revision: revisionSchema,
   snapshot: z.string().optional(),
+  /** The hash of the `spec.startFrom` that the submission applies. */
+  startFrom: z.string().optional(),
   clusterId: z.string(),
   at: z.string(),
   /** Set once the job has been missing from the engine's list for so long that another submission may follow. */
@@ -45,6 +47,8 @@ const ownedJobSchema = z.object({
   revision: revisionSchema,
   /** The exported snapshot that holds the job's state until it has a snapshot of its own. */
   startedFrom: z.string().optional(),
+  /** The hash of the `spec.startFrom` that the job was submitted for. */
+  startFrom: z.string().optional(),
   /** The engine's cluster ID when the job was submitted. */
   clusterId: z.string().optional(),
   /** Set once the job has taken a snapshot or, without a processing guarantee, has run for a minute. */

@@ -3,13 +3,14 @@
  * brings the job back.
  */
 
+import { isDamagedSnapshotMessage } from "../../../jetcluster/core/model/jobs/job-status-queries.ts";
 import type { JobLedger } from "../ledger/ledger.ts";
 import { type JobContext, timeOf } from "../model/job-context.ts";
 import { requestedRevision } from "../model/requested-revision.ts";
 import { nameInUse } from "./identify-job.ts";
 import { pendingSubmission } from "./rollout/submit.ts";
 import { withoutUnfinishedCopy } from "./rollout/transitions.ts";
-import { finished, recoverFromFailedStart } from "./rollout/verify.ts";
+import { finished, recoverFromFailedStart, withUsed } from "./rollout/verify.ts";
 import { patchJobCommand } from "./step/kubectl-commands.ts";
 import { type JobBlocker, type JobStep, normal, record, waitFor, warning } from "./step/step.ts";
 
@@ -98,15 +99,16 @@ function recordCarriedOverState(context: JobContext): JobStep | undefined {
   if (!previous) return awaited.hasState ? takeOverSnapshot(context) : undefined;
   // A job that never took a snapshot still has the state that it started from.
   const startedFrom = pending ? pending.snapshot : ledger.job?.startedFrom;
-  const hadOwnState = !pending && ledger.job?.verified && previous.revision.takesSnapshots !== false;
-  if (!awaited.hasState && hadOwnState) return undefined;
+  if (!awaited.hasState && !pending && hadOwnState(ledger)) return undefined;
   const hasRun = awaited.hasState && (pending !== undefined || ledger.rollout?.step === "Verifying");
   // The job that a rollback replaces may have started from something other than the stable revision's state.
   const rollbackStart = ledger.rollout?.kind === "Rollback" ? ledger.rollout.start : undefined;
   const original = rollbackStart?.kind === "Snapshot" ? rollbackStart.name : startedFrom;
   const snapshot = awaited.hasState ? name : previous.revision.takesSnapshots === false ? undefined : original;
   const change = {
-    ...(hasRun ? finished(context) : { rollout: undefined }),
+    rollout: undefined,
+    ...(awaited.hasState && { usedStartFrom: withUsed(ledger, previous.startFrom) }),
+    ...(hasRun && finished(context)),
     ...savedIn(context, snapshot),
     ...(awaited.hasState && { stable: previous.revision }),
   };
@@ -116,6 +118,13 @@ function recordCarriedOverState(context: JobContext): JobStep | undefined {
   };
   const message = `the cluster now runs ${cluster.version}, so the job is submitted again`;
   return record(context, { ...change, saved }, message, normal("Resubmitting"));
+}
+
+/** The engine's report of a damaged snapshot shows that a job had state, even if the job was never verified. */
+function hadOwnState({ job, lastError }: JobLedger): boolean {
+  if (!job || job.revision.takesSnapshots === false) return false;
+  const error = job.failure && lastError?.revision === job.revision.number ? lastError.message : undefined;
+  return job.verified ?? (error !== undefined && isDamagedSnapshotMessage(error));
 }
 
 /**

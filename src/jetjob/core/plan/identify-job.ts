@@ -21,8 +21,8 @@ export function recordSubmittedJob(context: JobContext): JobStep | undefined {
   const submission = ledger.sent?.findLast((sent) => candidates.some((job) => isJobOf(sent, job)));
   const listed = submission && candidates.find((job) => isJobOf(submission, job));
   if (!submission || !listed) return undefined;
-  const { revision, snapshot: startedFrom, clusterId } = submission;
-  const job = { id: listed.id, revision, startedFrom, clusterId };
+  const { revision, snapshot: startedFrom, startFrom, clusterId } = submission;
+  const job = { id: listed.id, revision, startedFrom, startFrom, clusterId };
   const isCurrent = ledger.rollout?.revision.number === revision.number;
   const verifying = { step: "Verifying", stepStartedAt: timeOf(context), lock: undefined } as const;
   const rollout = ledger.rollout && isCurrent ? { ...ledger.rollout, ...verifying } : undefined;

@@ -11,6 +11,7 @@ import { identifyOtherJob, recordSubmittedJob } from "./identify-job.ts";
 import { beginRollout } from "./rollout/begin.ts";
 import { continueRollout } from "./rollout/continue-rollout.ts";
 import { releaseLock } from "./rollout/lock.ts";
+import { recordAppliedStartFrom } from "./rollout/verify.ts";
 import { jobLogsCommand } from "./step/kubectl-commands.ts";
 import { act, done, type JobBlocker, type JobStep, waitFor } from "./step/step.ts";
 import { awaitLateVerification, recordLateVerification, suspendOrResume } from "./suspend-and-resume.ts";
@@ -42,7 +43,11 @@ export function planJob(observation: JobObservation): JobStep {
 /** The rules for an available cluster, in order. They first find out what exists, and then compare it with the spec. */
 function planWithCluster(context: JobContext): JobStep {
   const { rollout } = context.ledger;
-  const found = recordSubmittedJob(context) ?? identifyOtherJob(context) ?? handleMissingJob(context);
+  const found =
+    recordSubmittedJob(context) ??
+    identifyOtherJob(context) ??
+    handleMissingJob(context) ??
+    recordAppliedStartFrom(context);
   if (found) return (found.kind === "wait" && rollout && releaseLock({ ...context, rollout })) || found;
   const change = rollout
     ? continueRollout({ ...context, rollout })

@@ -80,10 +80,14 @@ const damagedSnapshotMessages = [
   /snapshot (".*"|with ID -?\d+) (in IMap |doesn't exist or is damaged)/,
 ];
 
+export function isDamagedSnapshotMessage(message: string): boolean {
+  return damagedSnapshotMessages.some((pattern) => pattern.test(message));
+}
+
 /** Returns whether the engine found the job's snapshot incomplete when starting from it. */
 export function hasDamagedSnapshot({ status, suspension, failure }: JobFacts): boolean {
   const engineMessage = status === "SUSPENDED" ? suspension : status === "FAILED" ? failure : undefined;
-  return engineMessage !== undefined && damagedSnapshotMessages.some((pattern) => pattern.test(engineMessage));
+  return engineMessage !== undefined && isDamagedSnapshotMessage(engineMessage);
 }
 
 export function jobById(context: ClusterContext, id: string): JobFacts | undefined {

@@ -1,3 +1,4 @@
+import { isDamagedSnapshotMessage } from "../../../../jetcluster/core/model/jobs/job-status-queries.ts";
 import { type JobContext, type RolloutContext, snapshotToCheck } from "../../model/job-context.ts";
 import type { EngineJob } from "../../model/observation.ts";
 import { acceptanceValue, isAccepted } from "../../model/requested-revision.ts";
@@ -29,9 +30,9 @@ export function snapshotsComplete({ jetJob, cluster, ledger }: JobContext, job: 
   };
 }
 
-/** The engine reports a damaged snapshot when it starts a job from it, with one of these phrases. */
+/** The engine reports a damaged snapshot when it starts a job from it. */
 export function snapshotUndamaged(context: JobContext, { error }: EngineJob): JobBlocker | undefined {
-  if (error === undefined || !/State for job|[Ss]napshot .*is damaged/.test(error)) return undefined;
+  if (error === undefined || !isDamagedSnapshotMessage(error)) return undefined;
   return snapshotDamaged(context, `the job cannot start from its snapshot: ${error}`);
 }
 

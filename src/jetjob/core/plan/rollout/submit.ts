@@ -38,6 +38,7 @@ export function submit(context: RolloutContext): JobStep {
     jobId: preparation.jobId,
     revision,
     snapshot,
+    startFrom: rollout.startFrom,
     clusterId: engine.clusterId,
     at: timeOf(context),
   };

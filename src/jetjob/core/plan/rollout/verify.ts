@@ -10,7 +10,7 @@ import { availableMillisSince, type JobContext, type RolloutContext } from "../.
 import type { EngineJob } from "../../model/observation.ts";
 import { heldByCluster } from "../checks/cluster-available.ts";
 import { act, inProgress, type JobStep, normal, record, warning } from "../step/step.ts";
-import { backToPreparing, newFailure, rollBack } from "./transitions.ts";
+import { backToPreparing, newFailure, rollBack, withoutUnfinishedCopy } from "./transitions.ts";
 
 /** A job without a processing guarantee is stable after it has run for this long. */
 const stableRunMillis: Millis = 60_000;
@@ -64,8 +64,28 @@ export function withoutRejection({ ledger }: JobContext): Partial<JobLedger> {
   return { rejected: undefined, usedStartFrom: withUsed(ledger, ledger.rejected?.startFrom) };
 }
 
-function withUsed({ usedStartFrom }: JobLedger, startFrom: string | undefined): JobLedger["usedStartFrom"] {
-  return startFrom === undefined ? usedStartFrom : [startFrom, ...(usedStartFrom ?? [])].slice(0, maxRevisions);
+export function withUsed({ usedStartFrom }: JobLedger, startFrom: string | undefined): JobLedger["usedStartFrom"] {
+  if (startFrom === undefined || usedStartFrom?.includes(startFrom)) return usedStartFrom;
+  return [startFrom, ...(usedStartFrom ?? [])].slice(0, maxRevisions);
+}
+
+/**
+ * Uses up the `startFrom` of a job that has made progress after its rollout was given up. The next revision would
+ * otherwise apply it a second time, and discard that progress.
+ */
+export function recordAppliedStartFrom(context: JobContext): JobStep | undefined {
+  const { ledger, active } = context;
+  const { job, rollout } = ledger;
+  if (job?.startFrom === undefined || ledger.usedStartFrom?.includes(job.startFrom)) return undefined;
+  if (!active?.details?.snapshot && !job.completed) return undefined;
+  // A rollback and a verification end by themselves, and a cancellation that may have been sent cannot be taken back.
+  if (rollout && (rollout.kind === "Rollback" || !["Preparing", "Copying"].includes(rollout.step))) return undefined;
+  const outdated = rollout?.startFrom === job.startFrom && {
+    rollout: undefined,
+    copies: withoutUnfinishedCopy(context),
+  };
+  const change = { ...outdated, usedStartFrom: withUsed(ledger, job.startFrom) };
+  return record(context, change, `revision ${job.revision.number} has applied spec.startFrom`);
 }
 
 /**

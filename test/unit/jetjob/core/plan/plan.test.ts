@@ -210,6 +210,28 @@ describe("a failure of the new revision", () => {
   });
 });
 
+describe("a startFrom whose revision is given up while the spec asks for the next one", () => {
+  const started = runUntil("wait Verifying", stable, { spec: { jar: jar(2), ...fromEmpty } });
+  const givenUp = runUntil("SuspendForcefully", started, { spec: { jar: jar(3) }, seconds: 611 });
+  const replacing = runUntil("wait Preparing", givenUp);
+  const progress = { details: { snapshot: snapshot(1) } };
+  const submissions = (from: JobObservation, change: Change) =>
+    commands(from, change).filter((command) => command.startsWith("Submit"));
+
+  test.each<Row>([
+    [
+      "applies to the next revision if the job has no snapshot",
+      replacing,
+      { job: failed("boom") },
+      ["Submit 3 from nothing"],
+    ],
+    ["is used up by a snapshot during the rollback", givenUp, progress, ["Submit 3 from fraud.r3"]],
+    ["is used up by a snapshot during the next preparation", replacing, progress, ["Submit 4 from fraud.r4"]],
+    ["is used up by the job's final snapshot", replacing, {}, ["Submit 4 from fraud.r4"]],
+    ["is used up by a snapshot that an engine upgrade carries over", givenUp, engineUpgrade, ["Submit 3 from fraud"]],
+  ])("%s", (_, from, change, expected) => expect(submissions(from, change)).toEqual(expected));
+});
+
 describe("a submission with an unknown outcome", () => {
   const loseSubmission = (from: JobObservation) => {
     const before = runUntil("Submit Submitting", from);
@@ -249,6 +271,12 @@ describe("a job that fails later", () => {
     [
       "is resumed although its own error mentions damage",
       settle(stable, { job: failed("the file is corrupted") }),
+      { seconds: 10 },
+      ["Resume", "done"],
+    ],
+    [
+      "is resumed although its own error resembles the engine's report of a damaged snapshot",
+      settle(stable, { job: failed("State for job 7 is invalid, because the snapshot of the ledger is damaged") }),
       { seconds: 10 },
       ["Resume", "done"],
     ],
@@ -343,6 +371,21 @@ describe("an engine upgrade", () => {
       edit(verifying, engineUpgrade),
       { ...withoutState, engine: { snapshots: ["fraud.r2"] } },
       ["Submit 2 from fraud.r2", "done"],
+    ],
+    [
+      "reports a job that was never verified and had a damaged snapshot",
+      edit(
+        settle(runUntil("wait Verifying", created), { job: failed("State for job 'fraud' is corrupted") }),
+        engineUpgrade,
+      ),
+      withoutState,
+      ["wait StateLost"],
+    ],
+    [
+      "resubmits a job that failed before it had any state",
+      edit(settle(runUntil("wait Verifying", created), { job: failed("boom") }), engineUpgrade),
+      withoutState,
+      ["Submit 1 from nothing", "done"],
     ],
     ["leaves the state of another job alone", created, engineUpgrade, ["wait NameInUse"]],
     [
