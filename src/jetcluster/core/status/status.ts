@@ -64,18 +64,26 @@ function optionalConditions({ cluster: { spec } }: Assessment) {
 }
 
 /**
+ * Returns `status.replicas`. A deleted StatefulSet is recreated with this size, so the size must not fall when one of
+ * its orphaned pods terminates.
+ */
+function reportedReplicas({ context, cluster }: Assessment): number {
+  const size = currentClusterSize(context);
+  return context.statefulSet || size === 0 ? size : Math.max(size, cluster.status?.replicas ?? 0);
+}
+
+/**
  * Builds the whole status. A timestamp changes only when the value it belongs to changes, so two reconciles in steady
  * state produce the same status.
  */
 export function buildStatus(assessment: Assessment): JetClusterStatus {
   const { context, cluster } = assessment;
-  const size = currentClusterSize(context);
   const isSplit = assessment.views.views.length > 1;
   const blockedBy = blockedByStatus(assessment);
   const clusterState = reportedClusterStates(assessment);
   return {
     ...(cluster.metadata.generation !== undefined && { observedGeneration: cluster.metadata.generation }),
-    replicas: size,
+    replicas: reportedReplicas(assessment),
     selector: `${label.cluster}=${cluster.metadata.name}`,
     version: assessment.ledger?.version ?? cluster.status?.version ?? context.engine.version,
     readyMembers: context.pods.filter((pod) => pod.ready && !pod.terminating).length,

@@ -544,3 +544,9 @@ test("names a stuck job that was submitted after a loss, in addition to the lost
   const reported = conditions?.find(({ type }) => type === "JobsHealthy");
   expect(reported?.message).toEqual(naming("payments", "0b1"));
 });
+
+test("recreates a deleted StatefulSet at its former size although an orphaned pod terminates in the meantime", () => {
+  const orphans: Case = { pods: [0, 1, 2], pod: { 2: { terminating: true } }, metadata: { finalizers: [finalizer] } };
+  const status = statusAt({ ...orphans, status: statusAt({ size: 3 }) });
+  expect(plan(observe({ ...orphans, status }))).toMatchObject({ effect: { kind: "CreateStatefulSet", replicas: 3 } });
+});
