@@ -98,7 +98,10 @@ const operationRecordSchema = z.object({
   refusal: z.string().optional(),
   /** The Jet job that caused the refusal. */
   refusedJob: z.string().optional(),
-  /** Stop: it was aborted after PASSIVE had been requested. That request cannot be canceled. */
+  /**
+   * Stop: it was aborted after PASSIVE had been requested. That request cannot be canceled. Start: the ledger was
+   * rebuilt, so such a request may have been made, and the cluster state has not changed since.
+   */
   askedPassive: z.literal(true).optional(),
   /** True if the stop was aborted because the final snapshot of a job that it suspended is missing entries. */
   lacking: z.literal(true).optional(),
@@ -172,7 +175,7 @@ export type StopOperation = OperationOfKind<
 
 export type StartOperation = OperationOfKind<
   "Start",
-  "lossless" | "archive" | "mostQuorum" | "asSnapshots" | "skipsUnrestorable" | "dropped"
+  "lossless" | "archive" | "mostQuorum" | "asSnapshots" | "skipsUnrestorable" | "dropped" | "askedPassive"
 >;
 
 /** An operation whose step must be recorded, because its progress cannot be observed from the cluster. */

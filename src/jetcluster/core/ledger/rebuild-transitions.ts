@@ -71,7 +71,8 @@ export function reopenStopped(recovered: RecoveredFields, lossless: boolean, sta
 /**
  * Like `reopenLedger`, for a cluster whose members keep their state on volumes. All members start together, and then
  * the jobs that were suspended for a stop resume.
- * @param start.alive True if members may be running. The start can then no longer be aborted.
+ * @param start.alive True if members may be running. The start can then no longer be aborted, and the lost ledger may
+ * have belonged to a stop that had requested PASSIVE.
  */
 export function reopenFromVolumes(
   recovered: RecoveredFields,
@@ -86,5 +87,5 @@ export function reopenFromVolumes(
     return { ...recordMembershipChange(reopened, { suspended: [...suspended] }, start.at), epoch: reopened.epoch };
   }
   const operation = { ...joiningOperation("Start", recovered.size, start.at), lossless: true, ...jobs };
-  return { ...reopened, operation: start.alive ? { ...operation, step: "Activating" } : operation };
+  return { ...reopened, operation: start.alive ? { ...operation, step: "Activating", askedPassive: true } : operation };
 }

@@ -34,6 +34,12 @@ export function beginStart(ledger: Ledger, size: number, at: string): Ledger {
   };
 }
 
+/** Records that the cluster state has changed since the ledger was rebuilt, which settles any earlier PASSIVE request. */
+export function recordStateChanged(ledger: Ledger): Ledger {
+  const { askedPassive: _, ...operation } = requireOperation(ledger, "Start");
+  return { ...withNextEpoch(ledger), operation };
+}
+
 /** The options for restoring an archive. */
 interface RestoreSettings {
   readonly archive: Archive;

@@ -116,7 +116,7 @@ export function finishOperation(ledger: Ledger, size: number, at: string, messag
         ...(abandoned && ended.failure !== undefined && { message: ended.failure }),
         ...(abandoned && ended.refusal !== undefined && { refusal: ended.refusal }),
         ...(abandoned && ended.refusedJob !== undefined && { refusedJob: ended.refusedJob }),
-        ...(ended.askedPassive && { askedPassive: true }),
+        ...(abandoned && ended.askedPassive && { askedPassive: true }),
         // Keep `lacking`, which records that a job lost snapshot entries, because another failed attempt, for example
         // for lack of free space, does not bring the lost entries back.
         ...(ended.kind === "Stop" && (ended.lacking || ledger.lastOperation?.lacking) && { lacking: true }),

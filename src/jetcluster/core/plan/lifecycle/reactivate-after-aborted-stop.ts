@@ -29,7 +29,11 @@ export function reactivate(context: LedgerContext): Step {
     const message = "the last snapshot of a job makes no progress: clients can connect meanwhile";
     return planEffect(context, { kind: "WriteLedger", ledger: recordClientsAllowed(context.ledger) }, message);
   }
-  if (blocker) return waitOrBlocked(blocker);
+  return blocker ? waitOrBlocked(blocker) : cycleClusterState(context);
+}
+
+/** Begins the change to NO_MIGRATION and back, after which the master starts jobs again. */
+export function cycleClusterState(context: ClusterContext): Step {
   return planEffect(
     context,
     { kind: "ChangeClusterState", to: "NO_MIGRATION" },

@@ -1,9 +1,10 @@
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import type { StartOperation } from "../../ledger/operation.ts";
-import { beginStart, recordTemplateVersion } from "../../ledger/start-transitions.ts";
+import { beginStart, recordStateChanged, recordTemplateVersion } from "../../ledger/start-transitions.ts";
 import { enterHalting } from "../../ledger/stop-transitions.ts";
 import { enterStep, finishOperation } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import { unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
 import { isInStopState } from "../../model/membership/cluster-state-set-by-operator.ts";
 import { isJoining } from "../../model/membership/group-members-by-view.ts";
 import { memberOfPod } from "../../model/membership/member-of-pod.ts";
@@ -23,7 +24,7 @@ import { stoppedJobsVersionMatches, versionAccepted } from "../checks/upgrade/mi
 import { resumeJobs } from "../jobs/suspend-and-resume-for-operation.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { done, type Step, waitOrBlocked } from "../step/step.ts";
-import { ensureActive } from "./reactivate-after-aborted-stop.ts";
+import { cycleClusterState, ensureActive } from "./reactivate-after-aborted-stop.ts";
 
 export function startIfStopped(context: LedgerContext): Step | undefined {
   if (!context.ledger.stopped) return undefined;
@@ -83,30 +84,39 @@ export function continueStart(context: LedgerContext, operation: StartOperation)
   if (operation.archive !== undefined && ledger.archive) {
     return continueRestore(context, operation, ledger.archive);
   }
-  if (operation.lossless && context.members.some(isInStopState)) {
-    if (operation.step === "Joining") {
-      const next = enterStep(ledger, "Activating", observationTime(context));
-      return planEffect(
-        context,
-        { kind: "WriteLedger", ledger: next },
-        `all ${size} members have rejoined the cluster`,
-      );
-    }
-    return planEffect(
-      context,
-      { kind: "ChangeClusterState", to: "ACTIVE" },
-      `all ${size} members are connected: jobs are resumed`,
-    );
-  }
+  if (operation.lossless && context.members.some(isInStopState)) return activate(context, operation);
   // If the ledger was lost, the members may be in the middle of a stop. The cluster then becomes PASSIVE when the jobs'
   // snapshots finish.
   const losslessGates = operation.lossless ? [jobsKnown, noPassivePending] : [];
   const blocker = firstBlocker(context, [healthy, ...losslessGates]);
   if (blocker) return waitOrBlocked(blocker);
+  if (operation.askedPassive && areJobsWaitingToStart(context)) return cycleClusterState(context);
   const next = finishOperation(ledger, size, observationTime(context));
   const end = () =>
     planEffect(context, { kind: "WriteLedger", ledger: next }, `started: ${size} members are connected`);
   return operation.jobs ? resumeJobs(context, end) : end();
+}
+
+function activate(context: LedgerContext, { step, askedPassive, to: size }: StartOperation): Step {
+  if (step === "Joining") {
+    const next = enterStep(context.ledger, "Activating", observationTime(context));
+    return planEffect(context, { kind: "WriteLedger", ledger: next }, `all ${size} members have rejoined the cluster`);
+  }
+  if (askedPassive) {
+    const next = recordStateChanged(context.ledger);
+    return planEffect(context, { kind: "WriteLedger", ledger: next }, "the cluster state has changed");
+  }
+  return planEffect(
+    context,
+    { kind: "ChangeClusterState", to: "ACTIVE" },
+    `all ${size} members are connected: jobs are resumed`,
+  );
+}
+
+/** Whether jobs wait to start while none runs, as they do after the engine has rejected a PASSIVE request. */
+function areJobsWaitingToStart(context: ClusterContext): boolean {
+  const statuses = unfinishedJobs(context).map(({ status }) => status);
+  return statuses.includes("NOT_RUNNING") && !statuses.includes("RUNNING");
 }
 
 /**

@@ -267,6 +267,27 @@ describe("a cluster that has lost its ledger keeps its archive", () => {
   });
 });
 
+describe("a ledger that was lost while a stop may have requested PASSIVE", () => {
+  const cluster = { ...archiveCluster, size: 3, archive: pvcRecordFrom(running) };
+  const rebuilt = () => ledgerAfter({ ...cluster, status, ledger: { kind: "absent" } });
+  const waitingJob = { id: "r", status: "NOT_RUNNING" as const };
+
+  test("cycles the cluster state once if no job starts", () => {
+    const scenario = { ...cluster, jobs: [waitingJob] };
+    expect(plan(observe({ ...scenario, ledger: rebuilt() }))).toMatchObject({ effect: { to: "NO_MIGRATION" } });
+    const changed = { clusterState: "NO_MIGRATION" as const };
+    const member = { 0: changed, 1: changed, 2: changed };
+    const ledger = ledgerAfter({ ...scenario, ledger: rebuilt(), member });
+    expect(summarizeStep(plan(observe({ ...scenario, ledger, member })))).toBe("ACTIVE");
+    expect(summarizeStep(plan(observe({ ...scenario, ledger })))).toBe("WriteLedger rest 3 Q3");
+  });
+
+  test("leaves the cluster state alone if a job runs", () => {
+    const { lastOperation } = ledgerAfter({ ...cluster, ledger: rebuilt(), jobs: [waitingJob, { id: "other" }] });
+    expect(lastOperation).toEqual({ kind: "Start", result: "Succeeded", finishedAt: expect.any(String) });
+  });
+});
+
 test("passes the ledger's archive to the save Job, so that it is retained until the stop has finished", () => {
   const ledger = beginArchiveStop(running, { size: 3, because: "Suspend", nonce: "n" }, at);
   const step = plan(observe({ ...stopRequested, ledger, archive: { claim, work: undefined } }));
