@@ -124,6 +124,8 @@ export class World {
   readonly #lookedAt = new Map<string, number>();
   /** By operator, the child whose write was last rejected, until the status reports it. */
   readonly refusedOf = new Map<string, string>();
+  /** Operators that have observed the rejection in `refusedOf`. */
+  readonly #sawRejection = new Set<string>();
   /** Operators whose last status write was rejected. They report nothing until they retry. */
   readonly silenced = new Set<string>();
   /** True if the user has accepted the loss of the jobs' state. */
@@ -345,15 +347,29 @@ export class World {
     if (call.ref.resource === resources.statefulSets) this.sentAt.set(call.author, this.timeline.now);
     if (outcome !== "ok") this.counters.add(`fault: write ${outcome}`);
     if (outcome === "refused" && call.ref.resource === jetClusterResource) this.silenced.add(call.author);
-    if (outcome === "refused" && isChildWrite(call)) this.refusedOf.set(call.author, call.ref.name);
-    // A failure that ends the reconcile makes the operator forget the rejection. The next reconcile encounters it
-    // again.
-    else if (outcome !== "ok") this.refusedOf.delete(call.author);
+    if (outcome === "refused" && isChildWrite(call)) {
+      this.refusedOf.set(call.author, call.ref.name);
+      this.#sawRejection.delete(call.author);
+    } else if (outcome !== "ok") {
+      // A failure that ends the reconcile makes the operator forget the rejection. The next reconcile encounters it
+      // again.
+      this.refusedOf.delete(call.author);
+    }
     return outcome;
+  }
+
+  /**
+   * Forgets a rejection that the operator observed and that has ended since. A status write can be debounced or can
+   * conflict until the retry has succeeded, and the next status must not report the rejection then.
+   */
+  #trackRejection(operator: string, { rejectedRequests }: Parameters<Planner>[0]): void {
+    if (rejectedRequests.some(({ effect }) => effect === undefined)) this.#sawRejection.add(operator);
+    else if (this.#sawRejection.delete(operator)) this.refusedOf.delete(operator);
   }
 
   #planned(operator: string, observation: Parameters<Planner>[0]): Step {
     this.#lookedAt.set(operator, observation.now);
+    this.#trackRejection(operator, observation);
     const step = this.#plan(observation);
     this.lastStep = step;
     for (const name of counterNames(step)) this.counters.add(name);
