@@ -6,7 +6,7 @@
 
 import { sameJson } from "../../../../lib/same-json.ts";
 import type { LedgerJobRecords, WaitingJob } from "../../ledger/job-record-schemas.ts";
-import { suspendedJobs } from "../../ledger/ledger.ts";
+import { type Ledger, suspendedJobs } from "../../ledger/ledger.ts";
 import { withJobRecords } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
@@ -48,9 +48,22 @@ export function syncJobRecords(context: LedgerContext): Step | undefined {
   // An acceptance that was given together with a stop request belongs to the stop.
   const next = {
     ...withJobRecords(context.ledger, jobs),
+    ...backupWithWaitingJobs(context.ledger, now.waiting),
     ...(hasNewLoss && !stops && consumeEarlierAcceptance(context)),
   };
   return planEffect(context, { kind: "WriteLedger", ledger: next }, describeChange(before, now));
+}
+
+/**
+ * Adds the waiting jobs to the last backup's record. The backup may have copied a job after the engine suspended it but
+ * before the operator noticed, and a restore would then leave the job suspended. If the backup is older than the
+ * suspension, the snapshots differ and the added record has no effect.
+ */
+function backupWithWaitingJobs({ archive }: Ledger, waiting: readonly WaitingJob[]): Pick<Ledger, "archive"> {
+  const recorded = archive?.live?.waiting ?? [];
+  const added = waiting.filter((job) => job.snapshots.length > 0 && !recorded.some(({ id }) => id === job.id));
+  if (!archive?.live || added.length === 0) return {};
+  return { archive: { ...archive, live: { ...archive.live, waiting: [...recorded, ...added] } } };
 }
 
 /** Returns the IDs of the jobs that the user must acknowledge. `acknowledgeLostJobs` removes these records. */

@@ -9,6 +9,7 @@ import { finishOperation, recordClusterIdentity } from "../../../../../../src/je
 import type { JobFacts } from "../../../../../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import type { Step } from "../../../../../../src/jetcluster/core/plan/step/step.ts";
+import { ledgerAfter, runningLedger } from "../../backup-fixture.ts";
 import { beginLegacyRollout, beginLegacyScaleDown, withOperationRecord } from "../../legacy-ledger-fixture.ts";
 import {
   type Case,
@@ -83,6 +84,12 @@ describe("jobs without auto-scaling", () => {
   ])("are recorded as waiting if they were suspended %s while a member is missing", (_, job, snapshots) => {
     const records = { waiting: [{ ...loss, snapshots }], vanished: [] };
     expect(planned({ size: 3, pods: [0, 1], ledger: withJobRecords(ran), jobs: [job] })).toEqual(records);
+  });
+
+  test("are also recorded as waiting in a backup that was recorded before their suspension was noticed", () => {
+    const archive = runningLedger.archive && { ...runningLedger.archive, live: { jobs: 1, quorum: 2 } };
+    const ledger = ledgerAfter({ size: 3, ledger: withJobRecords(ran, { archive }), jobs: [suspended] });
+    expect(ledger?.archive?.live).toEqual({ jobs: 1, quorum: 2, waiting: [loss] });
   });
 
   test("are recorded as waiting even after the lost member was replaced", () => {
