@@ -46,6 +46,7 @@ export function createJobDeployer(options: EngineJobsOptions = {}): JobDeployer 
     submitSql: (target, job, signal) => ask(target, signal, (session) => submitSql(session, job), submissionLimits),
     suspendForcefully: terminate("SuspendForcefully"),
     cancel: terminate("Cancel"),
+    holdsName: (target, id, signal) => ask(target, signal, (session) => holdsName(session, id)),
     deleteSnapshot: (target, name, signal) => ask(target, signal, (session) => deleteSnapshot(session, name)),
   };
 }
@@ -62,6 +63,20 @@ async function submitSql(session: ProtocolSession, submission: SqlSubmission): P
   }
   await session.request(executeSql(createJobStatement(submission)));
   return "Done";
+}
+
+/**
+ * The engine always rejects the suspension of an ended job. It names the job's status while the master still has the
+ * job's context, which holds the name, and the job's result afterward. The texts are the same in 4.5.4 and 5.7.
+ */
+async function holdsName(session: ProtocolSession, id: JobId): Promise<boolean> {
+  try {
+    await session.request(terminateJob(parseJobId(id), "Suspend", isPlatform(session.peer.serverVersion)));
+    return true;
+  } catch (error) {
+    if (!(error instanceof EngineError)) throw error;
+    return /^Cannot \w+, job status is /.test(error.message);
+  }
 }
 
 /** Removes the list's entry last, so that an interrupted deletion leaves a name by which it can be repeated. */

@@ -47,6 +47,11 @@ export interface JobDeployer {
   suspendForcefully(target: MemberTarget, id: JobId, signal: AbortSignal): Promise<Answer<"Asked">>;
   /** Requests that a job be canceled, in any status. The engine then deletes its snapshots. */
   cancel(target: MemberTarget, id: JobId, signal: AbortSignal): Promise<Answer<"Asked">>;
+  /**
+   * Returns whether a job that is listed as ended still holds its name. The master frees the name a moment later, and
+   * rejects a submission until then. Never call it for another job, because it asks by requesting a suspension.
+   */
+  holdsName(target: MemberTarget, endedJob: JobId, signal: AbortSignal): Promise<Answer<boolean>>;
   /** Deletes an exported snapshot and its entry in the engine's list. It succeeds if neither exists. */
   deleteSnapshot(target: MemberTarget, name: string, signal: AbortSignal): Promise<Answer<"Done">>;
 }

@@ -45,7 +45,12 @@ export function createJobEngineClients(parts: ClientParts): JobEngineClients {
       resume: (target, jobId, signal) =>
         send(parts, { kind: "Resume", jobId }, () => jobs.resume(target, jobId, signal)),
     },
-    deployer: { ...createReaders(world), ...createSubmitters(parts), ...createTerminators(parts) },
+    deployer: {
+      ...createReaders(world),
+      ...createSubmitters(parts),
+      ...createTerminators(parts),
+      holdsName: (target, jobId) => request(world, target, (island) => known(parts.runner.holdsName(island, jobId))),
+    },
   };
 }
 

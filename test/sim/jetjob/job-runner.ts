@@ -12,6 +12,9 @@ export type JobRequest = Pick<Deployment, "name" | "program" | "marker" | "initi
   readonly id: string | undefined;
 };
 
+/** The master frees the name of a job this long after it lists the job as ended. */
+const nameReleaseMillis = 150;
+
 export class JobRunner {
   readonly #engine: Engine;
   /** The IDs of the flaky jobs whose failure has happened. */
@@ -29,7 +32,8 @@ export class JobRunner {
   /** @returns the exception with which the engine rejects the submission. */
   submit(island: Island, { id = this.newJobId(), ...request }: JobRequest): string | undefined {
     const { jobs } = island;
-    if (jobs.named(request.name)) {
+    const isHeld = jobs.results.some((ended) => ended.deployment.name === request.name && this.holdsName(island, ended.id));
+    if (isHeld || jobs.named(request.name)) {
       // The engine deletes the record of the rejected ID, even if that is the record of the job that is running.
       jobs.forget(id);
       return "JobAlreadyExistsException";
@@ -40,6 +44,10 @@ export class JobRunner {
     jobs.submit({ id, protected: true, autoScaling: true, chunks: 1, deployment }, island.members.length);
     this.#engine.startJobs(island);
     return undefined;
+  }
+
+  holdsName({ jobs }: Island, endedJob: string): boolean {
+    return jobs.results.some(({ id, endedAt }) => id === endedJob && this.#engine.timeline.now - endedAt < nameReleaseMillis);
   }
 
   /** Called when a job begins an execution. */

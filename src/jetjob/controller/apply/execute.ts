@@ -61,8 +61,8 @@ function requireConfirmation(answer: Answer<unknown>): void {
 }
 
 /**
- * Submits the job. The planner learns the outcome from the job list, and uses a recorded rejection only to explain why
- * the job is missing from that list.
+ * Submits the job. The planner learns the outcome from the job list, and uses a recorded rejection only if the job is
+ * missing from that list.
  */
 async function submit(context: EffectContext, effect: Extract<JobEffect, { kind: "Submit" }>): Promise<void> {
   const { deps, state, signal, observation } = context;
@@ -81,18 +81,15 @@ async function submit(context: EffectContext, effect: Extract<JobEffect, { kind:
     : await deployer.submitJar(commandTarget(context), { key: marker, jobId: jobId ?? "", snapshot }, signal);
   if (answer.known) return;
   deps.logger?.warn("a submission was not confirmed", { name, revision: revision.number, reason: answer.reason });
-  if (
-    answer.why === "Refused" &&
-    !unrelatedRejections.test(answer.exception ?? "") &&
-    !answer.reason.includes("equal name")
-  ) {
-    state.refusal = { marker, message: answer.reason.replace(/^Refused: /, "") };
-  }
+  if (answer.why !== "Refused" || unrelatedRejections.test(answer.exception ?? "")) return;
+  // The rejection of an SQL job has only the text of the exception.
+  const wasNameTaken = /JobAlreadyExists|equal name/.test(answer.reason);
+  state.refusal = { marker, message: answer.reason.replace(/^Refused: /, ""), wasNameTaken };
 }
 
-/** These rejections say nothing about the program. The name can stay taken for a moment after the old job has ended. */
+/** These rejections say nothing about the program, and the job may still appear. */
 const unrelatedRejections =
-  /JobAlreadyExists|NotPrepared|NotActive|MemberLeft|TargetNotMember|TargetDisconnected|Timeout|Retryable|WrongTarget/;
+  /NotPrepared|NotActive|MemberLeft|TargetNotMember|TargetDisconnected|Timeout|Retryable|WrongTarget/;
 
 /**
  * Deletes what a helper has staged in the cluster, because a staged pipeline can contain the values of Secrets. A

@@ -31,9 +31,10 @@ export async function readEngineFacts(engine: JobEngineClients, request: EngineR
   const { listed, ledger, depth, signal } = request;
   const jobs = listed.jobs.map((job) => engineJob(job, listed.details));
   const needsSnapshots = depth === "BeforeEffect" || ledger?.rollout || ledger?.saved || jobs.every(hasEnded);
-  const [snapshots, reports] = await Promise.all([
+  const [snapshots, reports, isNameHeld] = await Promise.all([
     needsSnapshots ? engine.jobs.exportedSnapshots(listed.target, signal) : known(undefined),
     readReports(engine, request, jobs),
+    readNameHeld(engine, request, jobs),
   ]);
   if (!snapshots.known) return { known: false, reason: `the exported snapshots cannot be listed: ${snapshots.reason}` };
   if (!reports.known) return { known: false, reason: `the helpers' reports cannot be read: ${reports.reason}` };
@@ -41,7 +42,16 @@ export async function readEngineFacts(engine: JobEngineClients, request: EngineR
   const problem =
     listProblem(request, jobs) ?? (depth === "BeforeEffect" ? await memberProblem(engine, request) : undefined);
   const { clusterId, stableSince } = listed;
-  return { known: true, clusterId, stableSince, problem, jobs, snapshots: snapshots.value, ...reports.value };
+  return { known: true, clusterId, stableSince, problem, jobs, snapshots: snapshots.value, ...reports.value, isNameHeld };
+}
+
+/** Without an answer the name counts as free, because the engine itself rejects a second job of that name. */
+async function readNameHeld({ deployer }: JobEngineClients, request: EngineRequest, jobs: readonly EngineJob[]) {
+  const { ledger, listed, depth, signal } = request;
+  const last = jobs.toSorted((a, b) => a.submittedAt - b.submittedAt).at(-1);
+  if (depth === "Routine" || !ledger?.rollout || !last || !jobs.every(hasEnded)) return false;
+  const answer = await deployer.holdsName(listed.target, last.id, signal);
+  return answer.known && answer.value;
 }
 
 function engineJob(job: Job, details: RawDetails | undefined): EngineJob {

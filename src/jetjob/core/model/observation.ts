@@ -15,9 +15,16 @@ export interface JobObservation {
   /** The helper Jobs. They are read before `engine`, so the report of a helper that has succeeded is never missed. */
   readonly helpers: readonly HelperFacts[];
   /** The engine's rejection of the last submission, if this process sent it. */
-  readonly refusal: { readonly marker: string; readonly message: string } | undefined;
+  readonly refusal: Refusal | undefined;
   /** The writes and engine commands that were rejected on their last attempt. */
   readonly rejectedRequests: readonly { readonly object: string; readonly message: string }[];
+}
+
+interface Refusal {
+  readonly marker: string;
+  readonly message: string;
+  /** Set if the name was taken, which says nothing about the program. */
+  readonly wasNameTaken?: boolean;
 }
 
 export interface ClusterFacts extends ClusterForJobs {
@@ -56,6 +63,8 @@ export interface KnownEngine {
   readonly statefulVertices: readonly string[];
   /** Set if that snapshot lacks entries, in which case its vertices are unknown. */
   readonly isSnapshotIncomplete?: boolean;
+  /** Set if the last job has ended, but the master has not freed its name yet. It is read only before an effect. */
+  readonly isNameHeld?: boolean;
 }
 
 export interface EngineJob {

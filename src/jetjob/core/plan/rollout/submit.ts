@@ -22,13 +22,21 @@ const maxSilentSubmissions = 3;
 export function submit(context: RolloutContext): JobStep {
   const { rollout, ledger, jetJob, engine } = context;
   const pending = pendingSubmission(context);
-  if (pending) return awaitArrival(context, pending) ?? abandon(context, pending);
+  if (pending) {
+    const refusal = context.refusal?.marker === pending.marker ? context.refusal : undefined;
+    if (refusal?.wasNameTaken) return abandon(context, pending, undefined);
+    return awaitArrival(context, pending) ?? abandon(context, pending, refusal?.message);
+  }
   const preparation = unusedPreparation(context);
   if (!preparation || startSnapshotExists(context)) {
     return record(context, backToPreparing(context), "the revision must be prepared again");
   }
   const waiting = acquireLock(context);
   if (waiting) return waiting;
+  // A rejected submission would use up the preparation.
+  if (engine.isNameHeld) {
+    return inProgress("Canceling", "the old job has ended and still holds its name", "the release of the job's name");
+  }
   const { start, revision } = rollout;
   const snapshot =
     start.kind === "Current" ? ledger.saved?.snapshot : start.kind === "Snapshot" ? start.name : undefined;
@@ -67,10 +75,12 @@ export function awaitArrival(context: JobContext, { at, revision }: Submission):
   return inProgress("Submitting", observed, "the new job in Hazelcast's list of jobs");
 }
 
-/** The next attempt needs a new job ID, and thus a new preparation. */
-function abandon(context: RolloutContext, pending: Submission): JobStep {
+/**
+ * The next attempt needs a new job ID, and thus a new preparation.
+ * @param refusal The engine's objection to the program, if it had one.
+ */
+function abandon(context: RolloutContext, pending: Submission, refusal: string | undefined): JobStep {
   const sent = (context.ledger.sent ?? []).map((one) => ({ ...one, abandoned: true as const }));
-  const refusal = context.refusal?.marker === pending.marker ? context.refusal.message : undefined;
   if (refusal === undefined && sent.length < maxSilentSubmissions) {
     return record(context, { ...backToPreparing(context), sent }, "the submission has not arrived");
   }

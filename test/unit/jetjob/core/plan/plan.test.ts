@@ -244,6 +244,18 @@ describe("a submission with an unknown outcome", () => {
     expect(job?.id).not.toBe(ledgerOf(sent).sent?.[0]?.jobId);
   });
 
+  test("is not sent while the old job still holds the name", () => {
+    expect(nextStep(edit(submitting, { engine: { isNameHeld: true } }))).toBe("wait Canceling");
+  });
+
+  test("is repeated at once, and not rolled back, if the name was taken", () => {
+    const refusal = { marker: ledgerOf(sent).sent?.[0]?.marker ?? "", message: "equal name", wasNameTaken: true };
+    const refused = edit(sent, { observation: { refusal } });
+    expect(commands(refused)).toEqual(["Submit 2 from fraud.r2", "done"]);
+    expect(settle(refused).now).toBe(sent.now);
+    expect(nextStep(edit(sent, { observation: { refusal: { ...refusal, marker: "other" } } }))).toBe("wait Submitting");
+  });
+
   test("is accepted if it arrives late", () => {
     const late = edit(runUntil("wait Preparing", sent), { observation: { engine: submitted.engine } });
     expect(commands(late)).toEqual(["done"]);
