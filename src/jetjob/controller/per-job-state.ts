@@ -21,6 +21,10 @@ export interface JobState {
   statusDelayedSince?: number | undefined;
   /** True if the last step expects a change soon. The next reconcile then lists the jobs instead of reusing a list. */
   needsNewJobList?: boolean;
+  /** True if the last step expects an effect next. The next reconcile then skips the routine observation. */
+  expectsEffect?: boolean;
+  /** Milliseconds since the epoch. */
+  lastEffectAt?: number;
 }
 
 export function createJobState(deps: JobControllerDependencies, jetJob: JetJob, clusterKey: string): JobState {

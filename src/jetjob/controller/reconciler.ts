@@ -12,8 +12,9 @@ import type { EffectContext } from "./apply/write-children.ts";
 import type { JobControllerDependencies } from "./dependencies.ts";
 import { type ClusterJobLister, createClusterJobLister } from "./observe/list-cluster-jobs.ts";
 import { observe } from "./observe/observer.ts";
+import type { Depth } from "./observe/read-engine-facts.ts";
 import { createJobState, type JobState, newestJetJob } from "./per-job-state.ts";
-import { idleMillis, requeueMillis } from "./requeue.ts";
+import { expectsEffect, idleMillis, pollsWithoutLock, requeueMillis } from "./requeue.ts";
 
 /**
  * Creates the reconcile function of JetJobs. One reconcile observes the job, plans a step, executes at most one effect
@@ -22,9 +23,11 @@ import { idleMillis, requeueMillis } from "./requeue.ts";
 export function createJobReconciler(deps: JobControllerDependencies): Reconcile {
   const states = new Map<string, JobState>();
   const lister = createClusterJobLister(deps);
+  const polling = new Set<string>();
   const forget = (key: string, { clusterKey }: JobState) => {
     const [namespace, cluster] = splitKey(clusterKey);
     states.delete(key);
+    polling.delete(key);
     deps.onObserved(key, undefined);
     if (jetJobsOfCluster(deps.caches.jetJobs, namespace, cluster).length === 0) lister.forget(clusterKey);
   };
@@ -36,8 +39,15 @@ export function createJobReconciler(deps: JobControllerDependencies): Reconcile 
     if (!cached) return {};
     const state = states.get(key) ?? createJobState(deps, cached, objectKey(namespace, cached.spec.cluster));
     states.set(key, state);
-    return reconcile(deps, lister, { found: newestJetJob(state, cached), state, signal });
+    return reconcile(deps, { lister, polling }, { found: newestJetJob(state, cached), state, signal });
   };
+}
+
+/** What the reconciles of all JetJobs share. */
+interface Shared {
+  readonly lister: ClusterJobLister;
+  /** The keys of the JetJobs that share one rate of polls. */
+  readonly polling: Set<string>;
 }
 
 interface Request {
@@ -46,38 +56,57 @@ interface Request {
   readonly signal: AbortSignal;
 }
 
-async function reconcile(
-  deps: JobControllerDependencies,
-  lister: ClusterJobLister,
-  { found, state, signal }: Request,
-): Promise<ReconcileResult> {
-  const plan = deps.plan ?? planJob;
-  const jetJob = state.statusCache.restore(found);
-  let observed = await observe(deps, lister, { jetJob, state, signal, depth: "Routine" });
-  let step = plan(observed.observation);
-  if (step.kind === "effect" || reportsNewLossOrConflict(jetJob, step)) {
-    observed = await observe(deps, lister, { jetJob, state, signal, depth: "BeforeEffect" });
-    step = plan(observed.observation);
-  }
-  const context = { ...observed, deps, state, signal };
-  const writes = state.rejectedWrites.begin("effect", { now: deps.now(), generation: jetJob.metadata.generation });
-  if (step.kind === "effect") {
-    const effectStep = step;
-    await writes.attempt({ object: `JetJob/${jetJob.metadata.name}`, effect: step.effect.kind }, () =>
-      executeAndRecord(context, effectStep),
-    );
-  }
-  writes.end();
-  const isRejected = writes.rejected().length > 0;
+interface Planned {
+  readonly context: EffectContext;
+  readonly step: JobStep;
+}
+
+async function reconcile(deps: JobControllerDependencies, shared: Shared, request: Request): Promise<ReconcileResult> {
+  const { found, state } = request;
+  const { context, step } = await observeAndPlan(deps, shared.lister, request);
+  const isRejected = (await executeStep({ context, step })) === "Rejected";
   if (isRejected || step.kind !== "effect" || step.effect.kind !== "RemoveFinalizer") {
     await publishStatus(context, step, found.status);
   }
-  const requeueAfterMillis = isRejected ? rejectedRetryMillis : requeueMillis(observed.observation, step);
+  const { observation } = context;
+  if (pollsWithoutLock(observation, step)) shared.polling.add(keyOf(found));
+  else shared.polling.delete(keyOf(found));
+  const activity = { lastEffectAt: state.lastEffectAt, pollingJobs: shared.polling.size };
+  const requeueAfterMillis = isRejected ? rejectedRetryMillis : requeueMillis(observation, step, activity);
   state.needsNewJobList = requeueAfterMillis < idleMillis;
+  state.expectsEffect = !isRejected && expectsEffect(observation, step, activity);
   return {
     requeueAfterMillis,
     priority: step.kind === "effect" || requeueAfterMillis < 1_000 ? livePriority : backgroundPriority,
   };
+}
+
+/** An effect is returned only if it was planned from a deep observation. */
+async function observeAndPlan(
+  deps: JobControllerDependencies,
+  lister: ClusterJobLister,
+  { found, state, signal }: Request,
+): Promise<Planned> {
+  const jetJob = state.statusCache.restore(found);
+  const planAt = async (depth: Depth): Promise<Planned> => {
+    const observed = await observe(deps, lister, { jetJob, state, signal, depth });
+    return { context: { ...observed, deps, state, signal }, step: (deps.plan ?? planJob)(observed.observation) };
+  };
+  if (state.expectsEffect) return planAt("BeforeEffect");
+  const routine = await planAt("Routine");
+  const needsDepth = routine.step.kind === "effect" || reportsNewLossOrConflict(jetJob, routine.step);
+  return needsDepth ? planAt("BeforeEffect") : routine;
+}
+
+async function executeStep({ context, step }: Planned): Promise<"Done" | "Rejected"> {
+  const { deps, state, observation } = context;
+  const { name, generation } = observation.jetJob.metadata;
+  const writes = state.rejectedWrites.begin("effect", { now: deps.now(), generation });
+  if (step.kind === "effect") {
+    await writes.attempt({ object: `JetJob/${name}`, effect: step.effect.kind }, () => executeAndRecord(context, step));
+  }
+  writes.end();
+  return writes.rejected().length > 0 ? "Rejected" : "Done";
 }
 
 /**
@@ -95,6 +124,7 @@ async function executeAndRecord(context: EffectContext, { effect, message, event
   const { logger, events } = context.deps;
   const { jetJob } = context.observation;
   await execute(context, effect);
+  context.state.lastEffectAt = context.deps.now();
   const key = keyOf(jetJob);
   if (logger) forReconcile(logger, "jetjob", key).info(message, { key, effect: effect.kind });
   if (event) events.record({ involved: jetJob, ...event, action: effect.kind, message });

@@ -5,9 +5,12 @@ import { NotFoundError } from "../../../kube/errors.ts";
 import { keyOf } from "../../../kube/resource-types.ts";
 import { sameJson } from "../../../lib/same-json.ts";
 import { writeStatus } from "../../../runtime/status-writer.ts";
+import type { JobObservation } from "../../core/model/observation.ts";
+import type { JobBlockReason } from "../../core/plan/step/block-reasons.ts";
 import type { JobStep } from "../../core/plan/step/step.ts";
 import { buildJobStatus } from "../../core/status/status.ts";
 import { rememberPatch } from "../per-job-state.ts";
+import { isReplacingJob } from "../requeue.ts";
 import type { EffectContext } from "./write-children.ts";
 
 /** How long a status that is about to be replaced may stay unwritten. */
@@ -15,7 +18,8 @@ const maxDelayMillis = 3_000;
 
 /**
  * Writes the status if it has changed. It is delayed while effects follow each other, and while the job list is being
- * confirmed after an operator restart, so that conditions do not flap.
+ * confirmed after an operator restart, so that conditions do not flap. It is also delayed while the job is being
+ * replaced, so that the write does not prolong the pause of the output.
  * @param published The status that the API server has.
  */
 export async function publishStatus(context: EffectContext, step: JobStep, published: JetJobStatus | undefined) {
@@ -23,10 +27,9 @@ export async function publishStatus(context: EffectContext, step: JobStep, publi
   const { jetJob } = observation;
   const status = buildJobStatus(observation, step);
   const isCurrent = sameJson(published, status);
-  const isShortLived = step.kind === "effect" || (step.kind === "wait" && step.for.check === "ClusterUnavailable");
   state.statusDelayedSince = isCurrent ? undefined : (state.statusDelayedSince ?? deps.clock.monotonic());
-  if (isShortLived && deps.clock.monotonic() - (state.statusDelayedSince ?? Number.NEGATIVE_INFINITY) < maxDelayMillis)
-    return;
+  const delayedMillis = deps.clock.monotonic() - (state.statusDelayedSince ?? Number.NEGATIVE_INFINITY);
+  if (isShortLived(observation, step) && delayedMillis < maxDelayMillis) return;
   deps.onObserved(keyOf(jetJob), { jetJob, status, observation });
   if (isCurrent) return;
   const written = await writeStatus(jetJob, status, {
@@ -43,6 +46,15 @@ export async function publishStatus(context: EffectContext, step: JobStep, publi
   state.statusDelayedSince = undefined;
   rememberPatch(state, jetJob, written);
   recordStalledEvent(context, status);
+}
+
+/** The wait for the lock is not among these, because the lock is requested in the status. */
+const replacementWaits: readonly JobBlockReason[] = ["Suspending", "Copying", "Canceling", "Submitting"];
+
+export function isShortLived(observation: JobObservation, step: JobStep): boolean {
+  if (step.kind !== "wait") return step.kind === "effect";
+  const { check } = step.for;
+  return check === "ClusterUnavailable" || (isReplacingJob(observation) && replacementWaits.includes(check));
 }
 
 function recordStalledEvent({ deps, observation: { jetJob } }: EffectContext, status: JetJobStatus): void {

@@ -28,12 +28,12 @@ export interface EngineRequest {
 }
 
 export async function readEngineFacts(engine: JobEngineClients, request: EngineRequest): Promise<EngineFacts> {
-  const { listed, ledger, depth, signal } = request;
+  const { listed, depth, signal } = request;
   const jobs = listed.jobs.map((job) => engineJob(job, listed.details));
-  const needsSnapshots = depth === "BeforeEffect" || ledger?.rollout || ledger?.saved || jobs.every(hasEnded);
+  const needed = neededReads(request, jobs);
   const [snapshots, reports, isNameHeld] = await Promise.all([
-    needsSnapshots ? engine.jobs.exportedSnapshots(listed.target, signal) : known(undefined),
-    readReports(engine, request, jobs),
+    needed.snapshots ? engine.jobs.exportedSnapshots(listed.target, signal) : known(undefined),
+    readReports(engine, request, jobs, needed),
     readNameHeld(engine, request, jobs),
   ]);
   if (!snapshots.known) return { known: false, reason: `the exported snapshots cannot be listed: ${snapshots.reason}` };
@@ -43,6 +43,21 @@ export async function readEngineFacts(engine: JobEngineClients, request: EngineR
     listProblem(request, jobs) ?? (depth === "BeforeEffect" ? await memberProblem(engine, request) : undefined);
   const { clusterId, stableSince } = listed;
   return { known: true, clusterId, stableSince, problem, jobs, snapshots: snapshots.value, ...reports.value, isNameHeld };
+}
+
+interface NeededReads {
+  readonly snapshots: boolean;
+  /** The preparation's report, and the vertices that it is checked against. */
+  readonly preparation: boolean;
+}
+
+/** Each read opens a connection, so a routine observation omits those that cannot change what the planner waits for. */
+function neededReads({ ledger, depth }: EngineRequest, jobs: readonly EngineJob[]): NeededReads {
+  if (depth === "BeforeEffect") return { snapshots: true, preparation: true };
+  const step = ledger?.rollout?.step;
+  const hasNoJob = jobs.every(hasEnded);
+  if (!hasNoJob && (step === "Copying" || step === "Verifying")) return { snapshots: false, preparation: false };
+  return { snapshots: hasNoJob || step !== undefined || ledger?.saved !== undefined, preparation: true };
 }
 
 /** Without an answer the name counts as free, because the engine itself rejects a second job of that name. */
@@ -76,7 +91,7 @@ function engineJob(job: Job, details: RawDetails | undefined): EngineJob {
   };
 }
 
-async function readReports({ deployer }: JobEngineClients, request: EngineRequest, jobs: readonly EngineJob[]) {
+async function readReports({ deployer }: JobEngineClients, request: EngineRequest, jobs: readonly EngineJob[], needed: NeededReads) {
   const { jetJob, ledger, listed, signal } = request;
   const none = { preparation: undefined, copy: undefined, statefulVertices: [] };
   const rollout = ledger?.rollout;
@@ -84,14 +99,14 @@ async function readReports({ deployer }: JobEngineClients, request: EngineReques
   const { target } = listed;
   const copyAttempt = rollout.step === "Copying" ? rollout.copy : undefined;
   const [preparation, copy] = await Promise.all([
-    deployer.preparation(target, stagingKey(jetJob, rollout.preparation), signal),
+    needed.preparation ? deployer.preparation(target, stagingKey(jetJob, rollout.preparation), signal) : known(undefined),
     copyAttempt === undefined ? known(undefined) : deployer.copy(target, stagingKey(jetJob, copyAttempt), signal),
   ]);
   if (!preparation.known) return preparation;
   if (!copy.known) return copy;
   const isChecked = (rollout.step === "Preparing" && preparation.value) || copy.value?.kind === "Copied";
   const snapshot =
-    isChecked &&
+    needed.preparation && isChecked &&
     snapshotToCheck(
       ledger,
       jobs.find((job) => !hasEnded(job)),

@@ -56,7 +56,7 @@ export interface KnownEngine {
   readonly jobs: readonly EngineJob[];
   /** The names of the exported snapshots. Undefined if they were not needed. They are always read before an effect. */
   readonly snapshots: readonly string[] | undefined;
-  /** The reports of the rollout's current helpers. */
+  /** The reports of the rollout's current helpers. Like `snapshots`, they may be omitted unless an effect follows. */
   readonly preparation: Preparation | undefined;
   readonly copy: CopyProgress | undefined;
   /** The vertices with state in the snapshot that `snapshotToCheck` names. */
