@@ -20,6 +20,8 @@ interface ListRequest {
   readonly size: number | undefined;
   readonly jobName: string;
   readonly maxAgeMillis: number;
+  /** For this long, the details of a job are reused while its status stays the same. */
+  readonly maxDetailsAgeMillis: number;
 }
 
 interface Sample {
@@ -34,7 +36,7 @@ export interface NamedJobs extends Omit<Sample, "list"> {
   readonly clusterId: string;
   readonly members: readonly string[];
   readonly jobs: readonly Job[];
-  /** The details of the job that has not ended. They are read after the list. */
+  /** The details of the job that has not ended. Unless they are reused, they are read after the list. */
   readonly details: RawDetails | undefined;
 }
 
@@ -42,6 +44,8 @@ interface ClusterMemory {
   readonly turn: Semaphore;
   /** The number of lists that have begun. */
   lists: number;
+  /** The details that may be reused, by job name. */
+  readonly details: Map<string, { readonly of: Job; readonly value: RawDetails | undefined; readonly at: number }>;
   last?: { readonly sample: Answer<Sample>; readonly at: number; readonly clusterVersion: string };
   history?: JobListHistory | undefined;
   stable?: { readonly members: string; readonly since: number } | undefined;
@@ -57,7 +61,7 @@ export function createClusterJobLister(deps: JobControllerDependencies): Cluster
   return {
     forget: (clusterKey) => void clusters.delete(clusterKey),
     async list(request, signal) {
-      const memory = clusters.get(request.clusterKey) ?? { turn: createSemaphore(1), lists: 0 };
+      const memory = clusters.get(request.clusterKey) ?? { turn: createSemaphore(1), lists: 0, details: new Map() };
       clusters.set(request.clusterKey, memory);
       const listsBefore = memory.lists;
       const release = await memory.turn.acquire(signal);
@@ -70,7 +74,7 @@ export function createClusterJobLister(deps: JobControllerDependencies): Cluster
           last && (isRecent || memory.lists > listsBefore)
             ? last.sample
             : await listAgain(deps, memory, request, signal);
-        return sample.known ? await selectJobs(deps, sample.value, request.jobName, signal) : sample;
+        return sample.known ? await selectJobs(deps, memory, sample.value, request, signal) : sample;
       } finally {
         release();
       }
@@ -125,17 +129,27 @@ async function listFromMajority(
 }
 
 async function selectJobs(
-  { engine }: JobControllerDependencies,
+  { engine, clock }: JobControllerDependencies,
+  memory: ClusterMemory,
   { list, ...sample }: Sample,
-  name: string,
+  { jobName: name, maxDetailsAgeMillis }: ListRequest,
   signal: AbortSignal,
 ): Promise<Answer<NamedJobs>> {
   const jobs = list.jobs.filter((job) => job.name === name && !job.light);
   const selected = { ...sample, clusterId: list.clusterId, members: list.members, jobs };
   const active = jobs.find((job) => !hasEnded(job));
   if (!active) return known({ ...selected, details: undefined });
+  const at = clock.monotonic();
+  const last = memory.details.get(name);
+  if (last?.of.id === active.id && last.of.status === active.status && at - last.at < maxDetailsAgeMillis) {
+    return known({ ...selected, details: last.value });
+  }
   const read = () => engine.pooledJobs.details(sample.target, [active.id], signal);
   const first = await read();
   const details = first.known ? first : await read();
-  return details.known ? known({ ...selected, details: details.value.get(active.id) }) : details;
+  if (!details.known) return details;
+  const value = details.value.get(active.id);
+  if (maxDetailsAgeMillis > 0) memory.details.set(name, { of: active, value, at });
+  else memory.details.delete(name);
+  return known({ ...selected, details: value });
 }

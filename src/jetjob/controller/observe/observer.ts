@@ -86,14 +86,17 @@ async function observeCluster(
   const cached = clusterFacts(deps, jetJob, jetCluster, statefulSet);
   if (!cached.allowsJetJobs) return { cluster: cached, targets: [], listed: "the cluster does not allow JetJobs" };
   const targets = memberTargets(deps, jetCluster, statefulSet, cached.clusterName);
+  const isBusy = cached.unavailable?.kind === "Busy";
   const answer = await lister.list(
     {
       clusterKey: state.clusterKey,
       clusterVersion: `${resourceVersion}/${cached.ledgerEpoch}`,
       targets,
-      size: cached.unavailable?.kind === "Busy" ? undefined : cached.size,
+      size: isBusy ? undefined : cached.size,
       jobName: jetJob.metadata.name,
       maxAgeMillis: depth === "BeforeEffect" || state.needsNewJobList ? 0 : sharedListMillis,
+      // Each status write of a busy cluster reconciles all its JetJobs, which need the details only for their status.
+      maxDetailsAgeMillis: isBusy && depth === "Routine" ? sharedListMillis : 0,
     },
     signal,
   );

@@ -49,15 +49,18 @@ interface NeededReads {
   readonly snapshots: boolean;
   /** The preparation's report, and the vertices that it is checked against. */
   readonly preparation: boolean;
+  readonly copy: boolean;
 }
 
 /** Each read opens a connection, so a routine observation omits those that cannot change what the planner waits for. */
-function neededReads({ ledger, depth }: EngineRequest, jobs: readonly EngineJob[]): NeededReads {
-  if (depth === "BeforeEffect") return { snapshots: true, preparation: true };
+function neededReads({ ledger, cluster, depth }: EngineRequest, jobs: readonly EngineJob[]): NeededReads {
+  if (depth === "BeforeEffect") return { snapshots: true, preparation: true, copy: true };
+  const none = { snapshots: false, preparation: false, copy: false };
+  if (cluster.unavailable?.kind === "Busy") return none;
   const step = ledger?.rollout?.step;
   const hasNoJob = jobs.every(hasEnded);
-  if (!hasNoJob && (step === "Copying" || step === "Verifying")) return { snapshots: false, preparation: false };
-  return { snapshots: hasNoJob || step !== undefined || ledger?.saved !== undefined, preparation: true };
+  if (!hasNoJob && (step === "Copying" || step === "Verifying")) return { ...none, copy: true };
+  return { snapshots: hasNoJob || step !== undefined || ledger?.saved !== undefined, preparation: true, copy: true };
 }
 
 /** Without an answer the name counts as free, because the engine itself rejects a second job of that name. */
@@ -97,7 +100,7 @@ async function readReports({ deployer }: JobEngineClients, request: EngineReques
   const rollout = ledger?.rollout;
   if (!ledger || !rollout) return known(none);
   const { target } = listed;
-  const copyAttempt = rollout.step === "Copying" ? rollout.copy : undefined;
+  const copyAttempt = needed.copy && rollout.step === "Copying" ? rollout.copy : undefined;
   const [preparation, copy] = await Promise.all([
     needed.preparation ? deployer.preparation(target, stagingKey(jetJob, rollout.preparation), signal) : known(undefined),
     copyAttempt === undefined ? known(undefined) : deployer.copy(target, stagingKey(jetJob, copyAttempt), signal),

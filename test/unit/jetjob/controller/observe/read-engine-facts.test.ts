@@ -1,0 +1,64 @@
+import { describe, expect, test } from "vitest";
+import { type Answer, known, unknown } from "../../../../../src/engine/known-or-unknown.ts";
+import type { JobEngineClients } from "../../../../../src/jetjob/controller/dependencies.ts";
+import { type Depth, type EngineRequest, readEngineFacts } from "../../../../../src/jetjob/controller/observe/read-engine-facts.ts";
+import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
+import { edit, ledgerOf, unavailable } from "../../core/job-fixture.ts";
+import { canceling, copied, preparing, submitting, verifying } from "../../core/situations.ts";
+
+/** Reads the facts from members that respond as in the observation, and lists the requests that they receive. */
+async function read(observation: JobObservation, depth: Depth, holdsName: Answer<boolean> = known(false)) {
+  const { engine, cluster, jetJob } = observation;
+  if (!engine.known) throw new Error("the situation has no engine facts");
+  const requests: string[] = [];
+  const respond = (name: string, answer: Answer<unknown>) => async () => {
+    requests.push(name);
+    return answer;
+  };
+  const health = { clusterSize: 3, clusterState: "ACTIVE", nodeState: "ACTIVE", clusterSafe: true, migrationQueueSize: 0 };
+  const clients = {
+    rest: { health: respond("health", known(health)) },
+    jobs: { exportedSnapshots: respond("snapshots", known(engine.snapshots)) },
+    deployer: {
+      preparation: respond("preparation", known(engine.preparation)),
+      copy: respond("copy", known(engine.copy)),
+      statefulVertices: respond("vertices", known([])),
+      holdsName: respond("name", holdsName),
+    },
+  };
+  const members = ["a", "b", "c"];
+  const record = { snapshot: engine.jobs.at(-1)?.details?.snapshot, suspension: { by: "User" } };
+  const details = { config: known({}), record: known(record) };
+  const listed = { jobs: engine.jobs, members, clusterId: "c1", isConfirmed: true, details };
+  const request = { jetJob, ledger: ledgerOf(observation), cluster: { ...cluster, members }, targets: members, listed, depth };
+  const facts = await readEngineFacts(clients as unknown as JobEngineClients, request as unknown as EngineRequest);
+  return { facts, requests };
+}
+
+describe("a routine observation", () => {
+  test.each<[string, JobObservation, string[]]>([
+    ["the preparation", preparing, ["snapshots", "preparation"]],
+    ["the copy", copied, ["copy"]],
+    ["the verification", verifying, []],
+    ["an operation of the cluster", edit(submitting, { cluster: unavailable("Busy") }), []],
+  ])("reads only what it needs during %s", async (_, observation, expected) => {
+    expect((await read(observation, "Routine")).requests).toEqual(expected);
+  });
+});
+
+describe("an observation before an effect", () => {
+  test("reads everything, and asks all members last", async () => {
+    const { requests } = await read(copied, "BeforeEffect");
+    expect(requests).toEqual(["snapshots", "preparation", "copy", "vertices", "health", "health", "health"]);
+  });
+
+  test("finds out whether the ended job still holds the name", async () => {
+    const answers = [known(true), known(false), unknown("NoAnswer", "timed out")];
+    const results = await Promise.all(answers.map((answer) => read(submitting, "BeforeEffect", answer)));
+    expect(results.map(({ facts }) => facts.known && facts.isNameHeld)).toEqual([true, false, false]);
+  });
+
+  test("does not ask about the name while a job has not ended, because that would suspend it", async () => {
+    expect((await read(canceling, "BeforeEffect")).requests).not.toContain("name");
+  });
+});
