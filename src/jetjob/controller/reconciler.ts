@@ -9,6 +9,7 @@ import type { EffectStep, JobStep } from "../core/plan/step/step.ts";
 import { execute } from "./apply/execute.ts";
 import { publishStatus } from "./apply/publish-status.ts";
 import type { EffectContext } from "./apply/write-children.ts";
+import { commandAfterWrite } from "./command-after-write.ts";
 import type { JobControllerDependencies } from "./dependencies.ts";
 import { type ClusterJobLister, createClusterJobLister } from "./observe/list-cluster-jobs.ts";
 import { observe } from "./observe/observer.ts";
@@ -17,8 +18,8 @@ import { createJobState, type JobState, newestJetJob } from "./per-job-state.ts"
 import { expectsEffect, idleMillis, pollsWithoutLock, requeueMillis } from "./requeue.ts";
 
 /**
- * Creates the reconcile function of JetJobs. One reconcile observes the job, plans a step, executes at most one effect
- * and writes the status. The ledger is the only persistent state.
+ * Creates the reconcile function of JetJobs. One reconcile observes the job, plans a step, executes its effect
+ * and writes the status. Only `commandAfterWrite` adds a second effect. The ledger is the only persistent state.
  */
 export function createJobReconciler(deps: JobControllerDependencies): Reconcile {
   const states = new Map<string, JobState>();
@@ -59,12 +60,13 @@ interface Request {
 interface Planned {
   readonly context: EffectContext;
   readonly step: JobStep;
+  /** The monotonic time at which the observation began. */
+  readonly observedAt: number;
 }
 
 async function reconcile(deps: JobControllerDependencies, shared: Shared, request: Request): Promise<ReconcileResult> {
   const { found, state } = request;
-  const { context, step } = await observeAndPlan(deps, shared.lister, request);
-  const isRejected = (await executeStep({ context, step })) === "Rejected";
+  const { context, step, isRejected } = await executePlanned(await observeAndPlan(deps, shared.lister, request));
   if (isRejected || step.kind !== "effect" || step.effect.kind !== "RemoveFinalizer") {
     await publishStatus(context, step, found.status);
   }
@@ -89,13 +91,27 @@ async function observeAndPlan(
 ): Promise<Planned> {
   const jetJob = state.statusCache.restore(found);
   const planAt = async (depth: Depth): Promise<Planned> => {
+    const observedAt = deps.clock.monotonic();
     const observed = await observe(deps, lister, { jetJob, state, signal, depth });
-    return { context: { ...observed, deps, state, signal }, step: (deps.plan ?? planJob)(observed.observation) };
+    return { context: { ...observed, deps, state, signal }, step: (deps.plan ?? planJob)(observed.observation), observedAt };
   };
   if (state.expectsEffect) return planAt("BeforeEffect");
   const routine = await planAt("Routine");
   const needsDepth = routine.step.kind === "effect" || reportsNewLossOrConflict(jetJob, routine.step);
   return needsDepth ? planAt("BeforeEffect") : routine;
+}
+
+/** Executes the step and any command that may follow it at once, and returns the last of them. */
+async function executePlanned(planned: Planned): Promise<Planned & { readonly isRejected: boolean }> {
+  if ((await executeStep(planned)) === "Rejected") return { ...planned, isRejected: true };
+  const { context, step, observedAt } = planned;
+  const { deps, state, observation } = context;
+  const ageMillis = deps.clock.monotonic() - observedAt;
+  const command = commandAfterWrite({ observation, step, ageMillis }, deps.plan ?? planJob);
+  if (!command) return { ...planned, isRejected: false };
+  const afterWrite = { ...context, observation: command.observation, ledgerConfigMap: state.written?.configMap };
+  const next = { context: afterWrite, step: command.step, observedAt };
+  return { ...next, isRejected: (await executeStep(next)) === "Rejected" };
 }
 
 async function executeStep({ context, step }: Planned): Promise<"Done" | "Rejected"> {
