@@ -21,12 +21,14 @@ export function commandAfterWrite(
   { observation: before, step: executed, ageMillis }: ExecutedStep,
   plan: (observation: JobObservation) => JobStep,
 ): { readonly observation: JobObservation; readonly step: EffectStep } | undefined {
-  if (executed.kind !== "effect" || executed.effect.kind !== "WriteLedger" || ageMillis > maxAgeMillis) return undefined;
+  if (executed.kind !== "effect" || executed.effect.kind !== "WriteLedger" || ageMillis > maxAgeMillis)
+    return undefined;
   const { ledger } = executed.effect;
   const { rollout } = ledger;
   if (rollout?.step !== "Canceling" && rollout?.step !== "Submitting") return undefined;
   // The observation has the report of the preparation that the previous ledger named.
-  if (before.ledger.kind !== "ledger" || before.ledger.ledger.rollout?.preparation !== rollout.preparation) return undefined;
+  if (before.ledger.kind !== "ledger" || before.ledger.ledger.rollout?.preparation !== rollout.preparation)
+    return undefined;
   const observation: JobObservation = { ...before, ledger: { kind: "ledger", ledger } };
   const step = plan(observation);
   const isCommand = step.kind === "effect" && (step.effect.kind === "Cancel" || step.effect.kind === "Submit");

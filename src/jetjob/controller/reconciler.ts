@@ -93,7 +93,11 @@ async function observeAndPlan(
   const planAt = async (depth: Depth): Promise<Planned> => {
     const observedAt = deps.clock.monotonic();
     const observed = await observe(deps, lister, { jetJob, state, signal, depth });
-    return { context: { ...observed, deps, state, signal }, step: (deps.plan ?? planJob)(observed.observation), observedAt };
+    return {
+      context: { ...observed, deps, state, signal },
+      step: (deps.plan ?? planJob)(observed.observation),
+      observedAt,
+    };
   };
   if (state.expectsEffect) return planAt("BeforeEffect");
   const routine = await planAt("Routine");

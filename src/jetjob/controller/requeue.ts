@@ -85,7 +85,13 @@ export function isReplacingJob(observation: JobObservation): boolean {
 }
 
 /** Another effect usually follows these without a wait. */
-const leadingEffects: readonly JobEffect["kind"][] = ["AddFinalizer", "WriteLedger", "Cancel", "Submit", "DeleteHelper"];
+const leadingEffects: readonly JobEffect["kind"][] = [
+  "AddFinalizer",
+  "WriteLedger",
+  "Cancel",
+  "Submit",
+  "DeleteHelper",
+];
 
 /** Only a deep observation shows that these waits are over. */
 const deepWaits: readonly JobBlockReason[] = ["ClusterUnavailable", "Canceling"];

@@ -32,7 +32,9 @@ export class JobRunner {
   /** @returns the exception with which the engine rejects the submission. */
   submit(island: Island, { id = this.newJobId(), ...request }: JobRequest): string | undefined {
     const { jobs } = island;
-    const isHeld = jobs.results.some((ended) => ended.deployment.name === request.name && this.holdsName(island, ended.id));
+    const isHeld = jobs.results.some(
+      (ended) => ended.deployment.name === request.name && this.holdsName(island, ended.id),
+    );
     if (isHeld || jobs.named(request.name)) {
       // The engine deletes the record of the rejected ID, even if that is the record of the job that is running.
       jobs.forget(id);
@@ -47,7 +49,9 @@ export class JobRunner {
   }
 
   holdsName({ jobs }: Island, endedJob: string): boolean {
-    return jobs.results.some(({ id, endedAt }) => id === endedJob && this.#engine.timeline.now - endedAt < nameReleaseMillis);
+    return jobs.results.some(
+      ({ id, endedAt }) => id === endedJob && this.#engine.timeline.now - endedAt < nameReleaseMillis,
+    );
   }
 
   /** Called when a job begins an execution. */

@@ -42,7 +42,16 @@ export async function readEngineFacts(engine: JobEngineClients, request: EngineR
   const problem =
     listProblem(request, jobs) ?? (depth === "BeforeEffect" ? await memberProblem(engine, request) : undefined);
   const { clusterId, stableSince } = listed;
-  return { known: true, clusterId, stableSince, problem, jobs, snapshots: snapshots.value, ...reports.value, isNameHeld };
+  return {
+    known: true,
+    clusterId,
+    stableSince,
+    problem,
+    jobs,
+    snapshots: snapshots.value,
+    ...reports.value,
+    isNameHeld,
+  };
 }
 
 interface NeededReads {
@@ -94,7 +103,12 @@ function engineJob(job: Job, details: RawDetails | undefined): EngineJob {
   };
 }
 
-async function readReports({ deployer }: JobEngineClients, request: EngineRequest, jobs: readonly EngineJob[], needed: NeededReads) {
+async function readReports(
+  { deployer }: JobEngineClients,
+  request: EngineRequest,
+  jobs: readonly EngineJob[],
+  needed: NeededReads,
+) {
   const { jetJob, ledger, listed, signal } = request;
   const none = { preparation: undefined, copy: undefined, statefulVertices: [] };
   const rollout = ledger?.rollout;
@@ -102,14 +116,17 @@ async function readReports({ deployer }: JobEngineClients, request: EngineReques
   const { target } = listed;
   const copyAttempt = needed.copy && rollout.step === "Copying" ? rollout.copy : undefined;
   const [preparation, copy] = await Promise.all([
-    needed.preparation ? deployer.preparation(target, stagingKey(jetJob, rollout.preparation), signal) : known(undefined),
+    needed.preparation
+      ? deployer.preparation(target, stagingKey(jetJob, rollout.preparation), signal)
+      : known(undefined),
     copyAttempt === undefined ? known(undefined) : deployer.copy(target, stagingKey(jetJob, copyAttempt), signal),
   ]);
   if (!preparation.known) return preparation;
   if (!copy.known) return copy;
   const isChecked = (rollout.step === "Preparing" && preparation.value) || copy.value?.kind === "Copied";
   const snapshot =
-    needed.preparation && isChecked &&
+    needed.preparation &&
+    isChecked &&
     snapshotToCheck(
       ledger,
       jobs.find((job) => !hasEnded(job)),

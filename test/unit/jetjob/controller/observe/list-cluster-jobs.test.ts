@@ -7,10 +7,21 @@ function setUp() {
   const world = { now: 0, job: { id: "job-1", name: "fraud", status: "RUNNING" } };
   const details = vi.fn(async () => known(new Map()));
   const list = async () => known({ clusterId: "c1", master: "a", members: ["a"], jobs: [world.job] });
-  const deps = { engine: { pooledJobs: { list, details } }, now: () => world.now, clock: { monotonic: () => world.now } };
+  const deps = {
+    engine: { pooledJobs: { list, details } },
+    now: () => world.now,
+    clock: { monotonic: () => world.now },
+  };
   const lister = createClusterJobLister(deps as unknown as JobControllerDependencies);
   const targets = [{ address: { host: "10.0.0.1", port: 5701 }, clusterName: "orders" }];
-  const request = { clusterKey: "shop/orders", clusterVersion: "1", targets, size: 1, jobName: "fraud", maxAgeMillis: 0 };
+  const request = {
+    clusterKey: "shop/orders",
+    clusterVersion: "1",
+    targets,
+    size: 1,
+    jobName: "fraud",
+    maxAgeMillis: 0,
+  };
   /** Lists the jobs, and returns how often the details have been read so far. */
   const reads = async (maxDetailsAgeMillis: number) => {
     await lister.list({ ...request, maxDetailsAgeMillis }, new AbortController().signal);

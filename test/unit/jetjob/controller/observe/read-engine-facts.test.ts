@@ -1,7 +1,11 @@
 import { describe, expect, test } from "vitest";
 import { type Answer, known, unknown } from "../../../../../src/engine/known-or-unknown.ts";
 import type { JobEngineClients } from "../../../../../src/jetjob/controller/dependencies.ts";
-import { type Depth, type EngineRequest, readEngineFacts } from "../../../../../src/jetjob/controller/observe/read-engine-facts.ts";
+import {
+  type Depth,
+  type EngineRequest,
+  readEngineFacts,
+} from "../../../../../src/jetjob/controller/observe/read-engine-facts.ts";
 import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
 import { edit, ledgerOf, unavailable } from "../../core/job-fixture.ts";
 import { canceling, copied, preparing, submitting, verifying } from "../../core/situations.ts";
@@ -15,7 +19,13 @@ async function read(observation: JobObservation, depth: Depth, holdsName: Answer
     requests.push(name);
     return answer;
   };
-  const health = { clusterSize: 3, clusterState: "ACTIVE", nodeState: "ACTIVE", clusterSafe: true, migrationQueueSize: 0 };
+  const health = {
+    clusterSize: 3,
+    clusterState: "ACTIVE",
+    nodeState: "ACTIVE",
+    clusterSafe: true,
+    migrationQueueSize: 0,
+  };
   const clients = {
     rest: { health: respond("health", known(health)) },
     jobs: { exportedSnapshots: respond("snapshots", known(engine.snapshots)) },
@@ -30,7 +40,14 @@ async function read(observation: JobObservation, depth: Depth, holdsName: Answer
   const record = { snapshot: engine.jobs.at(-1)?.details?.snapshot, suspension: { by: "User" } };
   const details = { config: known({}), record: known(record) };
   const listed = { jobs: engine.jobs, members, clusterId: "c1", isConfirmed: true, details };
-  const request = { jetJob, ledger: ledgerOf(observation), cluster: { ...cluster, members }, targets: members, listed, depth };
+  const request = {
+    jetJob,
+    ledger: ledgerOf(observation),
+    cluster: { ...cluster, members },
+    targets: members,
+    listed,
+    depth,
+  };
   const facts = await readEngineFacts(clients as unknown as JobEngineClients, request as unknown as EngineRequest);
   return { facts, requests };
 }
