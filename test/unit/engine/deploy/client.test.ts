@@ -19,7 +19,7 @@ import { type FakeMember, fakeMember, type Reply } from "../fake-member.ts";
 
 const deployer = createJobDeployer({ addresses: podOrLoopbackAddresses() });
 const signal = new AbortController().signal;
-const type = { get: 0x010200, remove: 0x010300, keys: 0x012200, submit: 0xfe0100, sql: 0x210400 };
+const type = { get: 0x010200, remove: 0x010300, keys: 0x012200, submit: 0xfe0100, terminate: 0xfe0200, sql: 0x210400 };
 const jobId = "0a1b-2c3d-4e5f-0001";
 const at = ({ address }: FakeMember) => ({ address, clusterName: "orders" });
 
@@ -99,6 +99,16 @@ describe("a jar's submission", () => {
     expect(await submit()).toMatchObject({ why: "Refused", exception: "NotPrepared" });
     expect(member.requests.filter((request) => request === type.submit)).toHaveLength(1);
   });
+});
+
+test.each([
+  ["Cannot SUSPEND_GRACEFUL, job status is FAILED, should be RUNNING", true],
+  [`Cannot SUSPEND_GRACEFUL job ${jobId} because it already has a result: JobResult{}`, false],
+  ["an unknown text", false],
+])("the rejection %j tells whether an ended job holds its name", async (message, value) => {
+  const error = { className: "java.lang.IllegalStateException", message };
+  await using member = await fakeMember({ [type.terminate]: { error } });
+  expect(await deployer.holdsName(at(member), jobId, signal)).toEqual({ known: true, value });
 });
 
 test("an SQL error is a refusal without secrets", async () => {
