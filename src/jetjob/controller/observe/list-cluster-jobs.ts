@@ -61,7 +61,11 @@ export function createClusterJobLister(deps: JobControllerDependencies): Cluster
   return {
     forget: (clusterKey) => void clusters.delete(clusterKey),
     async list(request, signal) {
-      const memory = clusters.get(request.clusterKey) ?? { turn: createSemaphore(1), lists: 0, details: new Map() };
+      const memory: ClusterMemory = clusters.get(request.clusterKey) ?? {
+        turn: createSemaphore(1),
+        lists: 0,
+        details: new Map(),
+      };
       clusters.set(request.clusterKey, memory);
       const listsBefore = memory.lists;
       const release = await memory.turn.acquire(signal);
