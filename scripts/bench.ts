@@ -1,6 +1,7 @@
 import process from "node:process";
 import { benchArchive } from "./bench/archive.ts";
 import { benchBackup } from "./bench/backup.ts";
+import { benchDowntime } from "./bench/downtime/downtime.ts";
 import { benchJobUpgrade } from "./bench/job-upgrade/job-upgrade.ts";
 import { benchScale } from "./bench/scale/scale.ts";
 import { benchStatus } from "./bench/status.ts";
@@ -10,6 +11,7 @@ import { abortOnTerminationSignal, StageFailed } from "./stages.ts";
  * Runs one of the benchmarks on this machine:
  * - `npm run bench -- archive [--directory=…] [--rounds=…] [--archives=…]`
  * - `npm run bench -- backup [--directory=…] [--rounds=…] [--megabytes=…] [--bytes-per-second=…]`
+ * - `npm run bench -- downtime [--rounds=…] [--operations=…] [--sides=…] [--json=FILE]`
  * - `npm run bench -- job-upgrade [--megabytes=…] [--rounds=…] [--members=…] [--json=FILE]`
  * - `npm run bench -- scale [--clusters=…] [--jobs=…] [--against=COMMIT] [--memory=MiB] [--rest=SECONDS] [--json=FILE]
  * [--profile=DIRECTORY]`
@@ -18,6 +20,7 @@ import { abortOnTerminationSignal, StageFailed } from "./stages.ts";
 const benchmarks: Readonly<Record<string, typeof benchArchive>> = {
   archive: benchArchive,
   backup: benchBackup,
+  downtime: benchDowntime,
   "job-upgrade": benchJobUpgrade,
   scale: benchScale,
   status: benchStatus,

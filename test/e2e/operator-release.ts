@@ -162,7 +162,7 @@ export async function removeWithClusters(namespace: string): Promise<void> {
 }
 
 /** Deletes the JetJobs and JetClusters without waiting for a graceful stop, because the test is over. */
-async function removeClusters(namespace: string): Promise<void> {
+export async function removeClusters(namespace: string): Promise<void> {
   for (const plural of ["jetjobs", "jetclusters"]) await removeWithoutFinalizers(namespace, plural);
 }
 

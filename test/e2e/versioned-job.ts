@@ -61,6 +61,8 @@ export function versionedSpec(name: string, switches: Switches) {
   return { jar, config: { snapshotIntervalSeconds: 1 } };
 }
 
+export type ResultReader = Pick<EngineClient, "entries">;
+
 interface Result {
   readonly number: number;
   /** False if the state of the number's key has missed a number or counted one twice. */
@@ -72,7 +74,7 @@ interface Result {
 }
 
 /** Returns all results in the order in which they were computed. */
-export async function readResults(client: EngineClient, name: string): Promise<Result[]> {
+export async function readResults(client: ResultReader, name: string): Promise<Result[]> {
   const results = (await client.entries(name)).map(([, value]) => {
     const [number, , verdict, origin, version = "", writtenAt] = String(value).split(":");
     return {
@@ -114,7 +116,7 @@ function summarize(results: readonly Result[]): History {
 }
 
 /** Waits until this version has written ten more results, and summarizes everything that the job has written. */
-export async function historyAfterProgress(client: EngineClient, name: string, version: string): Promise<History> {
+export async function historyAfterProgress(client: ResultReader, name: string, version: string): Promise<History> {
   const since = Date.now();
   const isNew = (result: Result) => result.version === version && result.writtenAt >= since;
   const progressed = async () => {

@@ -61,7 +61,7 @@ export function poll<T>(
   return until(what, unlessAborted, { timeoutMillis: rolloutMillis, everyMillis });
 }
 
-function unwrap<T>(answer: Answer<T>): T {
+export function unwrap<T>(answer: Answer<T>): T {
   if (!answer.known) throw new Error(answer.reason);
   return answer.value;
 }

@@ -49,7 +49,7 @@ export function divideGap(gap: Interval, suspendedAt: number, log: string): Step
   };
 }
 
-function parseLogLine(line: string): { readonly at: number; readonly message: string }[] {
+export function parseLogLine(line: string): { readonly at: number; readonly message: string }[] {
   try {
     const { time, message } = JSON.parse(line) as { time?: unknown; message?: unknown };
     return [{ at: Date.parse(String(time)), message: String(message) }];

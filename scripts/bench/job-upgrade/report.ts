@@ -10,7 +10,7 @@ export interface Round {
   readonly steps: StepMillis | undefined;
 }
 
-interface Spread {
+export interface Spread {
   readonly median: number;
   readonly min: number;
   readonly max: number;
@@ -43,7 +43,7 @@ export function summarizeRounds(megabytes: number, rounds: readonly Round[]): Si
   };
 }
 
-function spread(values: readonly number[]): Spread {
+export function spread(values: readonly number[]): Spread {
   return { median: median(values), min: Math.min(...values), max: Math.max(...values) };
 }
 
@@ -64,7 +64,7 @@ export function formatTables(results: readonly SizeResult[]): string {
   return `${gaps}\n\n${steps}`;
 }
 
-function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
+export function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]) => `| ${cells.join(" | ")} |`;
   return [line(header), `|${"---|".repeat(header.length)}`, ...rows.map(line)].join("\n");
 }

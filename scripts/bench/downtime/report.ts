@@ -1,0 +1,139 @@
+import { median } from "../archive-results.ts";
+import { type Spread, seconds, spread, table } from "../job-upgrade/report.ts";
+import { type Operation, operationNames, type SideName } from "./settings.ts";
+import type { Step, StepTime, TimelineEvent } from "./steps.ts";
+
+export interface Measurement {
+  readonly round: number;
+  readonly side: SideName;
+  readonly operation: Operation;
+  /** When the operation was requested, in epoch milliseconds. */
+  readonly requestedAt: number;
+  readonly durationMillis: number;
+  /** The longest gap in the output of any job. */
+  readonly gapMillis: number;
+  readonly steps: readonly StepTime[];
+  readonly timeline: readonly TimelineEvent[];
+}
+
+interface SideResult {
+  readonly rounds: number;
+  readonly durationMillis: Spread;
+  readonly gapMillis: Spread;
+  /** The median of each step. A round without the step counts as 0. */
+  readonly steps: readonly StepTime[];
+}
+
+/** The ratios of two medians. They are NaN if one of the two was not measured. */
+interface Ratios {
+  readonly gap: number;
+  readonly duration: number;
+}
+
+interface OperationResult extends Readonly<Record<SideName, SideResult | undefined>> {
+  readonly operation: Operation;
+  readonly ratios: Ratios;
+}
+
+interface Summary {
+  readonly operations: readonly OperationResult[];
+  /** A stop and start with 20 jobs, relative to the same side's stop and start with one job. */
+  readonly manyJobs: Readonly<Record<SideName, Ratios>> | undefined;
+}
+
+export function summarizeMeasurements(measurements: readonly Measurement[]): Summary {
+  const resultOf = (operation: Operation, side: SideName) =>
+    summarizeSide(measurements.filter((each) => each.operation === operation && each.side === side));
+  const operations = operationNames.flatMap((operation) => {
+    const [operator, baseline] = [resultOf(operation, "operator"), resultOf(operation, "baseline")];
+    return operator || baseline ? [{ operation, operator, baseline, ratios: compare(operator, baseline) }] : [];
+  });
+  const growth = (side: SideName) => compare(resultOf("stop-start-20-jobs", side), resultOf("stop-start", side));
+  const hasManyJobs = operations.some(({ operation }) => operation === "stop-start-20-jobs");
+  return {
+    operations,
+    manyJobs: hasManyJobs ? { operator: growth("operator"), baseline: growth("baseline") } : undefined,
+  };
+}
+
+function summarizeSide(rounds: readonly Measurement[]): SideResult | undefined {
+  if (rounds.length === 0) return undefined;
+  const medianOf = (step: Step, field: "millis" | "gapMillis") =>
+    median(rounds.map((round) => findStep(round, step)?.[field] ?? 0));
+  return {
+    rounds: rounds.length,
+    durationMillis: spread(rounds.map((round) => round.durationMillis)),
+    gapMillis: spread(rounds.map((round) => round.gapMillis)),
+    steps: stepsOf(rounds).map((step) => ({
+      step,
+      millis: medianOf(step, "millis"),
+      gapMillis: medianOf(step, "gapMillis"),
+    })),
+  };
+}
+
+type WithSteps = { readonly steps: readonly StepTime[] } | undefined;
+
+const findStep = (of: WithSteps, step: Step) => of?.steps.find((each) => each.step === step);
+
+const stepsOf = (all: readonly WithSteps[]) => [
+  ...new Set(all.flatMap((of) => of?.steps.map(({ step }) => step) ?? [])),
+];
+
+function compare(result: SideResult | undefined, reference: SideResult | undefined): Ratios {
+  if (!result || !reference) return { gap: Number.NaN, duration: Number.NaN };
+  return {
+    gap: result.gapMillis.median / reference.gapMillis.median,
+    duration: result.durationMillis.median / reference.durationMillis.median,
+  };
+}
+
+/** Formats the results, the comparison of 20 jobs with one, and the steps as Markdown tables. */
+export function formatTables({ operations, manyJobs }: Summary): string {
+  return [resultsTable(operations), ...(manyJobs ? [manyJobsTable(manyJobs)] : []), stepsTable(operations)].join(
+    "\n\n",
+  );
+}
+
+const missing = "–";
+
+const formatRatio = (ratio: number) => (Number.isNaN(ratio) ? missing : ratio.toFixed(2));
+
+function formatSpread(millis: Spread | undefined): string {
+  if (!millis) return missing;
+  const range = millis.min === millis.max ? "" : ` (${seconds(millis.min)} to ${seconds(millis.max)})`;
+  return `${seconds(millis.median)}${range}`;
+}
+
+function resultsTable(operations: readonly OperationResult[]): string {
+  return table(
+    ["Operation", "Longest gap (s)", "Baseline (s)", "Ratio", "Duration (s)", "Baseline (s)", "Ratio"],
+    operations.map(({ operation, operator, baseline, ratios }) => [
+      operation,
+      ...[formatSpread(operator?.gapMillis), formatSpread(baseline?.gapMillis), formatRatio(ratios.gap)],
+      ...[formatSpread(operator?.durationMillis), formatSpread(baseline?.durationMillis), formatRatio(ratios.duration)],
+    ]),
+  );
+}
+
+function manyJobsTable(manyJobs: Readonly<Record<SideName, Ratios>>): string {
+  return table(
+    ["20 jobs relative to one", "Longest gap", "Duration"],
+    Object.entries(manyJobs).map(([side, { gap, duration }]) => [side, formatRatio(gap), formatRatio(duration)]),
+  );
+}
+
+function stepsTable(operations: readonly OperationResult[]): string {
+  const cells = (time: StepTime | undefined) =>
+    time ? [seconds(time.millis), seconds(time.gapMillis)] : [missing, missing];
+  return table(
+    ["Operation", "Step", "Operator (s)", "In the gap (s)", "Baseline (s)", "In the gap (s)"],
+    operations.flatMap(({ operation, operator, baseline }) =>
+      stepsOf([operator, baseline]).map((step) => [
+        ...[operation, step],
+        ...cells(findStep(operator, step)),
+        ...cells(findStep(baseline, step)),
+      ]),
+    ),
+  );
+}

@@ -1,0 +1,109 @@
+import { describe, expect, test } from "vitest";
+import { formatTables, type Measurement, summarizeMeasurements } from "../../../scripts/bench/downtime/report.ts";
+import { operationNames, parseSettings, sidesOfRound } from "../../../scripts/bench/downtime/settings.ts";
+import { divideOperation, parseOperatorEvents } from "../../../scripts/bench/downtime/steps.ts";
+
+describe("parseSettings", () => {
+  test("runs every operation on both sides by default", () => {
+    const sides = ["operator", "baseline"];
+    expect(parseSettings([])).toEqual({ rounds: 5, operations: operationNames, sides, json: undefined });
+  });
+
+  test.each([
+    ["stop-start,engine-upgrade", ["engine-upgrade", "stop-start"]],
+    ["scale-up", ["scale-up"]],
+    ["scale-down", ["scale-up", "scale-down"]],
+    ["job-upgrade,scale-up", ["scale-up", "scale-down", "job-upgrade"]],
+    ["stop-start-20-jobs", ["stop-start", "stop-start-20-jobs"]],
+  ])("orders and completes the operations %s", (list, chain) => {
+    expect(parseSettings([`--operations=${list}`]).operations).toEqual(chain);
+  });
+
+  test.each([
+    ["--operations=scale-up,drain", /--operations "drain": expected any of engine-upgrade, /],
+    ["--operations=", /--operations "": expected any of /],
+    ["--sides=both", /--sides "both": expected any of operator, baseline/],
+    ["--rounds=0", /--rounds "0": expected a positive integer/],
+  ])("rejects %s", (argument, message) => {
+    expect(() => parseSettings([argument])).toThrow(message);
+  });
+
+  test("lets the sides take turns to go first", () => {
+    const first = [1, 2, 3].map((round) => sidesOfRound(parseSettings([]), round)[0]);
+    expect(first).toEqual(["operator", "baseline", "operator"]);
+  });
+});
+
+describe("parseOperatorEvents", () => {
+  const line = (message: string) => JSON.stringify({ time: new Date(1_000).toISOString(), message });
+
+  test.each([
+    ["suspending job 0a1b-2c3d-4e5f-0001 to copy its state", "suspend and copy"],
+    ["suspending job counter (0a1b-2c3d-4e5f-0001)", "suspend jobs"],
+    ["the Job that saves the archive is ready: suspending jobs", undefined],
+    ["writing the new pod template", "write template"],
+    ["writing the new pod template while no member runs", undefined],
+    ["starting 3 members, to restore archive 1 into them", "start members"],
+  ])("takes the step from the message: %s", (message, begins) => {
+    const log = `(node:1) Warning: not JSON\n${line(message)}\n`;
+    expect(parseOperatorEvents(log)).toEqual([{ at: 1_000, message, begins }]);
+  });
+});
+
+describe("divideOperation", () => {
+  test("adds up repeated steps, and divides the gap among them", () => {
+    const events = [
+      { at: 90, begins: "add members" },
+      { at: 110, begins: "remove member" },
+      { at: 130, begins: undefined },
+      { at: 150, begins: "remove member" },
+      { at: 210, begins: "resume jobs" },
+    ] as const;
+    expect(divideOperation(events, { from: 100, to: 200 }, { from: 105, to: 160 })).toEqual([
+      { step: "before the first call", millis: 10, gapMillis: 5 },
+      { step: "remove member", millis: 90, gapMillis: 50 },
+    ]);
+  });
+
+  test("reports a gap that follows the operation as a step of its own", () => {
+    const events = [{ at: 100, begins: "add members" }] as const;
+    expect(divideOperation(events, { from: 100, to: 200 }, { from: 280, to: 300 })).toEqual([
+      { step: "add members", millis: 100, gapMillis: 0 },
+      { step: "after the operation", millis: 100, gapMillis: 20 },
+    ]);
+  });
+});
+
+describe("the report", () => {
+  const measured = (side: Measurement["side"], operation: Measurement["operation"], seconds: number): Measurement => ({
+    ...{ round: 1, side, operation, requestedAt: 0, timeline: [] },
+    durationMillis: 1_000 * (seconds + 10),
+    gapMillis: 1_000 * seconds,
+    steps: [{ step: "save", millis: 200 * seconds, gapMillis: 100 * seconds }],
+  });
+
+  test("compares the medians of the sides, and 20 jobs with one", () => {
+    const summary = summarizeMeasurements([
+      ...[40, 90, 30].map((seconds) => measured("operator", "stop-start", seconds)),
+      measured("baseline", "stop-start", 10),
+      measured("operator", "stop-start-20-jobs", 60),
+    ]);
+    const lines = formatTables(summary).split("\n");
+    expect(lines).toEqual(
+      expect.arrayContaining([
+        "| stop-start | 40.00 (30.00 to 90.00) | 10.00 | 4.00 | 50.00 (40.00 to 100.00) | 20.00 | 2.50 |",
+        "| stop-start-20-jobs | 60.00 | – | – | 70.00 | – | – |",
+        "| operator | 1.50 | 1.40 |",
+        "| baseline | – | – |",
+        "| stop-start | save | 8.00 | 4.00 | 2.00 | 1.00 |",
+      ]),
+    );
+  });
+
+  test("counts a step as 0 in the rounds that lack it", () => {
+    const round = measured("operator", "scale-up", 1);
+    const { operations, manyJobs } = summarizeMeasurements([round, { ...round, steps: [] }, { ...round, steps: [] }]);
+    expect(operations).toMatchObject([{ operator: { rounds: 3, steps: [{ step: "save", millis: 0, gapMillis: 0 }] } }]);
+    expect(manyJobs).toBeUndefined();
+  });
+});
