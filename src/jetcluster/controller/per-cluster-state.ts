@@ -11,6 +11,7 @@ import { createExpectations, type ExpectationCache, type Expectations } from "..
 import type { KubeObject } from "../../kube/resource-types.ts";
 import { createRejectedWrites, type RejectedWrite, type RejectedWrites } from "../../runtime/rejected-write-backoff.ts";
 import { createStatusCache, type StatusCache } from "../../runtime/status-writer.ts";
+import type { EnginePollingState } from "./engine-polling.ts";
 import type { LoadSamplingState } from "./load/sample-job-load.ts";
 import type { HashState } from "./observe/desired-hashes-cache.ts";
 import type { JobState } from "./observe/list-and-cache-jet-jobs.ts";
@@ -31,6 +32,7 @@ export interface PerClusterState
     WarningEventState,
     HashState,
     JetJobsState,
+    EnginePollingState,
     StatusDebounceState {
   readonly expectations: Expectations;
   readonly statusCache: StatusCache<JetCluster>;

@@ -8,10 +8,11 @@ import { buildStatus } from "../core/status/status.ts";
 import { attemptEffect } from "./apply/run-effect-phase.ts";
 import { ensureChildren } from "./apply/update-children-phase.ts";
 import { publishStatus } from "./apply/write-status-phase.ts";
+import { progressRequeueMillis, resetEnginePolling } from "./engine-polling.ts";
 import { type ClusterReconcileResult, idlePollMillis } from "./health-poller.ts";
 import type { ReconcileContext, ReconcilerDependencies } from "./reconcile-context.ts";
 import { withReconcileLog } from "./reconcile-log.ts";
-import { computeRequeue, progressRequeueMillis } from "./requeue.ts";
+import { computeRequeue } from "./requeue.ts";
 import { debounceStatus, type StatusTiming } from "./status-debounce.ts";
 
 /** The requeue delay while the cache has not yet seen the operator's last write. */
@@ -53,6 +54,7 @@ async function planAndApply(
 ): Promise<ClusterReconcileResult> {
   const { state, observation } = reconcile;
   const step = (deps.plan ?? plan)(observation);
+  if (step.kind === "done") resetEnginePolling(state);
   const assessment = assess(observation, step);
   // Log the assessed step instead of the planned one, because it also reflects the writes that were rejected. They are
   // often the reason why nothing happens.
@@ -98,10 +100,12 @@ async function applyStep(
     throw error;
   });
   if (timing.write === "AfterChildren" && children !== "Changed") publishedStatus = await publish();
-  const changed = children === "Changed" || (children === "InSync" && (await attemptEffect(deps, reconcile, step)));
-  const next = changed
-    ? { requeueAfterMillis: progressRequeueMillis }
-    : computeRequeue(deps.observer, { ...reconcile, publishedStatus, step, status });
+  const afterEffectMillis = children === "InSync" ? await attemptEffect(deps, reconcile, step) : undefined;
+  const requeueAfterMillis = children === "Changed" ? progressRequeueMillis : afterEffectMillis;
+  const next =
+    requeueAfterMillis === undefined
+      ? computeRequeue(deps.observer, { ...reconcile, publishedStatus, step, status })
+      : { requeueAfterMillis };
   if (timing.write !== "Later") return next;
   // Status is out of date until the next reconcile.
   return { requeueAfterMillis: Math.min(next.requeueAfterMillis, timing.withinMillis), priority: livePriority };

@@ -4,13 +4,11 @@ import type { Observation } from "../core/model/observation.ts";
 import { observedLedger } from "../core/model/observed-ledger.ts";
 import { withRejectedWrites } from "../core/plan/step/block-on-rejected-writes.ts";
 import type { Step } from "../core/plan/step/step.ts";
+import { pollDelayForWait, progressRequeueMillis } from "./engine-polling.ts";
 import { type ClusterReconcileResult, idlePollMillis } from "./health-poller.ts";
 import type { Observer } from "./observe/observer.ts";
 import type { PerClusterState } from "./per-cluster-state.ts";
 import { computeResyncInterval } from "./resync-interval.ts";
-
-/** The requeue delay while an operation is in progress. */
-export const progressRequeueMillis = 1_500;
 
 interface FinishedReconcile {
   readonly state: PerClusterState;
@@ -28,11 +26,12 @@ export function computeRequeue(
   finished: FinishedReconcile,
 ): ClusterReconcileResult & { readonly requeueAfterMillis: number } {
   const { state, observation, publishedStatus, step, status } = finished;
-  if (withRejectedWrites(observation, step).step.kind === "wait") {
+  const assessed = withRejectedWrites(observation, step).step;
+  if (assessed.kind === "wait") {
     return {
       requeueAfterMillis: waitsForFirstPod(observation)
         ? Math.max(progressRequeueMillis, observer.millisUntilEventRead(state))
-        : progressRequeueMillis,
+        : pollDelayForWait(state, observation, assessed.for),
     };
   }
   if (isJobListUnconfirmed(finished) || areJetJobsLoading(observation))

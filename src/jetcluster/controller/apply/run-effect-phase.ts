@@ -6,10 +6,12 @@ import { childNames } from "../../../api/jetcluster/labels-annotations-and-names
 import { AlreadyExistsError } from "../../../kube/errors.ts";
 import { resources } from "../../../kube/resource-types.ts";
 import { archiveJob } from "../../core/desired/archive/archive-job.ts";
+import type { Millis } from "../../core/model/millis.ts";
 import { observedLedger } from "../../core/model/observed-ledger.ts";
 import { effectTarget } from "../../core/plan/step/block-on-rejected-writes.ts";
 import type { Step } from "../../core/plan/step/step.ts";
 import { eventForEffect } from "../../core/status/events-for-effects.ts";
+import { pollDelayForHeldCommand, progressRequeueMillis, recordEffect } from "../engine-polling.ts";
 import { beginWrites, type ReconcileContext, type ReconcilerDependencies } from "../reconcile-context.ts";
 import { buildDesiredContext } from "./collect-desired-state-inputs.ts";
 import { type ExecutionResult, execute } from "./execute.ts";
@@ -17,26 +19,29 @@ import { StaleObservationError } from "./recheck-preconditions.ts";
 
 /**
  * Executes the step's effect, if any, and records the outcome.
- * @returns true if something was done or the cluster must be observed again right away.
+ * @returns the delay until the cluster must be observed again, or undefined if nothing has changed.
  */
 export async function attemptEffect(
   deps: ReconcilerDependencies,
   reconcile: ReconcileContext,
   step: Step,
-): Promise<boolean> {
+): Promise<Millis | undefined> {
   const writes = beginWrites(reconcile, "effect");
-  if (step.kind !== "effect") return writes.end();
+  const endWithoutEffect = () => (writes.end() ? progressRequeueMillis : undefined);
+  if (step.kind !== "effect") return endWithoutEffect();
   const { state, observation } = reconcile;
+  const heldMillis = pollDelayForHeldCommand(state, step.effect, observation.now);
+  if (heldMillis !== undefined) return heldMillis;
   const { metadata } = observation.cluster;
   const target = { object: effectTarget(step.effect, metadata.name), effect: step.effect.kind };
   try {
     const executed = await writes.attempt(target, () => executeAndInvalidate(deps, reconcile, step));
-    if (!executed) return writes.end();
+    if (!executed) return endWithoutEffect();
     writes.end();
     if (executed.written) state.expectations.expect(executed.written);
     if (executed.deleted) state.expectations.expectGone(executed.deleted);
   } catch (error) {
-    if (error instanceof StaleObservationError) return true;
+    if (error instanceof StaleObservationError) return progressRequeueMillis;
     if (!(error instanceof AlreadyExistsError)) throw error;
     // The existing object lacks the operator's label, or it would be in the cache.
     const taken =
@@ -44,12 +49,12 @@ export async function attemptEffect(
         ? `${resources.jobs.kind}/${childNames(metadata.name).archiveJob}`
         : `${resources.statefulSets.kind}/${metadata.name}`;
     state.nameConflicts = [...new Set([...state.nameConflicts, taken])];
-    return true;
+    return progressRequeueMillis;
   }
   reconcile.log.effectExecuted(step.effect.kind, step.message);
   const event = eventForEffect(step, observedLedger(observation));
   if (event) deps.events.record({ ...event, involved: observation.cluster, message: toSentence(step.message) });
-  return true;
+  return recordEffect(state, step.effect, observation.now);
 }
 
 async function executeAndInvalidate(

@@ -5,7 +5,7 @@
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { splitKey } from "../../../kube/resource-types.ts";
-import { isLedgerIdle } from "../../core/ledger/ledger.ts";
+import { isChangingFormedCluster, isLedgerIdle } from "../../core/ledger/ledger.ts";
 import { jobsWithoutDryRuns } from "../../core/model/jobs/managed-jobs.ts";
 import { jobsToSample } from "../../core/model/load/load-history.ts";
 import { membershipViews, undividedView } from "../../core/model/membership/group-members-by-view.ts";
@@ -140,6 +140,7 @@ async function queryEngine(
     readyEndpoint: runningEngine(cached).readyEndpoint,
     forceFullQuery: ledger !== undefined && mayResume(cached.cluster, ledger),
     closeConnections: ledger?.operation?.kind === "Stop",
+    isOperationInProgress: isChangingFormedCluster(ledger),
   };
   let members = await deps.members.observe(state, cached.pods, options, signal);
   const jobs = await observeJobs(deps.jobs, state, cached, members, signal);

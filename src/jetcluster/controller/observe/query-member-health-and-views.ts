@@ -16,6 +16,8 @@ import type { PodFacts } from "../../core/model/pods/pod-facts.ts";
 
 /** How long a response is reused, so that back-to-back reconciles do not query a member twice. */
 const responseTtlMillis = 1_000;
+/** During an operation, a response must expire before the next poll (engine-polling.ts). */
+const responseTtlDuringOperationMillis = 40;
 /**
  * When a health poll times out, the reconcile it triggers reuses that result for this long instead of timing out again.
  * The reconcile may have to wait in the queue first.
@@ -74,6 +76,8 @@ interface MemberQueryOptions {
    * operator's connection for a client's.
    */
   readonly closeConnections?: boolean;
+  /** Whether an operation may be waiting for a response to change. */
+  readonly isOperationInProgress?: boolean;
 }
 
 interface CachedResponse {
@@ -183,7 +187,8 @@ async function queryMember(
   const at = now();
   if (last?.timeoutUnreported && at - last.at < timeoutReuseMillis)
     return { ...last, at, fullAt: at, timeoutUnreported: false };
-  if (last && at - last.at < responseTtlMillis) return last;
+  const ttlMillis = options.isOperationInProgress ? responseTtlDuringOperationMillis : responseTtlMillis;
+  if (last && at - last.at < ttlMillis) return last;
   const address: MemberAddress = { host: pod.address ?? "", port: options.port };
   const wasUnresponsive = last?.facts.known === false;
   const timeouts = {

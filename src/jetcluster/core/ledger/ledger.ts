@@ -195,3 +195,8 @@ export function isSizeRecorded({ formedSize, quorumBase }: Ledger, size: number)
 export function suspendedJobs({ operation: running, changing: members }: Ledger): readonly SuspendedJob[] {
   return running?.jobs ?? members?.suspended ?? [];
 }
+
+/** Whether an operation other than the formation of a new cluster is in progress. */
+export function isChangingFormedCluster(ledger: Ledger | undefined): boolean {
+  return ledger !== undefined && !isLedgerIdle(ledger) && ledger.operation?.kind !== "Form";
+}

@@ -16,10 +16,11 @@ import {
 } from "../../model/jobs/job-status-queries.ts";
 import { isResumeLeftToJetJob } from "../../model/jobs/managed-jobs.ts";
 import { majorityOf } from "../../model/membership/majority-arithmetic.ts";
+import type { Millis } from "../../model/millis.ts";
 import { observationTime } from "../../model/observation.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
 import { healthy } from "../checks/cluster-health.ts";
-import { firstBlocker, type Gate } from "../checks/gates.ts";
+import { firstBlocker, type Gate, noActionNeeded } from "../checks/gates.ts";
 import { jetJobsLoaded } from "../checks/jet-jobs-and-lock.ts";
 import { jobsKnown, quorumUnknown } from "../checks/job-status-and-quorum.ts";
 import { planEffect } from "../step/build-effect-step.ts";
@@ -109,6 +110,7 @@ export function suspendListedJobs(
 /** @returns undefined if the job is suspended or needs no action */
 function suspendOneJob(context: LedgerContext, job: JobFacts, size: number): Step | undefined {
   if (isInTransition(job)) return waitFor(jobInTransition(job, "SUSPENDED"));
+  if (isSuspensionUnrecorded(context, job)) return waitFor(suspensionUnrecorded(job));
   if (job.status !== "RUNNING") return undefined;
   const held = holdForSnapshots(context, { size, snapshots: "OneByOne" });
   return held ?? planEffect(context, { kind: "SuspendJob", job: job.id }, `suspending job ${nameAndId(job)}`);
@@ -194,6 +196,27 @@ function isBeingSuspended({ status }: JobFacts): boolean {
 /** In these states, the engine acknowledges a job command but ignores it (observed on real engines). */
 function isInTransition({ status }: JobFacts): boolean {
   return ["NOT_RUNNING", "STARTING", "COMPLETING", "SUSPENDED_EXPORTING_SNAPSHOT"].includes(status);
+}
+
+/** The engine does not retry a failed write of the record, so the wait for it is limited. */
+const recordWriteMillis: Millis = 60_000;
+
+/**
+ * The engine changes a job's status before it writes the suspension to the job's record. A PASSIVE cluster would reject
+ * that write, and a restore or a new master would then take the job for a running one.
+ */
+function isSuspensionUnrecorded({ now }: ClusterContext, { status, suspension, recordedAt }: JobFacts): boolean {
+  if (status !== "SUSPENDED" || suspension !== undefined || recordedAt === undefined) return false;
+  return Math.abs(now - recordedAt) < recordWriteMillis;
+}
+
+function suspensionUnrecorded(job: JobFacts): Blocker {
+  return {
+    check: "JobMoving",
+    observed: `job ${nameAndId(job)} is SUSPENDED, but its record does not show that yet`,
+    needed: "the suspension in the job's record",
+    remedy: noActionNeeded,
+  };
 }
 
 function jobInTransition(job: JobFacts, to: string): Blocker {

@@ -64,6 +64,11 @@ export type Effect =
    */
   | { readonly kind: "RemoveFinalizer"; readonly unseen?: boolean };
 
+/** Returns the IDs of the jobs that an effect sends a command to. */
+export function targetJobIds(effect: Effect): string[] {
+  return "job" in effect ? [effect.job] : [];
+}
+
 /** Why a step cannot be taken now, and the remedy. */
 export interface Blocker {
   readonly check: BlockReason;

@@ -173,3 +173,20 @@ test("waits only once for an unresponsive member, even if only one of the others
   now = 10_000;
   expect([(await observeMembers()).map((member) => member.known), waits]).toEqual([[true, true, false], 1]);
 });
+
+test.each([
+  ["reuses a recent response in steady state", false, "before"],
+  ["does not reuse the previous poll's response during an operation", true, "after"],
+])("%s", async (_, isOperationInProgress, expected) => {
+  let [uuid, now] = ["before", 0];
+  const rest = {
+    health: async () => known(health),
+    view: async () => known({ members: [{ uuid, address: `[${addressAt(0)}]:5701`, local: true }] }),
+  } as unknown as EngineRest;
+  const source = createMemberSource(rest, () => now);
+  const cluster = {};
+  const options = { ...queryOptions, forceFullQuery: true, isOperationInProgress };
+  await source.observe(cluster, pods, options, signal);
+  [uuid, now] = ["after", 50];
+  expect(await source.observe(cluster, pods, options, signal)).toMatchObject([{ uuid: expected }]);
+});

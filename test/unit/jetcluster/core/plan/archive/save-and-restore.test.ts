@@ -204,6 +204,19 @@ const cases: Record<string, [string, Case, string][]> = {
       stopping(preparing, { archive: withArchiveJob({}), jobs: [{ id: "r" }] }),
       "WriteLedger Stop/SuspendingJobs Q3",
     ],
+    [
+      "waits until a job's record shows its suspension",
+      stopping(suspending, { archive: withArchiveJob({}), jobs: [{ id: "r", status: "SUSPENDED", recordedAt: now }] }),
+      "wait JobMoving",
+    ],
+    [
+      "does not wait forever for a job's record",
+      stopping(suspending, {
+        archive: withArchiveJob({}),
+        jobs: [{ id: "r", status: "SUSPENDED", recordedAt: now - 60_000 }],
+      }),
+      "WriteLedger Stop/SuspendingJobs Q3",
+    ],
     ["suspends them", stopping(suspending, { archive: withArchiveJob({}), jobs: [{ id: "r" }] }), "SuspendJob r"],
     [
       "records a job submitted before clients were blocked, to suspend it too",

@@ -1,0 +1,105 @@
+/**
+ * Decides how soon to observe the engine again. Kubernetes reports its changes through watches, but the engine reports
+ * nothing, so every delay between two polls adds to an operation and often to the pause in the jobs' output.
+ */
+
+import { isChangingFormedCluster } from "../core/ledger/ledger.ts";
+import type { Millis } from "../core/model/millis.ts";
+import type { Observation } from "../core/model/observation.ts";
+import { observedLedger } from "../core/model/observed-ledger.ts";
+import type { BlockReason } from "../core/plan/step/block-reasons.ts";
+import { type Blocker, type Effect, targetJobIds } from "../core/plan/step/step.ts";
+
+/** The requeue delay while an operation is in progress and nothing calls for a shorter one. */
+export const progressRequeueMillis = 1_500;
+
+const afterCommandMillis = 10;
+const minPollMillis = 50;
+/** A wait is polled at this fraction of its duration so far, so a long wait costs few polls and ends at most 5% late. */
+const pollFraction = 1 / 20;
+
+export interface EnginePollingState {
+  /** When each wait began, since the last effect that made progress. */
+  waitingSince?: Map<string, Millis> | undefined;
+  /** When each engine command was last sent, since the cluster last had nothing to do. */
+  commandsSentAt?: Map<string, Millis> | undefined;
+}
+
+/** The waits that only a poll of the members can end. */
+const engineChecks: readonly BlockReason[] = [
+  "ClusterStateChanging",
+  "ForeignMembers",
+  "JobMoving",
+  "JobsNotSuspended",
+  "JobsStarting",
+  "JobsUnknown",
+  "MembersJoining",
+  "MembersLeaving",
+  "MembersUnknown",
+  "PartitionsNotSafe",
+  "ViewsDiffer",
+];
+
+/** Returns the delay until the next poll of a wait, and records when the wait began. */
+export function pollDelayForWait(state: EnginePollingState, observation: Observation, { check }: Blocker): Millis {
+  if (!isChangingFormedCluster(observedLedger(observation)) || !engineChecks.includes(check))
+    return progressRequeueMillis;
+  // Another member that responds is progress. A wait that recurs keeps its start, so a flapping member slows polls too.
+  const wait = `${check} ${observation.members.filter(({ known }) => known).length}`;
+  state.waitingSince ??= new Map();
+  const since = state.waitingSince.get(wait) ?? observation.now;
+  state.waitingSince.set(wait, since);
+  const delay = Math.round(Math.abs(observation.now - since) * pollFraction);
+  return Math.min(Math.max(delay, minPollMillis), progressRequeueMillis);
+}
+
+/** Records an effect that was executed, and returns the delay until the next reconcile. */
+export function recordEffect(state: EnginePollingState, effect: Effect, now: Millis): Millis {
+  const commands = commandKeys(effect);
+  const isRepeated = commands.some((command) => state.commandsSentAt?.has(command));
+  for (const key of spacingKeys(effect)) {
+    state.commandsSentAt ??= new Map();
+    state.commandsSentAt.set(key, now);
+  }
+  if (isRepeated) return progressRequeueMillis;
+  state.waitingSince = undefined;
+  // The watch event of a Kubernetes write triggers the next reconcile.
+  return commands.length > 0 ? afterCommandMillis : progressRequeueMillis;
+}
+
+/**
+ * Holds back a command that was sent a moment ago, because the engine may not show its result yet and would reject the
+ * repetition.
+ * @returns the delay until the next poll, or undefined if the effect may be executed now
+ */
+export function pollDelayForHeldCommand(state: EnginePollingState, effect: Effect, now: Millis): Millis | undefined {
+  const sentTimes = spacingKeys(effect).flatMap((key) => state.commandsSentAt?.get(key) ?? []);
+  const age = Math.min(...sentTimes.map((at) => Math.abs(now - at)));
+  if (age >= progressRequeueMillis) return undefined;
+  return Math.min(Math.max(age, minPollMillis), progressRequeueMillis - age);
+}
+
+export function resetEnginePolling(state: EnginePollingState): void {
+  state.waitingSince = undefined;
+  state.commandsSentAt = undefined;
+}
+
+/**
+ * All resumes share one more key. Jobs that the planner resumes separately must not start at the same moment, because
+ * they would then take all their periodic snapshots together (decision 0013).
+ */
+function spacingKeys(effect: Effect): string[] {
+  return effect.kind === "ResumeJob" ? [effect.kind, ...commandKeys(effect)] : commandKeys(effect);
+}
+
+/** Identifies the engine commands of an effect. A Kubernetes write has none. */
+function commandKeys(effect: Effect): string[] {
+  switch (effect.kind) {
+    case "ChangeClusterState":
+      return [`${effect.kind} ${effect.to}`];
+    case "SetJobProtection":
+      return [`${effect.kind} ${effect.job} ${effect.protection}`];
+    default:
+      return targetJobIds(effect).map((job) => `${effect.kind} ${job}`);
+  }
+}
