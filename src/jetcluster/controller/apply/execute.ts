@@ -22,7 +22,7 @@ import type { ClusterState } from "../../core/model/membership/member-facts.ts";
 import type { Observation } from "../../core/model/observation.ts";
 import { belongsTo } from "../../core/model/pods/belongs-to-jetcluster.ts";
 import { capturePreconditions } from "../../core/plan/step/build-effect-step.ts";
-import type { Effect, Preconditions } from "../../core/plan/step/step.ts";
+import { type Effect, type Preconditions, targetJobIds } from "../../core/plan/step/step.ts";
 import {
   removesMembers,
   requirePodsStillReady,
@@ -127,14 +127,22 @@ async function sendEngineCommand(
     case "ChangeClusterState":
       return engine.changeState(now, effect.to, signal);
     case "SuspendJob":
-      return engine.suspendJob(now, effect, signal);
+      return allSettled(targetJobIds(effect).map((job) => engine.suspendJob(now, { ...effect, job }, signal)));
     case "ResumeJob":
-      return engine.resumeJob(now, effect.job, signal);
+      // After a restore, the first job's status shows whether any job has been resumed (`noJobResumedYet`).
+      await engine.resumeJob(now, effect.job, signal);
+      return allSettled((effect.others ?? []).map((job) => engine.resumeJob(now, job, signal)));
     case "SetJobProtection":
       return engine.setProtection(now, effect.job, effect.protection, signal);
     default:
       return effect satisfies never;
   }
+}
+
+/** Throws the first error only after every command has ended, so that none is in flight during the next reconcile. */
+async function allSettled(commands: readonly Promise<void>[]): Promise<void> {
+  await Promise.allSettled(commands);
+  await Promise.all(commands);
 }
 
 /**

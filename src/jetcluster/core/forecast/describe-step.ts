@@ -7,7 +7,7 @@ import type { Observation } from "../model/observation.ts";
 import { observedLedger } from "../model/observed-ledger.ts";
 import type { PodFacts } from "../model/pods/pod-facts.ts";
 import type { NextWindow } from "../model/spec/maintenance-windows.ts";
-import type { Effect, Step, Warning } from "../plan/step/step.ts";
+import { type Effect, type Step, targetJobIds, type Warning } from "../plan/step/step.ts";
 import { type EventReason, eventForEffect } from "../status/events-for-effects.ts";
 
 export type OpenWindow = Extract<NextWindow, { readonly name: string }>;
@@ -69,9 +69,8 @@ function without(pods: readonly PodFacts[], others: readonly PodFacts[]): PodFac
 }
 
 function targetedJobs(effect: Effect, observation: Observation): string[] {
-  const targetId = "job" in effect ? effect.job : undefined;
   return unfinishedJobs(observation)
-    .filter(({ id }) => id === targetId)
+    .filter(({ id }) => targetJobIds(effect).includes(id))
     .map(displayName);
 }
 

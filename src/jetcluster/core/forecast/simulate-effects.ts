@@ -9,7 +9,7 @@ import type { StatefulSetFacts } from "../model/child-object-facts.ts";
 import type { ClusterState } from "../model/membership/member-facts.ts";
 import type { Observation } from "../model/observation.ts";
 import { observedLedger } from "../model/observed-ledger.ts";
-import type { Effect } from "../plan/step/step.ts";
+import { type Effect, targetJobIds } from "../plan/step/step.ts";
 import {
   afterActivation,
   asRunning,
@@ -44,9 +44,9 @@ export function applyEffect(observation: Observation, effect: Effect): Observati
     case "ChangeClusterState":
       return withState(observation, effect.to);
     case "SuspendJob":
-      return mapJobs(observation, (job) => (job.id === effect.job ? asSuspended(job, observation.now) : job));
+      return mapJobs(observation, (job) => (targetJobIds(effect).includes(job.id) ? asSuspended(job, observation.now) : job));
     case "ResumeJob":
-      return mapJobs(observation, (job) => (job.id === effect.job ? asRunning(job) : job));
+      return mapJobs(observation, (job) => (targetJobIds(effect).includes(job.id) ? asRunning(job) : job));
     case "SetJobProtection":
       return mapJobs(observation, (job) =>
         job.id === effect.job ? withProtection(job, effect.protection, observation.members.length) : job,

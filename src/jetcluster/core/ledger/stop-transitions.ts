@@ -108,7 +108,7 @@ export function beginArchiveStop(
   at: string,
 ): Ledger {
   const stopping = beginStop(ledger, stop.size, stop.because, at, stop.accepted);
-  // Jobs are suspended later, one at a time, so the operation must remember that incomplete snapshots were accepted. A
+  // Jobs are suspended later, in several steps, so the operation must remember that incomplete snapshots were accepted. A
   // deletion has a deadline and does not wait for an acceptance.
   const lossy = stop.accepted !== undefined || stop.because === "Remove";
   const begun = { ...requireOperation(stopping, "Stop"), ...(lossy && { lossAccepted: true }) };

@@ -19,7 +19,7 @@ import { archiveJobNotReady } from "./manage-archive-job.ts";
 import { updateStuckJobs, withRemedy } from "./skip-stuck-jobs-in-save.ts";
 
 /**
- * Suspends the jobs one at a time, so that each ends with a complete snapshot of its own. Clients stay connected
+ * Suspends the jobs, large ones one at a time, so that each ends with a complete snapshot. Clients stay connected
  * meanwhile, because a snapshot may take hours or never finish. Once all jobs are suspended, clients are blocked, and
  * jobs that were submitted in the meantime are suspended too.
  */

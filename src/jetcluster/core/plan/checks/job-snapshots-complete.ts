@@ -20,7 +20,7 @@ export interface SnapshotReliance {
   readonly size: number;
   /**
    * Whether jobs take their last snapshots at the same moment (when a member leaves or the cluster becomes PASSIVE), or
-   * are first suspended one at a time.
+   * are first suspended, which only small jobs are at the same time.
    */
   readonly snapshots: "Together" | "OneByOne";
   /**

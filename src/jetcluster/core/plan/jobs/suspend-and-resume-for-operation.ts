@@ -7,6 +7,7 @@ import type { SuspendedJob } from "../../ledger/job-record-schemas.ts";
 import { suspendedJobs } from "../../ledger/ledger.ts";
 import { recordMembershipChange } from "../../ledger/transitions.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import { jobsAlongside } from "../../model/jobs/batch-small-jobs.ts";
 import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
 import {
   jobById,
@@ -55,8 +56,8 @@ export function jobsToSuspend(context: ClusterContext, target: number | undefine
 }
 
 /**
- * Suspends jobs one at a time before a member leaves. If jobs take their snapshots at the same moment, the engine can
- * lose entries.
+ * Suspends jobs before a member leaves. Only small jobs are suspended together, because the engine can lose entries if
+ * large snapshots are taken at the same moment.
  * @returns undefined when every listed job is suspended or restarting. The caller waits for the restarting ones.
  */
 export function suspendBeforeMemberLeaves(
@@ -85,7 +86,7 @@ export function suspendBeforeMemberLeaves(
 }
 
 /**
- * Suspends the next of the jobs that the ledger lists for suspension.
+ * Suspends the next of the jobs that the ledger lists for suspension, together with others if all are small.
  * @returns undefined when every job in the ledger's list is suspended, has ended or is skipped
  */
 export function suspendListedJobs(
@@ -101,19 +102,31 @@ export function suspendListedJobs(
   const jobs = listed(context).flatMap(({ facts }) => (facts && !isSkipped(facts) ? [facts] : []));
   // Check jobs that are being suspended first, because a job that the user resumed may precede them in the list.
   for (const job of [...jobs.filter(isBeingSuspended), ...jobs]) {
-    const step = suspendOneJob(context, job, size);
+    const step = suspendJob(context, job, size, jobs);
     if (step) return step;
   }
   return undefined;
 }
 
-/** @returns undefined if the job is suspended or needs no action */
-function suspendOneJob(context: LedgerContext, job: JobFacts, size: number): Step | undefined {
+/**
+ * @param candidates the jobs that may be suspended in the same step
+ * @returns undefined if the job is suspended or needs no action
+ */
+function suspendJob(context: LedgerContext, job: JobFacts, size: number, candidates: readonly JobFacts[]): Step | undefined {
   if (isInTransition(job)) return waitFor(jobInTransition(job, "SUSPENDED"));
   if (isSuspensionUnrecorded(context, job)) return waitFor(suspensionUnrecorded(job));
   if (job.status !== "RUNNING") return undefined;
   const held = holdForSnapshots(context, { size, snapshots: "OneByOne" });
-  return held ?? planEffect(context, { kind: "SuspendJob", job: job.id }, `suspending job ${nameAndId(job)}`);
+  const running = candidates.filter(({ status }) => status === "RUNNING");
+  return held ?? planBatch(context, "SuspendJob", job, running);
+}
+
+function planBatch(context: LedgerContext, kind: "SuspendJob" | "ResumeJob", first: JobFacts, candidates: readonly JobFacts[]): Step {
+  const others = jobsAlongside(context, first, candidates);
+  const message = `${kind === "SuspendJob" ? "suspending" : "resuming"} job ${nameAndId(first)}`;
+  if (others.length === 0) return planEffect(context, { kind, job: first.id }, message);
+  const effect = { kind, job: first.id, others: others.map(({ id }) => id) };
+  return planEffect(context, effect, `${message} together with ${others.map(nameAndId).join(", ")}`);
 }
 
 /**
@@ -129,7 +142,7 @@ export function refreshNextQuorum(context: LedgerContext, size: number): Step | 
     if (!job.refresh || !facts) continue;
     const isPending =
       facts.protected === false || (facts.status !== "NOT_RUNNING" && (facts.quorum ?? 0) > majorityOf(size));
-    const suspension = isPending ? suspendOneJob(context, facts, size) : undefined;
+    const suspension = isPending ? suspendJob(context, facts, size, []) : undefined;
     if (suspension) return suspension;
     if (facts.status !== "SUSPENDED") continue;
     const unread = facts.protected !== false && facts.quorum === undefined;
@@ -147,8 +160,9 @@ export function refreshNextQuorum(context: LedgerContext, size: number): Step | 
 }
 
 /**
- * Resumes the next job that the operator suspended. The caller has checked that the members form one complete, safe
- * view. A job that the engine has suspended because of a damaged snapshot is left alone, because the engine would
+ * Resumes the next job that the operator suspended, together with others if all are small.
+ * The caller has checked that the members form one complete, safe view.
+ * A job that the engine has suspended because of a damaged snapshot is left alone, because the engine would
  * suspend it again after every resume. A resumed job may not reach RUNNING, for example because its source is
  * unavailable or its quorum is not met. The operator does not wait for such a job, because the unfinished operation
  * would block any fix. The JobsHealthy condition reports the job instead.
@@ -163,10 +177,11 @@ export function resumeNextJob(
   const jobs = listed(context).flatMap(({ job, facts }) =>
     facts && !isResumeLeftToJetJob(context, job.id) ? [facts] : [],
   );
-  const next = jobs.find((job) => job.status === "SUSPENDED" && !job.suspension);
+  const resumable = jobs.filter((job) => job.status === "SUSPENDED" && !job.suspension);
+  const [next] = resumable;
   const loading = next && jetJobsLoaded(context);
   if (loading) return waitFor(loading);
-  if (next) return planEffect(context, { kind: "ResumeJob", job: next.id }, `resuming job ${nameAndId(next)}`);
+  if (next) return planBatch(context, "ResumeJob", next, resumable);
   const moving = jobs.find((job) => isBeingSuspended(job) && !isSkipped(job));
   return moving && waitFor(jobInTransition(moving, "SUSPENDED"));
 }

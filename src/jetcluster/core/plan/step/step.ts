@@ -46,9 +46,13 @@ export type Effect =
   | { readonly kind: "DeletePod"; readonly name: string; readonly uid: string }
   | { readonly kind: "DeleteClaim"; readonly name: string; readonly uid: string }
   | { readonly kind: "ChangeClusterState"; readonly to: RequestedClusterState }
-  /** During a split, `through` is the UUID of a member of the intended side. With a single view, any member is used. */
-  | { readonly kind: "SuspendJob"; readonly job: string; readonly through?: string }
-  | { readonly kind: "ResumeJob"; readonly job: string }
+  /**
+   * Suspends `job` and, at the same time, the `others`. During a split, `through` is the UUID of a member of the
+   * intended side. With a single view, any member is used.
+   */
+  | { readonly kind: "SuspendJob"; readonly job: string; readonly others?: readonly string[]; readonly through?: string }
+  /** Resumes `job` and, once the engine has accepted that, all `others` at the same time. */
+  | { readonly kind: "ResumeJob"; readonly job: string; readonly others?: readonly string[] }
   | { readonly kind: "SetJobProtection"; readonly job: string; readonly protection: "On" | "Off" }
   /** Creates the Kubernetes Job that saves to the archive volume or restores from it. */
   | { readonly kind: "CreateArchiveJob"; readonly task: ArchiveTask }
@@ -66,7 +70,8 @@ export type Effect =
 
 /** Returns the IDs of the jobs that an effect sends a command to. */
 export function targetJobIds(effect: Effect): string[] {
-  return "job" in effect ? [effect.job] : [];
+  if (!("job" in effect)) return [];
+  return [effect.job, ...(("others" in effect && effect.others) || [])];
 }
 
 /** Why a step cannot be taken now, and the remedy. */

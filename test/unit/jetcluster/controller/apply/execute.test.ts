@@ -162,3 +162,31 @@ test.each([
     expect(created.map((job) => job.spec?.template.spec?.serviceAccountName)).toEqual([expected]);
   },
 );
+
+/** Executes a command for the jobs a, b and c, and returns when each request began and ended. */
+async function executeBatch(kind: "SuspendJob" | "ResumeJob", rejected?: string): Promise<string> {
+  const calls: string[] = [];
+  const send = async (job: string) => {
+    calls.push(`${job}?`);
+    await new Promise((resolve) => setImmediate(resolve));
+    if (job === rejected) throw new Error(`rejected ${job}`);
+    calls.push(`${job}!`);
+  };
+  const engine: Partial<EngineCommands> = { suspendJob: (_, { job }) => send(job), resumeJob: (_, job) => send(job) };
+  const execution = { engine, observeAgain: () => observation } as unknown as ExecutionContext;
+  const planned = capturePreconditions(clusterContext(observation));
+  await execute({ kind, job: "a", others: ["b", "c"] }, planned, execution).catch(({ message }: Error) =>
+    calls.push(message),
+  );
+  return calls.join(" ");
+}
+
+test("suspends the jobs of a batch at once, and reports a rejection after all have responded", async () => {
+  expect(await executeBatch("SuspendJob")).toBe("a? b? c? a! b! c!");
+  expect(await executeBatch("SuspendJob", "a")).toBe("a? b? c? b! c! rejected a");
+});
+
+test("resumes the other jobs of a batch only after the first", async () => {
+  expect(await executeBatch("ResumeJob")).toBe("a? a! b? c? b! c!");
+  expect(await executeBatch("ResumeJob", "a")).toBe("a? rejected a");
+});

@@ -1,6 +1,6 @@
 import { currentOperation } from "../../../../../src/jetcluster/core/ledger/convert-legacy-operation.ts";
 import type { Ledger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
-import type { Step } from "../../../../../src/jetcluster/core/plan/step/step.ts";
+import { type Step, targetJobIds } from "../../../../../src/jetcluster/core/plan/step/step.ts";
 
 /**
  * Summarizes a step in a few words for table tests, for example "Scale 5→4 Shrink/Leaving Q5". Q is the quorum base,
@@ -24,7 +24,7 @@ export function summarizeStep(step: Step): string {
       return `${effect.kind} ${effect.name}`;
     case "SuspendJob":
     case "ResumeJob":
-      return `${effect.kind} ${effect.job}`;
+      return `${effect.kind} ${targetJobIds(effect).join(" ")}`;
     case "SetJobProtection":
       return `Protection ${effect.job} ${effect.protection}`;
     case "ChangeClusterState":

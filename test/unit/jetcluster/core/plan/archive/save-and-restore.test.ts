@@ -112,6 +112,8 @@ const stopped = finishStop(
   enterHalting(saving, { size: 3, lossless: true, because: "Suspend", archive: saved }, at),
   at,
 );
+const smallJobs = ["r", "s", "t"].map((id) => ({ id, snapshot: { id: 1, startedAt: now, endedAt: now } }));
+const twoListed = ["r", "s"].map((id) => ({ id, refresh: false }));
 const joining = beginRestore(stopped, 3, { archive: saved }, at);
 const restoredIdentity = { members: [0, 1, 2].map(uuidAt), clusterId: "cluster-id" };
 const loading = enterLoading(joining, restoredIdentity, at);
@@ -216,6 +218,11 @@ const cases: Record<string, [string, Case, string][]> = {
         jobs: [{ id: "r", status: "SUSPENDED", recordedAt: now - 60_000 }],
       }),
       "WriteLedger Stop/SuspendingJobs Q3",
+    ],
+    [
+      "suspends small jobs together",
+      stopping(suspendForArchive(preparing, twoListed, at), { archive: withArchiveJob({}), jobs: smallJobs.slice(0, 2) }),
+      "SuspendJob r s",
     ],
     ["suspends them", stopping(suspending, { archive: withArchiveJob({}), jobs: [{ id: "r" }] }), "SuspendJob r"],
     [
@@ -506,6 +513,14 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteLedger rest 3 Q3",
     ],
     ["resumes the jobs that were running", starting(releasing, { jobs: listed }), "ResumeJob r"],
+    [
+      "resumes the small jobs that were running together",
+      starting(
+        { ...releasing, operation: { ...requireOperation(releasing, "Start"), jobs: twoListed } },
+        { jobs: smallJobs.map((job) => ({ ...job, status: "SUSPENDED", suspension: "" })) },
+      ),
+      "ResumeJob r s",
+    ],
     ["resumes no other job", starting(releasing, { jobs: [{ id: "r" }, listed[1] ?? {}] }), "WriteLedger rest 3 Q3"],
     ["can be aborted until jobs resume", starting(loading, { ...stopRequested }), "Scale 3→0 Stop/Halting Q3"],
     [
