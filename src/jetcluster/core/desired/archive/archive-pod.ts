@@ -139,7 +139,7 @@ const readiness = {
   ports: [{ name: "health", containerPort: port.archiveHealth, protocol: "TCP" }],
   readinessProbe: {
     httpGet: { path: "/readyz", port: port.archiveHealth },
-    periodSeconds: 2,
+    periodSeconds: 1,
     failureThreshold: 1,
   },
 };

@@ -12,7 +12,7 @@ export type ArchiveAttempt = Omit<ArchiveTask, "members" | "clusterName" | "mapS
 /** Returns the Job of this attempt in any phase, or undefined if it does not exist. */
 export function findArchiveJob(
   { archive }: ClusterContext,
-  { kind, nonce }: ArchiveAttempt,
+  { kind, nonce }: Pick<ArchiveAttempt, "kind" | "nonce">,
 ): ArchiveJobFacts | undefined {
   const { work } = archive ?? {};
   return work && !work.deleting && work.run === archiveRunId(kind, nonce) ? work : undefined;

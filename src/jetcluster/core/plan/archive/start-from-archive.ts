@@ -270,7 +270,7 @@ function beginResumingJobs(context: LedgerContext, operation: StartOperation, ar
   const mismatch = checkRestoredJobs(context, operation.asSnapshots ? withoutJobs(archive) : archive);
   if (mismatch) return restoreIntoMembers(context, `restoring again: ${mismatch.observed}`);
   if (haveMembersChanged(context)) return restoreIntoMembers(context);
-  const busy = firstBlocker(context, [volumeFree]);
+  const busy = hasRestorePodSucceeded(context) ? undefined : volumeFree(context);
   if (busy) return waitFor(busy);
   const next = beginReleasing(context.ledger, currentIdentity(context), observationTime(context));
   const ran = operation.jobs?.length ?? 0;
@@ -279,6 +279,14 @@ function beginResumingJobs(context: LedgerContext, operation: StartOperation, ar
     { kind: "WriteLedger", ledger: next },
     `resuming ${formatCount(ran, "job")} that ran before the stop; others stay suspended`,
   );
+}
+
+/**
+ * Whether the Job that is being deleted can no longer write to the cluster, so that the jobs need not wait for its
+ * removal. Its only pod has exited, and a Job with `backoffLimit: 0` never gets a second one.
+ */
+function hasRestorePodSucceeded({ archive }: ClusterContext): boolean {
+  return archive?.work?.phase === "Succeeded";
 }
 
 function finishRestore(context: LedgerContext, { to, dropped: skipped }: StartOperation, archive: Archive): Step {

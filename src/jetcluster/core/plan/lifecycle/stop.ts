@@ -6,6 +6,7 @@ import {
 import { terminationGraceSeconds } from "../../desired/member-timeouts.ts";
 import type { StopOperation, StopReason } from "../../ledger/operation.ts";
 import { beginStop, finishStop } from "../../ledger/stop-transitions.ts";
+import { findArchiveJob } from "../../model/archive/find-archive-job.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { observationTime } from "../../model/observation.ts";
@@ -14,6 +15,7 @@ import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { isStopRequested, isStopWithdrawn } from "../../model/spec/stop-or-restart-needed.ts";
 import { finishAbortedStop, resumeAfterAbort, undoArchive } from "../archive/abort-save.ts";
 import { prepareArchive, stopToArchive } from "../archive/begin-stop-with-archive.ts";
+import { deleteArchiveJob } from "../archive/manage-archive-job.ts";
 import { describeSkippedJobs } from "../archive/skip-stuck-jobs-in-save.ts";
 import { suspendJobsForSave } from "../archive/suspend-jobs-for-save.ts";
 import { healthy } from "../checks/cluster-health.ts";
@@ -91,7 +93,7 @@ export function continueStop(context: LedgerContext, operation: StopOperation): 
     case "ResumingJobs":
       return ensureActive(context) ?? undoArchive(context, operation);
     case "Halting":
-      return awaitTermination(context, operation);
+      return deleteFinishedSaveJob(context) ?? awaitTermination(context, operation);
   }
 }
 
@@ -101,6 +103,16 @@ function prepareStop(context: LedgerContext, operation: StopOperation): Step {
   return isStopWithdrawn(context) || !usesArchive(context)
     ? finishAbortedStop(context, operation)
     : prepareArchive(context, operation);
+}
+
+/**
+ * Frees the volume while the members shut down, because the next start would otherwise have to wait for that. The
+ * Job's result is in the ledger by now.
+ */
+function deleteFinishedSaveJob(context: LedgerContext): Step | undefined {
+  const { archive } = context.ledger;
+  const work = archive && findArchiveJob(context, { kind: "save", nonce: archive.nonce });
+  return work?.phase === "Succeeded" ? deleteArchiveJob(context, "releasing the archive's volume") : undefined;
 }
 
 function awaitTermination(context: LedgerContext, operation: StopOperation): Step {

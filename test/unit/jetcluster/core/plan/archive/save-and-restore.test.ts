@@ -108,10 +108,8 @@ const quiescing = enterStep(suspending, "Quiescing", at);
 const saving = enterStep(quiescing, "Saving", at);
 const reactivating = beginStopAbort(saving, { step: "Reactivating", failure: "no room" }, at);
 const resuming = enterStep(reactivating, "ResumingJobs", at);
-const stopped = finishStop(
-  enterHalting(saving, { size: 3, lossless: true, because: "Suspend", archive: saved }, at),
-  at,
-);
+const halting = enterHalting(saving, { size: 3, lossless: true, because: "Suspend", archive: saved }, at);
+const stopped = finishStop(halting, at);
 const smallJobs = ["r", "s", "t"].map((id) => ({ id, snapshot: { id: 1, startedAt: now, endedAt: now } }));
 const twoListed = ["r", "s"].map((id) => ({ id, refresh: false }));
 const joining = beginRestore(stopped, 3, { archive: saved }, at);
@@ -223,6 +221,16 @@ const cases: Record<string, [string, Case, string][]> = {
       "suspends small jobs together",
       stopping(suspendForArchive(preparing, twoListed, at), { archive: withArchiveJob({}), jobs: smallJobs.slice(0, 2) }),
       "SuspendJob r s",
+    ],
+    [
+      "deletes the save Job while the members shut down",
+      stopping(halting, { size: 0, pods: [0], archive: withArchiveJob({ phase: "Succeeded" }) }),
+      "DeleteArchiveJob",
+    ],
+    [
+      "finishes without waiting for the save Job's removal",
+      stopping(halting, { size: 0, archive: withArchiveJob({ phase: "Succeeded", deleting: true }) }),
+      "WriteLedger stopped Q3",
     ],
     ["suspends them", stopping(suspending, { archive: withArchiveJob({}), jobs: [{ id: "r" }] }), "SuspendJob r"],
     [
@@ -489,6 +497,16 @@ const cases: Record<string, [string, Case, string][]> = {
       "releases the volume before any job resumes",
       starting(loaded, { archive: withArchiveJob({ phase: "Succeeded" }, "restore"), jobs: listed }),
       "DeleteArchiveJob",
+    ],
+    [
+      "does not wait for the removal of a Job whose pod has succeeded",
+      starting(loaded, { archive: withArchiveJob({ phase: "Succeeded", deleting: true }, "restore"), jobs: listed }),
+      "WriteLedger Start/Releasing Q3",
+    ],
+    [
+      "waits for the removal of a Job whose pod may still write",
+      starting(loaded, { archive: withArchiveJob({ phase: "Starting", deleting: true }, "restore"), jobs: listed }),
+      "wait ArchiveBusy",
     ],
     ["restores again after a total loss", starting(loaded), "WriteLedger Start/Loading Q3"],
     [
