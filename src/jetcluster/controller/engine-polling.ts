@@ -42,8 +42,7 @@ const engineChecks: readonly BlockReason[] = [
 
 /** Returns the delay until the next poll of a wait, and records when the wait began. */
 export function pollDelayForWait(state: EnginePollingState, observation: Observation, { check }: Blocker): Millis {
-  if (!isChangingFormedCluster(observedLedger(observation)) || !engineChecks.includes(check))
-    return progressRequeueMillis;
+  if (!isWaitForEngine(observation, check)) return progressRequeueMillis;
   // Another member that responds is progress. A wait that recurs keeps its start, so a flapping member slows polls too.
   const wait = `${check} ${observation.members.filter(({ known }) => known).length}`;
   state.waitingSince ??= new Map();
@@ -51,6 +50,15 @@ export function pollDelayForWait(state: EnginePollingState, observation: Observa
   state.waitingSince.set(wait, since);
   const delay = Math.round(Math.abs(observation.now - since) * pollFraction);
   return Math.min(Math.max(delay, minPollMillis), progressRequeueMillis);
+}
+
+function isWaitForEngine(observation: Observation, check: BlockReason): boolean {
+  const ledger = observedLedger(observation);
+  if (!isChangingFormedCluster(ledger)) return false;
+  if (check !== "PodsNotReady") return engineChecks.includes(check);
+  // A restore begins as soon as the members have joined, which is before their pods become ready.
+  const { kind, step, archive } = ledger?.operation ?? {};
+  return kind === "Start" && step === "Joining" && archive !== undefined && observation.members.length > 0;
 }
 
 /** Records an effect that was executed, and returns the delay until the next reconcile. */

@@ -44,7 +44,9 @@ export function applyEffect(observation: Observation, effect: Effect): Observati
     case "ChangeClusterState":
       return withState(observation, effect.to);
     case "SuspendJob":
-      return mapJobs(observation, (job) => (targetJobIds(effect).includes(job.id) ? asSuspended(job, observation.now) : job));
+      return mapJobs(observation, (job) =>
+        targetJobIds(effect).includes(job.id) ? asSuspended(job, observation.now) : job,
+      );
     case "ResumeJob":
       return mapJobs(observation, (job) => (targetJobIds(effect).includes(job.id) ? asRunning(job) : job));
     case "SetJobProtection":

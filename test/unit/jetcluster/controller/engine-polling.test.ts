@@ -8,12 +8,12 @@ import {
 } from "../../../../src/jetcluster/controller/engine-polling.ts";
 import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import { beginStop } from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
-import { requireOperation } from "../../../../src/jetcluster/core/ledger/transition-helpers.ts";
+import { joiningOperation } from "../../../../src/jetcluster/core/ledger/transition-helpers.ts";
 import type { BlockReason } from "../../../../src/jetcluster/core/plan/step/block-reasons.ts";
 import { formedLedger, now, observe } from "../core/observation-fixture.ts";
 
 const stopping = beginStop(formedLedger(3), 3, "Suspend", new Date(now).toISOString());
-const forming = { ...stopping, operation: { ...requireOperation(stopping, "Stop"), kind: "Form" } } as Ledger;
+const forming = { ...formedLedger(3), operation: joiningOperation("Form", 3, new Date(now).toISOString()) };
 const suspend = { kind: "SuspendJob", job: "a" } as const;
 
 function waitDelay(state: EnginePollingState, check: BlockReason, afterMillis: number, ledger = stopping) {
@@ -41,6 +41,12 @@ describe("a wait", () => {
     waitDelay(state, "JobMoving", 0);
     recordEffect(state, suspend, now + 60_000);
     expect(waitDelay(state, "JobMoving", 60_000)).toBe(50);
+  });
+
+  test("for pods is polled quickly only before a restore, which does not need their probes", () => {
+    const operation = { ...joiningOperation("Start", 3, new Date(now).toISOString()), archive: "nonce" };
+    const restoring = { ...formedLedger(3), operation };
+    expect([waitDelay({}, "PodsNotReady", 0, restoring), waitDelay({}, "PodsNotReady", 0)]).toEqual([50, 1_500]);
   });
 
   test.each<[string, BlockReason, Ledger]>([

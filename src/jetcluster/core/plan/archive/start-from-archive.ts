@@ -32,12 +32,12 @@ import {
 import { archiveVolumeExists, lostArchiveRemedy, volumeFree } from "../checks/archive/archive-volume-usable.ts";
 import { enoughMembersForArchive, loweredQuorum } from "../checks/archive/enough-members-for-archived-jobs.ts";
 import { checkRestoredJobs } from "../checks/archive/restored-jobs-match-archive.ts";
-import { healthy } from "../checks/cluster-health.ts";
+import { healthyBeforeProbes } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown, noJobs } from "../checks/job-status-and-quorum.ts";
 import { desiredProtectionMet } from "../checks/split-brain-minimum-size.ts";
 import { needsManualResubmission } from "../checks/upgrade/minor-version-compatible.ts";
-import { resumeJobs } from "../jobs/suspend-and-resume-for-operation.ts";
+import { resumeJobs, resumeNextJob } from "../jobs/suspend-and-resume-for-operation.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 import { handleRejectedData } from "./handle-unrestorable-data.ts";
@@ -94,7 +94,7 @@ const restoreTask = (
  * @param archive the archive that the ledger names
  */
 export function continueRestore(context: LedgerContext, operation: StartOperation, archive: Archive): Step {
-  const blocker = firstBlocker(context, [healthy, jobsKnown]);
+  const blocker = firstBlocker(context, [healthyBeforeProbes, jobsKnown]);
   if (blocker) return waitOrBlocked(blocker);
   switch (operation.step) {
     case "Joining":
@@ -107,7 +107,8 @@ export function continueRestore(context: LedgerContext, operation: StartOperatio
     case "Releasing":
       if (haveMembersChanged(context) && noJobResumedYet(context, operation)) return restoreIntoMembers(context);
       if (isAnotherCluster(context)) return recordLossAfterRestore(context, archive);
-      return resumeJobs(context, () => finishRestore(context, operation, archive));
+      // Jobs need no ready pods, but clients do, so only the end of the start waits for the probes.
+      return resumeNextJob(context) ?? resumeJobs(context, () => finishRestore(context, operation, archive));
   }
 }
 

@@ -20,6 +20,7 @@ import {
   noMemberJoining,
   podsPresent,
   podsReady,
+  podsReadyOrJoined,
   remainingPodsReady,
   surplusPodsGone,
 } from "./pods-ready-or-terminated.ts";
@@ -47,6 +48,13 @@ export const steadyStateGates: readonly Gate[] = [
  * this, and the Ready condition reports it.
  */
 export const healthy: Gate = (context) => firstBlocker(context, [...steadyStateGates, allPartitionsSafe]);
+
+/** Like `healthy`, but does not wait for the kubelet to confirm what the members report themselves. */
+export const healthyBeforeProbes: Gate = (context) =>
+  firstBlocker(context, [
+    ...steadyStateGates.map((gate) => (gate === podsReady ? podsReadyOrJoined : gate)),
+    allPartitionsSafe,
+  ]);
 
 export function isHealthy(context: ClusterContext): boolean {
   return healthy(context) === undefined;

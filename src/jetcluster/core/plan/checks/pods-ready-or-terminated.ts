@@ -5,6 +5,7 @@ import { formatCount } from "../../../../lib/format-numbers.ts";
 import { groupBy } from "../../../../lib/group-by.ts";
 import { outOfServiceCommand } from "../../messages/kubectl-commands.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
+import { memberOfPod } from "../../model/membership/member-of-pod.ts";
 import type { Millis } from "../../model/millis.ts";
 import { type UnreadyPod, unreadyPods } from "../../model/pods/explain-unready-pods.ts";
 import { expectedPodSlots, replaceablePods } from "../../model/pods/find-stuck-and-non-member-pods.ts";
@@ -15,10 +16,31 @@ import { type Gate, noActionNeeded } from "./gates.ts";
 import { isSidecarExcused } from "./when-to-ignore-unready-sidecars.ts";
 
 /** Every expected pod exists, is running and is ready. */
-export const podsReady: Gate = (context) => {
+export const podsReady: Gate = (context) => checkPodsReady(context, []);
+
+/**
+ * Like `podsReady`, but does not wait for the kubelet's next probe of a member that has joined, which may be five
+ * seconds away. It is only for steps that neither remove a member nor admit clients.
+ */
+export const podsReadyOrJoined: Gate = (context) =>
+  checkPodsReady(
+    context,
+    context.pods.filter((pod) => awaitsOnlyProbe(context, pod)),
+  );
+
+/** `reportsJoined` is the response of the endpoint that the startup and readiness probes request. */
+function awaitsOnlyProbe(context: ClusterContext, pod: PodFacts): boolean {
+  const member = memberOfPod(context, pod);
+  const hasProblem = pod.terminating || pod.ended || pod.waitingReason || pod.otherContainer || pod.readyButForSidecar;
+  return !hasProblem && member?.known === true && member.reportsJoined === true;
+}
+
+function checkPodsReady(context: ClusterContext, alsoExcused: readonly PodFacts[]): Blocker | undefined {
   const unreachable = checkExpectedNodesReachable(context);
   if (unreachable) return unreachable;
-  const excused = context.pods.filter((pod) => isSidecarExcused(context, pod)).map(({ name }) => name);
+  const excused = [...context.pods.filter((pod) => isSidecarExcused(context, pod)), ...alsoExcused].map(
+    ({ name }) => name,
+  );
   const unready = unreadyPods(context).filter(({ pod }) => !excused.includes(pod));
   if (unready.length === 0) return undefined;
   const remedies = new Set(unready.flatMap(({ remedy }) => remedy ?? []));
@@ -29,7 +51,7 @@ export const podsReady: Gate = (context) => {
     remedy: remedies.size > 0 ? [...remedies].join("; ") : noActionNeeded,
     command: unready.find(({ remedy }) => remedy !== undefined)?.command,
   };
-};
+}
 
 /** Groups pods by their problem, because pods of one template usually fail for the same reason. */
 function describeUnreadyPods(unready: readonly UnreadyPod[]): string {

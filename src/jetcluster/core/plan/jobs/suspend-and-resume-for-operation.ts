@@ -112,7 +112,12 @@ export function suspendListedJobs(
  * @param candidates the jobs that may be suspended in the same step
  * @returns undefined if the job is suspended or needs no action
  */
-function suspendJob(context: LedgerContext, job: JobFacts, size: number, candidates: readonly JobFacts[]): Step | undefined {
+function suspendJob(
+  context: LedgerContext,
+  job: JobFacts,
+  size: number,
+  candidates: readonly JobFacts[],
+): Step | undefined {
   if (isInTransition(job)) return waitFor(jobInTransition(job, "SUSPENDED"));
   if (isSuspensionUnrecorded(context, job)) return waitFor(suspensionUnrecorded(job));
   if (job.status !== "RUNNING") return undefined;
@@ -121,7 +126,12 @@ function suspendJob(context: LedgerContext, job: JobFacts, size: number, candida
   return held ?? planBatch(context, "SuspendJob", job, running);
 }
 
-function planBatch(context: LedgerContext, kind: "SuspendJob" | "ResumeJob", first: JobFacts, candidates: readonly JobFacts[]): Step {
+function planBatch(
+  context: LedgerContext,
+  kind: "SuspendJob" | "ResumeJob",
+  first: JobFacts,
+  candidates: readonly JobFacts[],
+): Step {
   const others = jobsAlongside(context, first, candidates);
   const message = `${kind === "SuspendJob" ? "suspending" : "resuming"} job ${nameAndId(first)}`;
   if (others.length === 0) return planEffect(context, { kind, job: first.id }, message);

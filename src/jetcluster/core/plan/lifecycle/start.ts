@@ -18,7 +18,7 @@ import { healthy, membershipCompleteGates } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown, noPassivePending } from "../checks/job-status-and-quorum.ts";
 import { memberVolumesExist } from "../checks/member-pvcs-exist-and-owned.ts";
-import { allPodsGone, podsReady } from "../checks/pods-ready-or-terminated.ts";
+import { allPodsGone, podsReady, podsReadyOrJoined } from "../checks/pods-ready-or-terminated.ts";
 import { archiveStaysReadable, stateStaysReadable } from "../checks/upgrade/config-keeps-state-readable.ts";
 import { stoppedJobsVersionMatches, versionAccepted } from "../checks/upgrade/minor-version-compatible.ts";
 import { resumeJobs } from "../jobs/suspend-and-resume-for-operation.ts";
@@ -68,7 +68,8 @@ function start(context: LedgerContext): Step {
 export function continueStart(context: LedgerContext, operation: StartOperation): Step {
   const { ledger } = context;
   const { to: size } = operation;
-  const incomplete = firstBlocker(context, [podsReady, ...membershipCompleteGates]);
+  const podsGate = operation.archive === undefined ? podsReady : podsReadyOrJoined;
+  const incomplete = firstBlocker(context, [podsGate, ...membershipCompleteGates]);
   const rollbackReason = startRollbackReason(context, operation, incomplete !== undefined);
   if (rollbackReason) {
     const stop = { size, lossless: operation.lossless ?? false, because: "Suspend" } as const;

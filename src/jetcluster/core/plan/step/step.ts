@@ -50,7 +50,12 @@ export type Effect =
    * Suspends `job` and, at the same time, the `others`. During a split, `through` is the UUID of a member of the
    * intended side. With a single view, any member is used.
    */
-  | { readonly kind: "SuspendJob"; readonly job: string; readonly others?: readonly string[]; readonly through?: string }
+  | {
+      readonly kind: "SuspendJob";
+      readonly job: string;
+      readonly others?: readonly string[];
+      readonly through?: string;
+    }
   /** Resumes `job` and, once the engine has accepted that, all `others` at the same time. */
   | { readonly kind: "ResumeJob"; readonly job: string; readonly others?: readonly string[] }
   | { readonly kind: "SetJobProtection"; readonly job: string; readonly protection: "On" | "Off" }

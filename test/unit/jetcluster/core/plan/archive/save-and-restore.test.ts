@@ -19,6 +19,7 @@ import type {
   ArchiveJobFacts,
 } from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
+import type { PodFacts } from "../../../../../../src/jetcluster/core/model/pods/pod-facts.ts";
 import { ledgerFitsAnnotation } from "../../../../../../src/jetcluster/core/plan/checks/archive/ledger-fits-annotation.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { naming } from "../../../../../naming.ts";
@@ -111,6 +112,7 @@ const resuming = enterStep(reactivating, "ResumingJobs", at);
 const halting = enterHalting(saving, { size: 3, lossless: true, because: "Suspend", archive: saved }, at);
 const stopped = finishStop(halting, at);
 const smallJobs = ["r", "s", "t"].map((id) => ({ id, snapshot: { id: 1, startedAt: now, endedAt: now } }));
+const unprobed = (pod: Partial<PodFacts> = {}) => ({ pod: { 2: { ready: false, ...pod } } });
 const twoListed = ["r", "s"].map((id) => ({ id, refresh: false }));
 const joining = beginRestore(stopped, 3, { archive: saved }, at);
 const restoredIdentity = { members: [0, 1, 2].map(uuidAt), clusterId: "cluster-id" };
@@ -219,7 +221,10 @@ const cases: Record<string, [string, Case, string][]> = {
     ],
     [
       "suspends small jobs together",
-      stopping(suspendForArchive(preparing, twoListed, at), { archive: withArchiveJob({}), jobs: smallJobs.slice(0, 2) }),
+      stopping(suspendForArchive(preparing, twoListed, at), {
+        archive: withArchiveJob({}),
+        jobs: smallJobs.slice(0, 2),
+      }),
       "SuspendJob r s",
     ],
     [
@@ -462,6 +467,25 @@ const cases: Record<string, [string, Case, string][]> = {
     ["waits for all members", starting(joining, { member: { 2: "NoAnswer" } }), "wait MembersUnknown"],
     ["is blocked if the cluster has jobs", starting(joining, { jobs: [{ id: "x" }] }), "blocked ForeignJobs"],
     ["records that loading begins", starting(joining), "WriteLedger Start/Loading Q3"],
+    ["does not wait for the probe of a joined member", starting(joining, unprobed()), "WriteLedger Start/Loading Q3"],
+    [
+      "waits for the probe if the engine does not report that it has joined",
+      starting(joining, { ...unprobed(), member: { 2: { reportsJoined: undefined } } }),
+      "wait PodsNotReady",
+    ],
+    [
+      "waits for a sidecar",
+      starting(joining, unprobed({ otherContainer: { name: "proxy", failure: undefined } })),
+      "wait PodsNotReady",
+    ],
+    ["waits for a readiness gate", starting(joining, unprobed({ readyButForSidecar: true })), "wait PodsNotReady"],
+    ["waits for a terminating pod", starting(joining, unprobed({ terminating: true })), "wait PodsNotReady"],
+    ["resumes jobs before the probe", starting(releasing, { ...unprobed(), jobs: listed }), "ResumeJob r"],
+    [
+      "admits clients only after the probe",
+      starting(releasing, { ...unprobed(), jobs: [{ id: "r" }, listed[1] ?? {}] }),
+      "wait PodsNotReady",
+    ],
     ["starts the Job", starting(loading), "CreateArchiveJob restore"],
     [
       "deletes the Job if members were replaced",
