@@ -51,8 +51,7 @@ const restoreSteps = [
   "Starting orders-0 orders-1 orders-2",
   "RestoreStarted",
   "RestoreCompleted",
-  "ResumeJob count",
-  "ResumeJob fixed",
+  "ResumeJob count fixed",
 ];
 
 describe("an edit that can be applied", () => {
