@@ -221,7 +221,8 @@ function suspendedAsStopped(observation: Observation): Observation {
   const stops = operation?.kind === "Stop" && ["SuspendingJobs", "Quiescing", "Saving"].includes(operation.step);
   const { jobs } = observation;
   if (!stops || !jobs?.known) return observation;
-  return { ...observation, jobs: { ...jobs, jobs: jobs.jobs.map((job) => ({ ...job, status: "SUSPENDED" })) } };
+  const suspended = (job: JobFacts): JobFacts => ({ ...job, status: "SUSPENDED", suspension: job.suspension ?? "" });
+  return { ...observation, jobs: { ...jobs, jobs: jobs.jobs.map(suspended) } };
 }
 
 /**
