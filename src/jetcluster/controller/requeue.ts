@@ -36,13 +36,13 @@ export function computeRequeue(
   }
   if (isJobListUnconfirmed(finished) || areJetJobsLoading(observation))
     return { requeueAfterMillis: progressRequeueMillis };
-  const windowOpensInMillis = millisUntilWindow(finished);
+  const dueInMillis = Math.min(millisUntilWindow(finished), millisUntilSettled(observation));
   const isDone = step.kind === "done" && state.rejectedWrites.current().length === 0;
   const cluster = { ...observation.cluster, ...(publishedStatus && { status: publishedStatus }) };
   const resyncMillis = isDone ? computeResyncInterval({ ...observation, cluster }, status) : undefined;
   return {
-    requeueAfterMillis: Math.min(idlePollMillis, windowOpensInMillis),
-    ...(resyncMillis !== undefined && { resyncAfterMillis: Math.min(resyncMillis, windowOpensInMillis) }),
+    requeueAfterMillis: Math.min(idlePollMillis, dueInMillis),
+    ...(resyncMillis !== undefined && { resyncAfterMillis: Math.min(resyncMillis, dueInMillis) }),
   };
 }
 
@@ -60,6 +60,14 @@ function waitsForFirstPod(observation: Observation): boolean {
 function millisUntilWindow({ observation, step }: FinishedReconcile): number {
   const opensAt = step.kind === "done" ? step.postponed?.window.opensAt : undefined;
   return opensAt === undefined ? Number.POSITIVE_INFINITY : opensAt - observation.now;
+}
+
+/** Returns the time until the membership counts as settled, which is when jobs that wait after a loss are resumed. */
+function millisUntilSettled(observation: Observation): number {
+  const since = observedLedger(observation)?.jobs?.settled?.since;
+  if (since === undefined) return Number.POSITIVE_INFINITY;
+  const remaining = Date.parse(since) + observation.cluster.spec.splitBrain.settleSeconds * 1_000 - observation.now;
+  return remaining > 0 ? remaining : Number.POSITIVE_INFINITY;
 }
 
 /**

@@ -170,12 +170,11 @@ export function refreshNextQuorum(context: LedgerContext, size: number): Step | 
 }
 
 /**
- * Resumes the next job that the operator suspended, together with others if all are small.
- * The caller has checked that the members form one complete, safe view.
- * A job that the engine has suspended because of a damaged snapshot is left alone, because the engine would
- * suspend it again after every resume. A resumed job may not reach RUNNING, for example because its source is
- * unavailable or its quorum is not met. The operator does not wait for such a job, because the unfinished operation
- * would block any fix. The JobsHealthy condition reports the job instead.
+ * Resumes the next job that the operator suspended, together with others if all are small. The caller has checked that
+ * the members form one complete, safe view. A job that the engine has suspended because of a damaged snapshot is left
+ * alone, because the engine would suspend it again after every resume. A resumed job may not reach RUNNING, for example
+ * because its source is unavailable or its quorum is not met. The operator does not wait for such a job, because the
+ * unfinished operation would block any fix. The JobsHealthy condition reports the job instead.
  * @param isSkipped selects jobs that are being suspended but are not waited for. The caller records them.
  */
 export function resumeNextJob(
