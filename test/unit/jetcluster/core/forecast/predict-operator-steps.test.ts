@@ -113,7 +113,7 @@ describe("an edit that can be applied", () => {
       spec: { ...archived, replicas: 3 },
       ledger: formedLedger(3, { stopped, archive }),
     });
-    expect(start.steps.map(summarize)).toEqual(restoreSteps.slice(0, -1));
+    expect(start.steps.map(summarize)).toEqual([...restoreSteps.slice(0, -1), "ResumeJob count"]);
     expect(start.clientsOut).toBe(false);
   });
 
