@@ -70,7 +70,9 @@ describe("the forecast matches what the operator does", () => {
       const found = computeForecast(world);
       await checkLiveness(world);
       const seen = {
-        steps: world.events.slice(events).flatMap(({ reason, action }) => (action === undefined ? [] : [reason])),
+        steps: mergeJobBatches(
+          world.events.slice(events).flatMap(({ reason, action }) => (action === undefined ? [] : [reason])),
+        ),
         members: changedPodNames(before, podUidsByName(world)),
         restarts: [...recorder.restarts].sort(),
         clientsOut: recorder.clientsOut,
@@ -84,12 +86,21 @@ describe("the forecast matches what the operator does", () => {
 function summarizeForecast({ steps, obstacles, ...end }: Forecast) {
   const resumed = steps.flatMap(({ reason, jobs }) => (reason === "ResumeJob" ? jobs : []));
   return {
-    steps: steps.map(({ reason }) => reason),
+    steps: mergeJobBatches(steps.map(({ reason }) => reason)),
     members: [...new Set(steps.flatMap(({ members }) => members))].sort(),
     restarts: [...new Set([...resumed, ...steps.flatMap(({ restarts }) => restarts)])].sort(),
     clientsOut: end.clientsOut || steps.some(({ clientsOut }) => clientsOut),
     obstacles: obstacles.map(({ check }) => check),
   };
+}
+
+/**
+ * The status has no snapshot sizes, so a forecast cannot know which jobs share a batch. The plan that a user reads
+ * merges such steps too.
+ */
+function mergeJobBatches(reasons: readonly string[]): string[] {
+  const batched = ["SuspendJob", "ResumeJob"];
+  return reasons.filter((reason, index) => !batched.includes(reason) || reason !== reasons[index - 1]);
 }
 
 /** Records which jobs start and whether clients are kept out. */
