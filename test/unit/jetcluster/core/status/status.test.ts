@@ -546,7 +546,7 @@ test("names a stuck job that was submitted after a loss, in addition to the lost
 });
 
 test("recreates a deleted StatefulSet at its former size although an orphaned pod terminates in the meantime", () => {
-  const orphans: Case = { pods: [0, 1, 2], pod: { 2: { terminating: true } }, metadata: { finalizers: [finalizer] } };
+  const orphans: Case = { pods: [0, 1, 2], pod: { 2: { terminating: true } } };
   const status = statusAt({ ...orphans, status: statusAt({ size: 3 }) });
   expect(plan(observe({ ...orphans, status }))).toMatchObject({ effect: { kind: "CreateStatefulSet", replicas: 3 } });
 });
