@@ -28,14 +28,17 @@ export interface Bundle {
   readonly packages: readonly string[];
 }
 
-/** Bundles the operator and the program of its Jobs into `directory`. @throws when a source file cannot be bundled. */
-export function bundleOperator(directory: string): Promise<Bundle> {
-  return bundlePrograms(directory, ["main", "archive", "archive-thread", "archive-storage"]);
+/**
+ * Bundles the operator and the program of its Jobs into `directory`. Tests can change the source with `plugins`.
+ * @throws when a source file cannot be bundled.
+ */
+export function bundleOperator(directory: string, plugins: readonly Plugin[] = []): Promise<Bundle> {
+  return bundlePrograms(directory, ["main", "archive", "archive-thread", "archive-storage"], plugins);
 }
 
 /** Bundles every program of the project into `directory`. @throws when a source file cannot be bundled. */
 export function bundleAll(directory: string): Promise<Bundle> {
-  return bundlePrograms(directory, Object.keys(programs) as Program[]);
+  return bundlePrograms(directory, Object.keys(programs) as Program[], []);
 }
 
 /** Without this check, an older Node fails with a stack trace that quotes a line of a million characters. */
@@ -51,7 +54,7 @@ const requireForPackages =
  * traces stay readable. The output is ASCII because the source text stays in memory, and a single non-ASCII character
  * doubles its size.
  */
-async function bundlePrograms(directory: string, names: readonly Program[]): Promise<Bundle> {
+async function bundlePrograms(directory: string, names: readonly Program[], plugins: readonly Plugin[]): Promise<Bundle> {
   const { metafile } = await build({
     absWorkingDir: repository,
     entryPoints: Object.fromEntries(names.map((name) => [name, programs[name]])),
@@ -68,7 +71,7 @@ async function bundlePrograms(directory: string, names: readonly Program[]): Pro
     metafile: true,
     logLevel: "error",
     banner: { js: `#!/usr/bin/env node\n${nodeCheck}\n${requireForPackages}` },
-    plugins: [withoutUnusedModels, withoutUnusedTransports],
+    plugins: [withoutUnusedModels, withoutUnusedTransports, ...plugins],
   });
   const browser = names.includes("dashboard") ? [await writeAssets(join(directory, "dashboard"))] : [];
   const packages = bundledPackages([metafile, ...browser]);

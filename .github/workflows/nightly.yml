@@ -37,3 +37,18 @@ jobs:
         with:
           name: test-reports-${{ strategy.job-index }}
           path: test-reports
+
+  chaos:
+    name: chaos for 30 minutes
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+      - uses: ./.github/actions/cluster-tools
+      # Each night has another seed, and a rerun of the workflow repeats it.
+      - run: sudo --preserve-env env "PATH=$PATH" npm run chaos -- --minutes=30 --seed=${{ github.run_number }}
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: chaos-reports
+          path: test-reports

@@ -38,6 +38,7 @@ export const fullOnlyFiles = [
     ...["archive-clients", "archive-contents", "archive-kills", "archive-losses", "conditions", "engine-upgrade"],
     ...["backup-commands", "example-claims", "previous-release", "public-images", "restore-repair", "data-safety"],
     ...["ip-families", "kubectl-plan", "maintenance-window", "mesh", "object-storage", "operator-killed"],
+    "chaos-removed-gate",
     ...["dashboard", "jet-job-kafka", "jet-job-mistakes", "jet-job-operator-killed", "load-signals"],
     ...[
       "outside-clients",
@@ -55,7 +56,7 @@ export const fullOnlyFiles = [
 /** These start first, in this order, so that no worker is left alone with a slow file at the end of a run. */
 export const slowFiles = [
   ...paths("e2e", ["archive-kills", "archive-losses", "releases", "operator-killed", "jet-job-kafka"]),
-  ...paths("e2e", ["jet-cluster", "split-brain", "archive", "small-cluster", "lifecycle", "lossless-restart"]),
+  ...paths("e2e", ["chaos", "jet-cluster", "split-brain", "archive", "small-cluster", "lifecycle", "lossless-restart"]),
   ...paths("sim", ["simulation", "kills", "conditions"]),
 ];
 

@@ -34,6 +34,9 @@ export async function startBucket() {
     },
     get: async (Key: string) => (await client.send(new GetObjectCommand({ Bucket, Key }))).Body!.transformToByteArray(),
     put: (Key: string, Body: Uint8Array) => client.send(new PutObjectCommand({ Bucket, Key, Body })),
+    /** Makes the bucket refuse connections. It keeps its objects. */
+    stopServing: () => store.gateway.stop("SIGKILL"),
+    resumeServing: () => store.started(),
     async [Symbol.asyncDispose]() {
       client.destroy();
       await store[Symbol.asyncDispose]();

@@ -1,0 +1,57 @@
+/** `npm run chaos` mixes user actions with faults on real members, and checks that nothing is lost or repeated. */
+
+import process from "node:process";
+import { parseArgs } from "node:util";
+import { parsePositiveInteger } from "../../scripts/bench/arguments.ts";
+import { createSchedule } from "./schedule.ts";
+
+// A run erases its cluster, so the default is a spare one. The modules below read the name when they are imported.
+process.env["JET_CLUSTER"] ??= "b";
+const { exposingSchedule, removedGates } = await import("./removed-gates.ts");
+const { runChaos } = await import("./run-chaos.ts");
+
+const gateNames = removedGates.map(({ name }) => name).join(", ");
+
+const usage = `npm run chaos -- [--minutes=30] [--seed=N] [--keep]
+npm run chaos -- --remove-gate=NAME [--keep]
+
+  --minutes       how long episodes keep starting, without the setup
+  --seed          selects the episodes; the default is a random seed
+  --keep          leaves the test cluster running afterwards
+  --remove-gate   runs a fixed schedule against an operator without this safety gate (${gateNames})`;
+
+function parseOptions(args: string[]) {
+  const { values } = parseArgs({
+    args,
+    options: {
+      minutes: { type: "string", default: "30" },
+      seed: { type: "string", default: String(1 + Math.floor(Math.random() * 1_000_000)) },
+      keep: { type: "boolean" },
+      "remove-gate": { type: "string" },
+    },
+  });
+  const gateName = values["remove-gate"];
+  const removedGate = removedGates.find(({ name }) => name === gateName);
+  if (gateName !== undefined && !removedGate) {
+    throw new RangeError(`--remove-gate "${gateName}": expected one of ${gateNames}`);
+  }
+  const seed = parsePositiveInteger("seed", values.seed);
+  const minutes = parsePositiveInteger("minutes", values.minutes);
+  const schedule = removedGate ? exposingSchedule(removedGate) : createSchedule({ seed, minutes });
+  return { schedule, removedGate, afterwards: values.keep ? "Keep" : "Remove" } as const;
+}
+
+function parseOptionsOrExit(args: string[]) {
+  try {
+    return parseOptions(args);
+  } catch (error) {
+    console.error(`${error instanceof Error ? error.message : error}\n\n${usage}`);
+    return process.exit(2);
+  }
+}
+
+const options = parseOptionsOrExit(process.argv.slice(2));
+console.log(`The seed is ${options.schedule.seed}, and the test cluster is JET_CLUSTER=${process.env["JET_CLUSTER"]}.`);
+const { failure } = await runChaos(options);
+if (failure !== undefined) console.error(failure);
+process.exitCode = failure === undefined ? 0 : 1;

@@ -1,0 +1,72 @@
+/** Waits until the cluster and its jobs have recovered from an episode, without helping them. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { readMemberHealth } from "../e2e/health-sampler.ts";
+import { condition } from "../e2e/jet-clusters.ts";
+import { jobCondition } from "../e2e/jet-jobs.ts";
+import type { Environment } from "./environment.ts";
+import type { History } from "./history.ts";
+import { clusterReportsLoss, jobReportsLoss } from "./statuses.ts";
+
+const recoveryMillis = 600_000;
+/** The status can lag behind a fault, so a single good observation is not enough. */
+const steadyMillis = 4_000;
+/** The wait ends early once the operator has asked for a decision about a loss for this long. */
+const decisionMillis = 60_000;
+
+/** @returns what still prevents the recovery when the wait ends, or undefined after a recovery */
+export async function waitForRecovery(environment: Environment, history: History): Promise<string | undefined> {
+  const began = Date.now();
+  let [obstructedAt, progressingAt] = [began, began];
+  for (;;) {
+    const obstacle = await findObstacle(environment, history).catch(String);
+    if (obstacle === undefined) {
+      if (Date.now() - obstructedAt >= steadyMillis) return undefined;
+    } else {
+      obstructedAt = Date.now();
+      if (!(await awaitsDecision(environment).catch(() => false))) progressingAt = obstructedAt;
+      if (obstructedAt - began > recoveryMillis || obstructedAt - progressingAt > decisionMillis) return obstacle;
+    }
+    await sleep(1_000);
+  }
+}
+
+async function findObstacle(environment: Environment, history: History): Promise<string | undefined> {
+  return (await findObstacleInStatus(environment)) ?? (await findObstacleInMembers(environment, history));
+}
+
+async function findObstacleInStatus({ cluster, jobs, replicas }: Environment): Promise<string | undefined> {
+  const now = await cluster.read();
+  const ready = condition(now, "Ready");
+  if (ready?.observedGeneration !== now.metadata.generation) return "the operator has not seen the JetCluster's spec";
+  if (ready?.status !== "True") return `the JetCluster is not Ready (${ready?.reason}): ${ready?.message}`;
+  const updated = now.status?.updatedMembers;
+  if (updated !== replicas) return `${updated} of ${replicas} members have the current template`;
+  for (const { name, read } of jobs) {
+    const job = await read();
+    const jobReady = jobCondition(job, "Ready");
+    if (job.status?.observedGeneration !== job.metadata.generation) return `the operator has not seen ${name}'s spec`;
+    if (jobReady?.status !== "True") return `${name} is not Ready (${jobReady?.reason}): ${jobReady?.message}`;
+  }
+  return undefined;
+}
+
+/** The next fault stays within the backups only if they are really in place, whatever the status says. */
+async function findObstacleInMembers(environment: Environment, { samples }: History): Promise<string | undefined> {
+  const { cluster, jobs, replicas } = environment;
+  const views = samples.at(-1)?.views ?? [];
+  if (views.length !== replicas) return `${views.length} of ${replicas} members respond`;
+  for (const { pod, runningJobs } of views) {
+    if (runningJobs.length !== jobs.length) return `${pod} lists ${runningJobs.length} of ${jobs.length} running jobs`;
+    const { safe, size } = await readMemberHealth(cluster, pod);
+    if (size !== replicas) return `${pod} sees ${size} of ${replicas} members`;
+    if (!safe) return `${pod} lacks partition backups`;
+  }
+  return undefined;
+}
+
+async function awaitsDecision({ cluster, jobs }: Environment): Promise<boolean> {
+  const [now, ...jetJobs] = await Promise.all([cluster.read(), ...jobs.map(({ read }) => read())]);
+  const stalled = [condition(now, "Stalled"), ...jetJobs.map((job) => jobCondition(job, "Stalled"))];
+  return jetJobs.some(jobReportsLoss) || (clusterReportsLoss(now) && stalled.some((each) => each?.status === "True"));
+}
