@@ -54,7 +54,11 @@ const requireForPackages =
  * traces stay readable. The output is ASCII because the source text stays in memory, and a single non-ASCII character
  * doubles its size.
  */
-async function bundlePrograms(directory: string, names: readonly Program[], plugins: readonly Plugin[]): Promise<Bundle> {
+async function bundlePrograms(
+  directory: string,
+  names: readonly Program[],
+  plugins: readonly Plugin[],
+): Promise<Bundle> {
   const { metafile } = await build({
     absWorkingDir: repository,
     entryPoints: Object.fromEntries(names.map((name) => [name, programs[name]])),

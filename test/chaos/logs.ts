@@ -22,7 +22,10 @@ function linkPodLogs(): void {
       const files = readdirSync(directory, { recursive: true, encoding: "utf8" });
       for (const file of files.filter((name) => name.endsWith(".log"))) {
         // After a rotation, another file has the same name.
-        const link = join(keptLogs, `${file.slice(0, -4).replaceAll("/", "_")}_${statSync(join(directory, file)).ino}.log`);
+        const link = join(
+          keptLogs,
+          `${file.slice(0, -4).replaceAll("/", "_")}_${statSync(join(directory, file)).ino}.log`,
+        );
         if (!existsSync(link)) linkSync(join(directory, file), link);
       }
     } catch {

@@ -62,7 +62,11 @@ test.each<[Property, string, Changes]>([
   ["WritesKept", "a split loses an earlier write", { steps: split, checkpoint: earlyLost, statuses: report() }],
   ["OneSide", "the job runs on both sides", { steps: split, samples: samples(3, ["a"], ["job"]) }],
   ["Recovered", "the cluster does not become Ready", { checkpoint: notReady }],
-  ["Recovered", "a fault within the backups needs help", { steps: oneKilled, checkpoint: notReady, statuses: report() }],
+  [
+    "Recovered",
+    "a fault within the backups needs help",
+    { steps: oneKilled, checkpoint: notReady, statuses: report() },
+  ],
   ["Recovered", "the cluster is stuck without reporting a loss", { steps: twoKilled, checkpoint: notReady }],
   ["Recovered", "an action never finishes", { steps: [{ ...step("drain"), outcome: "Failed" }] }],
   ["LossReported", "writes are lost silently beyond the backups", { steps: twoKilled, checkpoint: earlyLost }],

@@ -3,7 +3,9 @@ import { accounts, type Total } from "../../e2e/kafka.ts";
 
 /** Returns the correct results of these rounds for every account. */
 export const results = (...rounds: readonly number[]): Total[] =>
-  rounds.flatMap((count) => accounts.map((account) => ({ account, count, total: (count * (count + 1)) / 2, label: "" })));
+  rounds.flatMap((count) =>
+    accounts.map((account) => ({ account, count, total: (count * (count + 1)) / 2, label: "" })),
+  );
 
 /** Returns a step that lasts from 120 to 150. */
 export function step(kind: StepRecord["kind"], ...victims: readonly string[]): StepRecord {
