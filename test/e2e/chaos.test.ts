@@ -8,7 +8,8 @@ vi.hoisted(() => {
   Object.assign(process.env, { JET_CLUSTER: { c: "d", d: "d", e: "f", f: "f" }[lane] ?? "b" });
 });
 
-const { JET_TEST_SEED: seed = "1" } = process.env;
+/** This seed kills the operator and a member during a job upgrade, and then splits the network during a scale-up. */
+const { JET_TEST_SEED: seed = "376" } = process.env;
 
 test("loses and repeats nothing in three minutes of overlapping user actions and faults", async () => {
   const { failure, history } = await runChaos({ schedule: createSchedule({ seed: Number(seed), minutes: 3 }) });
