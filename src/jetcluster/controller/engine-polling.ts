@@ -15,6 +15,8 @@ export const progressRequeueMillis = 1_500;
 
 const afterCommandMillis = 10;
 const minPollMillis = 50;
+/** Members that are starting or migrating partitions need seconds, and each poll takes CPU time from them. */
+const minMemberPollMillis = 200;
 /** A wait is polled at this fraction of its duration so far, so a long wait costs few polls and ends at most 5% late. */
 const pollFraction = 1 / 20;
 
@@ -25,13 +27,13 @@ export interface EnginePollingState {
   commandsSentAt?: Map<string, Millis> | undefined;
 }
 
+/** The waits for the result of a command, which often takes only milliseconds. */
+const commandChecks: readonly BlockReason[] = ["ClusterStateChanging", "JobMoving", "JobsNotSuspended", "JobsStarting"];
+
 /** The waits that only a poll of the members can end. */
 const engineChecks: readonly BlockReason[] = [
-  "ClusterStateChanging",
+  ...commandChecks,
   "ForeignMembers",
-  "JobMoving",
-  "JobsNotSuspended",
-  "JobsStarting",
   "JobsUnknown",
   "MembersJoining",
   "MembersLeaving",
@@ -49,7 +51,8 @@ export function pollDelayForWait(state: EnginePollingState, observation: Observa
   const since = state.waitingSince.get(wait) ?? observation.now;
   state.waitingSince.set(wait, since);
   const delay = Math.round(Math.abs(observation.now - since) * pollFraction);
-  return Math.min(Math.max(delay, minPollMillis), progressRequeueMillis);
+  const minMillis = commandChecks.includes(check) ? minPollMillis : minMemberPollMillis;
+  return Math.min(Math.max(delay, minMillis), progressRequeueMillis);
 }
 
 function isWaitForEngine(observation: Observation, check: BlockReason): boolean {

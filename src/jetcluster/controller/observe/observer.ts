@@ -141,6 +141,7 @@ async function queryEngine(
     forceFullQuery: ledger !== undefined && mayResume(cached.cluster, ledger),
     closeConnections: ledger?.operation?.kind === "Stop",
     isOperationInProgress: isChangingFormedCluster(ledger),
+    isHalting: ledger?.operation?.step === "Halting",
   };
   let members = await deps.members.observe(state, cached.pods, options, signal);
   const jobs = await observeJobs(deps.jobs, state, cached, members, signal);

@@ -78,6 +78,11 @@ interface MemberQueryOptions {
   readonly closeConnections?: boolean;
   /** Whether an operation may be waiting for a response to change. */
   readonly isOperationInProgress?: boolean;
+  /**
+   * Whether all members are being stopped. Terminating members are then not queried, because no step depends on them,
+   * and a request to a pod that has just lost its address would delay the stop until it times out.
+   */
+  readonly isHalting?: boolean;
 }
 
 interface CachedResponse {
@@ -195,13 +200,14 @@ async function queryMember(
     totalMillis: responseTimeoutMillis,
     ...(wasUnresponsive && { connectMillis: unresponsiveConnectMillis }),
   };
-  const health = await rest.health(address, signal, timeouts);
   const podIdentity = { pod: pod.name, podUid: pod.uid };
   const noResponse = (reason: string): CachedResponse => ({
     address,
     startedAt: pod.startedAt,
     ...unresponsiveEntry(at, podIdentity, reason),
   });
+  if (options.isHalting && pod.terminating) return noResponse("the member is shutting down");
+  const health = await rest.health(address, signal, timeouts);
   if (!health.known) return noResponse(health.reason);
   if (
     !options.forceFullQuery &&

@@ -58,6 +58,14 @@ test("queries a member in full after its container restarts, because the new mem
   ).toBe("after");
 });
 
+test("does not query a terminating member while the whole cluster stops", async () => {
+  const rest = { health: () => expect.unreachable() } as unknown as EngineRest;
+  const terminating = pods.map((pod) => ({ ...pod, terminating: true }));
+  const options = { ...queryOptions, forceFullQuery: false, isHalting: true };
+  const members = await createMemberSource(rest, () => 0).observe({}, terminating, options, signal);
+  expect(members).toMatchObject([{ known: false, reason: "the member is shutting down" }]);
+});
+
 test("rejects a member that reports an address other than its pod's, because requests and commands would go there", async () => {
   const elsewhere = "[10.9.9.9]:5701";
   const rest = {
