@@ -42,7 +42,7 @@ interface BatchJob {
   readonly status?: { readonly conditions?: readonly { readonly type: string; readonly status: string }[] };
 }
 
-/** Faults may make a backup fail or retry for long. That is recorded, but it violates no property. */
+/** Faults may make a backup fail or retry for long, and a stop deletes it. That is recorded, but violates no property. */
 const backUp: StepRunner = async ({ environment: { cluster }, episode }) => {
   const name = `backup-in-episode-${episode}`;
   const path = `/apis/batch/v1/namespaces/${cluster.namespace}/jobs/${name}`;
@@ -51,11 +51,13 @@ const backUp: StepRunner = async ({ environment: { cluster }, episode }) => {
     if (await isGone(cluster.api, path)) await cluster.kubectl("create", "job", name, from);
   });
   const readEnd = async () => {
+    if (await isGone(cluster.api, path)) return "deleted";
     const { status } = (await cluster.api.request("GET", path)) as BatchJob;
-    return status?.conditions?.find((each) => ["Complete", "Failed"].includes(each.type) && each.status === "True");
+    return status?.conditions?.find(({ type, status }) => ["Complete", "Failed"].includes(type) && status === "True")
+      ?.type;
   };
   const end = await until(name, readEnd, { timeoutMillis: backupMillis, everyMillis: 1_000 }).catch(() => undefined);
-  return { outcome: "Done", detail: `the Job ${name} is ${end?.type ?? "unfinished"}` };
+  return { outcome: "Done", detail: `the Job ${name} is ${end ?? "unfinished"}` };
 };
 
 const stopAndStart: StepRunner = async ({ environment: { cluster } }) => {

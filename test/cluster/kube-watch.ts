@@ -189,7 +189,7 @@ export function watch<T extends KubeObject>(api: KubeApi, path: string, onChange
         failures = 0;
       } catch (error) {
         version = undefined;
-        if (!stopped) console.error(`${path}: ${String(error)}; listing again`);
+        if (!stopped && failures === 0) console.error(`${path}: ${String(error)}; listing again`);
         failures += 1;
       }
       await new Promise((resolve) => setTimeout(resolve, Math.min(50 * 2 ** failures, 2_000)));
