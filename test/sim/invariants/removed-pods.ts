@@ -23,8 +23,17 @@ export function podsRemovedBy(world: World, commit: Commit): StoredObject[] {
 }
 
 /** True if the pod's member has been in the cluster for longer than the operator may lag behind. */
-export function isSettledMember({ truth }: World, pod: StoredObject): boolean {
+export function isSettledMember(world: World, pod: StoredObject): boolean {
+  const { truth } = world;
   const member = truth.memberIn(pod.metadata.uid);
   const since = member && truth.joinedAt.get(member.uuid);
-  return since !== undefined && !truth.recently(since);
+  return since !== undefined && !truth.recently(since) && !isNewPodInOtherCluster(world, pod);
+}
+
+/** True if a scale-up added the pod, and its member has formed a separate cluster instead of joining. */
+function isNewPodInOtherCluster({ truth, engine, ledger }: World, pod: StoredObject): boolean {
+  const member = truth.memberIn(pod.metadata.uid);
+  const island = engine.islands.find(({ members }) => members.some((each) => each === member));
+  const { formedSize = Number.POSITIVE_INFINITY, clusterId } = ledger ?? {};
+  return podOrdinal(pod) >= formedSize && clusterId !== undefined && island?.clusterId !== clusterId;
 }
