@@ -3,7 +3,8 @@
  * nothing, so every delay between two polls adds to an operation and often to the pause in the jobs' output.
  */
 
-import { isChangingFormedCluster } from "../core/ledger/ledger.ts";
+import { isChangingFormedCluster, isLedgerIdle } from "../core/ledger/ledger.ts";
+import { unfinishedJobs } from "../core/model/jobs/job-status-queries.ts";
 import type { Millis } from "../core/model/millis.ts";
 import type { Observation } from "../core/model/observation.ts";
 import { observedLedger } from "../core/model/observed-ledger.ts";
@@ -15,6 +16,7 @@ export const progressRequeueMillis = 1_500;
 
 const afterCommandMillis = 10;
 const minPollMillis = 50;
+const jobStartMillis = 5_000;
 /** Members that are starting or migrating partitions need seconds, and each poll takes CPU time from them. */
 const minMemberPollMillis = 200;
 /** A wait is polled at this fraction of its duration so far, so a long wait costs few polls and ends at most 5% late. */
@@ -88,6 +90,27 @@ export function pollDelayForHeldCommand(state: EnginePollingState, effect: Effec
   const age = Math.min(...sentTimes.map((at) => Math.abs(now - at)));
   if (age >= progressRequeueMillis) return undefined;
   return Math.min(Math.max(age, minPollMillis), progressRequeueMillis - age);
+}
+
+/**
+ * Holds back the end of an operation while the jobs that it has just resumed are starting, so that they are normally
+ * running when the cluster becomes Ready. The time is limited, because a job may never start.
+ * @returns the delay until the next poll, or undefined if the effect may be executed now
+ */
+export function pollDelayForResumedJobs(
+  state: EnginePollingState,
+  effect: Effect,
+  observation: Observation,
+): Millis | undefined {
+  const resumedAt = state.commandsSentAt?.get("ResumeJob");
+  if (resumedAt === undefined || Math.abs(observation.now - resumedAt) >= jobStartMillis) return undefined;
+  const endsOperation = effect.kind === "WriteLedger" && isLedgerIdle(effect.ledger);
+  const isStarting = unfinishedJobs(observation).some(
+    ({ status }) => status === "NOT_RUNNING" || status === "STARTING",
+  );
+  return endsOperation && isStarting && isChangingFormedCluster(observedLedger(observation))
+    ? minPollMillis
+    : undefined;
 }
 
 export function resetEnginePolling(state: EnginePollingState): void {

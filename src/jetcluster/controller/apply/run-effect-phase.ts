@@ -11,7 +11,12 @@ import { observedLedger } from "../../core/model/observed-ledger.ts";
 import { effectTarget } from "../../core/plan/step/block-on-rejected-writes.ts";
 import type { Step } from "../../core/plan/step/step.ts";
 import { eventForEffect } from "../../core/status/events-for-effects.ts";
-import { pollDelayForHeldCommand, progressRequeueMillis, recordEffect } from "../engine-polling.ts";
+import {
+  pollDelayForHeldCommand,
+  pollDelayForResumedJobs,
+  progressRequeueMillis,
+  recordEffect,
+} from "../engine-polling.ts";
 import { beginWrites, type ReconcileContext, type ReconcilerDependencies } from "../reconcile-context.ts";
 import { buildDesiredContext } from "./collect-desired-state-inputs.ts";
 import { type ExecutionResult, execute } from "./execute.ts";
@@ -30,7 +35,9 @@ export async function attemptEffect(
   const endWithoutEffect = () => (writes.end() ? progressRequeueMillis : undefined);
   if (step.kind !== "effect") return endWithoutEffect();
   const { state, observation } = reconcile;
-  const heldMillis = pollDelayForHeldCommand(state, step.effect, observation.now);
+  const heldMillis =
+    pollDelayForHeldCommand(state, step.effect, observation.now) ??
+    pollDelayForResumedJobs(state, step.effect, observation);
   if (heldMillis !== undefined) return heldMillis;
   const { metadata } = observation.cluster;
   const target = { object: effectTarget(step.effect, metadata.name), effect: step.effect.kind };

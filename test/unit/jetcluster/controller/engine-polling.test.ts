@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import {
   type EnginePollingState,
   pollDelayForHeldCommand,
+  pollDelayForResumedJobs,
   pollDelayForWait,
   recordEffect,
   resetEnginePolling,
@@ -56,6 +57,17 @@ describe("a wait", () => {
   ])("is not polled quickly if %s", (_, check, ledger) => {
     expect(waitDelay({}, check, 0, ledger)).toBe(1_500);
   });
+});
+
+test.each<[string, "STARTING" | "RUNNING", number, number | undefined]>([
+  ["waits while a resumed job is starting", "STARTING", 100, 50],
+  ["does not wait once the job is running", "RUNNING", 100, undefined],
+  ["does not wait for a job that takes long to start", "STARTING", 5_000, undefined],
+])("the end of an operation %s", (_, status, afterMillis, expected) => {
+  const state = {};
+  recordEffect(state, { kind: "ResumeJob", job: "a" }, now - afterMillis);
+  const observation = observe({ size: 3, ledger: stopping, jobs: [{ id: "a", status }] });
+  expect(pollDelayForResumedJobs(state, { kind: "WriteLedger", ledger: formedLedger(3) }, observation)).toBe(expected);
 });
 
 describe("an engine command", () => {
