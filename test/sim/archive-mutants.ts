@@ -57,9 +57,10 @@ export const archiveMutants: readonly Mutant[] = [
   },
   {
     name: "an unconfirmed job list is trusted",
-    caughtBy: "I17",
+    caughtBy: "A1",
     plan: mutateObservation(unknownAsNone),
-    workloads: ["archive:"],
+    faults: ["members do not answer"],
+    workloads: ["archive: stop and start"],
   },
   {
     name: "an archive counts as valid before it is verified",
