@@ -85,10 +85,13 @@ function proceedWithoutCopy(context: RolloutContext, job: EngineJob): EffectStep
   return record(context, { rollout, copies: withoutUnfinishedCopy(context) }, "the old job is replaced without a copy");
 }
 
-/** The old job is resumed during the back-off. */
+/**
+ * The old job is resumed during the back-off. A revision that replaces the state needs the copy only for a rollback,
+ * and may be the remedy for a snapshot that cannot be copied, so it goes ahead after a second failure.
+ */
 function fail(context: RolloutContext, job: EngineJob, cause: string): JobStep {
   const message = `the job's snapshot could not be copied: ${cause}`;
-  if (context.rollout.start.kind !== "Current") {
+  if (context.rollout.start.kind !== "Current" && context.rollout.failure?.reason === "CopyFailed") {
     return { ...proceedWithoutCopy(context, job), message, event: warning("CopyFailed") };
   }
   const failure = newFailure(context, "CopyFailed", message);
