@@ -115,7 +115,9 @@ function acknowledgeJobLoss(context: LedgerContext): Step | undefined {
   const nothingToAcknowledge = isKnown && !hasLoss(context, "Partial", "VanishedJobs", "BeforeStop");
   if (nothingToAcknowledge || lostAtOnce(context)) return undefined;
   const stops = isStopRequested(context) || needsFullRestart(context);
-  const acknowledged = lossAcknowledgement(context, stops && !partialLossSinceArchive(context));
+  // A stop also waits for the holder of the job lock, which in turn waits for the acknowledgment.
+  const isStopWaiting = partialLossSinceArchive(context) !== undefined || ledger.jobLock !== undefined;
+  const acknowledged = lossAcknowledgement(context, stops && !isStopWaiting);
   if (acknowledged === undefined) return undefined;
   const next = acknowledgeLostJobs(ledger, acknowledged);
   return planEffect(context, { kind: "WriteLedger", ledger: next }, "the loss of jobs is confirmed");

@@ -36,6 +36,13 @@ function desired(scenario: Case) {
   return buildDesiredContext(desiredContext(), observation, plan(observation));
 }
 
+test("lose-data acknowledges a loss while a requested stop waits for the holder of the lock", () => {
+  const ledger = { ...locked, partLost };
+  const after = ledgerAfter(held({ ledger, spec: { suspend: true }, metadata: accepting("lose-data") }));
+  expect(after).toMatchObject({ jobLock: lock, accepted: `${clusterUid}/1/lose-data` });
+  expect(after?.partLost).toBeUndefined();
+});
+
 describe("a request for the lock", () => {
   test("is granted to the JetJob that asked first", () => {
     const later = { name: "alerts", lockRequest: { token: "a1", since: "2026-01-01T11:51:00Z" } };
