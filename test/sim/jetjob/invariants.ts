@@ -60,6 +60,8 @@ const exactlyOnce: JobInvariant = {
   output(history, { deployment, from }) {
     const { position } = history.committed;
     if (from.position === position || history.mayGoBack || isRequestedStart(history, deployment)) return undefined;
+    // The job was gone before the operator had seen it, and the only record of its submission was deleted.
+    if (history.wasLedgerDeletedBeforeFirstReport && from.position === 0) return undefined;
     return `${deployment.program} continues at record ${from.position}, but the output ends at record ${position}`;
   },
 };
@@ -87,7 +89,7 @@ const oneView: JobInvariant = {
 };
 
 const runningJobUntouched: JobInvariant = {
-  sent(world, { jetJob, requests, wasLedgerDeleted }, command) {
+  sent(world, { jetJob, requests, wasLedgerDeleted, committed }, command) {
     if (command.kind === "Submit" || command.kind === "DeleteSnapshot" || command.kind === "Resume") return undefined;
     const program = world.deploymentOf(command.jobId)?.program;
     const first = requests.findIndex((each) => each.program === program);
@@ -96,7 +98,9 @@ const runningJobUntouched: JobInvariant = {
     if (jetJob.metadata.deletionTimestamp !== undefined || wasLedgerDeleted || world.base.options.faults.size > 0)
       return undefined;
     const hasReason = requests.slice(first).some(({ spec, state, program: next }) => {
-      const fits = spec.upgrade.mode === "FromScratch" || droppedVertices(state, verticesOf(next), spec).length === 0;
+      // The running job may have changed the state's vertices since the request.
+      const keepsState = [state, committed].some((each) => droppedVertices(each, verticesOf(next), spec).length === 0);
+      const fits = spec.upgrade.mode === "FromScratch" || keepsState;
       return spec.suspend || spec.startFrom !== undefined || (next !== program && canBePrepared(next) && fits);
     });
     return hasReason ? undefined : `${command.kind} of ${program}, which no usable revision replaces`;

@@ -43,6 +43,8 @@ export class JobHistory {
   mayGoBack = false;
   wasStateRemovedByHand = false;
   wasLedgerDeleted = false;
+  /** True if the status did not name any job yet when the ledger was deleted. */
+  wasLedgerDeletedBeforeFirstReport = false;
 
   constructor(jetJob: JetJob) {
     this.jetJob = jetJob;

@@ -147,7 +147,11 @@ export class JobWorld {
     }
     const history = this.histories.get(object.metadata.labels?.[jobLabel.job] ?? "");
     if (!history) return;
-    if (resource === resources.configMaps && author === "person") history.wasLedgerDeleted = true;
+    if (resource === resources.configMaps && author === "person") {
+      history.wasLedgerDeleted = true;
+      const { jobId, revisions = [] } = history.jetJob.status ?? {};
+      history.wasLedgerDeletedBeforeFirstReport ||= jobId === undefined && revisions.length === 0;
+    }
     if (resource === resources.jobs && type === "ADDED" && object.metadata.labels?.[jobLabel.task] === "copy") {
       this.#check(history, (each) => each.copyCreated?.(this, history));
     }
