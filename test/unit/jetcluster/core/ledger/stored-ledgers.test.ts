@@ -57,8 +57,11 @@ function observeStored({ mode, replicas, ledger: read }: StoredLedger) {
   });
 }
 
-/** The fixtures cover every kind and step of an operation, and idle and stopped clusters, in each mode. */
-describe.each(["f63df2d", "5c62112"])("a ledger written by %s", (commit) => {
+/**
+ * The first two fixtures cover every kind and step of an operation, and idle and stopped clusters, in each mode. The
+ * third adds a start that records `askedPassive`.
+ */
+describe.each(["f63df2d", "5c62112", "d04482e"])("a ledger written by %s", (commit) => {
   const cases = readStoredLedgers(commit).map((one) => {
     const { operation, stopped } = one.ledger;
     const at = operation ? `${operation.kind}, ${operation.step}` : stopped ? "stopped" : "at rest";
@@ -83,6 +86,11 @@ describe.each(["f63df2d", "5c62112"])("a ledger written by %s", (commit) => {
     const isLost = one.ledger.stateLost !== undefined;
     expect([ends, ...obstacles.map(({ check }) => check)]).toEqual(isLost ? ["Blocked", "StateLost"] : ["Done"]);
   });
+});
+
+test.each(readStoredLedgers("d04482e"))("the first release reads a start with askedPassive: $story", ({ ledger }) => {
+  const operation = { kind: "Start", step: "Activating", askedPassive: true };
+  expect(firstRelease.readLedger(JSON.stringify(ledger))).toMatchObject({ kind: "ledger", ledger: { operation } });
 });
 
 describe.each(readStoredLedgers("5c58f26"))("a ledger with a JetJob's lock: $story", (one) => {
