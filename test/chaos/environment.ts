@@ -13,6 +13,7 @@ import { until } from "../cluster/run.ts";
 import { archiveModeSpec } from "../e2e/archived-clusters.ts";
 import { createSecrets, type TestedBucket } from "../e2e/bucket.ts";
 import { type EngineClient, startClient } from "../e2e/clients.ts";
+import { fastFailureDetection } from "../e2e/failure-detection.ts";
 import { disposableSpec, type TestedCluster, testedCluster } from "../e2e/jet-clusters.ts";
 import { type JobSpec, type TestedJob, testedJob } from "../e2e/jet-jobs.ts";
 import { startKafka, startTraffic, type Traffic } from "../e2e/kafka.ts";
@@ -54,16 +55,6 @@ const exampleJob: JetJobSpecInput = exampleSpec("job.yaml");
 const jarConfigMap = { name: "totals", key: "totals.jar" };
 const clientLabels = { "jet-e2e/client": "yes" };
 
-/** These timeouts are in seconds. With less than 20 s, members on two busy cores expel each other. */
-const failureDetection = {
-  "hazelcast.heartbeat.interval.seconds": "1",
-  "hazelcast.max.no.heartbeat.seconds": "20",
-  "hazelcast.mastership.claim.timeout.seconds": "20",
-  "hazelcast.partition.migration.timeout": "30",
-  "hazelcast.merge.first.run.delay.seconds": "10",
-  "hazelcast.merge.next.run.delay.seconds": "5",
-};
-
 function clusterSpec(bucket: TestedBucket): JetClusterSpecInput {
   return {
     ...disposableSpec,
@@ -78,7 +69,7 @@ function clusterSpec(bucket: TestedBucket): JetClusterSpecInput {
     jobs: { ...exampleCluster.jobs },
     splitBrain: { settleSeconds: 5 },
     backup: { keep: 2, to: { s3: bucket.s3() } },
-    config: { properties: failureDetection },
+    config: { properties: fastFailureDetection },
   };
 }
 

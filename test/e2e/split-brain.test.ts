@@ -9,6 +9,7 @@ import { readAuditedRequests } from "./api-requests.ts";
 import { type EngineClient, startClient } from "./clients.ts";
 import { waitForProgressSince } from "./counting-job.ts";
 import { importEngineImage, testedEngines } from "./engines.ts";
+import { fastFailureDetection } from "./failure-detection.ts";
 import { condition, disposableSpec, type TestedCluster, testedCluster } from "./jet-clusters.ts";
 import { installOperator, type Release } from "./operator-release.ts";
 import { type JobProgress, submitSampleJob, waitForCount } from "./sample-job.ts";
@@ -20,19 +21,6 @@ import { type JobProgress, submitSampleJob, waitForCount } from "./sample-job.ts
 const namespace = "jet-e2e-split";
 const version = testedEngines[0]!;
 const keys = 10;
-/**
- * These timeouts are in seconds; the defaults are minutes. With 10 s, a member that joined on a busy machine was
- * suspected of failure, and a partition migration that got no response from it blocked all others for its own timeout
- * of 300 s.
- */
-const fastFailureDetection = {
-  "hazelcast.heartbeat.interval.seconds": "1",
-  "hazelcast.max.no.heartbeat.seconds": "20",
-  "hazelcast.mastership.claim.timeout.seconds": "20",
-  "hazelcast.partition.migration.timeout": "30",
-  "hazelcast.merge.first.run.delay.seconds": "10",
-  "hazelcast.merge.next.run.delay.seconds": "5",
-};
 
 const spec = (replicas: number, more: JetClusterSpecInput = {}): JetClusterSpecInput => ({
   ...disposableSpec,

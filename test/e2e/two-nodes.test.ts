@@ -10,6 +10,7 @@ import { nextReader } from "./archived-clusters.ts";
 import { type EngineClient, startClient } from "./clients.ts";
 import { waitForProgressSince } from "./counting-job.ts";
 import { importEngineImage, testedEngines } from "./engines.ts";
+import { fastFailureDetection } from "./failure-detection.ts";
 import { sampleHealth } from "./health-sampler.ts";
 import { condition, disposableSpec, type TestedCluster, testedCluster } from "./jet-clusters.ts";
 import { findUnsafeDepartures, readDepartures } from "./leaving.ts";
@@ -60,18 +61,7 @@ const spec: JetClusterSpecInput = {
       },
     ],
   },
-  // These timeouts are in seconds. By default, a member is considered lost after one minute, and members search for
-  // other clusters to merge with after five.
-  config: {
-    properties: {
-      "hazelcast.heartbeat.interval.seconds": "1",
-      "hazelcast.max.no.heartbeat.seconds": "20",
-      "hazelcast.mastership.claim.timeout.seconds": "20",
-      "hazelcast.partition.migration.timeout": "30",
-      "hazelcast.merge.first.run.delay.seconds": "10",
-      "hazelcast.merge.next.run.delay.seconds": "5",
-    },
-  },
+  config: { properties: fastFailureDetection },
 };
 
 let operator: Release | undefined;

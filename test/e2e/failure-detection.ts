@@ -1,0 +1,15 @@
+/**
+ * Engine properties for tests that split the network or freeze members. All values are in seconds. By default, a member
+ * is considered lost after one minute, and members search for other clusters to merge with after five.
+ *
+ * With a heartbeat timeout of 10 s, members on two busy cores expel each other. A partition migration that gets no
+ * response from such a member blocks all others until its own timeout, which is 300 s by default.
+ */
+export const fastFailureDetection = {
+  "hazelcast.heartbeat.interval.seconds": "1",
+  "hazelcast.max.no.heartbeat.seconds": "20",
+  "hazelcast.mastership.claim.timeout.seconds": "20",
+  "hazelcast.partition.migration.timeout": "30",
+  "hazelcast.merge.first.run.delay.seconds": "10",
+  "hazelcast.merge.next.run.delay.seconds": "5",
+};
