@@ -12,6 +12,8 @@ const plugin = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1";
 /** Disables the optimizing compiler, which would take most of the CPU time of a JVM that runs for only seconds. */
 const mavenOptions = `-XX:TieredStopAtLevel=1 ${process.env["MAVEN_OPTS"] ?? ""}`;
 
+const maxAttempts = 3;
+
 /**
  * Returns the path of a Maven Central artifact, given as `group:artifact:version[:type[:classifier]]`. It is downloaded
  * once and then cached.
@@ -38,9 +40,23 @@ export function packageMavenProject(pom: string): Promise<void> {
   return runMaven(["-f", pom, "package"]);
 }
 
-async function runMaven(args: readonly string[]): Promise<void> {
-  // Maven 3.8 does not lock its local repository, so parallel downloads could corrupt it.
-  await withLock("maven", () =>
-    run(["mvn", "-B", "-q", ...args], { env: { MAVEN_OPTS: mavenOptions }, timeoutMillis: 600_000 }),
-  );
+/**
+ * Runs Maven, and runs it again if a download stalls. Maven itself would wait 30 minutes for the next byte. Completed
+ * downloads stay in its local repository, so each attempt continues where the previous one stopped.
+ */
+export async function runMaven(args: readonly string[], stallMillis = 30_000): Promise<void> {
+  for (let attempt = 1; ; attempt += 1) {
+    // The limit grows, because a mirror may fetch all of a large file before it sends the first byte.
+    const limit = stallMillis * 2 ** (attempt - 1);
+    // Maven 3.8 reads the first property, and 3.9 the second.
+    const timeouts = [`-Dmaven.wagon.rto=${limit}`, `-Daether.connector.requestTimeout=${limit}`];
+    const argv = ["mvn", "-B", "-q", ...timeouts, ...args];
+    try {
+      // Maven 3.8 does not lock its local repository, so parallel downloads could corrupt it.
+      await withLock("maven", () => run(argv, { env: { MAVEN_OPTS: mavenOptions }, timeoutMillis: 600_000 }));
+      return;
+    } catch (error) {
+      if (attempt === maxAttempts || !String(error).includes("Read timed out")) throw error;
+    }
+  }
 }
