@@ -22,6 +22,9 @@ const minute = 60_000;
 const run = { task, commit: currentCommit(), startedAt: new Date(), files: [] as FileResult[] };
 const { signal } = abortOnTerminationSignal();
 
+// Members start faster with a class archive. The other tasks keep the class path of the public image.
+if (task === "test:cluster") process.env["JET_TEST_CLASS_ARCHIVE"] ??= "1";
+
 function selectOrExit(): SelectedPart[] {
   try {
     if (!Object.hasOwn(tasks, task)) throw new Error(`unknown task "${task}"; valid: ${Object.keys(tasks).join(", ")}`);

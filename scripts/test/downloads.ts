@@ -4,13 +4,13 @@ import { canInstallPackages } from "../../test/cluster/packages.ts";
 import { oldestKubernetes } from "../../test/cluster/paths.ts";
 import { ensurePackages } from "../../test/cluster/prerequisites.ts";
 import { prometheusImage } from "../../test/cluster/prometheus-package.ts";
-import { knownEngines } from "../../test/e2e/engines.ts";
+import { knownEngines, newestEngine } from "../../test/e2e/engines.ts";
 import { ensureImage, type ImageName } from "../../test/images/images.ts";
 import { sampleJobJar } from "../../test/images/sample-job.ts";
 import { actionlint } from "../../test/integration/actionlint.ts";
 import { cacheApi } from "../../test/integration/archive/holdings.ts";
 import { installedObjectStore } from "../../test/integration/archive/object-store.ts";
-import { engineClassPath } from "../../test/integration/engine/members.ts";
+import { engineClassPath, fastStartOptions } from "../../test/integration/engine/members.ts";
 import { installedLua } from "../../test/integration/lua.ts";
 import { memberCompiler } from "../generate/member-classes.ts";
 
@@ -44,6 +44,7 @@ export async function prepareAllTests(progress: Progress): Promise<void> {
     sampleJobJar("jet", progress),
     // Tests read the configuration schemas from the jars of all engines, regardless of which engines run.
     ...knownEngines.map((version) => engineClassPath(version)),
+    fastStartOptions(newestEngine),
     cacheApi(),
     memberCompiler(),
     prometheusImage(),

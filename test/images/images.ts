@@ -1,5 +1,7 @@
+import process from "node:process";
 import type { Progress } from "../cluster/binaries.ts";
 import { busyboxRecipe } from "./busybox.ts";
+import { withClassArchive } from "./class-archive/engine-with-class-archive.ts";
 import { debianNodeRecipe } from "./debian-node.ts";
 import { jetRecipe } from "./engine-4.ts";
 import { platformRecipe } from "./engine-5.ts";
@@ -12,11 +14,16 @@ import { nodeClientRecipe } from "./node-client.ts";
 import { nextOperatorRecipe, operatorRecipe } from "./operator.ts";
 import { pauseRecipe } from "./pause.ts";
 
+async function newestEngineRecipe(): Promise<Recipe> {
+  const engine = await platformRecipe("5.7.0");
+  return process.env["JET_TEST_CLASS_ARCHIVE"] === "1" ? withClassArchive(engine) : engine;
+}
+
 const recipes = {
   busybox: busyboxRecipe,
   "debian-node": debianNodeRecipe,
   pause: pauseRecipe,
-  "hazelcast-5.7.0": () => platformRecipe("5.7.0"),
+  "hazelcast-5.7.0": newestEngineRecipe,
   "hazelcast-5.5.0": () => platformRecipe("5.5.0"),
   "hazelcast-jet-4.5.4": jetRecipe,
   "hazelcast-with-kafka-5.7.0": () => engineWithKafkaRecipe("5.7.0"),

@@ -11,16 +11,19 @@ import { createInterface } from "node:readline";
 import { stripVTControlCharacters } from "node:util";
 import type { MemberAddress } from "../../../src/engine/allowed-address-policy.ts";
 import { run } from "../../cluster/run.ts";
+import { classArchiveOption, hostClassArchive } from "../../images/class-archive/class-archive.ts";
 import { cachedPath } from "../../images/image-cache.ts";
 import { contentKey } from "../../images/image-writer.ts";
 import { mavenArtifact } from "../../images/maven.ts";
+
+const defaultEngine = "5.7.0";
 
 /**
  * Returns the engine versions to test: only the newest, unless JET_TEST_ENGINES lists others, such as
  * `5.7.0,5.5.0,4.5.4`.
  */
 export function enginesToTest(): string[] {
-  const { JET_TEST_ENGINES: chosen = "5.7.0" } = process.env;
+  const { JET_TEST_ENGINES: chosen = defaultEngine } = process.env;
   const versions = chosen.split(",").map((version) => version.trim());
   for (const version of versions) {
     if (!/^\d+\.\d+\.\d+$/.test(version)) throw new RangeError(`JET_TEST_ENGINES: "${version}" is no version`);
@@ -84,7 +87,7 @@ export interface ClusterOptions {
 export async function startCluster(options: ClusterOptions): Promise<TestCluster> {
   const { name = clusterName, version, size, heap = "192m", partitions = 271, network = "127.0.1" } = options;
   const { startMillis = 120_000, maps = {}, sections = {} } = options;
-  const javaOptions = options.javaOptions ?? ["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
+  const javaOptions = options.javaOptions ?? (await fastStartOptions(version));
   const classPath = [await engineClassPath(version), ...(options.classPath ?? [])].join(":");
   const directory = mkdtempSync(join(tmpdir(), "jet-members-"));
   const members: TestMember[] = [];
@@ -281,13 +284,25 @@ async function killAndWait(child: ChildProcess): Promise<void> {
   await Promise.race([gone, new Promise((resolve) => setTimeout(resolve, stopMillis).unref())]);
 }
 
+function engineJar(version: string): Promise<string> {
+  const artifact = version.startsWith("4.") ? "com.hazelcast.jet:hazelcast-jet" : "com.hazelcast:hazelcast";
+  const ignoreProgress = () => undefined;
+  return mavenArtifact(`${artifact}:${version}`, ignoreProgress);
+}
+
+/**
+ * Returns JVM options that favor startup time over throughput. Only the default engine starts often enough to be worth
+ * a class archive.
+ */
+export async function fastStartOptions(version: string): Promise<string[]> {
+  const options = ["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
+  if (version !== defaultEngine) return options;
+  return [...options, classArchiveOption(await hostClassArchive(await engineJar(version)))];
+}
+
 /** Returns the class path with the engine and TestMember. It is built on first use and then cached. */
 export async function engineClassPath(version: string): Promise<string> {
-  const ignoreProgress = () => undefined;
-  const jar = await mavenArtifact(
-    version.startsWith("4.") ? `com.hazelcast.jet:hazelcast-jet:${version}` : `com.hazelcast:hazelcast:${version}`,
-    ignoreProgress,
-  );
+  const jar = await engineJar(version);
   const java = join(import.meta.dirname, "java");
   const sources = readdirSync(java).map((name) => join(java, name));
   const classes = await cachedPath(`test-member-${version}`, contentKey([version], sources), "", async (target) => {
