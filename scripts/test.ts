@@ -98,14 +98,19 @@ async function endToEnd(all: readonly string[]): Promise<void> {
   });
 }
 
+function needsOlderSqlEngines({ part, files }: SelectedPart): boolean {
+  return part === "integration" && (engines !== "5.7.0" || files.some((file) => tierOf(file) === "full"));
+}
+
 function downloadStage(parts: readonly SelectedPart[]): Stage {
   return {
     name: "download and build Kubernetes, the engine images and the operator image",
     async run() {
       // Imported lazily, so that a run without cluster tests does not load the whole test rig.
-      const { prepareAllTests, prepareMainStory } = await import("./test/downloads.ts");
+      const { prepareAllTests, prepareMainStory, prepareSqlEngines } = await import("./test/downloads.ts");
       const onlyStory = parts.every(({ files }) => files.every((file) => tierOf(file) === "quick"));
       await (onlyStory ? prepareMainStory : prepareAllTests)((line) => console.log(line));
+      if (parts.some(needsOlderSqlEngines)) await prepareSqlEngines(console.log);
       if (parts.some(({ files }) => files.some(needsBrowser))) {
         const { installChromium } = await import("../test/browser/chromium.ts");
         await installChromium(console.log);

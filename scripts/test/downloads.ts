@@ -10,8 +10,10 @@ import { sampleJobJar } from "../../test/images/sample-job.ts";
 import { actionlint } from "../../test/integration/actionlint.ts";
 import { cacheApi } from "../../test/integration/archive/holdings.ts";
 import { installedObjectStore } from "../../test/integration/archive/object-store.ts";
+import { sqlJar } from "../../test/integration/archive/shop-classes.ts";
 import { engineClassPath, fastStartOptions } from "../../test/integration/engine/members.ts";
 import { installedLua } from "../../test/integration/lua.ts";
+import { sqlEngines } from "../../test/integration/sql-engines.ts";
 import { memberCompiler } from "../generate/member-classes.ts";
 
 /**
@@ -28,7 +30,7 @@ export async function prepareMainStory(progress: Progress): Promise<void> {
   ]);
 }
 
-/** Includes every download of the integration tests, because they run without a network. */
+/** Includes the downloads of the integration tests, because they run without a network. */
 export async function prepareAllTests(progress: Progress): Promise<void> {
   await prepareMainStory(progress);
   const images: readonly ImageName[] = [
@@ -49,6 +51,14 @@ export async function prepareAllTests(progress: Progress): Promise<void> {
     memberCompiler(),
     prometheusImage(),
   ]);
+}
+
+/** Downloads the older engines and their SQL modules, which the tests that run before a merge do not need. */
+export async function prepareSqlEngines(progress: Progress): Promise<void> {
+  for (const version of Object.values(sqlEngines)) {
+    progress(`preparing Hazelcast ${version} and its SQL module`);
+    await Promise.all([engineClassPath(version), sqlJar(version)]);
+  }
 }
 
 async function prepareCondaPackages(progress: Progress): Promise<void> {

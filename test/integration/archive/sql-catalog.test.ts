@@ -5,12 +5,12 @@ import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-poli
 import { catalogUpgrades } from "../../../src/hazelcast/sql-catalog-compatibility.ts";
 import { withInitialSnapshot } from "../../../src/jetcluster/core/model/jobs/create-job-sql-statements.ts";
 import { eventually } from "../engine/eventually.ts";
+import { sqlEngines } from "../sql-engines.ts";
 import { memberAddresses } from "./archives.ts";
 import { createJobControl } from "./jobs.ts";
 import { shopJar, sqlJar } from "./shop-classes.ts";
 import { RestartedMember } from "./stop-and-start.ts";
 
-const versions: Readonly<Record<string, string>> = { "5.2": "5.2.5", "5.5": "5.5.0", "5.6": "5.6.0", "5.7": "5.7.0" };
 const mapping = "sql CREATE MAPPING t TYPE IMap OPTIONS ('keyFormat'='bigint', 'valueFormat'='bigint')";
 
 async function start(member: RestartedMember, version: string): Promise<void> {
@@ -19,11 +19,11 @@ async function start(member: RestartedMember, version: string): Promise<void> {
 
 test.each(catalogUpgrades)("mappings and views of %s work on %s", async (from, to) => {
   await using member = new RestartedMember();
-  await start(member, versions[from]!);
+  await start(member, sqlEngines[from]!);
   await member.run(mapping, "sql SINK INTO t VALUES (1, 7)", "sql CREATE VIEW v AS SELECT this FROM t");
   expect(await member.findings()).toMatchObject({ notKept: [], sqlObjects: 2 });
   expect(await member.save()).toMatchObject({ sqlObjects: 2 });
-  await start(member, versions[to]!);
+  await start(member, sqlEngines[to]!);
   expect(await member.restore("--jobs=AsSnapshots")).toEqual(
     expect.not.objectContaining({ dropped: expect.anything() }),
   );
@@ -48,7 +48,7 @@ test("the suspended dry run of an SQL JetJob is recognized, and is saved and res
 
 test("the catalog of 5.3 is skipped and reported on 5.7, where SQL and the data still work", async () => {
   await using member = new RestartedMember();
-  await start(member, "5.3.8");
+  await start(member, sqlEngines["5.3"]!);
   await member.run(mapping, "sql SINK INTO t VALUES (1, 7)");
   await member.save();
   await start(member, "5.7.0");

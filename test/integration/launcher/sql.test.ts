@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { enginesToTest } from "../engine/members.ts";
+import { sqlEngines } from "../sql-engines.ts";
 import { Deployments, deployer, engineJobs, hasSqlJobs, knownValue, signal } from "./deployments.ts";
 
 const mapping = (name: string, more = "") =>
@@ -15,7 +16,7 @@ const plain = "SINK INTO sums SELECT v, v FROM ticks";
 const secret = { name: "LOGIN", valueFrom: { secretKeyRef: { name: "database", key: "login" } } };
 
 /** A version without SQL jobs is replaced with the oldest one that has them. */
-const versions = new Set(enginesToTest().map((version) => (hasSqlJobs(version) ? version : "5.4.0")));
+const versions = new Set(enginesToTest().map((version) => (hasSqlJobs(version) ? version : sqlEngines["5.4"]!)));
 
 describe.each([...versions])("SQL on %s", (version) => {
   let rig: Deployments;
