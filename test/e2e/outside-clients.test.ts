@@ -1,6 +1,6 @@
 import type { V1Service } from "@kubernetes/client-node";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
+import type { JetCluster, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { annotation, memberServiceName } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { up } from "../cluster/cluster.ts";
 import { provisionLoadBalancer } from "../cluster/load-balancers.ts";
@@ -166,6 +166,9 @@ test("reports a change of type whose load balancers are never provisioned, and r
   await expectAddressPending();
   await expectWritersProgress();
   await cluster.apply(spec("NodePort"));
+  // The cluster is Ready throughout, and the reconcile that changes the Services reports them as it found them.
+  const hasExternalAccess = (now: JetCluster) => condition(now, "ExternalAccessReady")?.status === "True";
+  await cluster.waitFor("ExternalAccessReady", hasExternalAccess, 30_000);
   await expectPublicAddresses(ports);
   await expectWritersProgress();
   expect(await podUids()).toEqual(uids);
