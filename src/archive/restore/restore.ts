@@ -1,5 +1,6 @@
 import { hasMapStore, type MapStores } from "../../api/jetcluster/maps/detect-map-stores.ts";
 import { matchesAnyPattern } from "../../api/jetcluster/maps/match-name-patterns.ts";
+import { jobStampsMap } from "../../engine/deploy/job-stamps.ts";
 import { withPlatformDates } from "../../engine/maps/convert-4x-dates-to-5x.ts";
 import { engineMinorVersion, isPlatform } from "../../engine/server-version.ts";
 import { isCatalogCompatible, sqlCatalog } from "../../hazelcast/sql-catalog-compatibility.ts";
@@ -237,8 +238,8 @@ interface RestoreData {
 }
 
 /**
- * Selects the data to restore. A cluster with another minor version than the archive gets only the user's data, and the
- * SQL catalog if that version is known to be able to read it.
+ * Selects the data to restore. A cluster with another minor version than the archive gets only the user's data, the
+ * stamps of JetJobs, and the SQL catalog if that version is known to be able to read it.
  */
 function dataToRestore(
   { maps, structures = [], engine }: Manifest,
@@ -249,7 +250,7 @@ function dataToRestore(
   const keepsCatalog = isCatalogCompatible(engine.version, engineVersion);
   const isKept = ({ name }: { readonly name: string }) => keepsCatalog || !name.startsWith("__sql.");
   return {
-    maps: maps.filter(({ kind }) => kind === "user" || kind === "sql").filter(isKept),
+    maps: maps.filter(({ kind, name }) => kind === "user" || kind === "sql" || name === jobStampsMap).filter(isKept),
     structures: structures.filter(isKept),
     lacksCatalog: ![...maps, ...structures].every(isKept),
   };

@@ -18,6 +18,7 @@ import { executeSql, submitJob } from "../protocol/messages/submit-jobs.ts";
 import { isPlatform, isVersionAtLeast } from "../server-version.ts";
 import { createJobStatement } from "./create-job-statement.ts";
 import type { JarSubmission, JobDeployer, SqlSubmission } from "./job-deployer.ts";
+import { readStamp, writeStamp } from "./job-stamps.ts";
 import { discardEntries, readReport, requestEntry, takePreparedJob } from "./staged-entries.ts";
 import { copyReport, preparationReport } from "./staging-reports.ts";
 import { exportedSnapshotMapName, readStatefulVertices } from "./stateful-vertices.ts";
@@ -41,6 +42,8 @@ export function createJobDeployer(options: EngineJobsOptions = {}): JobDeployer 
         await discardEntries(session, key);
         return "Done" as const;
       }),
+    stamp: (target, name, signal) => ask(target, signal, (session) => readStamp(session, name)),
+    writeStamp: (target, name, stamp, signal) => ask(target, signal, (session) => writeStamp(session, name, stamp)),
     statefulVertices: (target, of, signal) => ask(target, signal, (session) => readStatefulVertices(session, of)),
     submitJar: (target, job, signal) => ask(target, signal, (session) => submitJar(session, job), submissionLimits),
     submitSql: (target, job, signal) => ask(target, signal, (session) => submitSql(session, job), submissionLimits),

@@ -35,6 +35,15 @@ export interface JobDeployer {
   copy(target: MemberTarget, key: string, signal: AbortSignal): Promise<Answer<CopyReport | undefined>>;
   /** Removes a helper's entries from the staging map. */
   discard(target: MemberTarget, key: string, signal: AbortSignal): Promise<Answer<"Done">>;
+  /** Reads the stamp of the JetJob with this name. */
+  stamp(target: MemberTarget, name: string, signal: AbortSignal): Promise<Answer<string | undefined>>;
+  /** Replaces that stamp, or removes it if `stamp` is undefined. */
+  writeStamp(
+    target: MemberTarget,
+    name: string,
+    stamp: string | undefined,
+    signal: AbortSignal,
+  ): Promise<Answer<"Done">>;
   /** Lists the vertices that have state in a snapshot. */
   statefulVertices(target: MemberTarget, of: SnapshotLocation, signal: AbortSignal): Promise<Answer<readonly string[]>>;
   /**

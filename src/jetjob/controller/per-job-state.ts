@@ -17,6 +17,8 @@ export interface JobState {
   /** The JetJob as this process last patched it, and the resource versions that the cache may still show instead. */
   patched?: { readonly jetJob: JetJob; readonly replaces: readonly string[] } | undefined;
   refusal?: JobObservation["refusal"];
+  /** Identifies the stamp that this process last wrote, and the members that received it. */
+  stampHash?: string | undefined;
   /** The monotonic time since which the status has been out of date. */
   statusDelayedSince?: number | undefined;
   /** True if the last step expects a change soon. The next reconcile then lists the jobs instead of reusing a list. */

@@ -7,6 +7,7 @@ import { forReconcile } from "../../observability/logger.ts";
 import { planJob } from "../core/plan/plan.ts";
 import type { EffectStep, JobStep } from "../core/plan/step/step.ts";
 import { execute } from "./apply/execute.ts";
+import { publishStamp } from "./apply/publish-stamp.ts";
 import { publishStatus } from "./apply/publish-status.ts";
 import type { EffectContext } from "./apply/write-children.ts";
 import { commandAfterWrite } from "./command-after-write.ts";
@@ -67,6 +68,8 @@ interface Planned {
 async function reconcile(deps: JobControllerDependencies, shared: Shared, request: Request): Promise<ReconcileResult> {
   const { found, state } = request;
   const { context, step, isRejected } = await executePlanned(await observeAndPlan(deps, shared.lister, request));
+  // The status can release the cluster's lock, after which a backup may begin, so the stamp comes first.
+  if (!isRejected) await publishStamp(context, step);
   if (isRejected || step.kind !== "effect" || step.effect.kind !== "RemoveFinalizer") {
     await publishStatus(context, step, found.status);
   }

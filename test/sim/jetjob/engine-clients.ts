@@ -49,6 +49,9 @@ export function createJobEngineClients(parts: ClientParts): JobEngineClients {
       ...createReaders(world),
       ...createSubmitters(parts),
       ...createTerminators(parts),
+      stamp: (target, name) => request(world, target, ({ maps }) => known(maps.stamps[name])),
+      writeStamp: (target, name, stamp) =>
+        change(world, target, "Done", ({ maps }) => void maps.writeStamp(name, stamp)),
       holdsName: (target, jobId) => request(world, target, (island) => known(parts.runner.holdsName(island, jobId))),
     },
   };

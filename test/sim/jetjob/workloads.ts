@@ -15,6 +15,7 @@ import {
   deploy,
   type JobAction,
   onCluster,
+  recreateJetJob,
   resumeByHand,
   revert,
   startFrom,
@@ -108,6 +109,12 @@ export const jobWorkloads: readonly JobWorkload[] = [
     after(40, healLater),
   ]),
   story("deleted ledger", "Ready", [deleteLedger("a"), after(20, healthy)]),
+  story("JetJob created again with a used startFrom", "Ready", [
+    startFrom("a", "nothing"),
+    ready(stop),
+    { ...recreateJetJob("a"), when: ({ base }) => isStopped(base) },
+    start,
+  ]),
   story("deletion", "Gone", [healthy, ready(deleteJetJob("a"))]),
   story("scaling during an upgrade", "Ready", [
     atStep("a", "Copying", onCluster(edit({ replicas: 5 }))),

@@ -1,3 +1,4 @@
+import { jobStampsMap } from "../../../src/engine/deploy/job-stamps.ts";
 import { type JobState, type StagedEntry, stateInSnapshot } from "./deployment.ts";
 import type { Job, Jobs } from "./jobs.ts";
 import { partitionCount } from "./partitions.ts";
@@ -63,8 +64,21 @@ export class Maps {
 
   /** Returns the names of all maps that an archive of these jobs needs. */
   namesFor(jobs: readonly Job[]): string[] {
-    const exported = this.exportedSnapshots.map(exportedSnapshotMapName);
-    return [executionRecordsMap, recordsMap, ...jobs.map(snapshotMapName), ...exported, clientsMap];
+    return [executionRecordsMap, recordsMap, ...jobs.map(snapshotMapName), ...this.namesForJetJobs, clientsMap];
+  }
+
+  get namesForJetJobs(): string[] {
+    const stamps = this.#snapshots.has(jobStampsMap) ? [jobStampsMap] : [];
+    return [...this.exportedSnapshots.map(exportedSnapshotMapName), ...stamps];
+  }
+
+  /** The stamps of JetJobs by name. */
+  get stamps(): Readonly<Record<string, string | undefined>> {
+    return (this.#snapshots.get(jobStampsMap)?.value ?? {}) as Record<string, string>;
+  }
+
+  writeStamp(name: string, stamp: string | undefined): void {
+    this.write(jobStampsMap, { size: 1, value: { ...this.stamps, [name]: stamp } }, false);
   }
 
   /** The names of the exported snapshots whose state has content. */
@@ -154,6 +168,7 @@ export class Maps {
   partitionLost(partition: number, isRecordInPartition: (id: string) => boolean): void {
     this.clients[partition] = undefined;
     this.staging.clear();
+    this.#snapshots.delete(jobStampsMap);
     for (const [name, stored] of this.#snapshots) this.#snapshots.set(name, { ...stored, size: stored.size - 1 });
     for (const id of [...this.#records, ...Object.keys(this.#executionRecords)]) {
       if (isRecordInPartition(id)) this.taken(id);

@@ -3,14 +3,7 @@ import type { LiveCopy, StoredManifest } from "./archive-volume.ts";
 import type { Engine } from "./engine.ts";
 import type { Island } from "./island.ts";
 import type { Job } from "./jobs.ts";
-import {
-  clientsMap,
-  type Entries,
-  executionRecordsMap,
-  exportedSnapshotMapName,
-  recordsMap,
-  snapshotMapName,
-} from "./maps.ts";
+import { clientsMap, type Entries, executionRecordsMap, recordsMap, snapshotMapName } from "./maps.ts";
 import { partitionCount } from "./partitions.ts";
 import { ProgramAborted } from "./program-aborted.ts";
 
@@ -57,7 +50,7 @@ export async function copyRunning(
     const job = await copyJob(listed, { ...parts, step }, snapshots);
     if (job) copied.push(job);
   }
-  for (const map of currentIsland().maps.exportedSnapshots.map(exportedSnapshotMapName)) {
+  for (const map of currentIsland().maps.namesForJetJobs) {
     write(map, currentIsland().maps.read(map, currentIsland().jobs));
   }
   await step(`copies ${clientsMap}`);

@@ -12,7 +12,7 @@ import { WriteRejectedError } from "../../../runtime/rejected-write-backoff.ts";
 import { stagingKey } from "../../core/desired/helper-inputs.ts";
 import type { JobEffect } from "../../core/plan/step/step.ts";
 import { rememberPatch } from "../per-job-state.ts";
-import { createHelper, deleteHelper, type EffectContext, writeLedger } from "./write-children.ts";
+import { adoptConfigMap, createHelper, deleteHelper, type EffectContext, writeLedger } from "./write-children.ts";
 
 /** @throws the errors of src/kube/errors.ts, or WriteRejectedError if the engine does not confirm a command. */
 export async function execute(context: EffectContext, effect: JobEffect): Promise<void> {
@@ -23,7 +23,12 @@ export async function execute(context: EffectContext, effect: JobEffect): Promis
     case "AddFinalizer":
       return patchJetJob(context, addFinalizerPatch(jetJob, jobFinalizer));
     case "RemoveFinalizer":
+      if (effect.removesStamp) {
+        requireConfirmation(await deployer.writeStamp(commandTarget(context), jetJob.metadata.name, undefined, signal));
+      }
       return patchJetJob(context, removeFinalizerPatch(jetJob, jobFinalizer));
+    case "AdoptConfigMap":
+      return adoptConfigMap(context, effect.name);
     case "WriteLedger":
       return writeLedger(context, effect.ledger);
     case "CreateHelper":

@@ -18,6 +18,7 @@ import { prepareJob } from "../../core/desired/prepare-job.ts";
 import { type JobLedger, ledgerKey } from "../../core/ledger/ledger.ts";
 import type { JobControllerDependencies } from "../dependencies.ts";
 import type { Observed } from "../observe/observer.ts";
+import { isUnownedChild } from "../observe/read-children.ts";
 import type { JobState } from "../per-job-state.ts";
 
 export interface EffectContext extends Observed {
@@ -51,6 +52,18 @@ function putConfigMap({ deps, signal }: EffectContext, desired: V1ConfigMap, liv
     { op: "add", ...content },
   ];
   return deps.client.jsonPatch<V1ConfigMap>(ref, patch, { fieldManager }, { signal });
+}
+
+/** Makes the JetJob the ConfigMap's owner, so that Kubernetes deletes them together. */
+export async function adoptConfigMap({ deps, observation: { jetJob }, signal }: EffectContext, name: string) {
+  const ref = { resource: resources.configMaps, namespace: jetJob.metadata.namespace, name };
+  const live = (await getUncached(deps.client, ref, signal)) as V1ConfigMap | undefined;
+  if (!isUnownedChild(jetJob, live)) return;
+  const patch: JsonPatchOperation[] = [
+    { op: "replace", path: "/metadata/resourceVersion", value: live?.metadata?.resourceVersion },
+    { op: "add", path: "/metadata/ownerReferences", value: jobChildMetadata(jetJob, name).ownerReferences },
+  ];
+  await deps.client.jsonPatch(ref, patch, { fieldManager }, { signal });
 }
 
 export async function createHelper(context: EffectContext, task: PrepareTask | CopyTask): Promise<void> {

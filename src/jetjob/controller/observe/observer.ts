@@ -15,7 +15,7 @@ import type { ClusterFacts, EngineFacts, JobObservation } from "../../core/model
 import type { JobControllerDependencies } from "../dependencies.ts";
 import type { JobState } from "../per-job-state.ts";
 import type { ClusterJobLister, NamedJobs } from "./list-cluster-jobs.ts";
-import { readHelpers, readLedgerObject } from "./read-children.ts";
+import { findUnownedConfigMap, readHelpers, readLedgerObject } from "./read-children.ts";
 import { type Depth, readEngineFacts } from "./read-engine-facts.ts";
 
 /** The observation, with the objects that an effect needs. */
@@ -54,10 +54,11 @@ export async function observe(
     typeof listed === "string" || !cluster
       ? { known: false, reason: String(listed) }
       : await readEngineFacts(deps.engine, { ...request, ledger, cluster, targets, listed });
+  const children = { ledger: reading, helpers, unownedConfigMap: findUnownedConfigMap(deps, jetJob) };
   const { refusal } = state;
   const rejectedRequests = state.rejectedWrites.current();
   return {
-    observation: { now: deps.now(), jetJob, ledger: reading, cluster, engine, helpers, refusal, rejectedRequests },
+    observation: { now: deps.now(), jetJob, ...children, cluster, engine, refusal, rejectedRequests },
     ledgerConfigMap: configMap,
     jetCluster,
     target: typeof listed === "string" ? undefined : listed.target,

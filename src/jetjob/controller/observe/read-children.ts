@@ -58,6 +58,18 @@ function interpret({ metadata }: JetJob, configMap: V1ConfigMap | undefined): Le
   return { configMap, reading: isOwn ? readJobLedger(configMap.data?.[ledgerKey]) : { kind: "foreign" } };
 }
 
+export function isUnownedChild(jetJob: JetJob, configMap: V1ConfigMap | undefined): boolean {
+  const { labels, ownerReferences = [] } = configMap?.metadata ?? {};
+  return labels?.[jobLabel.job] === jetJob.metadata.name && !ownerReferences.some(({ controller }) => controller);
+}
+
+export function findUnownedConfigMap({ caches }: JobControllerDependencies, jetJob: JetJob): string | undefined {
+  const { ledger, launcher } = jobChildNames(jetJob.metadata.name);
+  return [ledger, launcher].find((name) =>
+    isUnownedChild(jetJob, caches.configMaps.get(jetJob.metadata.namespace, name)),
+  );
+}
+
 export function readHelpers(
   deps: JobControllerDependencies,
   jetJob: JetJob,

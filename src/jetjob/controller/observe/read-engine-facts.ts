@@ -5,7 +5,8 @@ import type { MemberTarget, JobDetails as RawDetails } from "../../../engine/job
 import type { Job } from "../../../engine/jobs/list-jobs.ts";
 import { type Answer, known } from "../../../engine/known-or-unknown.ts";
 import { stagingKey } from "../../core/desired/helper-inputs.ts";
-import type { JobLedger } from "../../core/ledger/ledger.ts";
+import { readJobStamp } from "../../core/ledger/job-stamp.ts";
+import { hasUsedCluster, type JobLedger, knowsJob } from "../../core/ledger/ledger.ts";
 import { snapshotToCheck } from "../../core/model/job-context.ts";
 import { type ClusterFacts, type EngineFacts, type EngineJob, hasEnded } from "../../core/model/observation.ts";
 import type { JobEngineClients } from "../dependencies.ts";
@@ -28,14 +29,16 @@ export interface EngineRequest {
 }
 
 export async function readEngineFacts(engine: JobEngineClients, request: EngineRequest): Promise<EngineFacts> {
-  const { listed, depth, signal } = request;
+  const { jetJob, listed, depth, signal } = request;
   const jobs = listed.jobs.map((job) => engineJob(job, listed.details));
   const needed = neededReads(request, jobs);
-  const [snapshots, reports, isNameHeld] = await Promise.all([
+  const [snapshots, reports, isNameHeld, stamp] = await Promise.all([
     needed.snapshots ? engine.jobs.exportedSnapshots(listed.target, signal) : known(undefined),
     readReports(engine, request, jobs, needed),
     readNameHeld(engine, request, jobs),
+    needsStamp(request, jobs) ? engine.deployer.stamp(listed.target, jetJob.metadata.name, signal) : known(undefined),
   ]);
+  if (!stamp.known) return { known: false, reason: `the JetJob's stamp cannot be read: ${stamp.reason}` };
   if (!snapshots.known) return { known: false, reason: `the exported snapshots cannot be listed: ${snapshots.reason}` };
   if (!reports.known) return { known: false, reason: `the helpers' reports cannot be read: ${reports.reason}` };
   // The members are asked last, so that "safe" covers the copy that a report has announced.
@@ -49,6 +52,7 @@ export async function readEngineFacts(engine: JobEngineClients, request: EngineR
     problem,
     jobs,
     snapshots: snapshots.value,
+    stamp: readJobStamp(stamp.value),
     ...reports.value,
     isNameHeld,
   };
@@ -70,6 +74,12 @@ function neededReads({ ledger, cluster, depth }: EngineRequest, jobs: readonly E
   const hasNoJob = jobs.every(hasEnded);
   if (!hasNoJob && (step === "Copying" || step === "Verifying")) return { ...none, copy: true };
   return { snapshots: hasNoJob || step !== undefined || ledger?.saved !== undefined, preparation: true, copy: true };
+}
+
+function needsStamp({ ledger, cluster, depth }: EngineRequest, jobs: readonly EngineJob[]): boolean {
+  if (!ledger || (depth === "Routine" && cluster.unavailable)) return false;
+  const active = jobs.find((job) => !hasEnded(job));
+  return active ? !knowsJob(ledger, active) : !hasUsedCluster(ledger) && (depth === "BeforeEffect" || !ledger.rollout);
 }
 
 /** Without an answer the name counts as free, because the engine itself rejects a second job of that name. */

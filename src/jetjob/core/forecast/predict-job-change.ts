@@ -114,6 +114,9 @@ function listNotes(inputs: JobForecastInputs, context: JobContext | undefined): 
       context.active &&
       `the cluster changes to ${pendingVersion} first, and the job is then submitted again`,
     jetJob.spec.suspend && differs && "the program is not deployed until spec.suspend is false",
+    !inputs.live &&
+      context.active &&
+      "if an earlier JetJob of this name submitted the existing job, it is taken over without spec.adopt",
     job?.completed &&
       !rollout &&
       "the job has completed, and does not run again until its program or startFrom changes",

@@ -12,7 +12,7 @@ export const jobLedgerVersion = 1;
 /** The key of the ConfigMap that holds the ledger as JSON. */
 export const ledgerKey = "ledger";
 
-const revisionSchema = z.object({
+export const revisionSchema = z.object({
   number: z.int().min(0),
   /** The hash of the program, and its key in `programs`. It is `unknownProgram` for an adopted job. */
   hash: z.string(),
@@ -27,7 +27,7 @@ const revisionSchema = z.object({
 export const unknownProgram = "unknown";
 
 /** A submission that was sent, or was about to be sent. */
-const submissionSchema = z.object({
+export const submissionSchema = z.object({
   /** The staging key of its preparation. An SQL job is recognized by it. */
   marker: z.string(),
   jobId: z.string().optional(),
@@ -42,7 +42,7 @@ const submissionSchema = z.object({
 });
 
 /** The job in the engine that belongs to the JetJob. It holds the state. */
-const ownedJobSchema = z.object({
+export const ownedJobSchema = z.object({
   id: z.string(),
   revision: revisionSchema,
   /** The exported snapshot that holds the job's state until it has a snapshot of its own. */
@@ -117,7 +117,7 @@ const historyEntrySchema = z.object({
   submittedAt: z.string(),
 });
 
-const ledgerSchema = z.object({
+export const ledgerSchema = z.object({
   v: z.literal(jobLedgerVersion),
   /** Incremented with each write. */
   epoch: z.int().min(1),
@@ -143,6 +143,8 @@ const ledgerSchema = z.object({
     .optional(),
   /** The hashes of the last values of `spec.startFrom` that were applied. */
   usedStartFrom: z.array(z.string()).optional(),
+  /** The one among them that is only assumed to have been applied. The user is asked about it. */
+  doubtfulStartFrom: z.string().optional(),
   /** The exported snapshots that belong to the JetJob, oldest first. A discarded one may be incomplete. */
   copies: z.array(z.object({ name: z.string(), at: z.string(), discarded: z.literal(true).optional() })).optional(),
   /** The last submitted jobs, newest first. A restored backup can bring one of them back. */
@@ -189,4 +191,23 @@ export function nextLedger(ledger: JobLedger, change: Partial<JobLedger>): JobLe
   const revisions = [job?.revision, saved?.revision, stable, rollout?.revision, ...sent.map((one) => one.revision)];
   const used = new Set(revisions.map((revision) => revision?.hash));
   return { ...next, programs: Object.fromEntries(Object.entries(next.programs).filter(([hash]) => used.has(hash))) };
+}
+
+type RecordedJobs = Pick<JobLedger, "job" | "saved" | "sent" | "history">;
+
+interface ListedJob {
+  readonly id: string;
+  readonly marker: string | undefined;
+}
+
+export function hasUsedCluster({ job, saved, sent }: RecordedJobs): boolean {
+  return (job ?? saved ?? sent) !== undefined;
+}
+
+export function isJobOf({ jobId, marker }: Submission, job: ListedJob): boolean {
+  return job.id === jobId || job.marker === marker;
+}
+
+export function knowsJob({ job, sent = [], history = [] }: RecordedJobs, listed: ListedJob): boolean {
+  return [job, ...history].some((one) => one?.id === listed.id) || sent.some((one) => isJobOf(one, listed));
 }

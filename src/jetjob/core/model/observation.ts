@@ -2,6 +2,7 @@ import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import type { HelperTask } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import type { ClusterForJobs } from "../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
 import type { Millis } from "../../../jetcluster/core/model/millis.ts";
+import type { JobStamp } from "../ledger/job-stamp.ts";
 import type { JobLedgerReading } from "../ledger/ledger.ts";
 
 /** Everything that one reconcile of a JetJob observed. It is plain data, and decisions may depend on nothing else. */
@@ -9,6 +10,8 @@ export interface JobObservation {
   readonly now: Millis;
   readonly jetJob: JetJob;
   readonly ledger: JobLedgerReading;
+  /** A ConfigMap of this JetJob that has no owner, as after a backup tool has recreated both. */
+  readonly unownedConfigMap?: string | undefined;
   /** Undefined if the JetCluster does not exist. */
   readonly cluster: ClusterFacts | undefined;
   readonly engine: EngineFacts;
@@ -56,6 +59,8 @@ export interface KnownEngine {
   readonly jobs: readonly EngineJob[];
   /** The names of the exported snapshots. Undefined if they were not needed. They are always read before an effect. */
   readonly snapshots: readonly string[] | undefined;
+  /** The stamp under the JetJob's name. It is read only if it may know more than the ledger. */
+  readonly stamp?: JobStamp | undefined;
   /** The reports of the rollout's current helpers. Like `snapshots`, they may be omitted unless an effect follows. */
   readonly preparation: Preparation | undefined;
   readonly copy: CopyProgress | undefined;

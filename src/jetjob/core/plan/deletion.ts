@@ -1,13 +1,13 @@
 import { jobFinalizer } from "../../../api/jetjob/labels-annotations-and-names.ts";
-import type { JobLedger } from "../ledger/ledger.ts";
+import type { Millis } from "../../../jetcluster/core/model/millis.ts";
+import { hasUsedCluster, isJobOf, type JobLedger, knowsJob } from "../ledger/ledger.ts";
 import { type JobContext, jobContext } from "../model/job-context.ts";
 import type { JobObservation } from "../model/observation.ts";
 import { clusterAcceptsJobs, clusterAvailable } from "./checks/cluster-available.ts";
 import { deleteUnusedHelper } from "./clean-up.ts";
-import { isJobOf } from "./identify-job.ts";
 import { awaitCopyPodTermination } from "./rollout/prepare.ts";
 import { awaitArrival, pendingSubmission } from "./rollout/submit.ts";
-import { act, done, type JobStep, normal, waitFor } from "./step/step.ts";
+import { act, done, inProgress, type JobStep, normal, waitFor } from "./step/step.ts";
 
 /**
  * Cancels the job and deletes its snapshot copies, and then removes the finalizer. It never writes the ledger, because
@@ -17,18 +17,34 @@ export function planDeletion(observation: JobObservation, ledger: JobLedger): Jo
   const { metadata, spec } = observation.jetJob;
   if (!metadata.finalizers?.includes(jobFinalizer)) return done;
   const release = act({ kind: "RemoveFinalizer" }, "removing the finalizer");
-  const hasUsedCluster = ledger.job ?? ledger.saved ?? ledger.sent;
-  if (spec.deletionPolicy === "Orphan" || !hasUsedCluster || clusterAcceptsJobs(observation)) return release;
+  if (spec.deletionPolicy === "Orphan" || !hasUsedCluster(ledger) || clusterAcceptsJobs(observation)) return release;
   const blocker = clusterAvailable(observation);
   const context = jobContext(observation, ledger);
   if (blocker || !context) return blocker ? waitFor(blocker) : done;
-  return cancelOwnJob(context) ?? deleteUnusedHelper(context, undefined) ?? deleteCopy(context) ?? release;
+  return (
+    awaitClusterDeletion(context) ??
+    cancelOwnJob(context) ??
+    deleteUnusedHelper(context, undefined) ??
+    deleteCopy(context) ??
+    act({ kind: "RemoveFinalizer", removesStamp: true }, "removing the stamp and the finalizer")
+  );
+}
+
+const clusterDeletionMillis: Millis = 5_000;
+
+/**
+ * The objects of a manifest or a namespace are deleted one after the other. If the cluster is among them, its archive
+ * must contain the job, whichever came first.
+ */
+function awaitClusterDeletion({ jetJob, now }: JobContext): JobStep | undefined {
+  if (now - Date.parse(jetJob.metadata.deletionTimestamp ?? "") >= clusterDeletionMillis) return undefined;
+  const needed = `${clusterDeletionMillis / 1_000} s without a deletion of the cluster, which would keep the job`;
+  return inProgress("Canceling", "the JetJob has just been deleted", needed);
 }
 
 function cancelOwnJob(context: JobContext): JobStep | undefined {
   const { active, ledger, engine } = context;
-  const ids = [ledger.job, ...(ledger.history ?? [])].map((job) => job?.id);
-  if (active && (ids.includes(active.id) || ledger.sent?.some((sent) => isJobOf(sent, active)))) {
+  if (active && knowsJob(ledger, active)) {
     return act({ kind: "Cancel", jobId: active.id }, `canceling job ${active.id}`, normal("Canceling"));
   }
   const pending = pendingSubmission(context);

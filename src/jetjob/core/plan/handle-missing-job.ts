@@ -7,6 +7,7 @@ import { isDamagedSnapshotMessage } from "../../../jetcluster/core/model/jobs/jo
 import type { JobLedger } from "../ledger/ledger.ts";
 import { type JobContext, timeOf } from "../model/job-context.ts";
 import { requestedRevision } from "../model/requested-revision.ts";
+import { withDoubtfulStartFrom } from "./checks/start-from-is-new.ts";
 import { nameInUse } from "./identify-job.ts";
 import { pendingSubmission } from "./rollout/submit.ts";
 import { withoutUnfinishedCopy } from "./rollout/transitions.ts";
@@ -146,13 +147,14 @@ function takeOverSnapshot(context: JobContext): JobStep | undefined {
     saved &&
     saved.lost === undefined &&
     (saved.snapshot === undefined || (engine.snapshots?.includes(saved.snapshot) ?? true));
-  if (hasOwnState || saved?.snapshot === name || requestedRevision(jetJob, ledger).startFrom !== undefined)
-    return undefined;
+  const doubt = saved || jetJob.spec.startFrom?.snapshot === name ? {} : withDoubtfulStartFrom(context);
+  const { startFrom } = requestedRevision(jetJob, { ...ledger, ...doubt });
+  if (hasOwnState || saved?.snapshot === name || startFrom !== undefined) return undefined;
   if (!saved && !jetJob.spec.adopt) {
     return waitFor(nameInUse(context, "a job of this name awaits resubmission after an engine upgrade"));
   }
   const change = { ...savedIn(context, name), saved: { snapshot: name }, rollout: undefined, stable: undefined };
-  return record(context, change, `continuing from the exported snapshot ${name}`, normal("Adopted"));
+  return record(context, { ...change, ...doubt }, `continuing from the exported snapshot ${name}`, normal("Adopted"));
 }
 
 function savedIn(context: JobContext, snapshot: string | undefined): Partial<JobLedger> {

@@ -1,18 +1,15 @@
 /** Works out whose job has the JetJob's name, and records it in the ledger. */
 
 import { maxRevisions } from "../../../api/jetjob/status.ts";
-import { type JobLedger, type OwnedJob, type Submission, unknownProgram } from "../ledger/ledger.ts";
+import { isJobOf, type JobLedger, type OwnedJob, unknownProgram } from "../ledger/ledger.ts";
 import { type JobContext, timeOf } from "../model/job-context.ts";
 import type { EngineJob } from "../model/observation.ts";
 import { describeSource } from "../model/program.ts";
+import { withDoubtfulStartFrom } from "./checks/start-from-is-new.ts";
 import { withoutUnfinishedCopy } from "./rollout/transitions.ts";
 import { withoutRejection } from "./rollout/verify.ts";
 import { patchJobCommand } from "./step/kubectl-commands.ts";
 import { type JobBlocker, type JobStep, normal, record, waitFor, warning } from "./step/step.ts";
-
-export function isJobOf({ jobId, marker }: Submission, job: EngineJob): boolean {
-  return job.id === jobId || job.marker === marker;
-}
 
 /** Records the job of a submission once it is listed. Whichever submission has arrived is accepted. */
 export function recordSubmittedJob(context: JobContext): JobStep | undefined {
@@ -60,6 +57,7 @@ export function identifyOtherJob(context: JobContext): JobStep | undefined {
   const change = {
     ...owning(context, job, active),
     ...withoutRollout(context),
+    ...withDoubtfulStartFrom(context),
     rejected: undefined,
     lastRevision: revision.number,
   };
@@ -71,7 +69,7 @@ function withoutRollout(context: JobContext): Partial<JobLedger> {
   return { rollout: undefined, sent: undefined, stable: undefined, copies: withoutUnfinishedCopy(context) };
 }
 
-function owning({ ledger }: JobContext, job: OwnedJob, { submittedAt }: EngineJob): Partial<JobLedger> {
+export function owning({ ledger }: JobContext, job: OwnedJob, { submittedAt }: EngineJob): Partial<JobLedger> {
   const { vertices: _, ...revision } = job.revision;
   const program = ledger.programs[revision.hash];
   const entry = {
@@ -84,12 +82,14 @@ function owning({ ledger }: JobContext, job: OwnedJob, { submittedAt }: EngineJo
   return { job, saved: undefined, history: [entry, ...(ledger.history ?? [])].slice(0, maxRevisions) };
 }
 
-export function nameInUse({ jetJob }: JobContext, what: string): JobBlocker {
+export function nameInUse({ jetJob, active }: JobContext, what: string): JobBlocker {
+  const wouldDropState = jetJob.spec.upgrade.mode === "FromScratch" && active?.details?.takesSnapshots !== false;
   return {
     check: "NameInUse",
-    observed: `${what}, and this JetJob did not submit it`,
+    observed: `${what}, and nothing shows that a JetJob submitted it`,
     needed: "a name that no other job has, or spec.adopt",
-    remedy: "cancel that job or use another name; or adopt it, which upgrades it to this spec from its last snapshot",
-    command: patchJobCommand(jetJob, { adopt: true }),
+    remedy:
+      "adopt the job, which upgrades it to this spec from its last snapshot; if it is unrelated, use another name",
+    command: patchJobCommand(jetJob, { adopt: true, ...(wouldDropState && { upgrade: { mode: "KeepState" } }) }),
   };
 }

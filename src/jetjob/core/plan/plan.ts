@@ -4,10 +4,12 @@ import { type JobContext, jobContext } from "../model/job-context.ts";
 import type { JobObservation } from "../model/observation.ts";
 import { requestedRevision } from "../model/requested-revision.ts";
 import { clusterAcceptsJobs, clusterAvailable } from "./checks/cluster-available.ts";
+import { recordStartFromDecision } from "./checks/start-from-is-new.ts";
 import { clearRejection, deleteUnusedCopy, deleteUnusedHelper } from "./clean-up.ts";
 import { planDeletion } from "./deletion.ts";
 import { findLoss, handleMissingJob, hasNewStartFrom } from "./handle-missing-job.ts";
 import { identifyOtherJob, recordSubmittedJob } from "./identify-job.ts";
+import { recognizeStampedJob } from "./recognize-job.ts";
 import { beginRollout } from "./rollout/begin.ts";
 import { continueRollout } from "./rollout/continue-rollout.ts";
 import { releaseLock } from "./rollout/lock.ts";
@@ -31,6 +33,8 @@ export function planJob(observation: JobObservation): JobStep {
   if (unusable) return waitFor(unusable);
   if (!finalizers?.includes(jobFinalizer)) return act({ kind: "AddFinalizer" }, "adding the finalizer");
   if (reading.kind === "absent") return act({ kind: "WriteLedger", ledger }, "creating the ledger");
+  const name = observation.unownedConfigMap;
+  if (name !== undefined) return act({ kind: "AdoptConfigMap", name }, `adopting the ConfigMap ${name}`);
   const refused = clusterAcceptsJobs(observation);
   const first = deleteUnusedHelper(observation, ledger.rollout) ?? (refused && waitFor(refused));
   if (first) return first;
@@ -45,9 +49,11 @@ function planWithCluster(context: JobContext): JobStep {
   const { rollout } = context.ledger;
   const found =
     recordSubmittedJob(context) ??
+    recognizeStampedJob(context) ??
     identifyOtherJob(context) ??
     handleMissingJob(context) ??
-    recordAppliedStartFrom(context);
+    recordAppliedStartFrom(context) ??
+    recordStartFromDecision(context);
   if (found) return (found.kind === "wait" && rollout && releaseLock({ ...context, rollout })) || found;
   const change = rollout
     ? continueRollout({ ...context, rollout })
@@ -88,7 +94,8 @@ function reportWithoutCluster(context: JobContext): JobStep | undefined {
   if (loss && !hasNewStartFrom(context)) return waitFor(loss);
   const { differs, isRejected } = requestedRevision(jetJob, ledger);
   const isAsRequested = active && active === owned && active.status === (jetJob.spec.suspend ? "SUSPENDED" : "RUNNING");
-  const hasWork = ledger.rollout !== undefined || (differs && !isRejected && !jetJob.spec.suspend);
+  const wantsRevision = (differs && !isRejected) || ledger.doubtfulStartFrom !== undefined;
+  const hasWork = ledger.rollout !== undefined || (wantsRevision && !jetJob.spec.suspend);
   if (hasWork || !(isAsRequested || (ledger.job?.completed && !active))) return undefined;
   return reportRollback(context) ?? awaitLateVerification(context) ?? done;
 }

@@ -35,6 +35,8 @@ function applyEffect({ engine, helpers, now }: JobObservation, effect: JobEffect
       return { metadata: { finalizers: [jobFinalizer] } };
     case "RemoveFinalizer":
       return { metadata: { finalizers: [] } };
+    case "AdoptConfigMap":
+      return { observation: { unownedConfigMap: undefined } };
     case "CreateHelper": {
       const { task, attempt } = effect.task;
       const name = `fraud-${task}-${attempt}`;

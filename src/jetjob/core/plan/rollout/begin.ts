@@ -5,6 +5,7 @@ import type { JobContext, RolloutContext } from "../../model/job-context.ts";
 import { describeSource } from "../../model/program.ts";
 import { type RequestedRevision, requestedRevision } from "../../model/requested-revision.ts";
 import { clusterHasRoom } from "../checks/cluster-available.ts";
+import { startFromIsNew } from "../checks/start-from-is-new.ts";
 import { explainClusterCommand } from "../step/kubectl-commands.ts";
 import { type JobBlocker, type JobStep, normal, record, waitFor } from "../step/step.ts";
 import { newRollout } from "./transitions.ts";
@@ -14,6 +15,8 @@ export function beginRollout(context: JobContext): JobStep | undefined {
   const { jetJob, ledger } = context;
   const requested = requestedRevision(jetJob, ledger);
   if (jetJob.spec.suspend) return undefined;
+  const question = startFromIsNew(context);
+  if (question) return waitFor(question);
   if (requested.isRejected) {
     const { saved, stable, programs } = ledger;
     if (!saved) return undefined;

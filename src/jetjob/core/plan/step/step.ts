@@ -7,7 +7,9 @@ import type { JobBlockReason } from "./block-reasons.ts";
 
 export type JobEffect =
   | { readonly kind: "AddFinalizer" }
-  | { readonly kind: "RemoveFinalizer" }
+  /** The stamp stays with a job that is not canceled, so that the next JetJob of this name recognizes it. */
+  | { readonly kind: "RemoveFinalizer"; readonly removesStamp?: true }
+  | { readonly kind: "AdoptConfigMap"; readonly name: string }
   /** Every write of the ledger is conditional on the version that was observed. */
   | { readonly kind: "WriteLedger"; readonly ledger: JobLedger }
   | { readonly kind: "CreateHelper"; readonly task: PrepareTask | CopyTask }

@@ -1,0 +1,28 @@
+/** Stores the stamps of JetJobs in the cluster. src/jetjob/core/ledger/job-stamp.ts explains their content. */
+
+import type { ProtocolSession } from "../protocol/authenticated-session.ts";
+import { objectReader, partitionForKey, serializeString } from "../protocol/hazelcast-serialization.ts";
+import { mapGet } from "../protocol/messages/cluster-and-jobs.ts";
+import { createProxy, EntryList, mapRemove, mapService, putAll } from "../protocol/messages/maps.ts";
+import { requestEntry } from "./staged-entries.ts";
+
+/** Each stamp is a string under its JetJob's name. Because of the prefix, no setting excludes the map from an archive. */
+export const jobStampsMap = "__jet.operator.jobs";
+
+export async function readStamp(session: ProtocolSession, name: string): Promise<string | undefined> {
+  const data = await requestEntry(session, mapGet, jobStampsMap, name);
+  return data && objectReader(data).textObject();
+}
+
+export async function writeStamp(session: ProtocolSession, name: string, stamp: string | undefined): Promise<"Done"> {
+  if (stamp === undefined) {
+    await requestEntry(session, mapRemove, jobStampsMap, name);
+    return "Done";
+  }
+  // An archive contains only the maps that have a proxy.
+  await session.request(createProxy({ service: mapService, name: jobStampsMap }));
+  const [key, entries] = [serializeString(name), new EntryList(0)];
+  entries.add({ key, value: serializeString(stamp) });
+  await session.request(putAll(jobStampsMap, partitionForKey(key, session.peer.partitionCount), entries.finish()));
+  return "Done";
+}

@@ -1,0 +1,37 @@
+/**
+ * A `spec.startFrom` may stay in a manifest for years. A new JetJob that finds existing state cannot tell an unknown
+ * value from one that was used long ago, so it keeps the state and asks.
+ */
+
+import { contentHash } from "../../../../jetcluster/core/desired/hash.ts";
+import type { JobLedger } from "../../ledger/ledger.ts";
+import type { JobContext } from "../../model/job-context.ts";
+import { requestedRevision } from "../../model/requested-revision.ts";
+import { withUsed } from "../rollout/verify.ts";
+import { patchJobCommand } from "../step/kubectl-commands.ts";
+import { type JobBlocker, type JobStep, record } from "../step/step.ts";
+
+/** The value also counts as used, so that neither the same manifest nor an earlier operator applies it later. */
+export function withDoubtfulStartFrom({ jetJob, ledger, active }: JobContext): Partial<JobLedger> {
+  const { startFrom, isRejected } = requestedRevision(jetJob, ledger);
+  const isNewJetJob = !ledger.history?.length;
+  if (startFrom === undefined || isRejected || !isNewJetJob || active?.details?.takesSnapshots === false) return {};
+  return { doubtfulStartFrom: startFrom, usedStartFrom: withUsed(ledger, startFrom) };
+}
+
+export function startFromIsNew({ jetJob, ledger }: JobContext): JobBlocker | undefined {
+  const { startFrom } = jetJob.spec;
+  if (!startFrom || contentHash(startFrom) !== ledger.doubtfulStartFrom) return undefined;
+  return {
+    check: "StateWouldBeDropped",
+    observed: `spec.startFrom would replace the state that this JetJob has found, and an earlier JetJob may already have used its token ${JSON.stringify(startFrom.token)}`,
+    needed: "your decision whether the job keeps its state",
+    remedy: "to keep the state, remove spec.startFrom, as the command does; to replace it, change spec.startFrom.token",
+    command: patchJobCommand(jetJob, { startFrom: null }),
+  };
+}
+
+export function recordStartFromDecision(context: JobContext): JobStep | undefined {
+  if (context.ledger.doubtfulStartFrom === undefined || startFromIsNew(context)) return undefined;
+  return record(context, { doubtfulStartFrom: undefined }, "spec.startFrom was removed or changed");
+}

@@ -1,0 +1,61 @@
+/** Continues from the stamp in the cluster when it knows more than the ledger, as it does for a recreated JetJob. */
+
+import { isSnapshotCopyOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import type { JobStamp } from "../ledger/job-stamp.ts";
+import { hasUsedCluster, type JobLedger, knowsJob } from "../ledger/ledger.ts";
+import type { JobContext } from "../model/job-context.ts";
+import { requestedRevision } from "../model/requested-revision.ts";
+import { withDoubtfulStartFrom } from "./checks/start-from-is-new.ts";
+import { owning } from "./identify-job.ts";
+import { type JobStep, normal, record } from "./step/step.ts";
+
+export function recognizeStampedJob(context: JobContext): JobStep | undefined {
+  const { ledger, active, engine } = context;
+  const { stamp } = engine;
+  if (!stamp) return undefined;
+  const knowsMore = active
+    ? knowsJob(stamp, active) && !knowsJob(ledger, active)
+    : !hasUsedCluster(ledger) && hasUsedCluster(stamp) && hasLeftState(context, stamp);
+  if (!knowsMore) return undefined;
+  const merged = { ...context, ledger: withStamp(context, stamp) };
+  const listed = engine.jobs.find(({ id }) => id === stamp.job?.id);
+  const change = {
+    ...withDoubtfulStartFrom(merged),
+    ...(stamp.job && listed && owning(merged, stamp.job, listed)),
+  };
+  const message = `continuing with ${active ? `job ${active.id}` : "the state"} of an earlier JetJob of this name`;
+  return record(merged, change, message, normal("Adopted"));
+}
+
+/** Without a job, a stamp matters only if a new deployment would ignore some state or repeat a completed job. */
+function hasLeftState({ jetJob, cluster, engine }: JobContext, { job, saved, copies = [] }: JobStamp): boolean {
+  const snapshots = [saved?.snapshot, ...copies.map(({ name }) => name)];
+  return (
+    job?.completed === true ||
+    cluster.awaitingResubmission.some(({ name }) => name === jetJob.metadata.name) ||
+    (engine.snapshots ?? []).some((name) => snapshots.includes(name))
+  );
+}
+
+function withStamp(context: JobContext, stamp: JobStamp): JobLedger {
+  const { ledger, jetJob } = context;
+  const { job, saved, sent, rejected, doubtfulStartFrom } = stamp;
+  const { hash, program } = requestedRevision(jetJob, ledger);
+  const applied = [job, ...(sent ?? [])].flatMap((one) => one?.startFrom ?? []);
+  return {
+    ...ledger,
+    ...{ job, saved, sent, rejected, doubtfulStartFrom },
+    rollout: undefined,
+    stable: job?.verified && !job.completed ? job.revision : undefined,
+    programs: { ...ledger.programs, [hash]: program },
+    lastRevision: Math.max(ledger.lastRevision, stamp.lastRevision),
+    usedStartFrom: [...new Set([...applied, ...(stamp.usedStartFrom ?? []), ...(ledger.usedStartFrom ?? [])])],
+    copies: mergedCopies(context, stamp),
+  };
+}
+
+/** The JetJob deletes its copies in the end, so it takes over none that another JetJob or a user has named. */
+function mergedCopies({ ledger, jetJob: { metadata } }: JobContext, { copies = [] }: JobStamp): JobLedger["copies"] {
+  const stamped = copies.filter(({ name }) => name === metadata.name || isSnapshotCopyOf(metadata.name, name));
+  return [...(ledger.copies ?? []).filter(({ name }) => !stamped.some((copy) => copy.name === name)), ...stamped];
+}
