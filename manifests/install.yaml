@@ -5104,6 +5104,54 @@ spec:
                         type: string
                         description: The check in blockedBy, or the condition, that explains it.
                         maxLength: 128
+                memory:
+                  type: object
+                  description: The last measurement of the members' heaps. Small changes do not update it.
+                  required:
+                    - members
+                    - fixedBytes
+                    - replicaBytes
+                  properties:
+                    members:
+                      type: array
+                      description: The members that were measured.
+                      maxItems: 99
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: object
+                        required:
+                          - name
+                          - heapBytes
+                          - usedBytes
+                        properties:
+                          name:
+                            type: string
+                            description: Name of the pod.
+                            maxLength: 1024
+                          heapBytes:
+                            type: integer
+                            description: Maximum size of the heap.
+                            minimum: 0
+                            format: int64
+                          usedBytes:
+                            type: integer
+                            description: Estimated heap use without garbage, at the moment when jobs take snapshots.
+                            minimum: 0
+                            format: int64
+                    fixedBytes:
+                      type: integer
+                      description: Heap that each member needs at any cluster size.
+                      minimum: 0
+                      format: int64
+                    replicaBytes:
+                      type: array
+                      description: "Heap that the data takes in the whole cluster: first for the owners, then for each partition backup."
+                      maxItems: 7
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: integer
+                        minimum: 0
+                        format: int64
                 notKept:
                   type: array
                   description: Data that a stop would lose, or that was lost if the cluster is stopped. Lists at most 100 items and omits those that match spec.losslessRestart.mayLose.

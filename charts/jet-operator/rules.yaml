@@ -142,6 +142,16 @@ groups:
           description: >-
             {{ $value }} data structures are not saved when the cluster stops. `status.notKept` lists them. If the loss
             is acceptable, add them to `spec.losslessRestart.mayLose`.
+      - alert: JetClusterLowOnMemory
+        expr: jetcluster_condition{condition="MemorySafe",status="False"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: JetCluster {{ $labels.namespace }}/{{ $labels.name }} is low on memory.
+          description: >-
+            A member has run out of memory, or the others could if one member failed. The message of the MemorySafe
+            condition has the numbers and a size that would work.
       - alert: JetClusterNotBackedUp
         expr: jetcluster_condition{condition="BackedUp",status="False"} == 1
         for: 1h

@@ -115,6 +115,10 @@ const clusterCharts: readonly Chart[] = [
         expr: `com_hazelcast_Metrics_usedHeap{${memberSelector}} / com_hazelcast_Metrics_maxHeap{${memberSelector}}`,
         legend: "{{pod}}",
       },
+      {
+        expr: `jetcluster_member_heap_used_bytes{${clusterSelector}} / jetcluster_member_heap_max_bytes{${clusterSelector}}`,
+        legend: "{{member}} without garbage",
+      },
     ],
   },
 ];

@@ -32,6 +32,8 @@ export const fullOnlyFiles = [
     "archive/own-serializer",
   ]),
   // These are too slow to run before every merge.
+  ...paths("integration", ["engine/memory-accuracy"]),
+  ...paths("e2e", ["full-heaps", "out-of-heap"]),
   ...paths("integration", ["archive/sql-catalog", "launcher/programs", "launcher/sql"]),
   ...paths("integration", ["dashboard/api-server", "dashboard/pages", "engine/job-load"]),
   ...paths("e2e", [

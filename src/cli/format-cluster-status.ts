@@ -4,6 +4,7 @@ import { formatShortSize } from "../lib/format-numbers.ts";
 import { printableName, printableText } from "../terminal/escape-control-characters.ts";
 import { findObstacles, findRisks } from "../views/blockers-and-risks.ts";
 import { summarizeHealth, summarizeJobs } from "../views/health-and-job-summaries.ts";
+import { describeMemberHeap } from "../views/member-heaps.ts";
 import { jobRow } from "./commands/jobs.ts";
 import { namespacedName } from "./fetch-clusters.ts";
 import { formatObstacleTable, healthCell } from "./format-obstacles.ts";
@@ -102,7 +103,7 @@ function operationText(
   return `${kind}${sizes}, step ${step}, for ${formatAge(startedAt, now)}${progressText}`;
 }
 
-function formatMembers(terminal: Terminal, { members = [], views = [] }: JetClusterStatus = {}): string {
+function formatMembers(terminal: Terminal, { members = [], views = [], memory }: JetClusterStatus = {}): string {
   if (members.length === 0) return "";
   const rows = members.map(({ pod, state, master, safe, address }) => {
     const backups = safe === undefined ? "" : coloredCell(terminal, safe ? "green" : "yellow", safe ? "yes" : "no");
@@ -112,10 +113,12 @@ function formatMembers(terminal: Terminal, { members = [], views = [] }: JetClus
       master ? "yes" : "",
       backups,
       printableText(address ?? ""),
+      ...(memory ? [describeMemberHeap(memory, pod) ?? ""] : []),
     ];
   });
   const split = views.map(({ members: seen, heldBy }) => `${heldBy.join(", ")} sees ${seen.join(", ")}`);
   const disagreement =
     split.length === 0 ? "" : colorize(terminal, "red", `Members disagree: ${printableText(split.join("; "))}`);
-  return `${formatTable(terminal, [["MEMBER", "STATE", "MASTER", "SAFE", "ADDRESS"], ...rows])}${disagreement === "" ? "" : `${disagreement}\n`}`;
+  const header = ["MEMBER", "STATE", "MASTER", "SAFE", "ADDRESS", ...(memory ? ["HEAP"] : [])];
+  return `${formatTable(terminal, [header, ...rows])}${disagreement === "" ? "" : `${disagreement}\n`}`;
 }

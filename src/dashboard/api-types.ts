@@ -167,6 +167,8 @@ export interface MemberView {
   /** Whether the member's partition backups are in place. */
   readonly safe?: boolean | undefined;
   readonly address?: string | undefined;
+  /** The heap use without garbage, such as `42% of 365 MB`. */
+  readonly heap?: string | undefined;
   /** From the status, or else from the labels of the pod or its node. */
   readonly zone?: string | undefined;
   /** The following fields are absent unless the pod could be read. */

@@ -133,11 +133,13 @@ export class OperatorProcess {
     const mapStats = { read: () => Promise.reject(new Error("map statistics are not simulated")) };
     const withoutLoad = () => Promise.reject(new Error("the load of jobs is not simulated"));
     const jobLoad = { graph: withoutLoad, sample: withoutLoad, closeConnection: () => {} };
+    const withoutHeaps = () => Promise.reject(new Error("heaps are not simulated"));
+    const heaps = { sample: withoutHeaps, sampleWithoutGarbage: withoutHeaps };
     return createJetClusterController({
       client,
       caches,
       ...(this.#parts.startJobController && { jetJobs: this.#watchJetJobs() }),
-      engine: { rest, jobs, pooledJobs: createIdleJobPoller(jobs, rest), mapStats, jobLoad },
+      engine: { rest, jobs, pooledJobs: createIdleJobPoller(jobs, rest), mapStats, heaps, jobLoad },
       events: { record: onEvent, drain: () => Promise.resolve() },
       settings: simulatedOperatorSettings,
       isLeader: leads,
@@ -155,6 +157,7 @@ export class OperatorProcess {
           progress: { observe: async () => undefined },
           // In the simulation, every map entry has the same backup count as the jobs.
           stateSize: { observe: () => ({ known: true, bytes: 0, users: false, lacking: [], notKept: [] }) },
+          memory: { observe: () => undefined },
           hashes: cachedHashes,
         },
         reconciler: { plan, children: createSimChildren(client, caches) },

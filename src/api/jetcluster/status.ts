@@ -11,6 +11,7 @@ import {
   time,
 } from "../common/shared-status-schemas.ts";
 import { statusLimit } from "../common/validation-limits.ts";
+import { memoryStatus } from "./memory-status.ts";
 
 const count = () => z.int().min(0).max(2_147_483_647);
 
@@ -257,6 +258,7 @@ export const status = z
       .max(statusLimit.blockedBy)
       .meta({ ...atomic, description: "What the operator asks you to accept." })
       .exactOptional(),
+    memory: memoryStatus.exactOptional(),
     notKept: z
       .array(notKept)
       .max(statusLimit.notKept)

@@ -4,6 +4,7 @@ import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { memberIp } from "../../jetcluster/core/model/membership/group-members-by-view.ts";
 import type { KubeObject } from "../../kube/resource-types.ts";
 import { findObstacles, findRisks } from "../../views/blockers-and-risks.ts";
+import { describeMemberHeap } from "../../views/member-heaps.ts";
 import { containerRestartCount, mainContainer, type PodContainers } from "../../views/pod-containers.ts";
 import { createCommandRewriter, withAcceptCommands, withConnectionFlags } from "../../views/suggested-commands.ts";
 import type { BackupsView, ClusterView, MemberView, SplitSide, SuggestedCommand } from "../api-types.ts";
@@ -57,9 +58,17 @@ export function clusterView(facts: ClusterFacts, presenter: Presenter): ClusterV
   };
 }
 
-function memberView(member: MemberStatus, { pods, zoneOfNode }: ClusterFacts): MemberView {
+function memberView(member: MemberStatus, { cluster, pods, zoneOfNode }: ClusterFacts): MemberView {
   const { pod: name, state, master = false, safe, address, zone } = member;
-  const fromStatus = { pod: name, state, master, safe, address, zone };
+  const fromStatus = {
+    pod: name,
+    state,
+    master,
+    safe,
+    address,
+    zone,
+    heap: describeMemberHeap(cluster.status?.memory, name),
+  };
   const pod = pods.find(({ metadata }) => metadata.name === name);
   if (!pod) return fromStatus;
   const node = pod.spec.nodeName;

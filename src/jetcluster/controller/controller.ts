@@ -1,5 +1,7 @@
 /** Builds the JetCluster controller from its parts. The operator and the simulation both use this wiring. */
+
 import type { EngineJobs, PooledJobsClient } from "../../engine/jobs/client.ts";
+import type { HeapClient } from "../../engine/metrics/heap-client.ts";
 import type { JobLoadClient } from "../../engine/metrics/job-load-client.ts";
 import type { MapStatsSource } from "../../engine/metrics/read-map-and-object-stats.ts";
 import type { EngineRest, PooledRestClient } from "../../engine/rest/client.ts";
@@ -17,6 +19,7 @@ import { createEngineCommands } from "./apply/send-engine-commands.ts";
 import { createHealthPoller, type HealthPoller } from "./health-poller.ts";
 import { type Caches, cacheForObject } from "./informer-caches.ts";
 import { createLoadSource } from "./load/sample-job-load.ts";
+import { createMemorySource } from "./memory/memory-source.ts";
 import { createSnapshotSource } from "./observe/check-snapshot-completeness.ts";
 import { createJobSource } from "./observe/list-and-cache-jet-jobs.ts";
 import { createStateSizeSource } from "./observe/measure-state-size.ts";
@@ -49,6 +52,7 @@ interface EngineClients {
   readonly jobs: EngineJobs;
   readonly pooledJobs: PooledJobsClient;
   readonly mapStats: MapStatsSource;
+  readonly heaps: HeapClient;
   readonly jobLoad: JobLoadClient;
 }
 
@@ -128,6 +132,12 @@ function buildObserver(deps: JetClusterControllerDependencies): Observer {
       // The reconcile updates the metrics. It writes the status only if that has changed.
       onSampled: (key) => enqueue(key, enqueueOptions.Next),
       onError: (key, error) => deps.logger?.error("sampling the load of jobs failed", { key, error }),
+    }),
+    memory: createMemorySource({
+      client: engine.heaps,
+      now: elapsed,
+      onChange: (key, change) => enqueue(key, change ? enqueueOptions.Next : enqueueOptions.Soon),
+      onError: (key, error) => deps.logger?.error("measuring the heaps failed", { key, error }),
     }),
     withoutArchiveImage: settings.archiveImage === undefined,
     hashes: (cluster, desiredEngine, files) => desiredHashes(settings, cluster, desiredEngine, files),

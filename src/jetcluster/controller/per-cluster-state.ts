@@ -13,6 +13,8 @@ import { createRejectedWrites, type RejectedWrite, type RejectedWrites } from ".
 import { createStatusCache, type StatusCache } from "../../runtime/status-writer.ts";
 import type { EnginePollingState } from "./engine-polling.ts";
 import type { LoadSamplingState } from "./load/sample-job-load.ts";
+import type { MemoryRequest } from "./memory/memory-request.ts";
+import type { MemoryState } from "./memory/memory-source.ts";
 import type { HashState } from "./observe/desired-hashes-cache.ts";
 import type { JobState } from "./observe/list-and-cache-jet-jobs.ts";
 import type { StateSizeRequest, StateSizeState } from "./observe/measure-state-size.ts";
@@ -28,6 +30,7 @@ export interface PerClusterState
     JobState,
     StateSizeState,
     LoadSamplingState,
+    MemoryState,
     ProgressState,
     WarningEventState,
     HashState,
@@ -57,6 +60,8 @@ export interface PerClusterState
   splitSides?: JobState[];
   /** The last reconcile's request to measure the size of the cluster's data. Health polls repeat this request. */
   stateSizeRequest?: StateSizeRequest;
+  /** The last reconcile's request to measure the members' heaps. Health polls repeat this request. */
+  memoryRequest?: MemoryRequest;
   /** When this process first saw the deletion timestamp, in monotonic milliseconds. */
   deletionSeen?: { readonly uid: string; readonly at: number };
   /** When the next resync is due, in monotonic milliseconds. It is set only while the cluster is idle. */

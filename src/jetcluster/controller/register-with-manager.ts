@@ -1,6 +1,7 @@
 /** Connects the JetCluster controller to the manager, the real engine clients and the system clock. */
 
 import { createEngineJobs, createPooledJobsClient } from "../../engine/jobs/client.ts";
+import { createHeapClient } from "../../engine/metrics/heap-client.ts";
 import { createJobLoadClient } from "../../engine/metrics/job-load-client.ts";
 import { createMapStatsSource } from "../../engine/metrics/read-map-and-object-stats.ts";
 import { createEngineRest, createPooledRestClient } from "../../engine/rest/client.ts";
@@ -80,6 +81,7 @@ function engineClients() {
     pooledRest: createPooledRestClient(),
     jobs: createEngineJobs(),
     pooledJobs: createPooledJobsClient(),
+    heaps: createHeapClient(),
     mapStats: createMapStatsSource(),
     jobLoad: createJobLoadClient(),
   };

@@ -37,6 +37,18 @@ const metricDefinitions: readonly MetricDefinition[] = [
   defineMetric("members_wanted", "Replica count of the StatefulSet.", (c) => singleSample(c.desiredMembers)),
   defineMetric("members_ready", "Number of members whose pod is ready.", (c) => singleSample(c.membersReady)),
   defineMetric(
+    "member_heap_max_bytes",
+    "Maximum size of each member's heap.",
+    (c) => (c.heaps ?? []).map(({ name, heapBytes }) => [{ member: name }, heapBytes]),
+    ["member"],
+  ),
+  defineMetric(
+    "member_heap_used_bytes",
+    "Estimated heap use of each member, without garbage.",
+    (c) => (c.heaps ?? []).map(({ name, usedBytes }) => [{ member: name }, usedBytes]),
+    ["member"],
+  ),
+  defineMetric(
     "views",
     "Number of distinct member lists that members report: 1 is healthy, more means a split brain, and 0 means that no member responds.",
     (c) => singleSample(c.views),

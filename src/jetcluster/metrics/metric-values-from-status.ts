@@ -34,6 +34,8 @@ export interface ClusterFacts {
   readonly notKept: Readonly<Record<string, number>>;
   /** Set while a loss of state has not been acknowledged. */
   readonly loss?: "certain" | "possible";
+  /** Undefined unless the members run and have been measured. */
+  readonly heaps?: NonNullable<JetClusterStatus["memory"]>["members"] | undefined;
   readonly blockedBy: readonly string[];
   readonly jobs: Readonly<Record<string, number>>;
   /** The number of jobs with large state, by snapshot completeness. */
@@ -104,6 +106,7 @@ export function clusterFacts(
     })),
     notKept: countBy((status.notKept ?? []).map(({ kind }) => kind)),
     ...lossCertainty(status),
+    heaps: status.replicas ? status.memory?.members : undefined,
     blockedBy: (status.blockedBy ?? []).map(({ check }) => check),
     jobs: countBy((status.jobs ?? []).map((job) => job.status)),
     snapshots: countBy((status.jobs ?? []).flatMap(({ snapshot }) => snapshot?.state ?? [])),

@@ -187,6 +187,11 @@ test.each<[string, Record<string, Value>, string[]]>([
     { [`jetcluster_condition{${orders},condition="BackedUp",status="False"}`]: 1 },
     ["JetClusterNotBackedUp"],
   ],
+  [
+    "heaps that are too full",
+    { [`jetcluster_condition{${orders},condition="MemorySafe",status="False"}`]: 1 },
+    ["JetClusterLowOnMemory"],
+  ],
   ["a block", { [`jetcluster_blocked{${orders},check="NameTaken"}`]: 1 }, ["JetClusterBlocked"]],
   ["an archive that is being copied raises none", { [`jetcluster_blocked{${orders},check="Archiving"}`]: 1 }, []],
   ["an archive that is being restored raises none", { [`jetcluster_blocked{${orders},check="Restoring"}`]: 1 }, []],

@@ -56,7 +56,7 @@ function Zone({ name, members }: { readonly name: string; readonly members: read
 }
 
 function Member({ member }: { readonly member: MemberView }) {
-  const { pod, state, master, address, ready, safe, restarts = 0, startedAt } = member;
+  const { pod, state, master, address, heap, ready, safe, restarts = 0, startedAt } = member;
   return (
     <li class="member">
       <p class="member-title">
@@ -66,6 +66,7 @@ function Member({ member }: { readonly member: MemberView }) {
       <p class="member-details">
         {master && <MasterTag />}
         {address && <span>{address}</span>}
+        {heap && <span>heap {heap}</span>}
         {startedAt && (
           <span>
             up <Age at={startedAt} />

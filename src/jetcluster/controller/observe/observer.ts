@@ -15,6 +15,8 @@ import { observedLedger, runningEngine } from "../../core/model/observed-ledger.
 import { runningClusterName } from "../../core/model/spec/stop-or-restart-needed.ts";
 import { unreadableKinds } from "../informer-caches.ts";
 import type { LoadRequest, LoadSource } from "../load/sample-job-load.ts";
+import { memoryRequest } from "../memory/memory-request.ts";
+import type { MemorySource } from "../memory/memory-source.ts";
 import type { PerClusterState } from "../per-cluster-state.ts";
 import { mayResume, observeJobs, observeMinoritySides } from "./decide-when-to-list-jobs.ts";
 import { isAnyPending, pendingObjects } from "./find-pending-pods-and-pvcs.ts";
@@ -53,6 +55,7 @@ export interface ObserverDependencies extends CacheReaderDependencies {
   readonly progress: ProgressSource;
   readonly stateSize: StateSizeSource;
   readonly load: LoadSource;
+  readonly memory: MemorySource;
 }
 
 export function createObserver(deps: ObserverDependencies): Observer {
@@ -69,6 +72,7 @@ export function createObserver(deps: ObserverDependencies): Observer {
       if (!request || !(await deps.members.isUnchanged(state, signal))) return false;
       // The state size source refreshes when due and triggers a reconcile itself if the size changes.
       deps.stateSize.observe(state, request);
+      if (state.memoryRequest) deps.memory.observe(state, state.memoryRequest);
       return state.hasListedJobs ? deps.jobs.isUnchanged(state, signal) : true;
     },
     millisUntilEventRead: (state) => deps.warningEvents.millisUntilRead(state),
@@ -91,6 +95,7 @@ function queriedFacts(observation: Observation) {
     archiveProgress: observation.archiveProgress,
     stateSize: observation.stateSize,
     load: observation.load,
+    memory: observation.memory,
   };
 }
 
@@ -123,8 +128,10 @@ async function observeCluster(
   };
   const stateSize = deps.stateSize.observe(state, state.stateSizeRequest);
   const load = deps.load.observe(state, loadRequest(cached, members, jobs));
+  state.memoryRequest = memoryRequest({ ...cached, members } as Observation, completeMembership(cached, members));
+  const memory = deps.memory.observe(state, state.memoryRequest);
   // Requests take time, so the caches and the clock are read again to make all facts describe the same moment.
-  const responses = { members, jobs, sides, namespaceTerminating, ...events, archiveProgress, stateSize, load };
+  const responses = { members, jobs, sides, namespaceTerminating, ...events, archiveProgress, stateSize, load, memory };
   return { ...(isAnyPending(pending) ? readCaches(deps, state, cluster) : cachedAfterQueries), ...responses };
 }
 
@@ -186,8 +193,12 @@ function loadRequest(
  */
 function steadyStateMembers(cached: CachedObservation, members: Observation["members"]): readonly KnownMember[] {
   const ledger = observedLedger(cached);
+  return ledger && isLedgerIdle(ledger) ? completeMembership(cached, members) : [];
+}
+
+function completeMembership(cached: CachedObservation, members: Observation["members"]): readonly KnownMember[] {
   const known = members.filter((member): member is KnownMember => member.known);
   const view = undividedView(membershipViews({ ...cached, members } as Observation));
   const isComplete = known.length === cached.statefulSet?.replicas && view?.members.length === known.length;
-  return ledger && isLedgerIdle(ledger) && isComplete ? known : [];
+  return isComplete ? known : [];
 }

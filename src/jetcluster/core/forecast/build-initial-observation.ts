@@ -66,6 +66,7 @@ export function buildInitialObservation(
     archive: buildArchiveFacts(cluster, objects, ledger),
     archiveProgress: undefined,
     stateSize: undefined,
+    memory: { usage: status?.memory },
     members: membersFromStatus(cluster, pods),
     jobs: pods.length === 0 ? undefined : jobsFromStatus(cluster, ledger),
     sides: [],

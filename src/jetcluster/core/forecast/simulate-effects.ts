@@ -7,6 +7,7 @@ import type { ArchiveJobFacts } from "../model/archive/archive-pvc-and-job-types
 import { archiveRunId } from "../model/archive/build-archive-record.ts";
 import type { StatefulSetFacts } from "../model/child-object-facts.ts";
 import type { ClusterState } from "../model/membership/member-facts.ts";
+import { desiredHeapBytes } from "../model/memory/predict-heap-use.ts";
 import type { Observation } from "../model/observation.ts";
 import { observedLedger } from "../model/observed-ledger.ts";
 import { type Effect, targetJobIds } from "../plan/step/step.ts";
@@ -37,7 +38,7 @@ export function applyEffect(observation: Observation, effect: Effect): Observati
       const pods = observation.pods.map((pod) =>
         pod.uid === effect.uid ? simulatedPod(observation, pod.ordinal) : pod,
       );
-      return withMembers(observation, pods, reportedClusterState(observation));
+      return withMembers(withDesiredHeap(observation, effect.name), pods, reportedClusterState(observation));
     }
     case "DeleteClaim":
       return { ...observation, claims: observation.claims.filter(({ uid }) => uid !== effect.uid) };
@@ -236,4 +237,12 @@ function advanceArchiveJob(observation: Observation, work: ArchiveJobFacts): Obs
 function withFinalizers(observation: Observation, finalizers: string[]): Observation {
   const { cluster } = observation;
   return { ...observation, cluster: { ...cluster, metadata: { ...cluster.metadata, finalizers } } };
+}
+
+function withDesiredHeap(observation: Observation, pod: string): Observation {
+  const usage = observation.memory?.usage;
+  const heapBytes = desiredHeapBytes(observation.cluster.spec);
+  if (!usage || heapBytes === undefined) return observation;
+  const members = usage.members.map((member) => (member.name === pod ? { ...member, heapBytes } : member));
+  return { ...observation, memory: { usage: { ...usage, members } } };
 }

@@ -34,10 +34,14 @@ export function explainTermination(
   const command = previousLogCommand(pod);
   const edit = editCommand("jetcluster", { namespace: pod.namespace, name: pod.cluster });
   if (end.reason === "OOMKilled") return { ...explainOomKill(spec), command: edit };
+  if (end.outOfMemory && (probe !== undefined || wasKilledBySignal(end))) {
+    return { observed: "ended after an OutOfMemoryError", remedy: memoryRemedy(spec), command: edit };
+  }
   if (probe !== undefined) {
     return {
       observed: `ended by the kubelet: ${probe}`,
-      remedy: "give members more CPU (spec.resources), or check the log for why the member does not respond",
+      remedy:
+        "check the MemorySafe condition and the log for why the member did not respond; it may need more memory or more CPU (spec.resources)",
       command,
     };
   }

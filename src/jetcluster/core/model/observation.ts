@@ -8,6 +8,7 @@ import type { JobsFacts, SplitSideFacts } from "./jobs/engine-job-facts.ts";
 import type { JetJobsFacts } from "./jobs/jet-job-facts.ts";
 import type { LoadFacts } from "./load/load-history.ts";
 import type { MemberFacts } from "./membership/member-facts.ts";
+import type { MemoryFacts } from "./memory/memory-facts.ts";
 import type { Millis } from "./millis.ts";
 import type { PodFacts, PreviousPod } from "./pods/pod-facts.ts";
 import type { ConfigFacts, SharedSettingChange } from "./spec/config-facts.ts";
@@ -35,6 +36,8 @@ export interface Observation {
    * the first query, and if nothing needs it.
    */
   readonly stateSize: StateSizeFacts | undefined;
+  /** How much of the members' heaps is in use. */
+  readonly memory?: MemoryFacts | undefined;
   /** The recent load of the jobs. Undefined without `spec.monitoring.loadSignals`. Only the status uses it. */
   readonly load?: LoadFacts | undefined;
   /** One entry for each pod that has an address, polled in this reconcile or a few seconds ago. */

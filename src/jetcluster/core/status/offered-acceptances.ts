@@ -3,6 +3,7 @@ import { hasLedger } from "../model/cluster-context.ts";
 import { isRunningOrStarting, unfinishedJobs } from "../model/jobs/job-status-queries.ts";
 import { jobsForUserToSubmit } from "../model/jobs/managed-jobs.ts";
 import { hasLoss } from "../model/loss/list-unresolved-losses.ts";
+import { isTooFullToEvict } from "../model/membership/allowed-pod-evictions.ts";
 import { type AcceptedAction, requiredAcceptValue } from "../model/spec/risk-acceptance-annotation.ts";
 import { resumeBlocker, suspendedWaitingJobs } from "../plan/checks/job-may-resume.ts";
 import type { Assessment } from "./condition-inputs.ts";
@@ -17,6 +18,7 @@ export function acceptancesStatus(assessment: Assessment): Pick<JetClusterStatus
     ...assessment.blockers.map(({ check, accepts = [] }) => [check, accepts] as const),
     ["StateLost", reportedLoss(assessment)?.blocker.accepts ?? []] as const,
     ["JobsHealthy", acceptancesForJobs(assessment)] as const,
+    ["MemorySafe", isTooFullToEvict(assessment.context) ? (["lose-data"] as const) : []] as const,
   ];
   const acceptances = offers.flatMap(([explainedBy, actions]) =>
     [...new Set(actions)].map((action) => ({

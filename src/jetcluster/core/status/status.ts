@@ -102,6 +102,7 @@ export function buildStatus(assessment: Assessment): JetClusterStatus {
     }),
     ...jobsStatus(assessment),
     ...loadStatus(assessment),
+    ...(context.memory?.usage && { memory: context.memory.usage }),
     ...jobsToSubmitStatus(assessment),
     ...jobLockStatus(assessment),
     ...operationStatus(assessment),

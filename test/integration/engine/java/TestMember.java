@@ -25,6 +25,7 @@ import static com.hazelcast.jet.Util.entry;
  * {@code fail name}, {@code cancel name}, {@code jobs}, {@code size map}, {@code backups map} (entries that this member has a copy of),
  * {@code damage job} (takes one entry out of each of its snapshots),
  * {@code export map name} (copies a job's snapshot map to an exported snapshot),
+ * {@code safe} (whether all partition backups are in place), {@code liveHeapShare} (after a garbage collection),
  * {@code leave} (shuts down gracefully), {@code forgetful map}, {@code fill map entries valueBytes}, {@code clear map}, {@code right map valueBytes}, {@code show map},
  * {@code hold kind name from count} and {@code held kind name} (fill and show any structure), {@code put map key liveSeconds idleSeconds},
  * {@code view map key} (how long it has to live), {@code sample jar autoScaling name=value …} where the sample job is on the class path,
@@ -78,6 +79,12 @@ public final class TestMember {
                         + damage(jet.getMap("__jet.snapshot." + command[1] + ".1")));
             case "export":
                 return export(jet, jet.getMap(command[1]), command[2]);
+            case "safe":
+                return String.valueOf(jet.getHazelcastInstance().getPartitionService().isClusterSafe());
+            case "liveHeapShare":
+                System.gc();
+                Runtime runtime = Runtime.getRuntime();
+                return String.valueOf((runtime.totalMemory() - runtime.freeMemory()) / (double) runtime.maxMemory());
             case "leave":
                 jet.shutdown();
                 return "left";

@@ -1,6 +1,7 @@
 import type { ClusterContext } from "../cluster-context.ts";
 import { isRunningOrStarting, startingJobs, unfinishedJobs } from "../jobs/job-status-queries.ts";
 import { isLongUnchecked } from "../jobs/snapshot-completeness.ts";
+import { afterMemberLoss, fitsInHeap } from "../memory/predict-heap-use.ts";
 import { userAccepted } from "../spec/risk-acceptance-annotation.ts";
 import { majorityOf } from "./majority-arithmetic.ts";
 
@@ -13,7 +14,14 @@ import { majorityOf } from "./majority-arithmetic.ts";
 export function allowedDisruptions(context: ClusterContext, quiet: boolean, quorumBase: number | undefined): 0 | 1 {
   const size = context.replicas;
   if (!quiet || quorumBase === undefined || context.cluster.spec.backupCount === 0) return 0;
-  return size - 1 >= majorityOf(quorumBase) && jobsKeepTheirState(context) ? 1 : 0;
+  return size - 1 >= majorityOf(quorumBase) && jobsKeepTheirState(context) && !isTooFullToEvict(context) ? 1 : 0;
+}
+
+/** The other members take over an evicted member's data before it leaves. */
+export function isTooFullToEvict(context: ClusterContext): boolean {
+  const usage = context.memory?.usage;
+  if (!usage || context.replicas < 2 || userAccepted(context, "lose-data")) return false;
+  return !fitsInHeap(context, usage, afterMemberLoss(usage, context.replicas));
 }
 
 /**

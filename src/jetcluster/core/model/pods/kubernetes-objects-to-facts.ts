@@ -139,6 +139,7 @@ function lastTermination(pod: Raw<V1Pod>): ContainerTermination | undefined {
     reason: end.reason,
     exitCode: end.exitCode,
     terminationMessage: extractTerminationCause(end.message),
+    ...(end.message?.includes("java.lang.OutOfMemoryError") && { outOfMemory: true }),
     recovered: engine.ready || changedAt > (engineStartTime(pod) ?? Number.NaN) + readyAfterMillis,
   };
 }

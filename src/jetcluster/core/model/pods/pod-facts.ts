@@ -64,6 +64,8 @@ export interface ContainerTermination {
   readonly exitCode: number;
   /** The cause, extracted from the termination message if the kubelet kept one. */
   readonly terminationMessage: string | undefined;
+  /** True if the container's last output has an OutOfMemoryError, whatever ended it afterwards. */
+  readonly outOfMemory?: true;
   /** True if the container has been ready since, so any current problem has another cause. */
   readonly recovered: boolean;
 }

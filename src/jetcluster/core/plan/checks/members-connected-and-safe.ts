@@ -32,7 +32,7 @@ function allMembersRespondExcept(excused: readonly PodFacts[]): Gate {
       observed: unresponsive.join("; "),
       needed: "a response from every member",
       remedy:
-        "wait: the member may just be slow; if this persists, check the pod's log, its CPU usage, and network policies between operator and members",
+        "wait: the member may just be slow; if this persists, check the pod's log, its heap (the MemorySafe condition), its CPU usage, and network policies between operator and members",
     };
   };
 }

@@ -24,6 +24,7 @@ import { stoppedJobsVersionMatches, versionAccepted } from "../checks/upgrade/mi
 import { resumeJobs } from "../jobs/suspend-and-resume-for-operation.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { done, type Step, waitOrBlocked } from "../step/step.ts";
+import { holdStartForMemory } from "./hold-start-for-memory.ts";
 import { cycleClusterState, ensureActive } from "./reactivate-after-aborted-stop.ts";
 
 export function startIfStopped(context: LedgerContext): Step | undefined {
@@ -53,6 +54,8 @@ function start(context: LedgerContext): Step {
       "writing the new pod template while no member runs",
     );
   }
+  const held = holdStartForMemory(context, saved);
+  if (held) return held;
   if (saved) return startFromArchive(context, saved);
   const size = ledger.stopped?.lossless ? (ledger.formedSize ?? 1) : desiredReplicas(context.cluster.spec);
   const missing = ledger.stopped?.lossless ? firstBlocker(context, [memberVolumesExist(size)]) : undefined;

@@ -8,6 +8,7 @@ import { countLastThatCannotJoin, firstThatCannotJoin } from "../../model/pods/f
 import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { isStopRequested } from "../../model/spec/stop-or-restart-needed.ts";
 import { isHealthy, remainingMembersHealthy, scaleDownGates } from "../checks/cluster-health.ts";
+import { fitsAfterScaleDown, memoryRiskAcceptance, unlessRiskAccepted } from "../checks/data-fits-in-memory.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import {
   membershipChangeReliance,
@@ -24,7 +25,7 @@ import { type Step, waitOrBlocked } from "../step/step.ts";
 /**
  * Removes the member with the highest ordinal, then waits until all partition backups are restored. Removing members in
  * quick succession can exhaust memory or lose data.
- * @returns undefined if some members have already left and a job needs all remaining ones. Only the user can resolve
+ * @returns undefined if some members have already left and a job or the data needs the rest. Only the user can resolve
  * that, which may take long, so the jobs that were suspended for the scale-down are resumed in the meantime.
  */
 export function scaleDown(context: LedgerContext, desiredSize: number): Step | undefined {
@@ -37,16 +38,19 @@ export function scaleDown(context: LedgerContext, desiredSize: number): Step | u
   const jobsCanRestart = (seen: ClusterContext) => jobsWouldStrand(seen, desiredSize, jobs);
   const reliance = membershipChangeReliance(context, desiredSize);
   const staysUsable = [jobsKnown, jobsCanRestart, runningProtectionMet(desiredSize)];
+  const fits = fitsAfterScaleDown(desiredSize);
   const gates = [
     ...scaleDownGates(context, desiredSize),
     ...staysUsable,
     noUnacceptedSnapshotLoss(reliance),
+    unlessRiskAccepted(fits, desiredSize),
     evictionsBlocked,
   ];
   const blocker = firstBlocker(context, gates);
-  if (blocker?.check === "JobsWouldStrand" && context.ledger.changing && isHealthy(context)) return undefined;
+  const needsAllMembers = blocker?.check === "JobsWouldStrand" || blocker?.check === "NotEnoughMemory";
+  if (needsAllMembers && context.ledger.changing && isHealthy(context)) return undefined;
   if (blocker) return waitOrBlocked(blocker);
-  const accepted = snapshotLossAcceptance(context, reliance);
+  const accepted = snapshotLossAcceptance(context, reliance) ?? memoryRiskAcceptance(context, fits);
   const suspension = suspendBeforeMemberLeaves(context, { jobs, size: desiredSize, accepted });
   if (suspension) return suspension;
   const starting = firstBlocker(context, [jobsStarted]);

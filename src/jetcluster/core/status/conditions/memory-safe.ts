@@ -1,50 +1,81 @@
 import { groupBy } from "../../../../lib/group-by.ts";
+import { describeHeapNeed, moreMemoryRemedy } from "../../messages/explain-memory-shortage.ts";
+import { isTooFullToEvict } from "../../model/membership/allowed-pod-evictions.ts";
+import { afterMemberLoss, fitsInHeap } from "../../model/memory/predict-heap-use.ts";
 import type { PodFacts } from "../../model/pods/pod-facts.ts";
+import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
 import { type Assessment, unknownIfStopped } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 
-/**
- * False if members have been or are likely to be killed for lack of memory. Without a memory limit, each member's JVM
- * sizes its heap as a percentage of the whole node's memory. The operator may not be allowed to read a node's memory
- * size, and does not need it for this check.
- */
+const type = "MemorySafe";
+
+/** False if members have run out of memory, or would if one of them were lost. */
 export function memorySafe(assessment: Assessment): ConditionResult {
-  const type = "MemorySafe";
   const stopped = unknownIfStopped(assessment, type);
   if (stopped) return stopped;
-  const { pods } = assessment.context;
+  const problems = [killedForMemory, ranOutOfHeap, heapsTooFull, heapsExceedNode].flatMap(
+    (find) => find(assessment) ?? [],
+  );
+  const [first] = problems;
+  if (first) return { ...first, message: problems.map(({ message }) => message).join(" ") };
+  const message = assessment.context.memory?.usage
+    ? "The data fits in the members' heaps, and no member has run out of memory."
+    : "No member has run out of memory. The members have reported no heap metrics, so their data is not checked.";
+  return { type, status: "True", reason: "EnoughMemory", message };
+}
+
+function killedForMemory(assessment: Assessment): ConditionResult | undefined {
+  const killed = assessment.context.pods.filter(
+    ({ ended, terminating }) => ended?.reason === "OOMKilled" && !terminating,
+  );
+  if (killed.length === 0) return undefined;
+  const message = `Killed for lack of memory (OOMKilled) and restarted: ${podNames(killed)}. ${raiseLimit(assessment)}`;
+  return { type, status: "False", reason: "KilledForMemory", message };
+}
+
+function ranOutOfHeap(assessment: Assessment): ConditionResult | undefined {
+  const failed = assessment.context.pods.filter(({ ended, terminating }) => ended?.outOfMemory && !terminating);
+  if (failed.length === 0) return undefined;
+  const message = `Restarted after an OutOfMemoryError: ${podNames(failed)}. ${raiseLimit(assessment)}`;
+  return { type, status: "False", reason: "KilledForMemory", message };
+}
+
+function heapsTooFull(assessment: Assessment): ConditionResult | undefined {
+  const { context } = assessment;
+  const usage = context.memory?.usage;
+  if (!usage || context.replicas === 0) return undefined;
+  const target = afterMemberLoss(usage);
+  if (fitsInHeap(context, usage, target)) return undefined;
+  const risk = target.absent === 0 ? "The heap is nearly full" : "The cluster may not survive the loss of a member";
+  const evictions = isTooFullToEvict(context)
+    ? ` Evictions are blocked. To allow them at the risk of losing data: ${acceptCommand(context, "lose-data")}`
+    : "";
+  const message = `${risk}: ${describeHeapNeed(context, usage, target)}. To make room, ${moreMemoryRemedy(context, usage, target)}.${evictions}`;
+  return { type, status: "False", reason: "NotEnoughMemory", message };
+}
+
+/**
+ * Without a memory limit, each member's JVM sizes its heap as a percentage of the whole node's memory. The operator may
+ * not be allowed to read a node's memory size, and does not need it for this check.
+ */
+function heapsExceedNode(assessment: Assessment): ConditionResult | undefined {
   const { resources, jvm } = assessment.cluster.spec;
-  const limit = resources?.limits?.["memory"];
-  const share = `${jvm.heapPercent} % of it is the heap, which must hold the member's part of all data`;
-  const killed = pods.filter(({ ended, terminating }) => ended?.reason === "OOMKilled" && !terminating);
-  if (killed.length > 0) {
-    const remedy = limit === undefined ? "Set spec.resources.limits.memory" : `Set more than ${limit} as memory limit`;
-    return {
-      type,
-      status: "False",
-      reason: "KilledForMemory",
-      message: `Killed for lack of memory (OOMKilled) and restarted: ${podNames(killed)}. ${remedy}: ${share}.`,
-    };
-  }
-  if (limit !== undefined) {
-    return {
-      type,
-      status: "True",
-      reason: "EnoughMemory",
-      message: "Each member has a memory limit; none was killed.",
-    };
-  }
-  const unlimited = pods.filter(({ limitedElsewhere }) => !limitedElsewhere);
+  if (resources?.limits?.["memory"] !== undefined) return undefined;
+  const unlimited = assessment.context.pods.filter(({ limitedElsewhere }) => !limitedElsewhere);
   const crowded = membersByNode(unlimited).find((members) => members.length * jvm.heapPercent > 100);
-  if (crowded) {
-    return {
-      type,
-      status: "False",
-      reason: "HeapsExceedNode",
-      message: `${podNames(crowded)} run on one node without a memory limit: each may take ${jvm.heapPercent} % of the node's memory for its heap, ${crowded.length * jvm.heapPercent} % together, and may then be killed. Add nodes, or set spec.resources.limits.memory to what the node has for each member: ${share}.`,
-    };
-  }
-  return { type, status: "True", reason: "EnoughMemory", message: "The members' heaps fit on their nodes." };
+  if (!crowded) return undefined;
+  const message = `${podNames(crowded)} run on one node without a memory limit: each may take ${jvm.heapPercent} % of the node's memory for its heap, ${crowded.length * jvm.heapPercent} % together, and may then be killed. Add nodes, or set spec.resources.limits.memory to what the node has for each member: ${heapShare(assessment)}.`;
+  return { type, status: "False", reason: "HeapsExceedNode", message };
+}
+
+function raiseLimit(assessment: Assessment): string {
+  const limit = assessment.cluster.spec.resources?.limits?.["memory"];
+  const remedy = limit === undefined ? "Set spec.resources.limits.memory" : `Set more than ${limit} as memory limit`;
+  return `${remedy}: ${heapShare(assessment)}.`;
+}
+
+function heapShare({ cluster }: Assessment): string {
+  return `${cluster.spec.jvm.heapPercent} % of it is the heap, which must hold the member's part of all data`;
 }
 
 function membersByNode(pods: readonly PodFacts[]): PodFacts[][] {

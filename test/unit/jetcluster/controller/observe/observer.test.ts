@@ -206,6 +206,7 @@ test("reads the events of a member that terminated during the poll, because it m
       },
     },
     stateSize: { observe: () => ({}) },
+    memory: { observe: () => undefined },
     load: { observe: () => undefined },
     progress: { observe: async () => undefined },
   } as unknown as ObserverDependencies);
@@ -247,6 +248,7 @@ test("queries the members again when the job list has a different cluster ID, be
     jobs: { observe: async () => ({ known: true, clusterId: "after", jobs: [] }) },
     warningEvents: { observe: async () => ({ warningEvents: [], claimsAwaitingPod: [] }) },
     stateSize: { observe: () => ({}) },
+    memory: { observe: () => undefined },
     load: { observe: () => undefined },
     progress: { observe: async () => undefined },
   } as unknown as ObserverDependencies);
@@ -277,6 +279,7 @@ test("polls the archive pod for its progress in every observation", async () => 
     members: { observe: async () => [] },
     warningEvents: { observe: async () => ({ warningEvents: [], claimsAwaitingPod: [] }) },
     stateSize: { observe: () => ({}) },
+    memory: { observe: () => undefined },
     load: { observe: () => undefined },
     progress: {
       observe: async (_: string, work?: { address?: string }) => work?.address === "10.0.0.9" && reportedProgress,

@@ -1,0 +1,16 @@
+/** How much of a member's heap can hold data. docs/decisions/0069-memory-check.md has the reasons. */
+
+/** The share of a heap that a change may fill. Partition migrations and the garbage collector need the rest. */
+export const maxHeapShare = 0.75;
+
+/** A suggested size stays well below the maximum, so that it still works after the data has grown a little. */
+const suggestedHeapShare = 0.6;
+const mebibyte = 1024 * 1024;
+const stepMebibytes = 128;
+
+/** Returns a memory limit, as a Kubernetes quantity, with which a member has room for this much live data. */
+export function memoryLimitFor(neededBytes: number, heapPercent: number): string {
+  const limitBytes = neededBytes / suggestedHeapShare / (heapPercent / 100);
+  const mebibytes = Math.ceil(limitBytes / mebibyte / stepMebibytes) * stepMebibytes;
+  return mebibytes % 1024 === 0 || mebibytes > 8192 ? `${Math.ceil(mebibytes / 1024)}Gi` : `${mebibytes}Mi`;
+}

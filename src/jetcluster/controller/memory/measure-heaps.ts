@@ -1,0 +1,119 @@
+/**
+ * Measures the members' heaps once. The engine's statistics give a lower bound of the live data, and the used heap gives
+ * an upper bound. Only a full garbage collection shows what lies in between, but it pauses the member, so it is requested
+ * only if the result matters.
+ */
+
+import type { MemoryUsage } from "../../../api/jetcluster/memory-status.ts";
+import { type Answer, known } from "../../../engine/known-or-unknown.ts";
+import type { HeapClient } from "../../../engine/metrics/heap-client.ts";
+import type { HeapSample } from "../../../hazelcast/heap-sample.ts";
+import { estimateMemoryUsage, sum, unexplainedBytes } from "../../core/model/memory/estimate-memory-usage.ts";
+import { hasRoom, type MemoryRequest } from "./memory-request.ts";
+
+export interface CollectionState {
+  /** The result of the last requested garbage collection. */
+  lastCollection?: Collection;
+}
+
+interface Collection {
+  readonly at: number;
+  readonly key: string;
+  /** How long to wait before repeating it for the same spec and members. */
+  readonly backoffMillis: number;
+  readonly fullCollections: number;
+  /** The live data that the engine has no statistics for, by pod name. */
+  uncounted: ReadonlyMap<string, number>;
+}
+
+interface Sampled {
+  readonly name: string;
+  readonly sample: HeapSample;
+}
+
+const firstBackoffMillis = 60_000;
+const maxBackoffMillis = 24 * 3_600_000;
+/** The longest wait while the members run full collections on their own. */
+const pressureBackoffMillis = 600_000;
+
+/** The value is undefined if the members report no heap metrics. */
+export async function measureHeaps(
+  { client, now }: { readonly client: HeapClient; readonly now: () => number },
+  state: CollectionState,
+  request: MemoryRequest,
+  signal: AbortSignal,
+): Promise<Answer<MemoryUsage | undefined>> {
+  const sampled = await sampleAll(request, client.sample, signal);
+  if (!sampled.known) return sampled;
+  if (!sampled.value) return known(undefined);
+  const last = state.lastCollection;
+  const uncounted = carryOverUncounted(last, sampled.value);
+  if (last) last.uncounted = uncounted;
+  const usage = estimate(sampled.value, uncounted);
+  if (!needsCollection(request, { sampled: sampled.value, usage, last }, now())) return known(usage);
+  const answer = await sampleAll(request, client.sampleWithoutGarbage, signal);
+  const collected = answer.known ? answer.value : undefined;
+  const key = collectionKey(request);
+  state.lastCollection = {
+    at: now(),
+    key,
+    backoffMillis: last?.key === key ? Math.min(maxBackoffMillis, 2 * last.backoffMillis) : firstBackoffMillis,
+    fullCollections: countFullCollections(collected ?? sampled.value),
+    uncounted: collected ? unexplainedByMember(collected) : uncounted,
+  };
+  return known(collected ? estimate(collected, state.lastCollection.uncounted) : usage);
+}
+
+async function sampleAll(
+  { members }: MemoryRequest,
+  read: HeapClient["sample"],
+  signal: AbortSignal,
+): Promise<Answer<Sampled[] | undefined>> {
+  const answers = await Promise.all(
+    members.map(async ({ name, target }) => [name, await read(target, signal)] as const),
+  );
+  const sampled: Sampled[] = [];
+  for (const [name, answer] of answers) {
+    if (!answer.known && answer.why === "NoAnswer") return { ...answer, reason: `${name}: ${answer.reason}` };
+    if (!answer.known || !answer.value) return known(undefined);
+    sampled.push({ name, sample: answer.value });
+  }
+  return known(sampled);
+}
+
+/** Uncounted data is assumed to stay, and to migrate with the partitions, until the used heap shows that it is gone. */
+function carryOverUncounted(last: Collection | undefined, sampled: readonly Sampled[]): Map<string, number> {
+  const before = last?.uncounted ?? new Map<string, number>();
+  const average = sum([...before.values()]) / sampled.length;
+  const expected = (name: string) => (before.size === sampled.length ? (before.get(name) ?? average) : average);
+  return new Map(sampled.map(({ name, sample }) => [name, Math.min(expected(name), unexplainedBytes(sample))]));
+}
+
+function needsCollection(
+  request: MemoryRequest,
+  { sampled, usage, last }: { sampled: readonly Sampled[]; usage: MemoryUsage; last: Collection | undefined },
+  now: number,
+): boolean {
+  if (hasRoom(request, estimate(sampled, unexplainedByMember(sampled)))) return false;
+  const previous = last?.key === collectionKey(request) ? last : undefined;
+  // The change pauses the jobs anyway.
+  if (request.change && !previous) return true;
+  if (!hasRoom(request, estimate(sampled, new Map()))) return false;
+  const hasWaited = (most: number) => !previous || now - previous.at >= Math.min(most, previous.backoffMillis);
+  // Members that run full collections on their own already have such pauses.
+  const count = countFullCollections(sampled);
+  if (count > 0 && count !== last?.fullCollections) return hasWaited(pressureBackoffMillis);
+  // The shortage rests on an earlier collection, and the user may have removed that data since.
+  return !hasRoom(request, usage) && hasWaited(maxBackoffMillis);
+}
+
+function estimate(sampled: readonly Sampled[], uncounted: ReadonlyMap<string, number>): MemoryUsage {
+  return estimateMemoryUsage(sampled.map((member) => ({ ...member, uncountedBytes: uncounted.get(member.name) ?? 0 })));
+}
+
+function unexplainedByMember(sampled: readonly Sampled[]): Map<string, number> {
+  return new Map(sampled.map(({ name, sample }) => [name, unexplainedBytes(sample)]));
+}
+
+const countFullCollections = (sampled: readonly Sampled[]) => sum(sampled.map(({ sample }) => sample.fullCollections));
+const collectionKey = ({ specKey, membersKey }: MemoryRequest) => `${specKey} ${membersKey}`;

@@ -1,0 +1,70 @@
+import { port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { MemoryUsage } from "../../../api/jetcluster/memory-status.ts";
+import type { MemberTarget } from "../../../engine/jobs/client.ts";
+import type { KnownMember } from "../../core/model/membership/member-facts.ts";
+import {
+  afterMemberLoss,
+  afterScaleDown,
+  duringRollingUpdate,
+  fitsInHeap,
+} from "../../core/model/memory/predict-heap-use.ts";
+import type { Observation } from "../../core/model/observation.ts";
+import { observedLedger } from "../../core/model/observed-ledger.ts";
+import { desiredReplicas } from "../../core/model/spec/desired-and-current-replicas.ts";
+import { nextWindow } from "../../core/model/spec/maintenance-windows.ts";
+import { podSpecChanged, runningClusterName } from "../../core/model/spec/stop-or-restart-needed.ts";
+
+/** What to measure, and which decision depends on the result. */
+export interface MemoryRequest extends Pick<Observation, "cluster" | "pods"> {
+  /** Empty while the members' statistics do not add up, because one is missing or data is being moved. */
+  readonly members: readonly { readonly name: string; readonly uuid: string; readonly target: MemberTarget }[];
+  /** Identifies the members. */
+  readonly membersKey: string;
+  /** Identifies the spec and the change. */
+  readonly specKey: string;
+  /** The change that is about to begin. */
+  readonly change: "ScaleDown" | "UpdatePods" | undefined;
+}
+
+/** @param joined all members if they form one complete view, and otherwise none */
+export function memoryRequest(observation: Observation, joined: readonly KnownMember[]): MemoryRequest {
+  const { cluster, pods, specHash } = observation;
+  const ledger = observedLedger(observation);
+  const isSettled = ledger && !ledger.operation && joined.every(({ safe, migrations }) => safe && migrations === 0);
+  const clusterName = runningClusterName(observation);
+  const members = (isSettled ? pods : []).flatMap(({ name, uid, address }) => {
+    const uuid = joined.find(({ podUid }) => podUid === uid)?.uuid;
+    if (uuid === undefined || address === undefined) return [];
+    return [{ name, uuid, target: { address: { host: address, port: port.member }, clusterName } }];
+  });
+  const change = ledger?.changing ? undefined : requestedChange(observation, members.length);
+  return {
+    cluster,
+    pods,
+    members,
+    membersKey: members.map(({ uuid }) => uuid).join(),
+    specKey: [cluster.metadata.generation, specHash, change].join(),
+    change,
+  };
+}
+
+function requestedChange(observation: Observation, size: number): MemoryRequest["change"] {
+  const { spec } = observation.cluster;
+  const desired = desiredReplicas(spec);
+  if (spec.suspend || desired === 0 || desired > size) return undefined;
+  if (desired < size) return "ScaleDown";
+  return podSpecChanged(observation) && !nextWindow(observation) ? "UpdatePods" : undefined;
+}
+
+/** Whether this usage permits the requested change or, if there is none, the loss of a member. */
+export function hasRoom(request: MemoryRequest, usage: MemoryUsage): boolean {
+  const { spec } = request.cluster;
+  switch (request.change) {
+    case "ScaleDown":
+      return fitsInHeap(request, usage, afterScaleDown(usage, desiredReplicas(spec)));
+    case "UpdatePods":
+      return fitsInHeap(request, usage, duringRollingUpdate(usage, spec, usage.members.length));
+    case undefined:
+      return fitsInHeap(request, usage, afterMemberLoss(usage));
+  }
+}

@@ -1,0 +1,92 @@
+import type { MemoryUsage } from "../../../api/jetcluster/memory-status.ts";
+import type { HeapClient } from "../../../engine/metrics/heap-client.ts";
+import { isSimilarUsage } from "../../core/model/memory/estimate-memory-usage.ts";
+import type { MemoryFacts } from "../../core/model/memory/memory-facts.ts";
+import { beginBackgroundWork, type WorkOwner } from "../observe/background-work-abort-signal.ts";
+import { type CollectionState, measureHeaps } from "./measure-heaps.ts";
+import type { MemoryRequest } from "./memory-request.ts";
+
+/** Measures the members' heaps in the background. A reconcile never waits for a measurement. */
+export interface MemorySource {
+  /** Starts a measurement if one is due, and returns the last result. */
+  observe(state: MemoryState, request: MemoryRequest): MemoryFacts | undefined;
+}
+
+export interface MemoryState extends WorkOwner, CollectionState {
+  memory?: Measurement;
+  isMeasuringMemory?: boolean;
+  /** The members of the last request, and when their metrics will reflect the last migration. */
+  settledMembers?: { readonly key: string; readonly metricsCurrentAt: number };
+}
+
+interface Measurement extends Pick<MemoryRequest, "membersKey" | "specKey"> {
+  readonly at: number;
+  readonly validForMillis: number;
+  readonly facts: MemoryFacts;
+}
+
+interface Dependencies {
+  readonly client: HeapClient;
+  /** Returns monotonic time in milliseconds. */
+  readonly now: () => number;
+  readonly onChange: (key: string, change: MemoryRequest["change"]) => void;
+  readonly onError: (key: string, error: unknown) => void;
+}
+
+/** The interval doubles while nothing changes, because each request writes to every member's log. */
+const minIntervalMillis = 15_000;
+const maxIntervalMillis = 120_000;
+/** Members collect their metrics every five seconds by default. */
+const metricsDelayMillis = 5_500;
+
+export function createMemorySource(deps: Dependencies): MemorySource {
+  return {
+    observe(state, request) {
+      const [last, now] = [state.memory, deps.now()];
+      if (state.settledMembers?.key !== request.membersKey) {
+        state.settledMembers = { key: request.membersKey, metricsCurrentAt: last ? now + metricsDelayMillis : now };
+      }
+      const isCurrent = last !== undefined && appliesTo(last, request);
+      const isDue = !isCurrent || now - last.at >= last.validForMillis;
+      const canMeasure = request.members.length > 0 && now >= state.settledMembers.metricsCurrentAt;
+      if (isDue && canMeasure && !state.isMeasuringMemory) {
+        refresh(deps, state, request).catch((error: unknown) => deps.onError(state.key, error));
+      }
+      if (isCurrent) return last.facts;
+      const usage = lastUsage(state, request);
+      // Members that cannot be measured must not hold up the change that repairs them.
+      return request.members.length === 0 ? { usage } : { usage, pending: "the members' heaps are being measured" };
+    },
+  };
+}
+
+async function refresh(deps: Dependencies, state: MemoryState, request: MemoryRequest): Promise<void> {
+  const work = beginBackgroundWork(state);
+  state.isMeasuringMemory = true;
+  const answer = await measureHeaps(deps, state, request, work.signal).finally(() => {
+    state.isMeasuringMemory = false;
+    work.finish();
+  });
+  if (work.signal.aborted) return;
+  const last = state.memory && appliesTo(state.memory, request) ? state.memory : undefined;
+  const before = lastUsage(state, request);
+  const found = answer.known ? answer.value : before;
+  // A change is decided on exact numbers. Otherwise small differences are dropped, so that the status stays the same.
+  const needsExact = !last && request.change !== undefined;
+  const usage = before && found && !needsExact && isSimilarUsage(before, found) ? before : found;
+  // A member that used to respond may have stopped because its heap is full.
+  const facts = answer.known || !usage ? { usage } : { usage, pending: `no heap metrics from ${answer.reason}` };
+  const isUnchanged = last !== undefined && usage === before && facts.pending === last.facts.pending;
+  const growsInterval = isUnchanged && facts.pending === undefined;
+  const validForMillis = growsInterval ? Math.min(maxIntervalMillis, 2 * last.validForMillis) : minIntervalMillis;
+  state.memory = { at: deps.now(), validForMillis, membersKey: request.membersKey, specKey: request.specKey, facts };
+  if (!isUnchanged) deps.onChange(state.key, request.change);
+}
+
+function appliesTo(measurement: Measurement, { membersKey, specKey }: MemoryRequest): boolean {
+  return measurement.membersKey === membersKey && measurement.specKey === specKey;
+}
+
+function lastUsage({ memory }: MemoryState, { cluster }: MemoryRequest): MemoryUsage | undefined {
+  return memory ? memory.facts.usage : cluster.status?.memory;
+}

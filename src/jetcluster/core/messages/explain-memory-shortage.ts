@@ -1,0 +1,46 @@
+import { statusLimit } from "../../../api/common/validation-limits.ts";
+import type { MemoryUsage } from "../../../api/jetcluster/memory-status.ts";
+import { keepsStateWhenStopped } from "../../../api/jetcluster/spec/lossless-restart.ts";
+import { memoryLimitFor } from "../../../hazelcast/heap-capacity.ts";
+import { formatCount, formatSize } from "../../../lib/format-numbers.ts";
+import { afterMemberLoss, fitsInHeap, type HeapTarget, neededHeapBytes } from "../model/memory/predict-heap-use.ts";
+import type { Observation } from "../model/observation.ts";
+
+export function describeHeapNeed(observation: Observation, usage: MemoryUsage, target: HeapTarget): string {
+  const needed = neededHeapBytes(observation, usage, target);
+  const { size, absent, heapBytes } = target;
+  const situation = absent === 0 ? `with ${formatCount(size, "member")}` : `while one of ${size} members is away`;
+  return `${situation}, the data needs about ${formatSize(needed)} per member, which is ${Math.ceil((100 * needed) / heapBytes)}% of the ${formatSize(heapBytes)} heap`;
+}
+
+/** Returns the smallest larger cluster that has room, or undefined if more members do not help. */
+export function sufficientSize(observation: Observation, usage: MemoryUsage, target: HeapTarget): number | undefined {
+  for (let size = target.size + 1 + (target.size % 2); size <= statusLimit.members; size += 2) {
+    if (fitsInHeap(observation, withAllBackups(observation, usage), { ...target, size })) return size;
+  }
+  return undefined;
+}
+
+/** A single member has no partition backups, and creates them when others join. */
+export function withAllBackups({ cluster }: Observation, usage: MemoryUsage): MemoryUsage {
+  if (usage.members.length !== 1) return usage;
+  const copies = 1 + Math.max(1, cluster.spec.backupCount);
+  return { ...usage, replicaBytes: Array.from({ length: copies }, () => usage.replicaBytes[0] ?? 0) };
+}
+
+/** Names the ways to make room that the operator will not refuse in turn. */
+export function moreMemoryRemedy(observation: Observation, usage: MemoryUsage, target: HeapTarget): string {
+  const size = sufficientSize(observation, usage, target);
+  const limit = memoryLimitFor(neededHeapBytes(observation, usage, target), observation.cluster.spec.jvm.heapPercent);
+  const raise = `set spec.resources.limits.memory to ${limit} or more`;
+  const running = observation.statefulSet?.replicas ?? 0;
+  const needsStop = running > 1 && !fitsInHeap(observation, usage, afterMemberLoss(usage, running));
+  const ways = size === undefined ? [] : [`set spec.replicas to ${size} or more`];
+  if (!needsStop) ways.push(raise);
+  else if (keepsStateWhenStopped(observation)) {
+    ways.push(
+      `${raise} and then stop and start the cluster (spec.suspend), because it is too full for a rolling update`,
+    );
+  }
+  return [...ways, "remove data"].join("; or ");
+}

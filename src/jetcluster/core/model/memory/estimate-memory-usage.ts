@@ -1,0 +1,101 @@
+/** Estimates the members' live heap from their metrics, in which the used heap includes garbage. */
+
+import { type MemoryUsage, maxReplicas } from "../../../../api/jetcluster/memory-status.ts";
+import type { HeapSample } from "../../../../hazelcast/heap-sample.ts";
+
+/** The live heap of an empty member. */
+export const baselineBytes = 30_000_000;
+/** The engine's cost of an entry leaves out object headers, padding and the hash table. */
+const uncountedBytesPerEntry = 16;
+
+export interface SampledMember {
+  readonly name: string;
+  readonly sample: HeapSample;
+  /** The live data for which the engine has no statistics, such as queues and job state. It is 0 until measured. */
+  readonly uncountedBytes: number;
+}
+
+/** Returns the used heap that the engine's statistics do not explain, which is garbage or uncounted data. */
+export function unexplainedBytes(sample: HeapSample): number {
+  const maps = sum(sample.maps.map(({ bytes }) => bytes)) + sample.entries * uncountedBytesPerEntry;
+  return Math.max(0, sample.usedBytes - baselineBytes - sample.replicatedBytes - sample.indexBytes - maps);
+}
+
+export function estimateMemoryUsage(sampled: readonly SampledMember[]): MemoryUsage {
+  const clusterMaps = new Map<string, MapBytes>();
+  let unreplicated = 0;
+  const members = sampled.map(({ name, sample, uncountedBytes }) => {
+    const { maps, jobStateBytes } = mapsDuringSnapshots(sample);
+    for (const [map, bytes] of maps) addBytes(clusterMaps, map, bytes);
+    const other = sample.indexBytes + Math.max(jobStateBytes, uncountedBytes);
+    unreplicated += other;
+    const used = baselineBytes + sample.replicatedBytes + other + sum([...maps.values()].map(totalBytes));
+    return { name, heapBytes: Math.round(sample.maxBytes), usedBytes: roundUp(used) };
+  });
+  return {
+    members,
+    fixedBytes: roundUp(baselineBytes + Math.max(0, ...sampled.map(({ sample }) => sample.replicatedBytes))),
+    replicaBytes: bytesByReplica([...clusterMaps.values(), { owned: unreplicated, backup: 0 }]).map(roundUp),
+  };
+}
+
+interface MapBytes {
+  readonly owned: number;
+  readonly backup: number;
+}
+
+const snapshotMapName = /^(__jet\.snapshot\..+)\.[01]$/;
+
+/**
+ * A job alternates between two snapshot maps, and both are full for a moment in each interval. The larger one therefore
+ * counts twice. The job's processors hold at least about as much state as one snapshot.
+ */
+function mapsDuringSnapshots(sample: HeapSample): { maps: Map<string, MapBytes>; jobStateBytes: number } {
+  const counted = sum(sample.maps.map(({ bytes }) => bytes));
+  const overhead = counted > 0 ? 1 + (sample.entries * uncountedBytesPerEntry) / counted : 1;
+  const maps = new Map<string, MapBytes>();
+  for (const { name, role, bytes } of sample.maps) {
+    const cost = bytes * overhead;
+    addBytes(maps, name, role === "Owner" ? { owned: cost, backup: 0 } : { owned: 0, backup: cost });
+  }
+  const snapshots = new Map<string, MapBytes>();
+  for (const [name, bytes] of maps) {
+    const job = snapshotMapName.exec(name)?.[1];
+    if (job !== undefined && bytes.owned >= (snapshots.get(job)?.owned ?? 0)) snapshots.set(job, bytes);
+  }
+  for (const [job, bytes] of snapshots) maps.set(`${job}.0`, bytes).set(`${job}.1`, bytes);
+  return { maps, jobStateBytes: sum([...snapshots.values()].map(({ owned }) => owned)) };
+}
+
+/** Each map's number of partition backups follows from its sizes, so configuration added at run time counts too. */
+function bytesByReplica(maps: readonly MapBytes[]): number[] {
+  const replicas: number[] = [];
+  for (const bytes of maps) {
+    const copies = bytes.owned > 0 ? Math.min(maxReplicas, Math.round(totalBytes(bytes) / bytes.owned)) : 1;
+    for (let index = 0; index < copies; index++) replicas[index] = (replicas[index] ?? 0) + totalBytes(bytes) / copies;
+  }
+  return replicas;
+}
+
+/** A change below this share of the heap is not worth a write to the status. */
+const negligibleHeapShare = 0.03;
+
+export function isSimilarUsage(before: MemoryUsage, now: MemoryUsage): boolean {
+  if (before.members.length !== now.members.length) return false;
+  return now.members.every(({ name, heapBytes, usedBytes }, index) => {
+    const earlier = before.members[index];
+    if (earlier?.name !== name) return false;
+    // The maximum heap varies slightly under the parallel collector.
+    const change = Math.max(Math.abs(earlier.usedBytes - usedBytes), Math.abs(earlier.heapBytes - heapBytes));
+    return change <= heapBytes * negligibleHeapShare;
+  });
+}
+
+function addBytes(maps: Map<string, MapBytes>, name: string, { owned, backup }: MapBytes): void {
+  const before = maps.get(name);
+  maps.set(name, { owned: owned + (before?.owned ?? 0), backup: backup + (before?.backup ?? 0) });
+}
+
+const totalBytes = ({ owned, backup }: MapBytes) => owned + backup;
+const roundUp = (bytes: number) => Math.max(0, Math.ceil(bytes / 1_000_000) * 1_000_000);
+export const sum = (values: readonly number[]) => values.reduce((total, each) => total + each, 0);

@@ -1,0 +1,8 @@
+import type { MemoryUsage } from "../../../../api/jetcluster/memory-status.ts";
+
+export interface MemoryFacts {
+  /** The last measurement. It outlasts a stop and an operator restart, and is undefined if members report no metrics. */
+  readonly usage: MemoryUsage | undefined;
+  /** Why the measurement cannot be relied on yet for the current spec and members. */
+  readonly pending?: string;
+}

@@ -1,0 +1,85 @@
+/** Predicts how full the fullest member's heap becomes when the data is spread over other members. */
+
+import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
+import type { MemoryUsage } from "../../../../api/jetcluster/memory-status.ts";
+import { maxHeapShare } from "../../../../hazelcast/heap-capacity.ts";
+import { parseQuantity } from "../../../../lib/quantity.ts";
+import { membersByZone } from "../membership/group-members-by-zone.ts";
+import type { Observation } from "../observation.ts";
+import { sum } from "./estimate-memory-usage.ts";
+
+type Placed = Pick<Observation, "pods">;
+
+/** The members that have to hold the data. */
+export interface HeapTarget {
+  readonly size: number;
+  /** 1 if any one of them may be absent, as in a rolling update, an eviction or a failure. */
+  readonly absent: 0 | 1;
+  readonly heapBytes: number;
+}
+
+export function fitsInHeap(placed: Placed, usage: MemoryUsage, target: HeapTarget, share = maxHeapShare): boolean {
+  return neededHeapBytes(placed, usage, target) <= target.heapBytes * share;
+}
+
+export function neededHeapBytes(placed: Placed, usage: MemoryUsage, { size, absent }: HeapTarget): number {
+  const groups = partitionGroupSizes(placed, size);
+  const layouts = absent === 0 ? [groups] : [...new Set(groups)].map((members) => withoutMember(groups, members));
+  const even = Math.max(...layouts.map((layout) => evenlySpreadBytes(usage, layout)));
+  return size - absent === 1 ? even : even + skewBytes(placed, usage);
+}
+
+/** Large partitions put more on one member than its even share. They still will after a migration. */
+function skewBytes(placed: Placed, usage: MemoryUsage): number {
+  if (usage.members.length === 0) return 0;
+  const even = evenlySpreadBytes(usage, partitionGroupSizes(placed, usage.members.length));
+  return Math.max(0, ...usage.members.map(({ usedBytes }) => usedBytes - even));
+}
+
+/** Each group holds an equal part of the data, and at most one replica of each partition. */
+function evenlySpreadBytes({ fixedBytes, replicaBytes }: MemoryUsage, layout: readonly number[]): number {
+  const [only = 1] = layout;
+  // The engine splits a single zone into two groups.
+  const groups = layout.length === 1 && only > 1 ? [Math.floor(only / 2), Math.ceil(only / 2)] : layout;
+  return fixedBytes + sum(replicaBytes.slice(0, groups.length)) / groups.length / Math.min(...groups);
+}
+
+/** Without zones, each member is its own group. New members are assumed to join the smallest zone. */
+function partitionGroupSizes({ pods }: Placed, size: number): number[] {
+  const zones = membersByZone({ pods: pods.filter(({ ordinal }) => ordinal < size) }).map(([, those]) => those.length);
+  if (zones.length === 0) return Array.from({ length: size }, () => 1);
+  for (let count = sum(zones); count < size; count++) {
+    const smallest = Math.min(...zones);
+    zones[zones.indexOf(smallest)] = smallest + 1;
+  }
+  return zones;
+}
+
+function withoutMember(groups: readonly number[], groupSize: number): number[] {
+  return groups.with(groups.indexOf(groupSize), groupSize - 1).filter((members) => members > 0);
+}
+
+export function smallestHeapBytes({ members }: MemoryUsage): number {
+  return Math.min(...members.map(({ heapBytes }) => heapBytes));
+}
+
+/** Returns the heap that the spec gives to a new member, or undefined if it sets no memory limit. */
+export function desiredHeapBytes({ resources, jvm }: JetClusterSpec): number | undefined {
+  const limit = parseQuantity(String(resources?.limits?.["memory"] ?? ""));
+  return limit && Math.round((limit * jvm.heapPercent) / 100);
+}
+
+/** The members that remain after a failure. The only member of a cluster just has to hold its own data. */
+export function afterMemberLoss(usage: MemoryUsage, size = usage.members.length): HeapTarget {
+  return { size, absent: size > 1 ? 1 : 0, heapBytes: smallestHeapBytes(usage) };
+}
+
+export function afterScaleDown(usage: MemoryUsage, size: number): HeapTarget {
+  return { size, absent: 0, heapBytes: smallestHeapBytes(usage) };
+}
+
+/** Members with the old heap take over the first member's data, and those with the new heap take over the last one's. */
+export function duringRollingUpdate(usage: MemoryUsage, spec: JetClusterSpec, size: number): HeapTarget {
+  const target = afterMemberLoss(usage, size);
+  return { ...target, heapBytes: Math.min(target.heapBytes, desiredHeapBytes(spec) ?? target.heapBytes) };
+}
