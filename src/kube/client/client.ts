@@ -4,11 +4,11 @@ import { type Clock, systemClock } from "../clock.ts";
 import { type KubeList, type Resource, resourcePath } from "../resource-types.ts";
 import { createConnection } from "./connection-pool.ts";
 import { buildQueryString, type Query } from "./query-string.ts";
+import { serializeJsonPatch, serializeRequestBody } from "./request-body.ts";
 import type { CallOptions, RequestObserver } from "./send-with-retries.ts";
 import { sendJson, type TransportDependencies } from "./send-with-retries.ts";
 import type { WatchEvent, WatchOptions, WatchQuery } from "./watch.ts";
 import { watchEvents } from "./watch.ts";
-import { serializeRequestBody } from "./yaml-safe-json-body.ts";
 
 /** Identifies one object. */
 export interface ObjectRef {
@@ -131,7 +131,8 @@ export function createKubeClient(options: KubeClientOptions): KubeClient & { clo
     // A new object is posted to the collection. Every other write goes to the object's own path.
     const isNew = method === "POST" && subresource === undefined;
     const path = resourcePath(resource, namespace, isNew ? undefined : name, subresource) + buildQueryString(rest);
-    const request = { method, path, resource: resource.plural, contentType, body: serializeRequestBody(body) };
+    const serialize = contentType === jsonPatch ? serializeJsonPatch : serializeRequestBody;
+    const request = { method, path, resource: resource.plural, contentType, body: serialize(body) };
     return sendJson<T>(parts, request, call);
   };
   return {
@@ -150,7 +151,7 @@ export function createKubeClient(options: KubeClientOptions): KubeClient & { clo
     apply: (ref, body, options, call) =>
       write("PATCH", ref, "application/apply-patch+yaml", body, { ...options }, call),
     jsonPatch: (ref, operations, options, call) =>
-      write("PATCH", ref, "application/json-patch+json", operations, withoutForce(options), call),
+      write("PATCH", ref, jsonPatch, operations, withoutForce(options), call),
     delete: async (ref, deleteOptions = {}, call) => {
       await write("DELETE", ref, json, deleteBody(deleteOptions), {}, call);
     },
@@ -160,6 +161,7 @@ export function createKubeClient(options: KubeClientOptions): KubeClient & { clo
 }
 
 const json = "application/json";
+const jsonPatch = "application/json-patch+json";
 
 function deleteBody({ uid, resourceVersion, propagationPolicy, gracePeriodSeconds }: DeleteOptions): object {
   return {

@@ -94,6 +94,19 @@ describe("the client on a real API server", () => {
     expect((await patch("1")).data).toEqual({ k: "changed" });
   });
 
+  test("a JSON patch can test a value with any character", async () => {
+    const characters = Array.from({ length: 0x10100 }, (_, code) => String.fromCodePoint(code)).join("");
+    const text = `${characters} \\u003e \\> \\ud800 \u{10ffff}`;
+    const stored = await client.create<ConfigMap>(configMap("c1"), body("c1", { k: text }), { fieldManager });
+    const operations = [
+      { op: "test", path: "/data/k", value: text },
+      { op: "test", path: "/data", value: stored.data },
+      { op: "add", path: "/data/copy", value: text },
+    ] as const;
+    const patched = await client.jsonPatch<ConfigMap>(configMap("c1"), operations, { fieldManager });
+    expect(patched.data).toEqual({ k: text.toWellFormed(), copy: text.toWellFormed() });
+  });
+
   test("a JSON patch that tests a missing path also fails with Invalid", async () => {
     await client.create(configMap("c2"), body("c2", {}), { fieldManager });
     const operations = [{ op: "test" as const, path: "/metadata/annotations/ledger", value: "x" }];
