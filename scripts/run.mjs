@@ -66,7 +66,8 @@ async function installPackages() {
   if (existsSync(mark) && readFileSync(mark, "utf8") === lock) return;
   console.log("Installing npm packages …");
   const ticker = setInterval(() => console.log("Still installing npm packages …"), 15_000);
-  const options = ["--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"];
+  // The options of the calling command, such as `npm pack --dry-run`, are inherited through the environment.
+  const options = ["--no-dry-run", "--no-global", "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"];
   const npm = spawn("npm", ["ci", ...options], { cwd: root, stdio: "inherit" });
   const [code] = await once(npm, "exit").catch((error) => fail(`npm could not be started: ${error.message}`));
   clearInterval(ticker);
@@ -90,8 +91,8 @@ const task = tasks[name];
 if (!task) fail(`unknown task "${name}"; valid tasks: ${Object.keys(tasks).join(", ")}`);
 if (process.platform === "win32") fail("Linux or macOS is needed; on Windows, use WSL");
 if (startsCluster(name, rest)) requireClusterPrerequisites();
-// npm runs `prepare` at the end of its own installation.
-if (name !== "prepare") await installPackages();
+// npm runs `prepare` at the end of its own installation, but also for `npm pack`, which installs nothing.
+if (name !== "prepare" || !existsSync(join(root, "node_modules"))) await installPackages();
 const node = nodeProgram();
 const argv = task === "scripts/test.ts" ? [name, ...rest] : rest;
 const child = spawn(node, [join(root, task), ...argv], {

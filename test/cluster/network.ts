@@ -1,4 +1,5 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { ensureBridgeFiltering } from "./bridge-filtering.ts";
 import { hasIpv6, ipv6 } from "./ip-families.ts";
 import { addresses, clusterId, isWorker, type NodePlan, nodePlans, type WorkerPlan } from "./paths.ts";
 import { run, succeeds } from "./run.ts";
@@ -19,6 +20,7 @@ const namespaceFile = (node: NodePlan) => `/run/netns/${node.id}`;
  * route.
  */
 export async function makeNetwork(node: NodePlan): Promise<void> {
+  await ensureBridgeFiltering();
   if (!(await hasNetwork(node))) {
     // After a reboot, the namespace's name may remain as an empty file.
     rmSync(namespaceFile(node), { force: true });

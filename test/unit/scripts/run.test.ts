@@ -70,6 +70,12 @@ test.each(["test", "test:unit", "format", "check", "build"])(
   },
 );
 
+test("prepare installs the packages in a fresh clone, but not at the end of npm's own installation", async () => {
+  expect((await runTask("prepare")).output).toContain("packages are installed");
+  mkdirSync(join(clone, "node_modules"));
+  expect((await runTask("prepare")).output).not.toContain("packages are installed");
+});
+
 const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as { scripts: Record<string, string> };
 
 test.each(Object.entries(scripts))(
