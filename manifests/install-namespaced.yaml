@@ -611,6 +611,25 @@ spec:
                         - rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('100k')) >= 0
                           message: must be 100k or more, and be written as 50Mi (not 50MB)
                       x-kubernetes-int-or-string: true
+                    autoRestore:
+                      type: object
+                      description: Restores the newest backup or archive automatically after all members are lost, and keeps clients out meanwhile. Jobs repeat what they did since the backup. If unset, the operator asks first.
+                      required:
+                        - maxAgeSeconds
+                      properties:
+                        maxAgeSeconds:
+                          type: integer
+                          description: The greatest age that the backup may have when the loss is detected.
+                          minimum: 1
+                          maximum: 31536000
+                          format: int32
+                        minIntervalSeconds:
+                          type: integer
+                          description: A cluster that is lost again within this time after an automatic restore waits for your decision.
+                          default: 3600
+                          minimum: 0
+                          maximum: 31536000
+                          format: int32
                     to:
                       type: object
                       description: Where to upload each verified backup. If unset, backups are only kept on the archive volume.
@@ -5262,6 +5281,32 @@ spec:
                       type: string
                       description: URL of the backup, such as `s3://bucket/prefix/generation-…`.
                       maxLength: 4096
+                lastRestore:
+                  type: object
+                  description: The last restore of an earlier state. A start after a stop does not count.
+                  required:
+                    - from
+                    - stateAt
+                    - restoredAt
+                    - automatic
+                  properties:
+                    from:
+                      type: string
+                      description: The restored copy, such as `backup-7`.
+                      maxLength: 128
+                    stateAt:
+                      type: string
+                      description: The moment that the cluster went back to.
+                      format: date-time
+                      maxLength: 64
+                    restoredAt:
+                      type: string
+                      description: When the copy was restored.
+                      format: date-time
+                      maxLength: 64
+                    automatic:
+                      type: boolean
+                      description: Whether spec.backup.autoRestore began the restore.
                 lastBackupFailure:
                   type: object
                   description: Set from a failed backup until a later one succeeds.

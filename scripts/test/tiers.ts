@@ -41,6 +41,7 @@ export const fullOnlyFiles = [
     ...["backup-commands", "example-claims", "previous-release", "public-images", "restore-repair", "data-safety"],
     ...["ip-families", "kubectl-plan", "maintenance-window", "mesh", "object-storage", "operator-killed"],
     "chaos-removed-gate",
+    "automatic-restore-kafka",
     ...["dashboard", "jet-job-kafka", "jet-job-mistakes", "jet-job-operator-killed", "load-signals"],
     ...[
       "outside-clients",

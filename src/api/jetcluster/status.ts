@@ -304,6 +304,15 @@ export const status = z
         "The newest backup that was uploaded to object storage. It is older than `archive` after a stop or while uploads are failing.",
       )
       .exactOptional(),
+    lastRestore: z
+      .object({
+        from: shortText().describe("The restored copy, such as `backup-7`."),
+        stateAt: time().describe("The moment that the cluster went back to."),
+        restoredAt: time().describe("When the copy was restored."),
+        automatic: z.boolean().describe("Whether spec.backup.autoRestore began the restore."),
+      })
+      .describe("The last restore of an earlier state. A start after a stop does not count.")
+      .exactOptional(),
     lastBackupFailure: z
       .object({
         since: time().describe("When backups began to fail."),

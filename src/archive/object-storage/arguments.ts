@@ -36,7 +36,12 @@ interface Transfer extends Common {
 export type StorageTask =
   | (Common & { readonly kind: "list" })
   | (Common & { readonly kind: "inventory" })
-  | (Transfer & { readonly kind: "upload"; readonly retention: Retention; readonly bytesPerSecond: number | undefined })
+  | (Transfer & {
+      readonly kind: "upload";
+      readonly retention: Retention;
+      readonly continues?: string;
+      readonly bytesPerSecond: number | undefined;
+    })
   | (Transfer & {
       readonly kind: "download";
       /** The owner of the volume. Defaults to the owner of the archives in the bucket. */
@@ -56,6 +61,7 @@ export const storageUsage = `Usage: archive upload s3://BUCKET/PREFIX --director
   --keep-days N           delete archives older than N days, but always keep the newest
   --noted NONCE           also keep this archive, and all archives of an earlier JetCluster of the same name
   --pinned NONCE          also keep this archive, because it is about to be restored
+  --continues NONCE       take over the prefix from a JetCluster of the same name, if this is its newest archive
   --bytes-per-second N    limit the upload rate to N bytes per second
   --owner NAMESPACE/NAME  the JetCluster that owns the volume, if it differs from the owner of the archives
   --allow-empty           succeed without a download if the bucket exists and has no objects under the prefix
@@ -137,16 +143,23 @@ const storageCommands: CommandTable<StorageTask> = {
         ...transferFlags,
         ...protectedGenerationFlags,
         ...backupLimitFlags,
+        continues: protectedGenerationFlags.noted,
         keep: integerFlag(1, 99_999).exactOptional(),
       },
-      toTask({ keep, keepDays, noted, pinned, bytesPerSecond, ...values }) {
+      toTask({ keep, keepDays, noted, pinned, continues, bytesPerSecond, ...values }) {
         const retention = {
           ...(keep !== undefined && { keep }),
           ...(keepDays !== undefined && { days: keepDays }),
           ...(noted !== undefined && { noted }),
           ...(pinned !== undefined && { pinned }),
         };
-        return { kind: "upload", ...toTransfer(values), retention, bytesPerSecond };
+        return {
+          kind: "upload",
+          ...toTransfer(values),
+          retention,
+          bytesPerSecond,
+          ...(continues !== undefined && { continues }),
+        };
       },
     }),
     download: defineCommand({

@@ -88,6 +88,23 @@ export async function checkOwner(
   throw new ArchiveError(place, `${problem}: ${remedy}`);
 }
 
+/**
+ * Gives the prefix to a JetCluster that has moved to another namespace. The backup that it was restored from must still
+ * be the newest one. A later one shows that the previous owner may be running.
+ * @throws ArchiveError
+ */
+export async function takeOverPrefix(
+  storage: Storage,
+  owner: VolumeOwner,
+  restoredNonce: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const previous = await storageOwner(storage, signal);
+  if (previous?.name !== owner.name || previous.namespace === owner.namespace) return;
+  const newest = (await listStored(storage, signal)).find(({ content }) => content.kind !== "interrupted");
+  if (newest?.nonce === restoredNonce) await writeOwner(storage, owner, signal);
+}
+
 /** @throws StorageError */
 export function writeOwner({ bucket, prefix }: Storage, owner: VolumeOwner, signal: AbortSignal): Promise<void> {
   return bucket.put(`${prefix}${ownerFileName}`, encodeOwnerFile(owner), signal);

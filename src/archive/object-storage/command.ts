@@ -20,7 +20,7 @@ import { generationDirectory, listGenerations } from "../volume/generation-direc
 import type { ArchiveName } from "../volume/verified-generations.ts";
 import { claimDirectory, ownerFileName, volumeOwner } from "../volume/volume-ownership.ts";
 import { parseStorageTask, type StorageTask, storageUsage } from "./arguments.ts";
-import { listStored, type Storage, storageOwner } from "./bucket-generations-and-owner.ts";
+import { listStored, type Storage, storageOwner, takeOverPrefix } from "./bucket-generations-and-owner.ts";
 import { openClient } from "./create-s3-client.ts";
 import { download } from "./download.ts";
 import { Bucket } from "./s3-bucket-operations.ts";
@@ -143,6 +143,7 @@ async function uploadFrom(storage: Storage, task: StorageTask & { kind: "upload"
     name === undefined
       ? (newest ?? newestComplete(directory, found))
       : selectGeneration(directory, found, name, "--name");
+  if (task.continues !== undefined) await takeOverPrefix(storage, owner, task.continues, signal);
   const { notAborted, ...uploaded } = await upload(storage, owner, chosen, signal);
   let removed = 0;
   const notRemoved = await tryCleanup(async () => {

@@ -119,6 +119,7 @@ function buildObserver(deps: JetClusterControllerDependencies): Observer {
     jetJobs: deps.jetJobs,
     members: createMemberSource(engine.rest, elapsed, engine.pooledRest),
     jobs: createJobSource(engine.jobs, snapshots, elapsed, engine.pooledJobs),
+    deletedMembers: { client, rest: engine.rest },
     namespaceTerminating: (namespace, signal) => isTerminating(client, namespace, signal),
     warningEvents: createWarningEventSource(client, elapsed, createWarningIndex(client, elapsed)),
     progress: createProgressSource({ now: elapsed }),

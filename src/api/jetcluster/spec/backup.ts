@@ -3,6 +3,24 @@ import { cronJobSchedule, timeZone } from "../../common/cron-schedule-schema.ts"
 import { quantity, rules } from "../../common/reusable-field-schemas.ts";
 import { backupTarget } from "./object-storage.ts";
 
+const autoRestore = z
+  .object({
+    maxAgeSeconds: z
+      .int()
+      .min(1)
+      .max(31_536_000)
+      .describe("The greatest age that the backup may have when the loss is detected."),
+    minIntervalSeconds: z
+      .int()
+      .min(0)
+      .max(31_536_000)
+      .default(3_600)
+      .describe("A cluster that is lost again within this time after an automatic restore waits for your decision."),
+  })
+  .describe(
+    "Restores the newest backup or archive automatically after all members are lost, and keeps clients out meanwhile. Jobs repeat what they did since the backup. If unset, the operator asks first.",
+  );
+
 /** Backups of the running cluster. Changing these fields does not restart members. */
 export const backup = z
   .object({
@@ -36,6 +54,7 @@ export const backup = z
         }),
       })
       .exactOptional(),
+    autoRestore: autoRestore.exactOptional(),
     to: backupTarget.exactOptional(),
   })
   .describe(

@@ -2,7 +2,7 @@ import type { DesiredContext, OperatorSettings } from "../../core/desired/desire
 import { isLedgerIdle } from "../../core/ledger/ledger.ts";
 import { clusterContext } from "../../core/model/cluster-context.ts";
 import { allowedDisruptions } from "../../core/model/membership/allowed-pod-evictions.ts";
-import { clientAccess } from "../../core/model/membership/when-clients-may-connect.ts";
+import { clientAccess, isClosedForRestore } from "../../core/model/membership/when-clients-may-connect.ts";
 import type { Observation } from "../../core/model/observation.ts";
 import { runningFamily } from "../../core/model/pods/ip-families.ts";
 import { desiredMemberServiceCount } from "../../core/model/pods/pod-zone-and-public-address.ts";
@@ -24,7 +24,7 @@ export function buildDesiredContext(settings: OperatorSettings, observation: Obs
     cluster: observation.cluster,
     engine: observation.engine,
     runningFamily: runningFamily(observation),
-    clientAccess: clientAccess(ledger),
+    clientAccess: isClosedForRestore(context) ? "closed" : clientAccess(ledger),
     worksOnArchive: ledger?.operation?.archive !== undefined,
     archiveHasLegacyOwner: observation.archive?.claim?.hasLegacyOwner,
     disruptionsAllowed: allowedDisruptions(context, isSteady, ledger?.quorumBase),

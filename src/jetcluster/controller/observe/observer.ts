@@ -18,6 +18,7 @@ import type { LoadRequest, LoadSource } from "../load/sample-job-load.ts";
 import { memoryRequest } from "../memory/memory-request.ts";
 import type { MemorySource } from "../memory/memory-source.ts";
 import type { PerClusterState } from "../per-cluster-state.ts";
+import { checkDeletedMembers, type DeletedMemberClients } from "./check-deleted-members.ts";
 import { mayResume, observeJobs, observeMinoritySides } from "./decide-when-to-list-jobs.ts";
 import { isAnyPending, pendingObjects } from "./find-pending-pods-and-pvcs.ts";
 import type { JobSource } from "./list-and-cache-jet-jobs.ts";
@@ -49,6 +50,7 @@ export interface Observer {
 export interface ObserverDependencies extends CacheReaderDependencies {
   readonly members: MemberSource;
   readonly jobs: JobSource;
+  readonly deletedMembers: DeletedMemberClients;
   /** Returns whether the namespace is being deleted. It is called only while a JetCluster in it is being deleted. */
   readonly namespaceTerminating: (namespace: string, signal: AbortSignal) => Promise<boolean>;
   readonly warningEvents: WarningEventSource;
@@ -87,6 +89,7 @@ export function createObserver(deps: ObserverDependencies): Observer {
 function queriedFacts(observation: Observation) {
   return {
     members: observation.members,
+    deletedMembers: observation.deletedMembers,
     jobs: observation.jobs,
     sides: observation.sides,
     namespaceTerminating: observation.namespaceTerminating,
@@ -111,6 +114,7 @@ async function observeCluster(
     throw new Error(`missing list or watch permission in namespace ${namespace} for: ${unreadable.join(", ")}`);
   }
   const cached = readCaches(deps, state, cluster);
+  const deletedMembers = await checkDeletedMembers(deps.deletedMembers, cached, signal);
   const progressRequest = deps.progress.observe(state, cached.archive?.work, signal);
   const { members, jobs, sides } = await queryEngine(deps, state, cached, signal);
   const namespaceTerminating = deletionTimestamp !== undefined && (await deps.namespaceTerminating(namespace, signal));
@@ -132,7 +136,11 @@ async function observeCluster(
   const memory = deps.memory.observe(state, state.memoryRequest);
   // Requests take time, so the caches and the clock are read again to make all facts describe the same moment.
   const responses = { members, jobs, sides, namespaceTerminating, ...events, archiveProgress, stateSize, load, memory };
-  return { ...(isAnyPending(pending) ? readCaches(deps, state, cluster) : cachedAfterQueries), ...responses };
+  return {
+    ...(isAnyPending(pending) ? readCaches(deps, state, cluster) : cachedAfterQueries),
+    ...responses,
+    deletedMembers,
+  };
 }
 
 async function queryEngine(

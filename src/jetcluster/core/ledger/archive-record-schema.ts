@@ -22,6 +22,8 @@ export const archiveSchema = z.object({
       waiting: z.array(waitingJobSchema).optional(),
     })
     .optional(),
+  /** Set if a stop saved this archive, and `live` is set only because the ledger no longer knew its jobs. */
+  savedByStop: z.literal(true).optional(),
   /** The location of the copy in object storage: `s3://bucket/prefix/generation-…`. */
   location: z.string().optional(),
   /** The SHA-256 digest of the manifest. */
@@ -51,3 +53,12 @@ export const archiveSchema = z.object({
 });
 
 export type Archive = z.output<typeof archiveSchema>;
+
+export function archiveKind({ live, savedByStop }: Archive): "backup" | "archive" {
+  return live && !savedByStop ? "backup" : "archive";
+}
+
+/** Returns a name such as `backup 7`. Backups and the archives of stops are numbered separately. */
+export function archiveName(archive: Archive): string {
+  return `${archiveKind(archive)} ${archive.generation}`;
+}

@@ -2,6 +2,7 @@ import * as z from "zod";
 import { archiveSchema } from "./archive-record-schema.ts";
 import { jobRecordsSchema, type SuspendedJob, suspendedJobSchema, waitingJobSchema } from "./job-record-schemas.ts";
 import { finishedOperationSchema, type LedgerOperation, operationSchema } from "./operation.ts";
+import { memberPodSchema, pendingRestoreSchema, restoredSchema } from "./restore-records.ts";
 
 /**
  * The ledger holds only what the operator must remember between reconciles. It is stored in one annotation of the
@@ -104,6 +105,11 @@ export const ledgerSchema = z.object({
   submitAgain: z.string().optional(),
   /** The newest verified archive. After a lossless stop, the cluster is restored from it. */
   archive: archiveSchema.optional(),
+  pendingRestore: pendingRestoreSchema.optional(),
+  /** The last restore that went back in time. A start from the archive of the preceding stop does not count. */
+  restored: restoredSchema.optional(),
+  /** Recorded only with `spec.backup.autoRestore`. After a total loss, these are the members of the lost cluster. */
+  memberPods: z.array(memberPodSchema).optional(),
   /**
    * Set if all members were replaced at once without the operator's involvement, so the jobs' in-memory state is lost.
    */

@@ -1,6 +1,6 @@
 /** The ledger transitions that start a stopped cluster and restore its archive. */
 
-import type { Archive } from "./archive-record-schema.ts";
+import { type Archive, archiveKind } from "./archive-record-schema.ts";
 import type { SuspendedJob } from "./job-record-schemas.ts";
 import type { Ledger } from "./ledger.ts";
 import type { StartOperation } from "./operation.ts";
@@ -26,7 +26,7 @@ export function recordTemplateVersion(ledger: Ledger, version: string): Ledger {
  * members, so `quorumBase` can stay the same. If its state was given up, it starts empty at the desired size.
  */
 export function beginStart(ledger: Ledger, size: number, at: string): Ledger {
-  const { stopped, stateLost: _, ...rest } = withNextEpoch(ledger);
+  const { stopped, stateLost: _, memberPods: __, ...rest } = withNextEpoch(ledger);
   return {
     ...rest,
     quorumBase: Math.max(ledger.quorumBase, size),
@@ -135,7 +135,15 @@ export function finishLoadingSnapshots(ledger: Ledger, named: readonly string[],
  */
 export function beginReleasing(ledger: Ledger, identity: ClusterIdentity, at: string): Ledger {
   const next = enterStep(ledger, "Releasing", at);
-  return { ...recordClusterIdentity(ledger, identity), operation: requireOperation(next, "Start") };
+  const recorded = withRestoreRecorded(recordClusterIdentity(ledger, identity), at);
+  return { ...recorded, operation: requireOperation(next, "Start") };
+}
+
+function withRestoreRecorded({ pendingRestore, ...ledger }: Ledger, at: string): Ledger {
+  const { archive } = ledger;
+  if (!archive || pendingRestore?.nonce !== archive.nonce) return ledger;
+  const copy = { source: archiveKind(archive), generation: archive.generation, stateAt: archive.at };
+  return { ...ledger, restored: { ...pendingRestore, ...copy, at } };
 }
 
 /**

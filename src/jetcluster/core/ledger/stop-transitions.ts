@@ -226,12 +226,13 @@ export function enterHalting(
  */
 export function returnToArchive(
   ledger: Ledger,
-  { size, accepted }: { size: number; accepted: string | undefined },
+  { size, accepted, automatic }: { size: number; accepted: string | undefined; automatic?: boolean },
   at: string,
 ): Ledger {
   const next = enterHalting(ledger, { size, lossless: true, because: "Restart", accepted }, at);
   const { jobs: _, partLost: __, stateLost: ___, ...rest } = next;
-  return rest;
+  const pendingRestore = ledger.archive && { nonce: ledger.archive.nonce, ...(automatic && { automatic }) };
+  return { ...rest, ...(pendingRestore && { pendingRestore }) };
 }
 
 /**

@@ -7,6 +7,7 @@ import type { BudgetFacts, ClaimFacts, MemberService, StatefulSetFacts } from ".
 import type { JobsFacts, SplitSideFacts } from "./jobs/engine-job-facts.ts";
 import type { JetJobsFacts } from "./jobs/jet-job-facts.ts";
 import type { LoadFacts } from "./load/load-history.ts";
+import type { DeletedMemberFacts } from "./membership/deleted-member-facts.ts";
 import type { MemberFacts } from "./membership/member-facts.ts";
 import type { MemoryFacts } from "./memory/memory-facts.ts";
 import type { Millis } from "./millis.ts";
@@ -42,6 +43,8 @@ export interface Observation {
   readonly load?: LoadFacts | undefined;
   /** One entry for each pod that has an address, polled in this reconcile or a few seconds ago. */
   readonly members: readonly MemberFacts[];
+  /** The members of a lost cluster whose pods are gone. Undefined unless an automatic restore depends on them. */
+  readonly deletedMembers?: readonly DeletedMemberFacts[] | undefined;
   /** The engine's job list. Undefined if it was not queried in this reconcile. */
   readonly jobs: JobsFacts | undefined;
   /**

@@ -1,13 +1,15 @@
 import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
+import type { Ledger } from "../ledger/ledger.ts";
 import type { Assessment } from "./condition-inputs.ts";
 import { archiveBytesPerSecond } from "./conditions/lossless-ready-in-archive-mode.ts";
 
-export function archiveStatus({ ledger }: Assessment): Pick<JetClusterStatus, "archive"> {
+export function archiveStatus({ ledger }: Assessment): Pick<JetClusterStatus, "archive" | "lastRestore"> {
   if (!ledger?.archive) return {};
   const { generation, digest, at, version, entries, bytes, jobs, storedBytes, millis, live, location } = ledger.archive;
   const rate = archiveBytesPerSecond(ledger.archive);
   const verifiedAt = live ? new Date(Date.parse(at) + (millis ?? 0)).toISOString() : at;
   return {
+    ...(ledger.restored && { lastRestore: lastRestore(ledger.restored) }),
     archive: {
       generation,
       digest,
@@ -23,4 +25,8 @@ export function archiveStatus({ ledger }: Assessment): Pick<JetClusterStatus, "a
       ...(rate !== undefined && { bytesPerSecond: rate }),
     },
   };
+}
+
+function lastRestore({ source, generation, stateAt, at, automatic }: NonNullable<Ledger["restored"]>) {
+  return { from: `${source}-${generation}`, stateAt, restoredAt: at, automatic: automatic ?? false };
 }

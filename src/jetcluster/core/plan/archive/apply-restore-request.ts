@@ -83,7 +83,11 @@ function archiveFrom(context: ClusterContext, result: ArchiveResult): Archive {
   const { since, savedAt, jobs, quorum = 0, names } = result;
   const at = since ?? savedAt ?? observationTime(context);
   const { savedWith: _, millis: __, ...archive } = toArchiveRecord(result, context, { at, jobs: [] });
-  return { ...archive, live: { jobs, quorum, ...(names && { names }) } };
+  return {
+    ...archive,
+    ...(since === undefined && { savedByStop: true }),
+    live: { jobs, quorum, ...(names && { names }) },
+  };
 }
 
 /** Drops everything that describes the jobs and losses of the abandoned state. */
@@ -91,7 +95,14 @@ function startingFrom(ledger: Ledger, verified: Archive, accepted: string, now: 
   const known = ledger.archive?.digest === verified.digest ? ledger.archive : undefined;
   if (known && ledger.stopped?.lossless) return { ...withNextEpoch(ledger), accepted };
   const { jobs, partLost, stateLost, unsaved, toSubmit, withoutState, clusterId, ...kept } = withNextEpoch(ledger);
-  return { ...kept, accepted, archive: known ?? verified, stopped: { lossless: true, at: ledger.stopped?.at ?? now } };
+  const archive = known ?? verified;
+  return {
+    ...kept,
+    accepted,
+    archive,
+    pendingRestore: { nonce: archive.nonce },
+    stopped: { lossless: true, at: ledger.stopped?.at ?? now },
+  };
 }
 
 function describeRequest(request: RestoreRequest): string {

@@ -1,6 +1,6 @@
 import { childNames } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { bucketName } from "../../desired/archive/s3-arguments-and-mounts.ts";
-import type { Archive } from "../../ledger/archive-record-schema.ts";
+import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import { type ReopenOptions, reopenStopped } from "../../ledger/rebuild-transitions.ts";
 import { toArchiveRecord } from "../../model/archive/build-archive-record.ts";
 import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/find-archive-job.ts";
@@ -59,7 +59,8 @@ export function bootstrapFromBackup(
     live: { jobs: result.jobs, quorum: result.quorum ?? 0, ...(result.names && { names: result.names }) },
   };
   const version = spec.version ?? result.version;
-  const ledger = reopenStopped({ size, quorumBase: size, epoch: 0, version, archive }, true, start);
+  const stopped = reopenStopped({ size, quorumBase: size, epoch: 0, version, archive }, true, start);
+  const ledger = { ...stopped, pendingRestore: { nonce: archive.nonce } };
   const message = `backup ${result.generation} is on the volume: the cluster is being created and will start from it`;
   return planEffect(context, { kind: "CreateStatefulSet", replicas: 0, ledger }, message);
 }
@@ -82,12 +83,12 @@ function downloadTask({ cluster: { metadata, spec } }: ClusterContext): ArchiveA
  * Only the user knows whether the archive on the volume or the backup is wanted. Later saves would displace the archive
  * on the volume.
  */
-function conflictingRestoreSources({ cluster }: ClusterContext, { generation, at }: Archive): Blocker {
+function conflictingRestoreSources({ cluster }: ClusterContext, archive: Archive): Blocker {
   const { namespace, name } = cluster.metadata;
   const claim = childNames(name).archiveClaim;
   return {
     check: "ForeignVolumes",
-    observed: `${claim} has archive ${generation} of ${at}, from an earlier JetCluster with this name, but spec.restoreFrom requests a backup`,
+    observed: `${claim} has ${archiveName(archive)} of ${archive.at}, from an earlier JetCluster with this name, but spec.restoreFrom requests a backup`,
     needed: "either the archive or the backup, not both",
     remedy: `to start from the volume, remove spec.restoreFrom; to start from the backup: kubectl delete pvc ${claim}`,
     command: `kubectl describe pvc -n ${namespace} ${claim}`,

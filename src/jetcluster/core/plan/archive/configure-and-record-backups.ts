@@ -27,7 +27,9 @@ export function backupSource(context: ClusterContext): BackupSource | undefined 
   const isRunningNormally = !ledger.stopped && !ledger.operation && suspendedJobs(ledger).length === 0;
   // Backups already pause for a request, so that none starts as the lock is granted and none keeps a JetJob waiting.
   const isJobBeingReplaced = ledger.jobLock !== undefined || nextLockRequest(context) !== undefined;
+  const continued = cluster.spec.restoreFrom && cluster.spec.backup.autoRestore && ledger.restored;
   return {
+    ...(continued && { continuedNonce: continued.nonce }),
     clusterName: runningClusterName(context),
     mapStores: statefulSet.mapStores ?? mapStoresFromSpec(cluster.spec),
     ...(context.config?.running && { declared: context.config.running.declared }),

@@ -1,5 +1,5 @@
 import { formatAllMembers } from "../../../../lib/format-numbers.ts";
-import type { Archive } from "../../ledger/archive-record-schema.ts";
+import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import { returnToArchive } from "../../ledger/stop-transitions.ts";
 import { markAcceptanceUsed } from "../../ledger/transitions.ts";
 import { type ArchiveAttempt, findArchiveJob, isArchiveBeingChecked } from "../../model/archive/find-archive-job.ts";
@@ -37,7 +37,7 @@ export function restoreAfterPartialLoss(context: LedgerContext): Step | undefine
   const size = context.replicas;
   const accepted = requiredAcceptValue(context, "restore-archive");
   const next = returnToArchive(context.ledger, { size, accepted }, observationTime(context));
-  const message = `stopping ${formatAllMembers(size)}, to roll back to archive ${archive.generation}, as accepted`;
+  const message = `stopping ${formatAllMembers(size)}, to roll back to ${archiveName(archive)}, as accepted`;
   return planEffect(context, { kind: "Scale", from: size, to: 0, ledger: next }, message);
 }
 
@@ -70,13 +70,13 @@ function verifyArchiveReadable(context: ClusterContext, archive: Archive): Step 
     digest,
   };
   const work = findArchiveJob(context, task);
-  if (!work) return startArchiveJob(context, task, `checking archive ${generation} before any member is stopped`);
+  if (!work) return startArchiveJob(context, task, `checking ${archiveName(archive)} before any member is stopped`);
   if (work.phase === "Succeeded") return undefined;
   if (work.phase !== "Failed") return waitOrBlocked(archiveJobNotReady(context));
   if (mayRetry(context, work)) return deleteArchiveJob(context, "retrying the archive verification");
   return waitOrBlocked({
     check: "RestoreFailed",
-    observed: `archive ${generation} cannot be read: ${work.problem ?? "the Job that reads it failed"}`,
+    observed: `${archiveName(archive)} cannot be read: ${work.problem ?? "the Job that reads it failed"}`,
     needed: "a complete archive, before the remaining members are stopped",
     remedy: `nothing was stopped, and the operator retries every minute: fix the reported cause; or, to keep the members' current data and confirm the loss: ${acceptCommand(context, "acknowledge-loss")}`,
     accepts: ["acknowledge-loss"],

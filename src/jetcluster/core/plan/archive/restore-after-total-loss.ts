@@ -1,48 +1,69 @@
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { formatAllMembers } from "../../../../lib/format-numbers.ts";
+import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import { returnToArchive } from "../../ledger/stop-transitions.ts";
+import { usesAutomaticRestore } from "../../model/archive/automatic-restore.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { observationTime } from "../../model/observation.ts";
 import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
-import { requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
+import { lossAcknowledgement, requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
 import { archiveVolumeExists, volumeFree } from "../checks/archive/archive-volume-usable.ts";
-import { enoughMembersForArchive, loweredQuorum } from "../checks/archive/enough-members-for-archived-jobs.ts";
+import { automaticRestoreVerdict } from "../checks/archive/automatic-restore-allowed.ts";
+import { loweredQuorum } from "../checks/archive/enough-members-for-archived-jobs.ts";
 import { healthy } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown, noJobs } from "../checks/job-status-and-quorum.ts";
 import { archiveVersionMatches } from "../checks/upgrade/minor-version-compatible.ts";
 import { planEffect } from "../step/build-effect-step.ts";
-import { type Step, waitOrBlocked } from "../step/step.ts";
+import { type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 import { deleteArchiveJob } from "./manage-archive-job.ts";
 
 /**
  * Restores the newest archive after all members have lost their state. Jobs then repeat the work that they have done
- * since it was saved, so the user must accept the restore. If the desired size is too small for the archived jobs, the
- * user accepts a lower quorum instead, which implies the restore.
+ * since it was saved, so the user must accept the restore, or allow it in advance with `spec.backup.autoRestore`.
+ * Accepting a lower quorum for the archived jobs implies the restore.
  * The archive is never restored into running members. Clients may be connected to them, and some network plugins keep
  * open connections when access is blocked. All members are stopped, which closes every connection, and a normal start
- * follows.
- * @returns undefined if the user has not accepted the restore
+ * follows. That start checks the cluster's size, because by then an edit of the spec no longer cancels the acceptance.
+ * @returns undefined if the user has to decide
  */
 export function restoreAfterTotalLoss(context: LedgerContext): Step | undefined {
   const { archive } = context.ledger;
   if (!hasLoss(context, "Total") || !archive || !usesArchive(context) || !stopPolicy(context).allowsRestore)
     return undefined;
-  const size = context.replicas;
-  const desiredSize = desiredReplicas(context.cluster.spec) || size;
-  const lowered = loweredQuorum(context, archive, desiredSize);
-  if (!lowered && !userAccepted(context, "restore-archive")) return undefined;
+  if (userAccepted(context, "restore-archive"))
+    return stopEmptyMembers(context, archive, { accepted: requiredAcceptValue(context, "restore-archive") });
+  // The acceptance of a lower quorum is consumed by the start.
+  if (loweredQuorum(context, archive, desiredReplicas(context.cluster.spec) || context.replicas))
+    return stopEmptyMembers(context, archive, { accepted: undefined });
+  const verdict = lossAcknowledgement(context) === undefined ? automaticRestoreVerdict(context) : undefined;
+  if (verdict?.kind === "Restore") return stopEmptyMembers(context, archive, { accepted: undefined, automatic: true });
+  if (verdict?.kind !== "Wait") return undefined;
+  return waitFor({
+    check: "PodsLeaving",
+    observed: verdict.because,
+    needed: `the end of all old members, before ${archiveName(archive)} is restored`,
+    remedy: "wait: the restore then begins automatically; the StateLost condition shows how to decide yourself",
+  });
+}
+
+function stopEmptyMembers(
+  context: LedgerContext,
+  archive: Archive,
+  decision: { readonly accepted: string | undefined; readonly automatic?: true },
+): Step {
   const jobDeletion = deleteArchiveJob(context, "releasing the archive's volume");
   if (jobDeletion) return jobDeletion;
-  const readinessGates = [healthy, jobsKnown, archiveVolumeExists, volumeFree];
-  const compatibilityGates = [archiveVersionMatches(archive), enoughMembersForArchive(archive, desiredSize), noJobs];
-  const blocker = firstBlocker(context, [...readinessGates, ...compatibilityGates]);
+  // With the policy, no client can connect to cancel new jobs, so the user's acceptance discards them.
+  const emptiness = usesAutomaticRestore(context.cluster, context.ledger) ? [] : [noJobs];
+  const gates = [healthy, jobsKnown, archiveVolumeExists, volumeFree, archiveVersionMatches(archive), ...emptiness];
+  const blocker = firstBlocker(context, gates);
   if (blocker) return waitOrBlocked(blocker);
-  // The acceptance of a lower quorum is consumed by the start.
-  const accepted = lowered ? undefined : requiredAcceptValue(context, "restore-archive");
-  const next = returnToArchive(context.ledger, { size, accepted }, observationTime(context));
-  const message = `stopping ${formatAllMembers(size)}, to restore archive ${archive.generation}, as accepted`;
+  const size = context.replicas;
+  const next = returnToArchive(context.ledger, { size, ...decision }, observationTime(context));
+  const authority = decision.automatic ? "as spec.backup.autoRestore allows" : "as accepted";
+  const message = `stopping ${formatAllMembers(size)}, to restore ${archiveName(archive)}, ${authority}`;
   return planEffect(context, { kind: "Scale", from: size, to: 0, ledger: next }, message);
 }

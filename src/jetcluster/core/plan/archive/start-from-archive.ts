@@ -1,7 +1,7 @@
 /** Plans a start from an archive: it starts empty members, runs the restore Job and resumes the Jet jobs. */
 
 import { formatCount } from "../../../../lib/format-numbers.ts";
-import type { Archive } from "../../ledger/archive-record-schema.ts";
+import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import type { StartOperation } from "../../ledger/operation.ts";
 import {
   abandonRestoreAsLost,
@@ -68,7 +68,7 @@ export function startFromArchive(context: LedgerContext, archive: Archive): Step
     asSnapshots && needsManualResubmission(context, archive)
       ? "; its jobs must be submitted again, each from its saved state"
       : "";
-  const message = `starting ${size} members, to restore archive ${archive.generation} into them${fewer}${without}`;
+  const message = `starting ${size} members, to restore ${archiveName(archive)} into them${fewer}${without}`;
   return planEffect(context, { kind: "Scale", from: 0, to: size, ledger: next }, message);
 }
 
@@ -115,7 +115,7 @@ export function continueRestore(context: LedgerContext, operation: StartOperatio
 function beginLoading(context: LedgerContext, archive: Archive): Step {
   const foreign = firstBlocker(context, [noJobs]);
   if (foreign) return waitOrBlocked(foreign);
-  return restoreIntoMembers(context, `all members are connected and empty: restoring archive ${archive.generation}`);
+  return restoreIntoMembers(context, `all members are connected and empty: restoring ${archiveName(archive)}`);
 }
 
 /**
@@ -165,13 +165,13 @@ function isAnotherCluster(context: LedgerContext): boolean {
  * Records the loss of all members. Restoring the archive again would repeat what the jobs have done since, so the user
  * must accept that.
  */
-function recordLossAfterRestore(context: LedgerContext, { generation, jobs }: Archive): Step {
-  const loss = { ...currentIdentity(context), jobs: jobs.map(nameAndId) };
+function recordLossAfterRestore(context: LedgerContext, archive: Archive): Step {
+  const loss = { ...currentIdentity(context), jobs: archive.jobs.map(nameAndId) };
   const next = {
     ...abandonRestoreAsLost(context.ledger, loss, observationTime(context)),
     ...consumeExistingAcceptance(context),
   };
-  const message = `every member was replaced: the data restored from archive ${generation} is lost, and jobs may already have resumed from it`;
+  const message = `every member was replaced: the data restored from ${archiveName(archive)} is lost, and jobs may already have resumed from it`;
   return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
 }
 
@@ -204,7 +204,7 @@ function runRestoreJob(context: LedgerContext, operation: StartOperation, archiv
   return planEffect(
     context,
     { kind: "WriteLedger", ledger: withSkipped(next, work.result?.dropped) },
-    `${work.result?.dropped ? "the archive is partially restored" : "the archive is fully restored"}; jobs are still suspended`,
+    `${archiveName(archive)} of ${archive.at} is ${work.result?.dropped ? "partially" : "fully"} restored; jobs are still suspended`,
   );
 }
 
@@ -256,7 +256,7 @@ function restoreFailed(message: string | undefined, archive: Archive): Blocker {
   return {
     check: "RestoreFailed",
     observed: message ?? "the restore Job failed",
-    needed: `archive ${archive.generation} in the cluster`,
+    needed: `${archiveName(archive)} in the cluster`,
     remedy: `the operator retries every minute and leaves the archive unchanged; check the Job's log and fix the cause (a corrected spec applies immediately); if clients have written meanwhile, set suspend: true and then false: the cluster starts again empty. ${lostArchiveRemedy}`,
   };
 }
@@ -291,12 +291,12 @@ function hasRestorePodSucceeded({ archive }: ClusterContext): boolean {
 }
 
 function finishRestore(context: LedgerContext, { to, dropped: skipped }: StartOperation, archive: Archive): Step {
-  const notRestored = skipped && `not restored, but still in archive ${archive.generation}: ${skipped.join(", ")}`;
+  const notRestored = skipped && `not restored, but still in ${archiveName(archive)}: ${skipped.join(", ")}`;
   const notSaved = archive.dropped && `dropped by the stop: ${archive.dropped.join(", ")}`;
   const missing = [notRestored, notSaved].filter((text) => text !== undefined).join("; ");
   const next = finishOperation(context.ledger, to, observationTime(context), missing === "" ? undefined : missing);
   const effect = { kind: "WriteLedger", ledger: next } as const;
   if (notRestored)
     return planEffect(context, effect, `started ${formatCount(to, "member")}; ${notRestored}`, "DataDropped");
-  return planEffect(context, effect, `started: ${to} members, fully restored from archive ${archive.generation}`);
+  return planEffect(context, effect, `started: ${to} members, fully restored from ${archiveName(archive)}`);
 }

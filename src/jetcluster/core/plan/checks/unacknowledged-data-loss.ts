@@ -2,12 +2,13 @@
 
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { formatCount } from "../../../../lib/format-numbers.ts";
-import type { Archive } from "../../ledger/archive-record-schema.ts";
+import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import { nameAndId } from "../../model/jobs/job-status-queries.ts";
 import { missingJobs } from "../../model/loss/detect-vanished-jobs.ts";
 import { findLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
 import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
+import { automaticRestoreVerdict, type RestoreVerdict } from "./archive/automatic-restore-allowed.ts";
 import type { Gate } from "./gates.ts";
 
 /**
@@ -18,22 +19,39 @@ export const noTotalLoss: Gate = (context) => {
   if (!lost) return undefined;
   const jobs = lost.jobs.length > 0 ? `; jobs that ran: ${lost.jobs.join(", ")}` : "";
   const archive = usesArchive(context) ? context.ledger?.archive : undefined;
-  const acknowledgeRemedy = `submit the jobs again; then, to confirm the loss and let the operator continue: ${acceptCommand(context, "acknowledge-loss")}`;
+  const verdict = automaticRestoreVerdict(context);
+  const acknowledgement =
+    verdict && archive
+      ? "confirm the loss, which lets clients in to submit the jobs again"
+      : "submit the jobs again; then, to confirm the loss and let the operator continue";
+  const acknowledgeRemedy = `${acknowledgement}: ${acceptCommand(context, "acknowledge-loss")}`;
+  const decision = archive
+    ? "your decision whether to restore the saved state"
+    : "your confirmation, before the operator changes anything";
   return {
     check: "StateLost",
     observed:
       lost.deletedAt === undefined
         ? `all members were replaced at once (seen ${lost.at}), so all jobs and data in their memory are lost${jobs}`
         : `the JetCluster that had this name was deleted before its state could be saved (${lost.deletedAt}), so its jobs and data are lost${jobs}`,
-    needed: archive
-      ? "your decision whether to restore the saved state"
-      : "your confirmation, before the operator changes anything",
+    needed: verdict ? neededWithPolicy(verdict, decision) : decision,
     remedy: archive
       ? `to stop all members, restore ${describeArchiveContents(archive)}, and lose what was written since the loss: ${acceptCommand(context, "restore-archive")}; or, to continue without it, ${acknowledgeRemedy}`
       : acknowledgeRemedy,
     accepts: archive ? ["restore-archive", "acknowledge-loss"] : ["acknowledge-loss"],
   };
 };
+
+function neededWithPolicy(verdict: RestoreVerdict, decision: string): string {
+  switch (verdict.kind) {
+    case "Restore":
+      return "the automatic restore, which begins without a command";
+    case "Wait":
+      return `the automatic restore, which waits because ${verdict.because}`;
+    case "Decline":
+      return `${decision}; there is no automatic restore, because ${verdict.because}`;
+  }
+}
 
 /** Limits the job names in a remedy, so that the commands next to them still fit into the status. */
 const maxJobNames = 10;
@@ -64,7 +82,7 @@ export const noLossSinceArchive: Gate = (context) => {
   return {
     check: "StatePartlyLost",
     observed: `some jobs or data ${loss.certain ? "are" : "may be"} lost: ${loss.message}`,
-    needed: `your decision, before ${archive ? `a new archive replaces archive ${archive.generation}` : "anything is saved"}`,
+    needed: `your decision, before ${archive ? `a new archive replaces ${archiveName(archive)}` : "anything is saved"}`,
     remedy: `${restoreRemedy}to keep the members' current data, cancel damaged jobs, submit missing ones again, then let the operator continue: ${acceptCommand(context, "acknowledge-loss")}`,
     accepts: archive ? ["restore-archive", "acknowledge-loss"] : ["acknowledge-loss"],
   };

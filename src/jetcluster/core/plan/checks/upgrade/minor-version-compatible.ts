@@ -127,7 +127,7 @@ export function archiveVersionMatches({ version, generation }: Archive): Gate {
           check: "ArchiveOfOtherVersion",
           observed: `archive ${generation} was written by ${version}; the spec requests ${engine.version}`,
           needed: `an engine of minor version ${minorVersion(version)}: no other version resumes the jobs of this archive automatically`,
-          remedy: `set spec.version to ${version}`,
+          remedy: `set spec.version to ${version}; that edit cancels an acceptance, so then accept restore-archive again`,
         };
 }
 

@@ -1,0 +1,28 @@
+/** What the ledger records about restores that take the cluster back in time, and about the members that they replace. */
+
+import * as z from "zod";
+
+/** A decision to restore the copy with this nonce in place of newer state. It is kept until the jobs resume. */
+export const pendingRestoreSchema = z.object({ nonce: z.string(), automatic: z.literal(true).optional() });
+
+export const restoredSchema = pendingRestoreSchema.extend({
+  source: z.enum(["backup", "archive"]),
+  generation: z.int().min(1),
+  /** The moment that the cluster went back to. */
+  stateAt: z.string(),
+  /** When the restored jobs were allowed to resume. */
+  at: z.string(),
+});
+
+/** Where a member runs. Kubernetes forgets this when a pod is force-deleted, although the process may live on. */
+export const memberPodSchema = z.object({
+  uuid: z.string(),
+  pod: z.string(),
+  podUid: z.string(),
+  address: z.string(),
+  node: z.string().optional(),
+  /** When the container started, in milliseconds since the epoch. */
+  startedAt: z.number().optional(),
+});
+
+export type MemberPod = z.output<typeof memberPodSchema>;
