@@ -34,6 +34,24 @@ export const backupMutants: readonly Mutant[] = [
     }),
     workloads: ["backup: total loss at any time"],
   },
+  {
+    name: "an automatic restore takes a deleted pod as proof that its member has ended",
+    caughtBy: "R1",
+    plan: mutateObservation((observation) => ({
+      ...observation,
+      deletedMembers: observation.deletedMembers?.map(({ podUid }) => ({ podUid, answers: false, node: "Gone" })),
+    })),
+    workloads: ["policy: the old members outlive their pods"],
+  },
+  {
+    name: "an automatic restore is forgotten, so that the next loss repeats it",
+    caughtBy: "R2",
+    plan: mutateLedger(({ restored, ...ledger }) => ({
+      ...ledger,
+      ...(restored && { restored: { ...restored, automatic: undefined } }),
+    })),
+    workloads: ["policy: the restored cluster dies again"],
+  },
 ];
 
 function withBackups(

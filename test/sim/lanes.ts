@@ -3,6 +3,7 @@
  * one testing strategy, such as crashing the operator at every write.
  */
 
+import { declinedWorkloads, orphanedMembersWorkload } from "./automatic-restore-workloads.ts";
 import { backupWorkloads } from "./backup-workloads.ts";
 import { Counters } from "./counters.ts";
 import { type Faults, noFaults, randomHalfOfFaults } from "./faults.ts";
@@ -115,9 +116,13 @@ export async function stormLane(firstSeed: number, seeds: number): Promise<Lane>
  * @returns the invariants that reported a violation; the liveness checks always run and may be among them.
  */
 export async function detectMutant(mutant: Mutant, rounds: number): Promise<string[]> {
-  const selectedWorkloads = [...workloads, ...backupWorkloads, ...moveWorkloads].filter((workload) =>
-    mutant.workloads.some((word) => workload.name.includes(word)),
-  );
+  const selectedWorkloads = [
+    ...workloads,
+    ...backupWorkloads,
+    ...declinedWorkloads,
+    orphanedMembersWorkload,
+    ...moveWorkloads,
+  ].filter((workload) => mutant.workloads.some((word) => workload.name.includes(word)));
   if (selectedWorkloads.length === 0) throw new RangeError(`mutant "${mutant.name}": no workload is named like that`);
   const named = invariants.filter(({ id }) => id === mutant.caughtBy);
   const violated = new Set<string>();

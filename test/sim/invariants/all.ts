@@ -1,4 +1,5 @@
 import { archiveInvariants } from "./archives.ts";
+import { automaticRestoreInvariants } from "./automatic-restores.ts";
 import { backupInvariants } from "./backups.ts";
 import { disruptOnlyWhenSafe } from "./disrupt-only-when-safe.ts";
 import { epochGrowsByOne } from "./epochs.ts";
@@ -42,5 +43,6 @@ export const invariants: readonly Invariant[] = [
   inMaintenanceWindow,
   ...archiveInvariants,
   ...backupInvariants,
+  ...automaticRestoreInvariants,
   upgradeAccepted,
 ];

@@ -90,6 +90,7 @@ export class ArchiveTruth {
     // missing job had already run.
     const { stateLost, partLost, operation } = storedLedger(commit.object) ?? {};
     if (stateLost || (partLost && operation?.step === "Releasing")) this.lostSince = true;
+    if (beginsAutomaticRestore(commit)) this.#world.counters.add("automatic restore");
     // An acceptance that was given before the loss is consumed when the loss is recorded.
     if (!stateLost && this.acceptedInsteadOf(commit)) this.#goBack(scalesToZero(commit));
     if (!newlyRecordedArchive(commit) || !storedLedger(commit.before)) return;
@@ -104,8 +105,10 @@ export class ArchiveTruth {
     if (this.#world.engine.losses.length > 0) this.confirmed.are(this.stopped?.maps.get(clientsMap));
   }
 
-  /** True if this write consumes the user's acceptance to replace the members' state with the archive. */
-  acceptedInsteadOf({ before, object }: Commit): boolean {
+  /** True if this write replaces the members' state with the archive, by the user's acceptance or policy. */
+  acceptedInsteadOf(commit: Commit): boolean {
+    if (beginsAutomaticRestore(commit)) return true;
+    const { before, object } = commit;
     const [was, is] = [storedLedger(before)?.accepted, storedLedger(object)?.accepted];
     const { word } = this;
     return is !== was && is === word && word?.includes("/restore-archive") === true;
@@ -220,6 +223,11 @@ export class ArchiveTruth {
 export function isDeletedWhileEmpty({ ledger, engine }: World): boolean {
   const holdsNothing = engine.islands.every((island) => island.jobs.all().length === 0);
   return ledger?.stateLost !== undefined && ledger.operation?.because === "Remove" && holdsNothing;
+}
+
+/** Invariants R1 and R2 check that such a write is allowed. */
+export function beginsAutomaticRestore({ before, object }: Commit): boolean {
+  return storedLedger(before)?.stateLost !== undefined && storedLedger(object)?.pendingRestore?.automatic === true;
 }
 
 export function scalesToZero({ before, object }: Commit): boolean {

@@ -93,7 +93,8 @@ export class BackupTruth {
     if (after) this.#doubt(after, before);
     for (const { id } of after?.jobs?.waiting ?? []) this.waited.add(id);
     const { word } = this.#world.archiveTruth;
-    if (before?.stateLost && after && !after.stateLost && !word?.includes("/restore-archive")) this.keeps();
+    const restores = word?.includes("/restore-archive") || after?.pendingRestore?.automatic;
+    if (before?.stateLost && after && !after.stateLost && !restores) this.keeps();
   }
 
   /**

@@ -1,7 +1,11 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import { listStored } from "../../../../src/archive/object-storage/bucket-generations-and-owner.ts";
+import {
+  listStored,
+  storageOwner,
+  takeOverPrefix,
+} from "../../../../src/archive/object-storage/bucket-generations-and-owner.ts";
 import { download } from "../../../../src/archive/object-storage/download.ts";
 import { removeSuperseded, upload } from "../../../../src/archive/object-storage/upload.ts";
 import { type FoundGeneration, listGenerations } from "../../../../src/archive/volume/generation-directories.ts";
@@ -204,4 +208,16 @@ test("retention removes superseded generations on all pages, but never the newes
   expect(await removeSuperseded(storage, { days: 1 }, signal)).toEqual([2]);
   expect((await listStored(storage, signal)).map(({ number }) => number)).toEqual([3]);
   expect(fake.keys()).toHaveLength(5);
+});
+
+test("only a cluster of the same name that was restored from the newest backup takes over a prefix", async () => {
+  const storage = await connectStorage(fake);
+  const [older, newest] = [await saveNewGeneration(), await saveNewGeneration()];
+  for (const generation of [older, newest]) await upload(storage, owner, generation, signal);
+  const moved = { ...owner, namespace: "elsewhere" };
+  await takeOverPrefix(storage, moved, older.nonce, signal);
+  await takeOverPrefix(storage, { ...moved, name: "copy" }, newest.nonce, signal);
+  expect(await storageOwner(storage, signal)).toEqual(owner);
+  await takeOverPrefix(storage, moved, newest.nonce, signal);
+  await expect(upload(storage, owner, await saveNewGeneration(), signal)).rejects.toThrow("belong to elsewhere/");
 });

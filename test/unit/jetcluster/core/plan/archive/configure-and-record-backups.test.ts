@@ -102,15 +102,6 @@ describe("after a total loss", () => {
     );
     expect(accepted).toMatchObject({ effect: { kind: "Scale", to: 0 } });
   });
-
-  test("refuses too few members for a job of the backup before it stops any member", () => {
-    const highQuorum = { ...withBackup, archive: { ...withBackup.archive, live: { jobs: 1, quorum: 4 } } };
-    const annotations = { [annotation.accept]: `${clusterUid}/7/restore-archive` };
-    const step = plan(
-      observe(cluster({ ledger: highQuorum, archive: volume(), metadata: { ...metadata, annotations } })),
-    );
-    expect(step).toMatchObject({ kind: "blocked", by: [{ check: "TooFewForJobs" }] });
-  });
 });
 
 describe("a restored backup", () => {

@@ -105,9 +105,9 @@ const rows: [string, Case, string][] = [
     "blocked ArchiveVolumeMissing",
   ],
   [
-    "is blocked with fewer members than its jobs need",
+    "leaves the check of its size to the start",
     accepted({ ledger: lostWith(highQuorumArchive) }),
-    "blocked TooFewForJobs",
+    "Scale 3→0 Stop/Halting Q3",
   ],
   [
     "restores with fewer members if a lower job quorum is accepted",

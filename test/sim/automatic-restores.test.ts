@@ -1,0 +1,38 @@
+import { describe, expect, test } from "vitest";
+import { declinedWorkloads, orphanedMembersWorkload, unattendedWorkloads } from "./automatic-restore-workloads.ts";
+import { Counters } from "./counters.ts";
+import { noFaults } from "./faults.ts";
+import { automaticRestoreInvariants } from "./invariants/automatic-restores.ts";
+import { crashLane, faultFreeLane } from "./lanes.ts";
+import { expectLaneToPass } from "./report.ts";
+import { runSchedule } from "./schedule.ts";
+import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
+
+describe("spec.backup.autoRestore in the simulation", { timeout: testTimeoutMillis }, () => {
+  test("restores after a total loss without the user", async () => {
+    const counters = new Counters();
+    await expectLaneToPass(counters, "automatic restores", () => faultFreeLane(firstSeed, unattendedWorkloads));
+    expect(counters.of("automatic restore")).toBeGreaterThanOrEqual(unattendedWorkloads.length);
+    expect(counters.of("person: goes back to the archive")).toBe(0);
+  });
+
+  test.each(declinedWorkloads)("waits for the user in the workload $name", async (workload) => {
+    const counters = new Counters();
+    await expectLaneToPass(counters, "declined restores", () => faultFreeLane(firstSeed, [workload]));
+    expect(counters.of("person: goes back to the archive")).toBeGreaterThan(0);
+  });
+
+  // The user's forced deletion creates a second cluster, so the invariants that count members cannot hold.
+  test.each([0, 1, 2])("does not restore while old members outlive their pods (%i)", async (offset) => {
+    const options = { seed: firstSeed + offset, faults: noFaults, invariants: automaticRestoreInvariants };
+    const { violation, counters } = await runSchedule(orphanedMembersWorkload, options);
+    expect(violation).toBeUndefined();
+    expect(counters.of("person: goes back to the archive")).toBeGreaterThan(0);
+  });
+
+  test("tolerates an operator crash at any write", async () => {
+    await expectLaneToPass(new Counters(), "crashes around automatic restores", () =>
+      crashLane(firstSeed, unattendedWorkloads.slice(0, 1), 1, isFullRun ? 1 : 11),
+    );
+  });
+});
