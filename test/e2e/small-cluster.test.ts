@@ -64,6 +64,16 @@ test("two clusters of the same name in two namespaces form side by side, each wi
   westPod = (await west.pods())[0]!.metadata.uid;
 });
 
+test("measures the heap, and refuses a memory limit that is too low for it without restarting the member", async () => {
+  const { status } = await west.waitFor("a measurement", (seen) => seen.status?.memory !== undefined);
+  expect(status?.memory?.members[0]?.heapBytes).toBeGreaterThan(250_000_000);
+  await west.apply({ ...spec, resources: { limits: { memory: "48Mi" } } });
+  await west.waitFor("a refusal", (seen) => seen.status?.blockedBy?.[0]?.check === "NotEnoughMemory", 120_000);
+  await west.apply(spec);
+  await west.ready(1);
+  expect(await podUids(west)).toEqual([westPod]);
+});
+
 /**
  * Manual edits to objects that the operator owns: the collection, the name, the JSON path that must be reverted, and
  * the new value.

@@ -1,0 +1,147 @@
+import { setImmediate as settle } from "node:timers/promises";
+import { expect, test } from "vitest";
+import { known, unknown } from "../../../../../src/engine/known-or-unknown.ts";
+import type { HeapClient } from "../../../../../src/engine/metrics/heap-client.ts";
+import type { HeapSample } from "../../../../../src/hazelcast/heap-sample.ts";
+import { memoryRequest } from "../../../../../src/jetcluster/controller/memory/memory-request.ts";
+import { createMemorySource } from "../../../../../src/jetcluster/controller/memory/memory-source.ts";
+import { baselineBytes } from "../../../../../src/jetcluster/core/model/memory/estimate-memory-usage.ts";
+import { type Case, observe } from "../../core/observation-fixture.ts";
+
+const megabyte = 1_000_000;
+const scaleDown = { spec: { replicas: 1 }, metadata: { generation: 2 } };
+
+/** Three equal members with heaps of 1,000 MB. The sizes are in megabytes. */
+function setUp() {
+  const heap = {
+    maps: { orders: 100 } as Record<string, number>,
+    queues: 0,
+    garbage: 0,
+    fullCollections: 0,
+    responds: true,
+  };
+  const counts = { changes: 0, collections: 0 };
+  const sample = (garbage: number): HeapSample => ({
+    maxBytes: 1_000 * megabyte,
+    usedBytes: baselineBytes + Object.values(heap.maps).reduce((a, b) => a + b, heap.queues + garbage) * megabyte,
+    maps: Object.entries(heap.maps).flatMap(([name, size]) =>
+      (["Owner", "Backup"] as const).map((role) => ({ name, role, bytes: (size * megabyte) / 2 })),
+    ),
+    entries: 0,
+    indexBytes: 0,
+    replicatedBytes: 0,
+    fullCollections: heap.fullCollections,
+  });
+  const client: HeapClient = {
+    sample: async () => (heap.responds ? known(sample(heap.garbage)) : unknown("NoAnswer", "timed out")),
+    sampleWithoutGarbage() {
+      counts.collections += 1;
+      return Promise.resolve(known(sample(0)));
+    },
+  };
+  let time = 0;
+  const onChange = () => void counts.changes++;
+  const source = createMemorySource({
+    client,
+    now: () => time,
+    onChange,
+    onError: (_, error) => expect.fail(String(error)),
+  });
+  const state = { key: "shop/orders", lifetime: new AbortController().signal };
+  const read = (more: Case = {}) => {
+    const observation = observe({ size: 3, ...more });
+    return source.observe(
+      state,
+      memoryRequest(
+        observation,
+        observation.members.filter((member) => member.known),
+      ),
+    );
+  };
+  /** Lets two minutes pass, and returns the first member's data in megabytes. */
+  const measure = async (more: Case = {}) => {
+    time += 120_000;
+    read(more);
+    await settle();
+    return ((read(more)?.usage?.members[0]?.usedBytes ?? Number.NaN) - baselineBytes) / megabyte;
+  };
+  return { heap, counts, read, measure };
+}
+
+test("garbage changes nothing and pauses no member", async () => {
+  const { heap, counts, measure } = setUp();
+  for (const garbage of [0, 850, 300, 860]) {
+    heap.garbage = garbage;
+    expect(await measure()).toBe(100);
+  }
+  expect(counts).toEqual({ changes: 1, collections: 0 });
+});
+
+test("reports growth only when it is significant", async () => {
+  const { heap, measure } = setUp();
+  await measure();
+  heap.maps = { orders: 120 };
+  expect(await measure()).toBe(100);
+  heap.maps = { orders: 140 };
+  expect(await measure()).toBe(140);
+});
+
+test("counts two snapshots and the working state at any moment of a job's snapshot interval", async () => {
+  const { heap, measure } = setUp();
+  for (const [first, second] of [
+    [100, 0],
+    [100, 60],
+    [0, 100],
+  ] as const) {
+    heap.maps = { "__jet.snapshot.a.0": first, "__jet.snapshot.a.1": second };
+    expect(await measure()).toBe(250);
+  }
+});
+
+test("holds a change until it has measured again, without a collection if even the garbage fits", async () => {
+  const { counts, read, measure } = setUp();
+  await measure();
+  expect(read(scaleDown)?.pending).toBeDefined();
+  await measure(scaleDown);
+  expect(read(scaleDown)?.pending).toBeUndefined();
+  expect(counts.collections).toBe(0);
+});
+
+test("finds data without statistics before a change, and notices when it is removed", async () => {
+  const { heap, measure } = setUp();
+  Object.assign(heap, { queues: 500, garbage: 200 });
+  expect(await measure(scaleDown)).toBe(600);
+  Object.assign(heap, { queues: 0, garbage: 700 });
+  expect(await measure(scaleDown)).toBe(100);
+});
+
+test("finds such data without a change when the members run full collections on their own", async () => {
+  const { heap, measure } = setUp();
+  Object.assign(heap, { queues: 500, fullCollections: 1 });
+  expect(await measure()).toBe(600);
+});
+
+test("collects less and less often while a change stays refused", async () => {
+  const { heap, counts, measure } = setUp();
+  heap.queues = 500;
+  for (let minutes = 0; minutes < 24 * 60; minutes += 2) await measure(scaleDown);
+  expect(counts.collections / 3).toBe(11);
+});
+
+test("does not rely on an old measurement while a member does not respond", async () => {
+  const { heap, read, measure } = setUp();
+  await measure();
+  heap.responds = false;
+  expect(await measure(scaleDown)).toBe(100);
+  expect(read(scaleDown)?.pending).toContain("orders-0");
+});
+
+test("continues from the status after a restart", async () => {
+  const before = setUp();
+  await before.measure();
+  const status = { memory: before.read()!.usage! };
+  const { heap, read, measure } = setUp();
+  heap.maps = { orders: 110 };
+  expect(read({ status })?.usage).toBe(status.memory);
+  expect(await measure({ status })).toBe(100);
+});

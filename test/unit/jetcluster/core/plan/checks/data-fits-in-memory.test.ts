@@ -1,0 +1,203 @@
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { annotation } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import type { MemoryUsage } from "../../../../../../src/api/jetcluster/memory-status.ts";
+import { forecast } from "../../../../../../src/jetcluster/core/forecast/predict-operator-steps.ts";
+import { recordMembershipChange } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
+import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
+import { allowedDisruptions } from "../../../../../../src/jetcluster/core/model/membership/allowed-pod-evictions.ts";
+import { neededHeapBytes } from "../../../../../../src/jetcluster/core/model/memory/predict-heap-use.ts";
+import type { Observation } from "../../../../../../src/jetcluster/core/model/observation.ts";
+import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
+import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
+import { clusterFacts } from "../../../../../../src/jetcluster/metrics/metric-values-from-status.ts";
+import { describeMemberHeap } from "../../../../../../src/views/member-heaps.ts";
+import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
+import { type Case, clusterUid, formedLedger, now, observe } from "../../observation-fixture.ts";
+import { summarizeStep } from "../summarize-step.ts";
+
+const heapBytes = 1_000_000_000;
+const fixedBytes = 30_000_000;
+const at = new Date(now).toISOString();
+
+/** Members that each use this share of their heap, for maps with one partition backup. */
+function usageOf(size: number, share: number): MemoryUsage {
+  const usedBytes = share * heapBytes;
+  const copies = Math.min(2, size);
+  return {
+    members: Array.from({ length: size }, (_, ordinal) => ({ name: `orders-${ordinal}`, heapBytes, usedBytes })),
+    fixedBytes,
+    replicaBytes: Array.from({ length: copies }, () => ((usedBytes - fixedBytes) * size) / copies),
+  };
+}
+
+function filled(size: number, share: number, more: Case = {}): Observation {
+  return { ...observe({ size, ...more }), memory: { usage: usageOf(size, share) } };
+}
+
+const annotations = { [annotation.accept]: `${clusterUid}/1/lose-data` };
+const accepted = { metadata: { annotations } };
+const limit = (memory: string) => ({ resources: { limits: { memory } } });
+const edited = { specHash: "edited" };
+const refused = "blocked NotEnoughMemory";
+const finalizers = ["jet-operator.io/graceful-stop"];
+const archived = { archive: { withoutImage: false, claim, work: undefined }, metadata: { finalizers } };
+
+describe("a running cluster", () => {
+  const shrinking = recordMembershipChange(
+    formedLedger(5, { members: formedLedger(4).members }),
+    { replicas: 4, to: 3 },
+    at,
+  );
+  const rolling = {
+    ledger: recordMembershipChange(formedLedger(3), { rollout: true }, at),
+    pod: { 2: { templateHash: "old" } },
+  };
+
+  test.each<[string, Observation, string]>([
+    ["scales down if the data fits", filled(5, 0.45, { spec: { replicas: 3 } }), "Scale 5→4"],
+    ["refuses a scale-down that does not fit", filled(5, 0.75, { spec: { replicas: 3 } }), refused],
+    ["refuses to put nearly full heaps into one", filled(3, 0.9, { spec: { replicas: 1 } }), refused],
+    ["needs no room for partition backups in one member", filled(3, 0.5, { spec: { replicas: 1 } }), "Scale 3→2"],
+    ["scales down if the risk is accepted", filled(5, 0.75, { spec: { replicas: 3 }, ...accepted }), "Scale 5→4"],
+    [
+      "continues a scale-down after slight growth",
+      filled(4, 0.6, { spec: { replicas: 3 }, ledger: shrinking }),
+      "Scale 4→3",
+    ],
+    [
+      "ends a scale-down after much growth",
+      filled(4, 0.8, { spec: { replicas: 3 }, ledger: shrinking }),
+      "WriteLedger rest 4",
+    ],
+    ["updates the pods if one member can be away", filled(3, 0.5, edited), "WriteTemplate"],
+    ["refuses a rolling update otherwise", filled(3, 0.6, edited), refused],
+    ["refuses a limit that is too low", filled(3, 0.4, { ...edited, spec: limit("1Gi") }), refused],
+    [
+      "refuses it for a single member too",
+      filled(1, 0.6, { ...edited, ...archived, spec: { ...archiveMode, ...limit("1Gi") } }),
+      refused,
+    ],
+    [
+      "restarts a full single member with more memory",
+      filled(1, 0.95, { ...edited, ...archived, spec: { ...archiveMode, ...limit("4Gi") } }),
+      "WriteLedger Stop",
+    ],
+    ["pauses a rolling update after much growth", filled(3, 0.7, rolling), refused],
+    ["adds members during that pause", filled(3, 0.7, { ...rolling, spec: { replicas: 5 } }), "Scale 3→5"],
+    ["gives up that update for a stop", filled(3, 0.7, { ...rolling, spec: { suspend: true } }), "WriteLedger rest 3"],
+  ])("%s", (_, observation, expected) => {
+    expect(summarizeStep(plan(observation))).toContain(expected);
+  });
+
+  test("waits for a current measurement before a change begins", () => {
+    const memory = { usage: usageOf(5, 0.1), pending: "measuring" };
+    expect(summarizeStep(plan({ ...observe({ size: 5, spec: { replicas: 3 } }), memory }))).toBe(
+      "wait MemoryUnchecked",
+    );
+  });
+
+  test.each<[string, Observation]>([
+    ["an accepted scale-down", filled(5, 0.9, { spec: { replicas: 3 }, ...accepted })],
+    ["an accepted rolling update", filled(3, 0.9, { ...edited, ...accepted })],
+    [
+      "more members together with a higher limit",
+      filled(3, 0.9, { ...edited, spec: { replicas: 5, ...limit("4Gi") } }),
+    ],
+    [
+      "fewer members together with a higher limit",
+      filled(5, 0.55, { ...edited, spec: { replicas: 3, ...limit("4Gi") } }),
+    ],
+  ])("completes %s", (_, observation) => {
+    expect(forecast(observation).ends).toBe("Done");
+  });
+
+  test("suggests a number of members with which the refused update completes", () => {
+    const property = fc.property(fc.constantFrom(3, 5, 7), fc.integer({ min: 70, max: 99 }), (size, percent) => {
+      const [obstacle] = forecast(filled(size, percent / 100, edited)).obstacles;
+      const replicas = Number(/spec.replicas to (\d+)/.exec(obstacle?.remedy ?? "")?.[1]);
+      expect(forecast(filled(size, percent / 100, { ...edited, spec: { replicas } })).ends).toBe("Done");
+    });
+    fc.assert(property, { seed: 1, numRuns: 25 });
+  });
+
+  test.each<[number, Case, number]>([
+    [0.5, {}, 1],
+    [0.6, {}, 0],
+    [0.6, accepted, 1],
+  ])("with heaps %d full and %j allows %d evictions", (share, more, expected) => {
+    expect(allowedDisruptions(clusterContext(filled(3, share, more)), true, 3)).toBe(expected);
+  });
+
+  test("gives the only member of a zone a whole zone's data", () => {
+    const place = (zone: string) => ({
+      place: { zone, "public-address": undefined, nodeName: "node", uses: ["zone" as const] },
+    });
+    const zoned = observe({ size: 5, pod: ["a", "b", "c", "a", "b"].map(place) });
+    const usage = { members: [], fixedBytes: 0, replicaBytes: [300, 300] };
+    expect(neededHeapBytes(zoned, usage, { size: 5, absent: 1, heapBytes })).toBe(200);
+    expect(neededHeapBytes(observe({ size: 5 }), usage, { size: 5, absent: 1, heapBytes })).toBe(150);
+  });
+});
+
+describe("a stopped cluster", () => {
+  const ledger = formedLedger(5, {
+    stopped: { lossless: true, at },
+    archive: { ...savedArchive, jobs: [], bytes: 2e9 },
+  });
+  const stopped = (spec: Case["spec"], more: Case = {}) =>
+    filled(5, 0.9, { size: 0, ledger, ...archived, spec: { ...archiveMode, ...spec }, ...more });
+
+  test.each<[string, Observation, string]>([
+    ["starts at its previous size, however full it was", stopped({ replicas: 5 }), "Scale 0→5"],
+    ["refuses fewer members", stopped({ replicas: 3 }), refused],
+    ["refuses smaller members", stopped({ replicas: 5, ...limit("1Gi") }), refused],
+    ["starts with fewer but larger members", stopped({ replicas: 3, ...limit("4Gi") }), "Scale 0→3"],
+    [
+      "uses the archive's size without a measurement",
+      { ...stopped({ replicas: 3, ...limit("2Gi") }), memory: undefined },
+      refused,
+    ],
+    [
+      "records an acceptance",
+      stopped({ replicas: 3 }, { metadata: { finalizers, annotations } }),
+      "WriteLedger stopped",
+    ],
+    [
+      "starts after that",
+      stopped({ replicas: 3 }, { ledger: { ...ledger, accepted: `${clusterUid}/1/lose-data` } }),
+      "Scale 0→3",
+    ],
+  ])("%s", (_, observation, expected) => {
+    expect(summarizeStep(plan(observation))).toContain(expected);
+  });
+});
+
+describe("the status", () => {
+  const statusOf = (observation: Observation) => buildStatus(assess(observation, plan(observation)));
+  const ended = {
+    reason: "Error",
+    exitCode: 137,
+    terminationMessage: undefined,
+    recovered: true,
+    outOfMemory: true,
+  } as const;
+
+  test.each<[string, Observation]>([
+    ["EnoughMemory", filled(3, 0.5)],
+    ["NotEnoughMemory", filled(3, 0.55)],
+    ["EnoughMemory", filled(1, 0.7)],
+    ["NotEnoughMemory", filled(1, 0.8)],
+    ["KilledForMemory", filled(3, 0.1, { pod: { 1: { ended } } })],
+  ])("has MemorySafe with the reason %s (%#)", (reason, observation) => {
+    expect(statusOf(observation).conditions?.find(({ type }) => type === "MemorySafe")?.reason).toBe(reason);
+  });
+
+  test("gives each member's heap to the plugin and the metrics", () => {
+    const observation = filled(3, 0.42);
+    const status = statusOf(observation);
+    expect(describeMemberHeap(status.memory, "orders-1")).toBe("42% of 1.0 GB");
+    expect(clusterFacts(observation.cluster, status).heaps).toHaveLength(3);
+  });
+});
