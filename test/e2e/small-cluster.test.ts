@@ -67,7 +67,7 @@ test("two clusters of the same name in two namespaces form side by side, each wi
 test("measures the heap, and refuses a memory limit that is too low for it without restarting the member", async () => {
   const { status } = await west.waitFor("a measurement", (seen) => seen.status?.memory !== undefined);
   expect(status?.memory?.members[0]?.heapBytes).toBeGreaterThan(250_000_000);
-  await west.apply({ ...spec, resources: { limits: { memory: "48Mi" } } });
+  await west.apply({ ...spec, resources: { limits: { memory: "32Mi" } } });
   await west.waitFor("a refusal", (seen) => seen.status?.blockedBy?.[0]?.check === "NotEnoughMemory", 120_000);
   await west.apply(spec);
   await west.ready(1);

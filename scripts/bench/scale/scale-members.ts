@@ -22,6 +22,8 @@ interface MemberEndpoint {
 
 const emptyStateMetrics = metricsBlob([
   { prefix: "map", metric: "ownedEntryCount", subject: "__jet.records", value: 1 },
+  { prefix: "runtime", metric: "maxMemory", subject: "", value: 1e9 },
+  { prefix: "runtime", metric: "usedMemory", subject: "", value: 1e8 },
 ]);
 
 /** The responses of an empty engine to the state size queries: metrics, distributed objects and configuration. */

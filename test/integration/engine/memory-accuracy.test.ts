@@ -32,16 +32,16 @@ const filled = (map: string, entries: number, bytes: number) => ({
 });
 
 const workloads: readonly Workload[] = [
-  { name: "small entries", collector: "Serial", ...filled("data", 850_000, 16) },
-  { name: "large entries", collector: "Serial", ...filled("data", 7_500, 20_000) },
-  { name: "large entries", collector: "G1", ...filled("data", 7_500, 20_000) },
-  { name: "entries in OBJECT format", collector: "G1", ...filled("objects", 7_000, 20_000) },
+  { name: "small entries", collector: "Serial", ...filled("data", 990_000, 16) },
+  { name: "large entries", collector: "Serial", ...filled("data", 8_300, 20_000) },
+  { name: "large entries", collector: "G1", ...filled("data", 8_300, 20_000) },
+  { name: "entries in OBJECT format", collector: "G1", ...filled("objects", 8_300, 20_000) },
   {
     name: "a map with two indexes",
     collector: "Serial",
-    commands: ["index data SORTED __key", "index data HASH __key", "fill data 330000 16"],
+    commands: ["index data SORTED __key", "index data HASH __key", "fill data 400000 16"],
     map: "data",
-    entries: 330_000,
+    entries: 400_000,
   },
   {
     name: "job state",

@@ -4,9 +4,9 @@ import { type MemoryUsage, maxReplicas } from "../../../../api/jetcluster/memory
 import type { HeapSample } from "../../../../hazelcast/heap-sample.ts";
 
 /** The live heap of an empty member. */
-export const baselineBytes = 30_000_000;
+export const baselineBytes = 20_000_000;
 /** The engine's cost of an entry leaves out object headers, padding and the hash table. */
-const uncountedBytesPerEntry = 16;
+const uncountedBytesPerEntry = 24;
 
 export interface SampledMember {
   readonly name: string;
@@ -27,7 +27,8 @@ export function estimateMemoryUsage(sampled: readonly SampledMember[]): MemoryUs
   const members = sampled.map(({ name, sample, uncountedBytes }) => {
     const { maps, jobStateBytes } = mapsDuringSnapshots(sample);
     for (const [map, bytes] of maps) addBytes(clusterMaps, map, bytes);
-    const other = sample.indexBytes + Math.max(jobStateBytes, uncountedBytes);
+    // An index of distinct values takes at least twice what the engine reports.
+    const other = sample.indexBytes + Math.max(jobStateBytes + sample.indexBytes, uncountedBytes);
     unreplicated += other;
     const used = baselineBytes + sample.replicatedBytes + other + sum([...maps.values()].map(totalBytes));
     return { name, heapBytes: Math.round(sample.maxBytes), usedBytes: roundUp(used) };
@@ -79,15 +80,18 @@ function bytesByReplica(maps: readonly MapBytes[]): number[] {
 
 /** A change below this share of the heap is not worth a write to the status. */
 const negligibleHeapShare = 0.03;
+/** Below this, the engine's own buffers and caches cause most of the variation. */
+const nearlyEmptyBytes = 64_000_000;
 
 export function isSimilarUsage(before: MemoryUsage, now: MemoryUsage): boolean {
   if (before.members.length !== now.members.length) return false;
   return now.members.every(({ name, heapBytes, usedBytes }, index) => {
     const earlier = before.members[index];
     if (earlier?.name !== name) return false;
+    const isClose = (a: number, b: number) => Math.abs(a - b) <= heapBytes * negligibleHeapShare;
     // The maximum heap varies slightly under the parallel collector.
-    const change = Math.max(Math.abs(earlier.usedBytes - usedBytes), Math.abs(earlier.heapBytes - heapBytes));
-    return change <= heapBytes * negligibleHeapShare;
+    if (!isClose(earlier.heapBytes, heapBytes)) return false;
+    return isClose(earlier.usedBytes, usedBytes) || Math.max(earlier.usedBytes, usedBytes) < nearlyEmptyBytes;
   });
 }
 
