@@ -31,7 +31,9 @@ export function withAllBackups({ cluster }: Observation, usage: MemoryUsage): Me
 /** Names the ways to make room that the operator will not refuse in turn. */
 export function moreMemoryRemedy(observation: Observation, usage: MemoryUsage, target: HeapTarget): string {
   const size = sufficientSize(observation, usage, target);
-  const limit = memoryLimitFor(neededHeapBytes(observation, usage, target), observation.cluster.spec.jvm.heapPercent);
+  // With this limit, the resulting cluster also survives the loss of a member.
+  const needed = neededHeapBytes(observation, usage, { ...target, absent: target.size > 1 ? 1 : 0 });
+  const limit = memoryLimitFor(needed, observation.cluster.spec.jvm.heapPercent);
   const raise = `set spec.resources.limits.memory to ${limit} or more`;
   const running = observation.statefulSet?.replicas ?? 0;
   const needsStop = running > 1 && !fitsInHeap(observation, usage, afterMemberLoss(usage, running));
@@ -42,5 +44,5 @@ export function moreMemoryRemedy(observation: Observation, usage: MemoryUsage, t
       `${raise} and then stop and start the cluster (spec.suspend), because it is too full for a rolling update`,
     );
   }
-  return [...ways, "remove data"].join("; or ");
+  return [...ways, ...(running > 0 ? ["remove data"] : [])].join("; or ");
 }
