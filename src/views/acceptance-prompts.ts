@@ -11,6 +11,7 @@ export const actionDescriptions: Record<AcceptedAction, string> = {
   "acknowledge-loss": "acknowledge a loss that has already happened; this causes no further loss",
   "restore-archive": "discard the members' current state and restore the newest archive",
   "lower-job-quorum": "let protected jobs from the archive run with fewer members than they require",
+  "exceed-memory": "continue with the requested change, although members may run out of heap and lose data",
 };
 
 export interface OfferedAcceptance<Action = AcceptedAction> {

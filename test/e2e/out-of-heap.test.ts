@@ -80,7 +80,7 @@ test("reports the loss after a scale-down that does not fit is forced through", 
   await client.fill("data", { entries: 9_000, length: 20_000 });
   await memoryReport("NotEnoughMemory");
   await cluster.apply({ ...spec, replicas: 1 });
-  await accept("lose-data", "NotEnoughMemory");
+  await accept("exceed-memory", "NotEnoughMemory");
   const { status } = await cluster.waitFor("a report of the loss", (seen) => {
     const lost = condition(seen, "StateLost");
     return lost?.status === "True" || lost?.reason === "StatePartlyLost";

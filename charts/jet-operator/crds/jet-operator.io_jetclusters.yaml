@@ -5142,6 +5142,23 @@ spec:
                             description: Estimated heap use without garbage, at the moment when jobs take snapshots.
                             minimum: 0
                             format: int64
+                    sizedBy:
+                      type: object
+                      description: The settings that resulted in these heaps.
+                      required:
+                        - limitBytes
+                        - heapPercent
+                      properties:
+                        limitBytes:
+                          type: integer
+                          description: The memory limit in the spec, or 0 if there is none.
+                          minimum: 0
+                          format: int64
+                        heapPercent:
+                          type: integer
+                          description: The value of spec.jvm.heapPercent.
+                          minimum: 0
+                          format: int64
                     fixedBytes:
                       type: integer
                       description: Heap that each member needs at any cluster size.

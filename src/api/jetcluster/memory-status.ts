@@ -15,6 +15,13 @@ const memberMemory = z.object({
 export const memoryStatus = z
   .object({
     members: z.array(memberMemory).max(statusLimit.members).meta(atomic).describe("The members that were measured."),
+    sizedBy: z
+      .object({
+        limitBytes: amount().describe("The memory limit in the spec, or 0 if there is none."),
+        heapPercent: amount().describe("The value of spec.jvm.heapPercent."),
+      })
+      .describe("The settings that resulted in these heaps.")
+      .exactOptional(),
     fixedBytes: amount().describe("Heap that each member needs at any cluster size."),
     replicaBytes: z
       .array(amount())

@@ -70,7 +70,15 @@ async function predict(cluster: TestCluster) {
       return { name, sample: answer.value, uncountedBytes: 0 };
     }),
   );
-  const request = { ...observation, members, membersKey: "", specKey: "", change: "UpdatePods" } as const;
+  const request = {
+    ...observation,
+    members,
+    membersKey: "",
+    specKey: "",
+    isChanging: false,
+    matchesSpec: false,
+    change: "UpdatePods",
+  } as const;
   const answer = await measureHeaps({ client, now: Date.now }, {}, request, signal);
   if (!answer.known || !answer.value) throw new Error(`no measurement: ${JSON.stringify(answer)}`);
   return {

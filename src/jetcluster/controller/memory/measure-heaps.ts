@@ -52,7 +52,8 @@ export async function measureHeaps(
   const usage = estimate(sampled.value, uncounted);
   if (!needsCollection(request, { sampled: sampled.value, usage, last }, now())) return known(usage);
   const answer = await sampleAll(request, client.sampleWithoutGarbage, signal);
-  const collected = answer.known ? answer.value : undefined;
+  // A collection that does not finish suggests a full heap, so a change then has to fit together with the garbage.
+  const collected = answer.known ? answer.value : request.change && sampled.value;
   const key = collectionKey(request);
   state.lastCollection = {
     at: now(),

@@ -22,6 +22,10 @@ export interface MemoryRequest extends Pick<Observation, "cluster" | "pods"> {
   readonly membersKey: string;
   /** Identifies the spec and the change. */
   readonly specKey: string;
+  /** Whether members are being added, removed or replaced. */
+  readonly isChanging: boolean;
+  /** Whether all pods were created from the current spec. */
+  readonly matchesSpec: boolean;
   /** The change that is about to begin. */
   readonly change: "ScaleDown" | "UpdatePods" | undefined;
 }
@@ -44,6 +48,10 @@ export function memoryRequest(observation: Observation, joined: readonly KnownMe
     members,
     membersKey: members.map(({ uuid }) => uuid).join(),
     specKey: [cluster.metadata.generation, specHash, change].join(),
+    isChanging: ledger?.changing !== undefined,
+    matchesSpec:
+      !podSpecChanged(observation) &&
+      pods.every(({ templateHash }) => templateHash === observation.statefulSet?.templateHash),
     change,
   };
 }
@@ -63,7 +71,12 @@ export function hasRoom(request: MemoryRequest, usage: MemoryUsage): boolean {
     case "ScaleDown":
       return fitsInHeap(request, usage, afterScaleDown(usage, desiredReplicas(spec)));
     case "UpdatePods":
-      return fitsInHeap(request, usage, duringRollingUpdate(usage, spec, usage.members.length));
+      // The status adds the settings of the running members, which a new measurement does not have yet.
+      return fitsInHeap(
+        request,
+        usage,
+        duringRollingUpdate({ ...request.cluster.status?.memory, ...usage }, spec, usage.members.length),
+      );
     case undefined:
       return fitsInHeap(request, usage, afterMemberLoss(usage));
   }

@@ -2,6 +2,7 @@ import type { MemoryUsage } from "../../../api/jetcluster/memory-status.ts";
 import type { HeapClient } from "../../../engine/metrics/heap-client.ts";
 import { isSimilarUsage } from "../../core/model/memory/estimate-memory-usage.ts";
 import type { MemoryFacts } from "../../core/model/memory/memory-facts.ts";
+import { heapSettings, smallestHeapBytes } from "../../core/model/memory/predict-heap-use.ts";
 import { beginBackgroundWork, type WorkOwner } from "../observe/background-work-abort-signal.ts";
 import { type CollectionState, measureHeaps } from "./measure-heaps.ts";
 import type { MemoryRequest } from "./memory-request.ts";
@@ -54,6 +55,8 @@ export function createMemorySource(deps: Dependencies): MemorySource {
       }
       if (isCurrent) return last.facts;
       const usage = lastUsage(state, request);
+      // A recent measurement is good enough for the next member of a change, because it holds for any cluster size.
+      if (request.isChanging && last && now - last.at < maxIntervalMillis) return { usage };
       // Members that cannot be measured must not hold up the change that repairs them.
       return request.members.length === 0 ? { usage } : { usage, pending: "the members' heaps are being measured" };
     },
@@ -70,17 +73,24 @@ async function refresh(deps: Dependencies, state: MemoryState, request: MemoryRe
   if (work.signal.aborted) return;
   const last = state.memory && appliesTo(state.memory, request) ? state.memory : undefined;
   const before = lastUsage(state, request);
-  const found = answer.known ? answer.value : before;
+  const found = answer.known ? answer.value && withHeapSettings(answer.value, before, request) : before;
   // A change is decided on exact numbers. Otherwise small differences are dropped, so that the status stays the same.
   const needsExact = !last && request.change !== undefined;
   const usage = before && found && !needsExact && isSimilarUsage(before, found) ? before : found;
-  // A member that used to respond may have stopped because its heap is full.
-  const facts = answer.known || !usage ? { usage } : { usage, pending: `no heap metrics from ${answer.reason}` };
+  // A member may not respond because its heap is full.
+  const facts = answer.known ? { usage } : { usage, pending: `no heap metrics from ${answer.reason}` };
   const isUnchanged = last !== undefined && usage === before && facts.pending === last.facts.pending;
   const growsInterval = isUnchanged && facts.pending === undefined;
   const validForMillis = growsInterval ? Math.min(maxIntervalMillis, 2 * last.validForMillis) : minIntervalMillis;
   state.memory = { at: deps.now(), validForMillis, membersKey: request.membersKey, specKey: request.specKey, facts };
   if (!isUnchanged) deps.onChange(state.key, request.change);
+}
+
+function withHeapSettings(usage: MemoryUsage, before: MemoryUsage | undefined, request: MemoryRequest): MemoryUsage {
+  if (request.matchesSpec) return { ...usage, sizedBy: heapSettings(request.cluster.spec) };
+  return before?.sizedBy && smallestHeapBytes(before) === smallestHeapBytes(usage)
+    ? { ...usage, sizedBy: before.sizedBy }
+    : usage;
 }
 
 function appliesTo(measurement: Measurement, { membersKey, specKey }: MemoryRequest): boolean {

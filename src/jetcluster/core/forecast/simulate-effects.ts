@@ -7,7 +7,7 @@ import type { ArchiveJobFacts } from "../model/archive/archive-pvc-and-job-types
 import { archiveRunId } from "../model/archive/build-archive-record.ts";
 import type { StatefulSetFacts } from "../model/child-object-facts.ts";
 import type { ClusterState } from "../model/membership/member-facts.ts";
-import { desiredHeapBytes } from "../model/memory/predict-heap-use.ts";
+import { desiredHeapBytes, heapSettings } from "../model/memory/predict-heap-use.ts";
 import type { Observation } from "../model/observation.ts";
 import { observedLedger } from "../model/observed-ledger.ts";
 import { type Effect, targetJobIds } from "../plan/step/step.ts";
@@ -241,8 +241,8 @@ function withFinalizers(observation: Observation, finalizers: string[]): Observa
 
 function withDesiredHeap(observation: Observation, pod: string): Observation {
   const usage = observation.memory?.usage;
-  const heapBytes = desiredHeapBytes(observation.cluster.spec);
+  const heapBytes = desiredHeapBytes(observation.cluster.spec, observation.cluster.status?.memory);
   if (!usage || heapBytes === undefined) return observation;
   const members = usage.members.map((member) => (member.name === pod ? { ...member, heapBytes } : member));
-  return { ...observation, memory: { usage: { ...usage, members } } };
+  return { ...observation, memory: { usage: { ...usage, members, sizedBy: heapSettings(observation.cluster.spec) } } };
 }

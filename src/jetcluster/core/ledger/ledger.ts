@@ -151,6 +151,8 @@ export const ledgerSchema = z.object({
    * acceptance is valid only once.
    */
   accepted: z.string().optional(),
+  /** When the user accepted that the data may not fit in memory, and for which generation of the spec. */
+  memoryRisk: z.object({ generation: z.int(), at: z.string() }).optional(),
   jobs: jobRecordsSchema.optional(),
   /** The JetJob that may replace its job now, and the token of its `status.lockRequest`. */
   jobLock: z.object({ name: z.string(), uid: z.string(), token: z.string() }).optional(),

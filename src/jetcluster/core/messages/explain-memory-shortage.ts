@@ -1,6 +1,6 @@
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { MemoryUsage } from "../../../api/jetcluster/memory-status.ts";
-import { keepsStateWhenStopped } from "../../../api/jetcluster/spec/lossless-restart.ts";
+import { keepsStateOnMemberVolumes, keepsStateWhenStopped } from "../../../api/jetcluster/spec/lossless-restart.ts";
 import { memoryLimitFor } from "../../../hazelcast/heap-capacity.ts";
 import { formatCount, formatSize } from "../../../lib/format-numbers.ts";
 import { afterMemberLoss, fitsInHeap, type HeapTarget, neededHeapBytes } from "../model/memory/predict-heap-use.ts";
@@ -15,6 +15,8 @@ export function describeHeapNeed(observation: Observation, usage: MemoryUsage, t
 
 /** Returns the smallest larger cluster that has room, or undefined if more members do not help. */
 export function sufficientSize(observation: Observation, usage: MemoryUsage, target: HeapTarget): number | undefined {
+  // Members with their own volumes start at the size at which they stopped.
+  if (keepsStateOnMemberVolumes(observation) && observation.statefulSet?.replicas === 0) return undefined;
   for (let size = target.size + 1 + (target.size % 2); size <= statusLimit.members; size += 2) {
     if (fitsInHeap(observation, withAllBackups(observation, usage), { ...target, size })) return size;
   }

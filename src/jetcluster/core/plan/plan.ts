@@ -17,6 +17,7 @@ import { applySpecChanges } from "./lifecycle/apply-spec-changes.ts";
 import { bootstrap } from "./lifecycle/bootstrap.ts";
 import { postponeChange } from "./lifecycle/choose-restart-or-rolling-update.ts";
 import { finishDeletion, syncFinalizer } from "./lifecycle/deletion.ts";
+import { recordMemoryRisk } from "./lifecycle/record-memory-risk.ts";
 import { recoverLedger } from "./lifecycle/recover-ledger.ts";
 import { enforceReplicas } from "./lifecycle/revert-manual-scale.ts";
 import { startIfStopped } from "./lifecycle/start.ts";
@@ -51,6 +52,7 @@ const rules: readonly Rule[] = [
     releaseJobLock,
     trackJetJobsToResubmit,
     trackJobs,
+    recordMemoryRisk,
     recordMemberPods,
     // Continue the operation in progress, or handle a stopped cluster.
     continueOperation,

@@ -18,7 +18,7 @@ export function acceptancesStatus(assessment: Assessment): Pick<JetClusterStatus
     ...assessment.blockers.map(({ check, accepts = [] }) => [check, accepts] as const),
     ["StateLost", reportedLoss(assessment)?.blocker.accepts ?? []] as const,
     ["JobsHealthy", acceptancesForJobs(assessment)] as const,
-    ["MemorySafe", isTooFullToEvict(assessment.context) ? (["lose-data"] as const) : []] as const,
+    ["MemorySafe", offersEvictionDespiteMemory(assessment) ? (["lose-data"] as const) : []] as const,
   ];
   const acceptances = offers.flatMap(([explainedBy, actions]) =>
     [...new Set(actions)].map((action) => ({
@@ -51,4 +51,10 @@ function acceptancesForJobs({ context, cluster, keepsPreviousJobs }: Assessment)
     ...suspended.flatMap((job) => resumeBlocker(context, job)?.accepts ?? []),
     ...(isLosing ? (["lose-data"] as const) : []),
   ];
+}
+
+/** The offer is withheld while the same value would also approve something else. */
+export function offersEvictionDespiteMemory(assessment: Assessment): boolean {
+  const isTaken = assessment.blockers.some(({ accepts }) => accepts?.includes("lose-data")) || reportedLoss(assessment);
+  return !isTaken && isTooFullToEvict(assessment.context);
 }

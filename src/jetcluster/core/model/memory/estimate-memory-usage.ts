@@ -2,6 +2,7 @@
 
 import { type MemoryUsage, maxReplicas } from "../../../../api/jetcluster/memory-status.ts";
 import type { HeapSample } from "../../../../hazelcast/heap-sample.ts";
+import { sameJson } from "../../../../lib/same-json.ts";
 
 /** The live heap of an empty member. */
 export const baselineBytes = 20_000_000;
@@ -84,7 +85,7 @@ const negligibleHeapShare = 0.03;
 const nearlyEmptyBytes = 64_000_000;
 
 export function isSimilarUsage(before: MemoryUsage, now: MemoryUsage): boolean {
-  if (before.members.length !== now.members.length) return false;
+  if (before.members.length !== now.members.length || !sameJson(before.sizedBy, now.sizedBy)) return false;
   return now.members.every(({ name, heapBytes, usedBytes }, index) => {
     const earlier = before.members[index];
     if (earlier?.name !== name) return false;

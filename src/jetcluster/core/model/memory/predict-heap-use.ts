@@ -63,10 +63,20 @@ export function smallestHeapBytes({ members }: MemoryUsage): number {
   return Math.min(...members.map(({ heapBytes }) => heapBytes));
 }
 
-/** Returns the heap that the spec gives to a new member, or undefined if it sets no memory limit. */
-export function desiredHeapBytes({ resources, jvm }: JetClusterSpec): number | undefined {
-  const limit = parseQuantity(String(resources?.limits?.["memory"] ?? ""));
-  return limit && Math.round((limit * jvm.heapPercent) / 100);
+export function heapSettings({ resources, jvm }: JetClusterSpec): NonNullable<MemoryUsage["sizedBy"]> {
+  const limitBytes = Math.round(parseQuantity(String(resources?.limits?.["memory"] ?? "")) ?? 0);
+  return { limitBytes, heapPercent: jvm.heapPercent };
+}
+
+/**
+ * Returns the heap that the spec gives to a new member, if known. While the limit is unchanged, the measured heap is the
+ * better guide, because it may come from a LimitRange or from the user's own JVM options.
+ */
+export function desiredHeapBytes(spec: JetClusterSpec, usage: MemoryUsage | undefined): number | undefined {
+  const { limitBytes, heapPercent } = heapSettings(spec);
+  if (usage?.sizedBy?.limitBytes === limitBytes)
+    return Math.round((smallestHeapBytes(usage) * heapPercent) / usage.sizedBy.heapPercent);
+  return limitBytes === 0 ? undefined : Math.round((limitBytes * heapPercent) / 100);
 }
 
 /** The members that remain after a failure. The only member of a cluster just has to hold its own data. */
@@ -81,5 +91,5 @@ export function afterScaleDown(usage: MemoryUsage, size: number): HeapTarget {
 /** Members with the old heap take over the first member's data, and those with the new heap take over the last one's. */
 export function duringRollingUpdate(usage: MemoryUsage, spec: JetClusterSpec, size: number): HeapTarget {
   const target = afterMemberLoss(usage, size);
-  return { ...target, heapBytes: Math.min(target.heapBytes, desiredHeapBytes(spec) ?? target.heapBytes) };
+  return { ...target, heapBytes: Math.min(target.heapBytes, desiredHeapBytes(spec, usage) ?? target.heapBytes) };
 }

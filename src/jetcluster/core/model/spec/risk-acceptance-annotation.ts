@@ -10,6 +10,7 @@ import { observedLedger } from "../observed-ledger.ts";
  * - lower-job-quorum: lower the quorum of the protected jobs in an archive to that of a cluster of the new size.
  * - submit-again: change the engine's minor version. Jobs then do not resume automatically, and users resubmit each one
  * from its saved state.
+ * - exceed-memory: continue with the requested change although the data may not fit in the members' heaps.
  */
 const acceptableActions = [
   "lose-data",
@@ -17,6 +18,7 @@ const acceptableActions = [
   "restore-archive",
   "lower-job-quorum",
   "submit-again",
+  "exceed-memory",
 ] as const;
 export type AcceptedAction = (typeof acceptableActions)[number];
 

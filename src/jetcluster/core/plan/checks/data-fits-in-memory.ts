@@ -21,7 +21,8 @@ import {
   type HeapTarget,
   smallestHeapBytes,
 } from "../../model/memory/predict-heap-use.ts";
-import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
+import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
+import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
 import type { Blocker } from "../step/step.ts";
 import type { Gate } from "./gates.ts";
 
@@ -48,32 +49,32 @@ function checkRunningCluster(
   change: "New" | "Begun",
 ): Blocker | undefined {
   const { usage, pending } = context.memory ?? {};
-  if (change === "Begun") return usage && shortage(context, usage, targetFor(usage), maxHeapShareOnceBegun);
+  if (isRiskAccepted(context)) return undefined;
   if (pending !== undefined) return notMeasured(context, pending);
-  return usage && shortage(context, usage, targetFor(usage), maxHeapShare);
+  return usage && shortage(context, usage, targetFor(usage), change === "Begun" ? maxHeapShareOnceBegun : maxHeapShare);
 }
 
 /** Refuses a full restart into smaller heaps while the members still run. Any other one needs no extra memory. */
 export const fitsAfterFullRestart: Gate = (context) => {
   const usage = context.memory?.usage;
-  const heapBytes = desiredHeapBytes(context.cluster.spec);
+  const heapBytes = desiredHeapBytes(context.cluster.spec, usage);
   if (!usage || heapBytes === undefined || !isSmallerHeap(heapBytes, usage)) return undefined;
   return checkRunningCluster(context, () => ({ size: context.replicas, absent: 0, heapBytes }), "New");
 };
 
 /** @param archive undefined if the members restore from their own volumes */
-export function fitsAfterRestore(size: number, archive: Archive | undefined): Gate {
-  return (context) => {
-    const measured = context.memory?.usage;
-    const heapBytes = desiredHeapBytes(context.cluster.spec) ?? (measured && smallestHeapBytes(measured));
-    if (heapBytes === undefined) return undefined;
-    const target = { size, absent: 0, heapBytes } as const;
-    const isMeasured = measured && (!archive || (!archive.live && archive.bytes <= (measured.replicaBytes[0] ?? 0)));
-    if (!isMeasured) return archive && shortage(context, usageOfArchive(context, archive), target, maxHeapShare);
-    // However full the cluster was, it can return to the members that it ran on.
-    if (size >= measured.members.length && !isSmallerHeap(heapBytes, measured)) return undefined;
-    return shortage(context, withAllBackups(context, measured), target, maxHeapShare);
-  };
+export function fitsAfterRestore(context: ClusterContext, archive: Archive | undefined): Blocker | undefined {
+  const { cluster, ledger } = context;
+  const measured = context.memory?.usage;
+  const heapBytes = desiredHeapBytes(cluster.spec, measured) ?? (measured && smallestHeapBytes(measured));
+  if (heapBytes === undefined || isRiskAccepted(context)) return undefined;
+  const size = archive ? desiredReplicas(cluster.spec) : (ledger?.formedSize ?? 1);
+  // However full the cluster was, its newest state can return to the members that it ran on.
+  const isNewest = !archive?.live || ledger?.pendingRestore?.automatic;
+  if (measured && isNewest && size >= measured.members.length && !isSmallerHeap(heapBytes, measured)) return undefined;
+  const isMeasured = measured && !archive?.live && (archive?.bytes ?? 0) <= (measured.replicaBytes[0] ?? 0);
+  const usage = isMeasured ? withAllBackups(context, measured) : archive && usageOfArchive(context, archive);
+  return usage && shortage(context, usage, { size, absent: 0, heapBytes }, maxHeapShare);
 }
 
 /** The JVM rounds the heap up to its alignment, so an unchanged limit can appear slightly smaller. */
@@ -97,9 +98,9 @@ function shortage(context: ClusterContext, usage: MemoryUsage, target: HeapTarge
     check: "NotEnoughMemory",
     observed: describeHeapNeed(context, usage, target),
     needed: `at most ${100 * share}% of each heap in use, because a member that runs out of heap loses data`,
-    remedy: `${moreMemoryRemedy(context, usage, target)}; or, to proceed this once at the risk of losing data: ${acceptCommand(context, "lose-data")}`,
+    remedy: `${moreMemoryRemedy(context, usage, target)}; or, to proceed this once at the risk of losing data: ${acceptCommand(context, "exceed-memory")}`,
     ...(replicas !== undefined && { command: patchCommand(context.cluster.metadata, { replicas }) }),
-    accepts: ["lose-data"],
+    accepts: ["exceed-memory"],
   };
 }
 
@@ -108,20 +109,14 @@ function notMeasured(context: ClusterContext, why: string): Blocker {
     check: "MemoryUnchecked",
     observed: why,
     needed: "the heap use of every member, to check that the data still fits",
-    remedy: `wait: this usually takes less than 20 seconds; or, to skip the check this once, at the risk of losing data: ${acceptCommand(context, "lose-data")}`,
-    accepts: ["lose-data"],
+    remedy: `wait: this usually takes less than 20 seconds; or, to skip the check this once, at the risk of losing data: ${acceptCommand(context, "exceed-memory")}`,
+    accepts: ["exceed-memory"],
   };
 }
 
-/** Lets a change to `size` members pass if the user accepts the risk now, or did so earlier in this change. */
-export function unlessRiskAccepted(gate: Gate, size: number): Gate {
-  return (context) => {
-    const acceptedSize = context.ledger?.changing?.lossAccepted ?? Number.POSITIVE_INFINITY;
-    return size >= acceptedSize || userAccepted(context, "lose-data") ? undefined : gate(context);
-  };
-}
-
-/** Returns the acceptance that a step consumes to pass the gate, or undefined if it needs none. */
-export function memoryRiskAcceptance(context: ClusterContext, gate: Gate): string | undefined {
-  return userAccepted(context, "lose-data") && gate(context) ? requiredAcceptValue(context, "lose-data") : undefined;
+/** An acceptance lasts until the spec changes or an operation ends. The stop of a full restart does not end it. */
+function isRiskAccepted({ ledger, cluster }: ClusterContext): boolean {
+  const { memoryRisk, lastOperation: last } = ledger ?? {};
+  if (!memoryRisk || memoryRisk.generation !== cluster.metadata.generation) return false;
+  return !last || last.kind === "Stop" || last.finishedAt < memoryRisk.at;
 }

@@ -3,7 +3,7 @@ import { acceptSubmitAgain } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { isOtherMinorVersion } from "../../model/spec/compare-minor-versions.ts";
 import { requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
-import { fitsAfterFullRestart, unlessRiskAccepted } from "../checks/data-fits-in-memory.ts";
+import { fitsAfterFullRestart } from "../checks/data-fits-in-memory.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { ipFamilyAvailable } from "../checks/ip-family-available.ts";
 import { noRestartBehindStuckPods } from "../checks/pods-ready-or-terminated.ts";
@@ -20,12 +20,7 @@ import { stop } from "./stop.ts";
  */
 export function fullRestart(context: LedgerContext): Step {
   const stateGates = keepsStateWhenStopped(context)
-    ? [
-        minorVersionCompatible,
-        stateStaysReadable,
-        noRestartBehindStuckPods,
-        unlessRiskAccepted(fitsAfterFullRestart, context.replicas),
-      ]
+    ? [minorVersionCompatible, stateStaysReadable, noRestartBehindStuckPods, fitsAfterFullRestart]
     : [];
   const blocker = firstBlocker(context, [ipFamilyAvailable, placementKnown, ...stateGates]);
   if (blocker) return waitOrBlocked(blocker);

@@ -15,6 +15,7 @@ import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.t
 import { isStopRequested, podSpecChanged } from "../../model/spec/stop-or-restart-needed.ts";
 import { continueRestore, startFromArchive } from "../archive/start-from-archive.ts";
 import { healthy, membershipCompleteGates } from "../checks/cluster-health.ts";
+import { fitsAfterRestore } from "../checks/data-fits-in-memory.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown, noPassivePending } from "../checks/job-status-and-quorum.ts";
 import { memberVolumesExist } from "../checks/member-pvcs-exist-and-owned.ts";
@@ -24,7 +25,6 @@ import { stoppedJobsVersionMatches, versionAccepted } from "../checks/upgrade/mi
 import { resumeJobs } from "../jobs/suspend-and-resume-for-operation.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { done, type Step, waitOrBlocked } from "../step/step.ts";
-import { holdStartForMemory } from "./hold-start-for-memory.ts";
 import { cycleClusterState, ensureActive } from "./reactivate-after-aborted-stop.ts";
 
 export function startIfStopped(context: LedgerContext): Step | undefined {
@@ -54,8 +54,8 @@ function start(context: LedgerContext): Step {
       "writing the new pod template while no member runs",
     );
   }
-  const held = holdStartForMemory(context, saved);
-  if (held) return held;
+  const tooSmall = ledger.stopped?.lossless ? fitsAfterRestore(context, saved) : undefined;
+  if (tooSmall) return waitOrBlocked(tooSmall);
   if (saved) return startFromArchive(context, saved);
   const size = ledger.stopped?.lossless ? (ledger.formedSize ?? 1) : desiredReplicas(context.cluster.spec);
   const missing = ledger.stopped?.lossless ? firstBlocker(context, [memberVolumesExist(size)]) : undefined;

@@ -14,7 +14,7 @@ import {
 } from "../../model/spec/stop-or-restart-needed.ts";
 import { nextToReplace, outdatedPods } from "../checks/choose-next-outdated-pod.ts";
 import { healthy, isHealthy, remainingMembersHealthy } from "../checks/cluster-health.ts";
-import { fitsDuringRollingUpdate, memoryRiskAcceptance, unlessRiskAccepted } from "../checks/data-fits-in-memory.ts";
+import { fitsDuringRollingUpdate } from "../checks/data-fits-in-memory.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import {
   membershipChangeReliance,
@@ -29,7 +29,7 @@ import { placementKnown } from "../checks/zone-and-address-assigned.ts";
 import { holdForSnapshots } from "../jobs/block-or-accept-snapshot-loss.ts";
 import { jobsToSuspend, suspendBeforeMemberLeaves } from "../jobs/suspend-and-resume-for-operation.ts";
 import { planEffect } from "../step/build-effect-step.ts";
-import { type Blocker, type Step, waitOrBlocked } from "../step/step.ts";
+import { type Step, waitOrBlocked } from "../step/step.ts";
 
 /**
  * Begins a rolling update by writing the new template. Any pod that is recreated for another reason gets that template,
@@ -43,7 +43,7 @@ export function beginRollingUpdate(context: LedgerContext): Step {
   const reliance = membershipChangeReliance(context, size);
   const healthGates = hasIdlePod
     ? [remainingMembersHealthy]
-    : [healthy, ...(revertsSerialization ? [] : [noUnacceptedSnapshotLoss(reliance), hasEnoughMemory])];
+    : [healthy, ...(revertsSerialization ? [] : [noUnacceptedSnapshotLoss(reliance), fitsDuringRollingUpdate])];
   // Jobs are not listed while half of the members or fewer are present. The job list is not required then, because the
   // new template may be the only way to bring the missing members back. The same applies to a template that reverts a
   // serialization change, which may be the only way to make the jobs readable.
@@ -57,9 +57,7 @@ export function beginRollingUpdate(context: LedgerContext): Step {
   const blocker = protectionNotRaisedAbove(context, size) ?? firstBlocker(context, gates);
   if (blocker) return waitOrBlocked(blocker);
   const accepted =
-    gates.length === 0 || hasIdlePod || revertsSerialization
-      ? undefined
-      : (snapshotLossAcceptance(context, reliance) ?? memoryRiskAcceptance(context, fitsDuringRollingUpdate));
+    gates.length === 0 || hasIdlePod || revertsSerialization ? undefined : snapshotLossAcceptance(context, reliance);
   return writeTemplate(context, accepted);
 }
 
@@ -85,20 +83,6 @@ function writeTemplate(context: LedgerContext, accepted?: string): Step {
   const next = recordMembershipChange(context.ledger, { since: at, rollout: true, ...lossAccepted }, at, accepted);
   const { version } = context.engine;
   return planEffect(context, { kind: "WriteTemplate", ledger: { ...next, version } }, "writing the new pod template");
-}
-
-function hasEnoughMemory(context: ClusterContext): Blocker | undefined {
-  return unlessRiskAccepted(fitsDuringRollingUpdate, context.replicas)(context);
-}
-
-/** Rechecks the memory before each member leaves, because the data may have grown or the limit been lowered. */
-function holdForMemory(context: LedgerContext): Step | undefined {
-  const blocker = hasEnoughMemory(context);
-  if (blocker) return waitOrBlocked(blocker);
-  const accepted = memoryRiskAcceptance(context, fitsDuringRollingUpdate);
-  if (accepted === undefined) return undefined;
-  const next = recordMembershipChange(context.ledger, {}, observationTime(context), accepted);
-  return planEffect(context, { kind: "WriteLedger", ledger: next }, "the risk of running out of heap is accepted");
 }
 
 function hasNonMember(context: ClusterContext): boolean {
@@ -129,7 +113,8 @@ export function isRolloutAbandoned(context: ClusterContext): boolean {
   if (!isStopRequested(context) && !needsFullRestart(context)) return false;
   return (
     context.pods.some((pod) => pod.readyButForSidecar) ||
-    firstBlocker(context, [placementKnown, fitsDuringRollingUpdate]) !== undefined
+    placementKnown(context) !== undefined ||
+    fitsDuringRollingUpdate(context)?.check === "NotEnoughMemory"
   );
 }
 
@@ -146,11 +131,10 @@ function isFinishedRepair(context: ClusterContext, { since }: MembershipChange):
 /** Replaces one outdated pod at a time. */
 function replaceNext(context: LedgerContext, outdated: readonly PodFacts[]): Step {
   const size = context.replicas;
-  const blocker = firstBlocker(context, [healthy, placementKnown, evictionsBlocked]);
+  const blocker = firstBlocker(context, [healthy, placementKnown, fitsDuringRollingUpdate, evictionsBlocked]);
   if (blocker) return waitOrBlocked(blocker);
   const held =
     holdForSnapshots(context, membershipChangeReliance(context, size)) ??
-    holdForMemory(context) ??
     suspendBeforeMemberLeaves(context, { jobs: jobsToSuspend(context, undefined), size });
   if (held) return held;
   const starting = firstBlocker(context, [jobsStarted]);

@@ -8,7 +8,7 @@ import { countLastThatCannotJoin, firstThatCannotJoin } from "../../model/pods/f
 import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { isStopRequested } from "../../model/spec/stop-or-restart-needed.ts";
 import { isHealthy, remainingMembersHealthy, scaleDownGates } from "../checks/cluster-health.ts";
-import { fitsAfterScaleDown, memoryRiskAcceptance, unlessRiskAccepted } from "../checks/data-fits-in-memory.ts";
+import { fitsAfterScaleDown } from "../checks/data-fits-in-memory.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import {
   membershipChangeReliance,
@@ -38,19 +38,18 @@ export function scaleDown(context: LedgerContext, desiredSize: number): Step | u
   const jobsCanRestart = (seen: ClusterContext) => jobsWouldStrand(seen, desiredSize, jobs);
   const reliance = membershipChangeReliance(context, desiredSize);
   const staysUsable = [jobsKnown, jobsCanRestart, runningProtectionMet(desiredSize)];
-  const fits = fitsAfterScaleDown(desiredSize);
   const gates = [
     ...scaleDownGates(context, desiredSize),
     ...staysUsable,
     noUnacceptedSnapshotLoss(reliance),
-    unlessRiskAccepted(fits, desiredSize),
+    fitsAfterScaleDown(desiredSize),
     evictionsBlocked,
   ];
   const blocker = firstBlocker(context, gates);
   const needsAllMembers = blocker?.check === "JobsWouldStrand" || blocker?.check === "NotEnoughMemory";
   if (needsAllMembers && context.ledger.changing && isHealthy(context)) return undefined;
   if (blocker) return waitOrBlocked(blocker);
-  const accepted = snapshotLossAcceptance(context, reliance) ?? memoryRiskAcceptance(context, fits);
+  const accepted = snapshotLossAcceptance(context, reliance);
   const suspension = suspendBeforeMemberLeaves(context, { jobs, size: desiredSize, accepted });
   if (suspension) return suspension;
   const starting = firstBlocker(context, [jobsStarted]);

@@ -1,11 +1,11 @@
 import { groupBy } from "../../../../lib/group-by.ts";
 import { describeHeapNeed, moreMemoryRemedy } from "../../messages/explain-memory-shortage.ts";
-import { isTooFullToEvict } from "../../model/membership/allowed-pod-evictions.ts";
 import { afterMemberLoss, fitsInHeap } from "../../model/memory/predict-heap-use.ts";
 import type { PodFacts } from "../../model/pods/pod-facts.ts";
 import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
 import { type Assessment, unknownIfStopped } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
+import { offersEvictionDespiteMemory } from "../offered-acceptances.ts";
 
 const type = "MemorySafe";
 
@@ -18,7 +18,12 @@ export function memorySafe(assessment: Assessment): ConditionResult {
   );
   const [first] = problems;
   if (first) return { ...first, message: problems.map(({ message }) => message).join(" ") };
-  const message = assessment.context.memory?.usage
+  const { memory, members } = assessment.context;
+  if (memory?.usage && !assessment.currentOperation && members.some(({ known }) => !known)) {
+    const message = "A member does not respond, so its heap cannot be measured. Its log shows any OutOfMemoryError.";
+    return { type, status: "Unknown", reason: "MemoryUnchecked", message };
+  }
+  const message = memory?.usage
     ? "The data fits in the members' heaps, and no member has run out of memory."
     : "No member has run out of memory. The members have reported no heap metrics, so their data is not checked.";
   return { type, status: "True", reason: "EnoughMemory", message };
@@ -47,7 +52,7 @@ function heapsTooFull(assessment: Assessment): ConditionResult | undefined {
   const target = afterMemberLoss(usage);
   if (fitsInHeap(context, usage, target)) return undefined;
   const risk = target.absent === 0 ? "The heap is nearly full" : "The cluster may not survive the loss of a member";
-  const evictions = isTooFullToEvict(context)
+  const evictions = offersEvictionDespiteMemory(assessment)
     ? ` Evictions are blocked. To allow them at the risk of losing data: ${acceptCommand(context, "lose-data")}`
     : "";
   const message = `${risk}: ${describeHeapNeed(context, usage, target)}. To make room, ${moreMemoryRemedy(context, usage, target)}.${evictions}`;

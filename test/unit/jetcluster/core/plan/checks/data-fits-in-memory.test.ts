@@ -27,6 +27,7 @@ function usageOf(size: number, share: number): MemoryUsage {
   const copies = Math.min(2, size);
   return {
     members: Array.from({ length: size }, (_, ordinal) => ({ name: `orders-${ordinal}`, heapBytes, usedBytes })),
+    sizedBy: { limitBytes: 0, heapPercent: 60 },
     fixedBytes,
     replicaBytes: Array.from({ length: copies }, () => ((usedBytes - fixedBytes) * size) / copies),
   };
@@ -36,7 +37,9 @@ function filled(size: number, share: number, more: Case = {}): Observation {
   return { ...observe({ size, ...more }), memory: { usage: usageOf(size, share) } };
 }
 
-const annotations = { [annotation.accept]: `${clusterUid}/1/lose-data` };
+const annotations = { [annotation.accept]: `${clusterUid}/1/exceed-memory` };
+const losesData = { metadata: { annotations: { [annotation.accept]: `${clusterUid}/1/lose-data` } } };
+const memoryRisk = { generation: 1, at };
 const accepted = { metadata: { annotations } };
 const limit = (memory: string) => ({ resources: { limits: { memory } } });
 const edited = { specHash: "edited" };
@@ -60,7 +63,30 @@ describe("a running cluster", () => {
     ["refuses a scale-down that does not fit", filled(5, 0.75, { spec: { replicas: 3 } }), refused],
     ["refuses to put nearly full heaps into one", filled(3, 0.9, { spec: { replicas: 1 } }), refused],
     ["needs no room for partition backups in one member", filled(3, 0.5, { spec: { replicas: 1 } }), "Scale 3→2"],
-    ["scales down if the risk is accepted", filled(5, 0.75, { spec: { replicas: 3 }, ...accepted }), "Scale 5→4"],
+    [
+      "scales down if the risk is accepted",
+      filled(5, 0.75, { spec: { replicas: 3 }, ledger: formedLedger(5, { memoryRisk }) }),
+      "Scale 5→4",
+    ],
+    ["does not take lose-data for that", filled(5, 0.75, { spec: { replicas: 3 }, ...losesData }), refused],
+    [
+      "asks again after an edit",
+      filled(5, 0.75, { spec: { replicas: 3 }, metadata: { generation: 2 }, ledger: formedLedger(5, { memoryRisk }) }),
+      refused,
+    ],
+    [
+      "asks again for the next operation",
+      filled(3, 0.6, {
+        ...edited,
+        ledger: formedLedger(3, { memoryRisk, lastOperation: { kind: "Roll", result: "Succeeded", finishedAt: at } }),
+      }),
+      refused,
+    ],
+    [
+      "refuses a lower share of a limit that is set elsewhere",
+      filled(3, 0.4, { ...edited, spec: { jvm: { heapPercent: 25 } } }),
+      refused,
+    ],
     [
       "continues a scale-down after slight growth",
       filled(4, 0.6, { spec: { replicas: 3 }, ledger: shrinking }),
@@ -125,7 +151,7 @@ describe("a running cluster", () => {
   test.each<[number, Case, number]>([
     [0.5, {}, 1],
     [0.6, {}, 0],
-    [0.6, accepted, 1],
+    [0.6, losesData, 1],
   ])("with heaps %d full and %j allows %d evictions", (share, more, expected) => {
     expect(allowedDisruptions(clusterContext(filled(3, share, more)), true, 3)).toBe(expected);
   });
@@ -164,11 +190,7 @@ describe("a stopped cluster", () => {
       stopped({ replicas: 3 }, { metadata: { finalizers, annotations } }),
       "WriteLedger stopped",
     ],
-    [
-      "starts after that",
-      stopped({ replicas: 3 }, { ledger: { ...ledger, accepted: `${clusterUid}/1/lose-data` } }),
-      "Scale 0→3",
-    ],
+    ["starts after that", stopped({ replicas: 3 }, { ledger: { ...ledger, memoryRisk } }), "Scale 0→3"],
   ])("%s", (_, observation, expected) => {
     expect(summarizeStep(plan(observation))).toContain(expected);
   });
