@@ -42,6 +42,7 @@ export const fullOnlyFiles = [
     ...["ip-families", "kubectl-plan", "maintenance-window", "mesh", "object-storage", "operator-killed"],
     "chaos-removed-gate",
     "automatic-restore-kafka",
+    "jet-job-recovery",
     ...["dashboard", "jet-job-kafka", "jet-job-mistakes", "jet-job-operator-killed", "load-signals"],
     ...[
       "outside-clients",

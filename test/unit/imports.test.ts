@@ -28,7 +28,7 @@ const allowed: Record<string, readonly string[]> = {
     "observability",
     "runtime",
   ],
-  "jetjob/core": ["api", "jetcluster/core"],
+  "jetjob/core": ["hazelcast", "api", "jetcluster/core"],
   "jetjob/metrics": ["api", "observability"],
   "jetjob/controller": [
     "api",

@@ -33,7 +33,7 @@ export interface JobDeployer {
   /** A known `undefined` means that there is no report, because none was written or it has expired. */
   preparation(target: MemberTarget, key: string, signal: AbortSignal): Promise<Answer<PreparationReport | undefined>>;
   copy(target: MemberTarget, key: string, signal: AbortSignal): Promise<Answer<CopyReport | undefined>>;
-  /** Removes a helper's entries from the staging map. */
+  /** Removes a helper's entries from the staging map, and the jar that it uploaded unless that was submitted. */
   discard(target: MemberTarget, key: string, signal: AbortSignal): Promise<Answer<"Done">>;
   /** Reads the stamp of the JetJob with this name. */
   stamp(target: MemberTarget, name: string, signal: AbortSignal): Promise<Answer<string | undefined>>;

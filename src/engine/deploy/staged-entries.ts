@@ -4,9 +4,16 @@ import type * as z from "zod";
 import { parseJobId } from "../jobs/job-id.ts";
 import type { ProtocolSession } from "../protocol/authenticated-session.ts";
 import { EngineError, MalformedError } from "../protocol/errors.ts";
-import { objectReader, partitionForKey, readByteArray, serializeString } from "../protocol/hazelcast-serialization.ts";
+import {
+  objectReader,
+  partitionForKey,
+  readByteArray,
+  serializeLong,
+  serializeString,
+} from "../protocol/hazelcast-serialization.ts";
 import { mapGet } from "../protocol/messages/cluster-and-jobs.ts";
-import { mapKeys, mapRemove } from "../protocol/messages/maps.ts";
+import { mapKeys, mapRemove, mapService } from "../protocol/messages/maps.ts";
+import { destroyProxy } from "../protocol/messages/non-map-structures.ts";
 import type { SerializedJob } from "../protocol/messages/submit-jobs.ts";
 import type { JarSubmission } from "./job-deployer.ts";
 import { preparationReport, stagingMap } from "./staging-reports.ts";
@@ -37,9 +44,30 @@ function parseJson(text: string): unknown {
 /** Removes the report first, so that a report never exists without its entries. */
 export async function discardEntries(session: ProtocolSession, key: string): Promise<void> {
   await requestEntry(session, mapRemove, stagingMap, key);
+  await deleteUnusedUpload(session, key);
   const keys = (await session.request(mapKeys(stagingMap))).map((data) => objectReader(data).textObject() ?? "");
   const entries = keys.filter((name) => name.startsWith(`${key}/`));
   await Promise.all(entries.map((name) => requestEntry(session, mapRemove, stagingMap, name)));
+}
+
+/**
+ * Deletes the jar of a preparation that was never submitted, which the engine would keep in memory for two hours. A
+ * submission removes the entry `upload` before it takes the pipeline. If that entry outlasts the pipeline, no submission
+ * has been sent and none can follow.
+ */
+async function deleteUnusedUpload(session: ProtocolSession, key: string): Promise<void> {
+  await requestEntry(session, mapRemove, stagingMap, `${key}/pipeline`);
+  const upload = await requestEntry(session, mapGet, stagingMap, `${key}/upload`);
+  const jobId = upload && objectReader(upload).textObject();
+  // An earlier operator leaves the entry in place when it submits, and the merge after a split can bring it back.
+  if (jobId === undefined || (await hasJobRecord(session, jobId))) return;
+  await session.request(destroyProxy({ service: mapService, name: `__jet.resources.${jobId}` }));
+}
+
+async function hasJobRecord(session: ProtocolSession, jobId: string): Promise<boolean> {
+  const key = serializeLong(parseJobId(jobId));
+  const partition = partitionForKey(key, session.peer.partitionCount);
+  return (await session.request(mapGet("__jet.records", key, partition))) !== undefined;
 }
 
 /**
@@ -57,7 +85,11 @@ export async function takePreparedJob(session: ProtocolSession, submission: JarS
   };
   if ((await readReport(session, key, preparationReport))?.jobId !== jobId) throw unavailable;
   // The launcher has split the configuration around the name of the initial snapshot.
-  const [head, tail] = await Promise.all([readBytes(mapGet, "config-head"), readBytes(mapGet, "config-tail")]);
+  const [head, tail] = await Promise.all([
+    readBytes(mapGet, "config-head"),
+    readBytes(mapGet, "config-tail"),
+    requestEntry(session, mapRemove, stagingMap, `${key}/upload`),
+  ]);
   const config = Buffer.concat([head, stringField(snapshot), tail]);
   return { id: parseJobId(jobId), config, pipeline: await readBytes(mapRemove, "pipeline") };
 }

@@ -10,6 +10,7 @@ final class Failure extends RuntimeException {
   /** The same values as {@code launcherExitCode} in the operator. */
   private static final int INVALID_PROGRAM = 1;
   private static final int CLUSTER_UNAVAILABLE = 75;
+  private static final int UPLOAD_TOO_LARGE = 73;
   /** The engine's exceptions that say nothing about the program. Not every version has each class. */
   private static final Pattern UNAVAILABLE = Pattern.compile("com\\.hazelcast\\..*\\."
       + "(HazelcastClientNotActive|HazelcastClientOffline|HazelcastInstanceNotActive"
@@ -28,6 +29,15 @@ final class Failure extends RuntimeException {
 
   static Failure unavailable(String message, Throwable cause) {
     return new Failure(message, cause, CLUSTER_UNAVAILABLE);
+  }
+
+  /** The operator reads the number from this text (upload-fits.ts). */
+  static Failure uploadTooLarge(long bytes) {
+    return new Failure("The upload needs " + bytes + " bytes of a member's heap.", null, UPLOAD_TOO_LARGE);
+  }
+
+  boolean mayContainSecrets() {
+    return exitCode != UPLOAD_TOO_LARGE;
   }
 
   /** Describes an error by its root cause, unless it already is a failure. */

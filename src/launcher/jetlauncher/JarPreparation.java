@@ -45,8 +45,10 @@ final class JarPreparation {
     }
     Report report =
         new Report(vertices(job.definition), config.getProcessingGuarantee(), config.getSnapshotIntervalMillis());
-    upload(job.id, config);
+    UploadCheck.requireRoom(config, options);
     Staging staging = new Staging(jet, options);
+    staging.announceUpload(Util.idToString(job.id));
+    upload(job.id, config);
     staging.putPart("pipeline", pipeline);
     // The operator inserts the snapshot's name between the two parts. A string begins with its length.
     int start = new String(configBytes, ISO_8859_1).indexOf(snapshotPlaceholder);

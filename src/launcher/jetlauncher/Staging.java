@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 final class Staging {
   /** The engine deletes the jar of a job that was not submitted after two hours, so the entries must expire earlier. */
   private static final long TIME_TO_LIVE_MINUTES = 60;
+  private static final long UPLOAD_HOURS = 2;
 
   private final IMap<String, Object> map;
   private final String key;
@@ -18,6 +19,11 @@ final class Staging {
   Staging(JetInstance jet, Options options) {
     map = jet.getMap("__jet.operator.staging");
     key = options.text("key");
+  }
+
+  /** Lets the operator delete the jar even if the report is never written, or has expired. */
+  void announceUpload(String jobId) {
+    map.set(key + "/upload", jobId, UPLOAD_HOURS, TimeUnit.HOURS);
   }
 
   /** A part outlives the report that is written after it. */

@@ -67,7 +67,8 @@ final class Termination {
   }
 
   synchronized void fail(Failure failure) {
-    String message = masked(failure.getMessage()).replaceAll("[\\s\\p{Cntrl}]+", " ").trim();
+    String text = failure.mayContainSecrets() ? masked(failure.getMessage()) : failure.getMessage();
+    String message = text.replaceAll("[\\s\\p{Cntrl}]+", " ").trim();
     write(message.length() > MAX_CHARACTERS ? message.substring(0, MAX_CHARACTERS - 3) + "..." : message);
     if (failure.getCause() != null) {
       StringWriter trace = new StringWriter();

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { stagingMap } from "../../../src/engine/deploy/staging-reports.ts";
+import { refusedUploadBytes } from "../../../src/jetjob/core/plan/checks/upload-fits.ts";
 import { eventually } from "../engine/eventually.ts";
 import { enginesToTest } from "../engine/members.ts";
 import { Deployments, deployer, engineJobs, hasSqlJobs, jar, knownValue, signal } from "./deployments.ts";
@@ -50,6 +51,7 @@ describe.each(enginesToTest())("on %s", (version) => {
     expect(again).toMatchObject({ why: "Refused", exception: "NotPrepared" });
     knownValue(await deployer.discard(target, prepared.key, signal));
     expect(await rig.command(`size ${stagingMap}`)).toBe("0");
+    expect(await rig.command(`size __jet.resources.${jobId}`)).not.toBe("0");
 
     await eventually(count, (counted) => counted > 50);
     const snapshot = await rig.lastSnapshot(jobId);
@@ -90,6 +92,29 @@ describe.each(enginesToTest())("on %s", (version) => {
     expect(await deployer.statefulVertices(target, exported, signal)).toMatchObject({
       exception: "IncompleteSnapshot",
     });
+  });
+
+  test("a jar is uploaded only if it fits, and is deleted with its preparation", async () => {
+    const spec = { jar: { ...jar, arguments: ["join"] } };
+    const staged = await rig.command(`size ${stagingMap}`);
+    const { message } = await rig.reject({ spec, uploadLimit: { roomBytes: 100, share: 1 } });
+    const roomBytes = refusedUploadBytes(message) ?? 0;
+    expect(roomBytes).toBeGreaterThan(readFileSync(await programJar()).length);
+    expect(await rig.command(`size ${stagingMap}`)).toBe(staged);
+
+    const { key, report } = await rig.prepare({ spec, uploadLimit: { roomBytes, share: 1 } });
+    const uploaded = () => rig.command(`size __jet.resources.${report.jobId}`);
+    expect(await uploaded()).not.toBe("0");
+    knownValue(await deployer.discard(rig.target, key, signal));
+    expect(await eventually(uploaded, (size) => size === "0")).toBe("0");
+    expect(await rig.command(`size ${stagingMap}`)).toBe(staged);
+  });
+
+  test("a JetJob's stamp is written, replaced and removed", async () => {
+    for (const stamp of ["first", "zweiter Stempel ü", undefined]) {
+      knownValue(await deployer.writeStamp(rig.target, "fraud", stamp, signal));
+      expect(knownValue(await deployer.stamp(rig.target, "fraud", signal))).toBe(stamp);
+    }
   });
 
   test("an exception in main is reported by its root cause, without the values of Secrets", async () => {

@@ -54,6 +54,17 @@ const ignoringMissingMembers = seeing(({ engine }) => ({ engine: { ...engine, pr
 
 export const jetJobMutants: readonly JobMutant[] = [
   {
+    name: "a recreated JetJob applies a used startFrom again",
+    workload: "JetJob created again with a used startFrom",
+    caughtBy: "exactlyOnce",
+    planJob: instead(({ engine }, step) => {
+      if (!engine.stamp || step.kind !== "effect" || step.effect.kind !== "WriteLedger") return undefined;
+      const { ledger } = step.effect;
+      const job = ledger.job && { ...ledger.job, startFrom: undefined };
+      return act({ kind: "WriteLedger", ledger: { ...ledger, job, usedStartFrom: undefined } }, step.message);
+    }),
+  },
+  {
     name: "a submission is sent again with the same ID",
     workload: "deployment",
     caughtBy: "sentOnce",

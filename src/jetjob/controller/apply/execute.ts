@@ -26,6 +26,7 @@ export async function execute(context: EffectContext, effect: JobEffect): Promis
       if (effect.removesStamp) {
         requireConfirmation(await deployer.writeStamp(commandTarget(context), jetJob.metadata.name, undefined, signal));
       }
+      for (const { attempt } of context.observation.helpers) await discardReport(context, attempt);
       return patchJetJob(context, removeFinalizerPatch(jetJob, jobFinalizer));
     case "AdoptConfigMap":
       return adoptConfigMap(context, effect.name);
@@ -97,8 +98,8 @@ const unrelatedRejections =
   /NotPrepared|NotActive|MemberLeft|TargetNotMember|TargetDisconnected|Timeout|Retryable|WrongTarget/;
 
 /**
- * Deletes what a helper has staged in the cluster, because a staged pipeline can contain the values of Secrets. A
- * failure is ignored, because the entry also expires.
+ * Deletes what a helper has staged in the cluster, because a staged pipeline can contain the values of Secrets and a
+ * jar takes memory. A failure is ignored, because both also expire.
  */
 async function discardReport({ deps, target, observation, signal }: EffectContext, attempt: number | undefined) {
   if (!target || attempt === undefined || !deps.isLeader()) return;

@@ -128,6 +128,11 @@ function clusterFacts(
     hasOperatorImage: settings.archiveImage !== undefined,
     olderJetJobs: others.filter((other) => age(other) < age(jetJob)).length,
     doubtfulSnapshots: Object.fromEntries(doubts),
+    memory: status?.memory && {
+      members: status.memory.members,
+      backupCount: spec.backupCount,
+      heapPercent: spec.jvm.heapPercent,
+    },
   };
 }
 

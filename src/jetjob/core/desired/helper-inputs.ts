@@ -17,6 +17,14 @@ export interface PrepareTask {
   readonly attempt: number;
   /** For a rollback, `jar.sha256` is the checksum of the jar that the revision ran with. */
   readonly program: Program;
+  readonly uploadLimit?: UploadLimit | undefined;
+}
+
+export interface UploadLimit {
+  /** The heap that the upload may take in one member. */
+  readonly roomBytes: number;
+  /** The share of a map's entries that each member holds, including partition backups. */
+  readonly share: number;
 }
 
 /** Waits until the job is suspended, and copies its last snapshot to an exported snapshot. */

@@ -15,7 +15,7 @@ export const jarDirectory = `${partsDirectory}/job`;
 export const jarFileName = "job.jar";
 
 /** The launcher's exit codes. After `clusterUnavailable`, another attempt with the same program may succeed. */
-export const launcherExitCode = { invalidProgram: 1, clusterUnavailable: 75 } as const;
+export const launcherExitCode = { invalidProgram: 1, uploadTooLarge: 73, clusterUnavailable: 75 } as const;
 
 const maxMainSeconds = 120;
 const guaranteeName = { ExactlyOnce: "EXACTLY_ONCE", AtLeastOnce: "AT_LEAST_ONCE", None: "NONE" } as const;
@@ -62,7 +62,7 @@ export function launcherCommand({ cluster }: HelperContext, classPath: readonly 
   return ["bash", "-c", script, classPath.join(":"), ...options, "jetlauncher.Launcher"];
 }
 
-export function launcherArguments(context: HelperContext, { attempt, program }: PrepareTask): string[] {
+export function launcherArguments(context: HelperContext, { attempt, program, uploadLimit }: PrepareTask): string[] {
   const { job, cluster, clusterName } = context;
   const { processingGuarantee, splitBrainProtection, snapshotIntervalSeconds } = program.config ?? {};
   const variables = program.env ?? [];
@@ -80,6 +80,8 @@ export function launcherArguments(context: HelperContext, { attempt, program }: 
     variable: variables.map(({ name }) => name),
     secret: variables.filter(({ valueFrom }) => valueFrom?.secretKeyRef).map(({ name }) => name),
     ...(program.jar && jarOptions(context, program.jar)),
+    "upload-room-bytes": uploadLimit?.roomBytes,
+    "upload-share": uploadLimit?.share,
     mapping: program.sql?.mappings,
     statement: program.sql?.statement,
   };

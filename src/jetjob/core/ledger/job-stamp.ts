@@ -14,7 +14,7 @@ const revision = revisionSchema.omit({ pinnedImage: true });
 const stampSchema = ledgerSchema
   .pick({ lastRevision: true, rejected: true, usedStartFrom: true, doubtfulStartFrom: true, copies: true })
   .extend({
-    job: ownedJobSchema.omit({ restarts: true, failure: true }).extend({ revision }).optional(),
+    job: ownedJobSchema.omit({ restarts: true, failure: true, restored: true }).extend({ revision }).optional(),
     saved: ledgerSchema.shape.saved.unwrap().extend({ revision: revision.optional() }).optional(),
     sent: z.array(submissionSchema.extend({ revision })).optional(),
   });

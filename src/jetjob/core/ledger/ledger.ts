@@ -55,6 +55,8 @@ export const ownedJobSchema = z.object({
   verified: z.literal(true).optional(),
   /** It is recorded because the engine forgets a completed job, which would then look lost. */
   completed: z.literal(true).optional(),
+  /** The last restore that set the job back: the name of the copy, its time, and the time of the restore. */
+  restored: z.object({ copy: z.string(), stateAt: z.string(), at: z.string() }).optional(),
   restarts: z.int().min(0).optional(),
   failure: z
     .object({

@@ -40,6 +40,17 @@ export interface ClusterFacts extends ClusterForJobs {
   readonly olderJetJobs: number;
   /** The IDs of the jobs with large state whose snapshots are not known to be complete. */
   readonly doubtfulSnapshots: Readonly<Record<string, "Incomplete" | "Unchecked">>;
+  /** Absent if the members' heap use is unknown. */
+  readonly memory?:
+    | { readonly members: readonly MemberHeap[]; readonly backupCount: number; readonly heapPercent: number }
+    | undefined;
+}
+
+export interface MemberHeap {
+  readonly name: string;
+  readonly heapBytes: number;
+  /** An estimate that leaves out garbage. */
+  readonly usedBytes: number;
 }
 
 export type EngineFacts = { readonly known: false; readonly reason: string } | KnownEngine;

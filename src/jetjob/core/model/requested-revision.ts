@@ -41,7 +41,7 @@ export function requestedRevision({ spec, metadata }: JetJob, ledger: JobLedger)
   };
 }
 
-const acceptableActions = ["keep-sql-state", "lose-snapshot-entries"] as const;
+const acceptableActions = ["exceed-memory", "keep-sql-state", "lose-snapshot-entries"] as const;
 
 export type JobAcceptedAction = (typeof acceptableActions)[number];
 

@@ -50,7 +50,14 @@ export function hasNewStartFrom(context: JobContext): boolean {
 export function findLoss(context: JobContext): JobBlocker | undefined {
   const observed = context.active ? undefined : describeLoss(context);
   if (observed === undefined) return undefined;
-  const { jetJob, ledger } = context;
+  const { jetJob, ledger, cluster } = context;
+  const needed = "the job's state, or your decision where to start";
+  // A new `startFrom` would apply after the restore, and replace the state that the restore has brought back.
+  if (cluster.restoreOffer) {
+    const { copy, stateAt, command } = cluster.restoreOffer;
+    const remedy = `restore the whole cluster from ${copy} of ${stateAt}, which discards what the members hold now; or acknowledge the loss on the JetCluster, and then decide where the job starts`;
+    return { check: "StateLost", observed, needed, remedy, command };
+  }
   const copy = withoutUnfinishedCopy(context)?.findLast(
     ({ name, discarded }) => !discarded && context.engine.snapshots?.includes(name),
   );
@@ -61,7 +68,7 @@ export function findLoss(context: JobContext): JobBlocker | undefined {
   return {
     check: "StateLost",
     observed,
-    needed: "the job's state, or your decision where to start",
+    needed,
     remedy: `restore the cluster from a backup, or set spec.startFrom; the command ${effect}`,
     command: patchJobCommand(jetJob, { startFrom: { ...source, token: String(ledger.epoch) } }),
   };

@@ -10,6 +10,7 @@ import { planDeletion } from "./deletion.ts";
 import { findLoss, handleMissingJob, hasNewStartFrom } from "./handle-missing-job.ts";
 import { identifyOtherJob, recordSubmittedJob } from "./identify-job.ts";
 import { recognizeStampedJob } from "./recognize-job.ts";
+import { recordRestore } from "./record-restore.ts";
 import { beginRollout } from "./rollout/begin.ts";
 import { continueRollout } from "./rollout/continue-rollout.ts";
 import { releaseLock } from "./rollout/lock.ts";
@@ -51,6 +52,7 @@ function planWithCluster(context: JobContext): JobStep {
     recordSubmittedJob(context) ??
     recognizeStampedJob(context) ??
     identifyOtherJob(context) ??
+    recordRestore(context) ??
     handleMissingJob(context) ??
     recordAppliedStartFrom(context) ??
     recordStartFromDecision(context);

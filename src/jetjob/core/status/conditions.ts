@@ -4,6 +4,7 @@ import type { BlockedBy, Condition } from "../../../api/common/shared-status-sch
 import type { JobPhase } from "../../../api/jetjob/status.ts";
 import { conditionEntry } from "../../../jetcluster/core/status/condition-and-blocker-entries.ts";
 import { waitDeadlineMillis } from "../../../jetcluster/core/status/conditions/stalled.ts";
+import { describeRestore } from "../plan/record-restore.ts";
 import { jobBlockReasons } from "../plan/step/block-reasons.ts";
 import type { JobStep } from "../plan/step/step.ts";
 import type { PhaseInputs } from "./phase.ts";
@@ -33,7 +34,12 @@ function ready(inputs: ConditionInputs): Result {
   const { phase, ledger, owned, blockedBy } = inputs;
   if (isAtRest(inputs)) {
     if (phase === "Stable") {
-      return { status: "True", reason: "Running", message: `Revision ${ledger.job?.revision.number} is running.` };
+      const restore = ledger.job?.restored ? ` It ${describeRestore(ledger.job.restored)}.` : "";
+      return {
+        status: "True",
+        reason: "Running",
+        message: `Revision ${ledger.job?.revision.number} is running.${restore}`,
+      };
     }
     if (phase === "Completed") return { status: "False", reason: phase, message: "The job has completed." };
     const cause = blockedBy === "ClusterStopped" ? "the cluster is stopped" : "spec.suspend is set";

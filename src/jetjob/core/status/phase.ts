@@ -33,6 +33,7 @@ export function jobPhase(inputs: PhaseInputs): JobPhase {
 function phaseOfJob({ observation, ledger, owned, blockedBy }: PhaseInputs): JobPhase {
   const { spec, status } = observation.jetJob;
   const running = ledger.job?.verified ? "Stable" : ledger.job?.failure ? "Restarting" : "Deploying";
+  if (!owned && observation.cluster?.isRestoring) return spec.suspend ? "Suspended" : "Restarting";
   // The cluster is unavailable, so what became of the job is not settled and the phase stays.
   if (!owned || hasEnded(owned)) return (status?.phase as JobPhase | undefined) ?? "Pending";
   if (spec.suspend) return owned.status === "SUSPENDED" ? "Suspended" : running;

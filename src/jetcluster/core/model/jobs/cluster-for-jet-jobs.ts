@@ -6,11 +6,15 @@
 import type { V1StatefulSet } from "@kubernetes/client-node";
 import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { archiveName } from "../../ledger/archive-record-schema.ts";
 import { type JobLock, type Ledger, suspendedJobs } from "../../ledger/ledger.ts";
+import { expectsAutomaticRestore } from "../archive/automatic-restore.ts";
 import { majorityOf } from "../membership/majority-arithmetic.ts";
 import { observedLedger } from "../observed-ledger.ts";
 import { statefulSetFacts } from "../pods/kubernetes-objects-to-facts.ts";
 import { minorVersion } from "../spec/compare-minor-versions.ts";
+import { acceptanceValue } from "../spec/risk-acceptance-annotation.ts";
 import { runningClusterName } from "../spec/stop-or-restart-needed.ts";
 
 export interface ClusterUnavailable {
@@ -23,7 +27,22 @@ export interface ClusterUnavailable {
   readonly detail: string;
 }
 
-export interface ClusterForJobs {
+interface SavedCopy {
+  /** For example, "backup 3". */
+  readonly copy: string;
+  readonly stateAt: string;
+}
+
+interface RestoreForJobs {
+  /** The restore that the cluster offers after a loss, with the command that accepts it. */
+  readonly restoreOffer?: SavedCopy & { readonly command: string };
+  /** Whether a restore after a loss is in progress, or will begin without the user. */
+  readonly isRestoring?: boolean;
+  /** The last restore that set the cluster back in time. */
+  readonly lastRestore?: SavedCopy & { readonly at: string };
+}
+
+export interface ClusterForJobs extends RestoreForJobs {
   readonly ledgerEpoch: number | undefined;
   /** The engine version that the members run. */
   readonly version: string | undefined;
@@ -54,6 +73,7 @@ export function describeClusterForJobs(cluster: JetCluster, statefulSet: V1State
   const { version } = cluster.spec;
   const changesMinorVersion = ledger && version !== undefined && minorVersion(version) !== minorVersion(ledger.version);
   return {
+    ...(ledger && describeRestore(cluster, ledger)),
     ledgerEpoch: ledger?.epoch,
     version: ledger?.version,
     clusterName: runningClusterName({ cluster, statefulSet: facts }),
@@ -71,7 +91,28 @@ export function describeClusterForJobs(cluster: JetCluster, statefulSet: V1State
   };
 }
 
-function whyUnavailable({ metadata }: JetCluster, ledger: Ledger | undefined): ClusterUnavailable | undefined {
+function describeRestore(cluster: JetCluster, ledger: Ledger): RestoreForJobs {
+  const { archive, restored } = ledger;
+  const last = restored && {
+    lastRestore: { copy: `${restored.source} ${restored.generation}`, stateAt: restored.stateAt, at: restored.at },
+  };
+  const isUnderWay = ledger.pendingRestore && (ledger.operation ?? ledger.stopped);
+  if (isUnderWay || expectsAutomaticRestore(cluster, ledger)) return { ...last, isRestoring: true };
+  if (!archive || !usesArchive({ cluster }) || !hasLossSince(ledger, archive.at)) return { ...last };
+  const { namespace, name } = cluster.metadata;
+  const value = acceptanceValue(cluster.metadata, ledger.accepted, "restore-archive");
+  const command = `kubectl annotate --overwrite -n ${namespace} jetcluster ${name} ${annotation.accept}=${value}`;
+  return { ...last, restoreOffer: { copy: archiveName(archive), stateAt: archive.at, command } };
+}
+
+/** A copy that was made after a partial loss lacks the same data, so the cluster does not offer it. */
+function hasLossSince({ stateLost, partLost, jobs }: Ledger, time: string): boolean {
+  const partial = [partLost, ...(jobs?.vanished ?? [])];
+  return stateLost !== undefined || partial.some((loss) => loss && Date.parse(loss.at) > Date.parse(time));
+}
+
+function whyUnavailable(cluster: JetCluster, ledger: Ledger | undefined): ClusterUnavailable | undefined {
+  const { metadata, spec } = cluster;
   if (metadata.deletionTimestamp !== undefined) return { kind: "Deleting", detail: "the cluster is being deleted" };
   if ((metadata.annotations?.[annotation.paused] ?? "false") !== "false") {
     return { kind: "Paused", detail: `the cluster has the annotation ${annotation.paused}` };
@@ -81,6 +122,9 @@ function whyUnavailable({ metadata }: JetCluster, ledger: Ledger | undefined): C
   if (ledger.operation) {
     return { kind: "Busy", detail: `the cluster is ${ledger.operation.kind === "Stop" ? "stopping" : "starting"}` };
   }
+  const startsAgain = ledger.stopped && ledger.pendingRestore && !spec.suspend && spec.replicas > 0;
+  if (startsAgain || expectsAutomaticRestore(cluster, ledger))
+    return { kind: "Busy", detail: "the cluster is about to be restored" };
   if (ledger.stopped) return { kind: "Stopped", detail: "the cluster is stopped" };
   if (ledger.changing) return { kind: "Busy", detail: "the cluster is adding, removing or replacing members" };
   if (ledger.formedSize === undefined) return forming;

@@ -10,6 +10,7 @@ import type { Program } from "../../model/program.ts";
 import { heldByCluster } from "../checks/cluster-available.ts";
 import { awaitTransition } from "../checks/job-in-transition.ts";
 import { stateFitsRevision } from "../checks/state-fits-revision.ts";
+import { refusedUploadBytes, uploadFits, uploadLimit } from "../checks/upload-fits.ts";
 import { jobLogsCommand } from "../step/kubectl-commands.ts";
 import { act, inProgress, type JobBlocker, type JobStep, record, waitFor, warning } from "../step/step.ts";
 import { dropOutdatedRollout } from "./begin.ts";
@@ -46,10 +47,16 @@ function runPreparation(context: RolloutContext): JobStep {
   const isOverdue = helper !== undefined && now - helper.createdAt > helperDeadlineMillis(context);
   const isUsedUp = helper?.succeeded || engine.preparation !== undefined || wasSent(context);
   const hasRecovered = helper !== undefined && !isUsedUp && helper.failure === undefined && !isOverdue;
-  if (failure?.preparation === attempt && !hasRecovered) return waitForRetry(context, failure) ?? prepareAgain(context);
+  if (failure?.preparation === attempt && !hasRecovered)
+    return retryUpload(context, failure) ?? waitForRetry(context, failure) ?? prepareAgain(context);
   if (isUsedUp) return prepareAgain(context);
   if (!helper) {
-    const task = { task: "prepare", attempt, program: pinnedProgram(context) } as const;
+    const task = {
+      task: "prepare",
+      attempt,
+      program: pinnedProgram(context),
+      uploadLimit: uploadLimit(context),
+    } as const;
     return act({ kind: "CreateHelper", task }, `starting the pod that prepares revision ${revision.number}`);
   }
   const cause = helper.failure ?? (isOverdue ? "the pod did not finish in time" : undefined);
@@ -65,6 +72,17 @@ function prepareAgain(context: RolloutContext): JobStep {
   return record(context, { rollout }, `preparing revision ${rollout.revision.number} again`);
 }
 
+/** A refused upload is repeated as soon as there is room or the risk is accepted. */
+function retryUpload(context: RolloutContext, { message }: RolloutFailure): JobStep | undefined {
+  if (refusedUploadBytes(message) === undefined || uploadRefusal(context, message)) return undefined;
+  return prepareAgain({ ...context, rollout: { ...context.rollout, failure: undefined } });
+}
+
+function uploadRefusal(context: RolloutContext, failure: string): JobBlocker | undefined {
+  const bytes = refusedUploadBytes(failure);
+  return bytes === undefined ? undefined : uploadFits(context, bytes);
+}
+
 /** A revision that has run before is prepared from the same jar, even if its tag or ConfigMap has changed since. */
 function pinnedProgram({ ledger, rollout: { revision, kind } }: RolloutContext): Program {
   const program = ledger.programs[revision.hash] ?? {};
@@ -78,7 +96,7 @@ function pinnedProgram({ ledger, rollout: { revision, kind } }: RolloutContext):
 
 function recordFailure(context: RolloutContext, cause: string): JobStep {
   const rollout = { ...context.rollout, lock: undefined, failure: newFailure(context, "PreparationFailed", cause) };
-  const message = `revision ${rollout.revision.number} could not be prepared: ${cause}`;
+  const message = `revision ${rollout.revision.number} could not be prepared: ${uploadRefusal(context, cause)?.observed ?? cause}`;
   return rollBackIfIdle(context, message) ?? record(context, { rollout }, message, warning("PreparationFailed"));
 }
 
@@ -98,10 +116,12 @@ const failureTexts: Record<RolloutFailure["reason"], { readonly needed: string; 
   SubmissionFailed: { needed: "a job that the members accept", remedy: "correct the program" },
 };
 
-function describeFailure({ jetJob }: RolloutContext, { reason, message }: RolloutFailure, retry: string): JobBlocker {
+function describeFailure(context: RolloutContext, { reason, message }: RolloutFailure, retry: string): JobBlocker {
+  const refusal = uploadRefusal(context, message);
+  if (refusal) return refusal;
   const { needed, remedy } = failureTexts[reason];
   // The pod of a failed copy is deleted at once, so it has no log. The message has its error.
-  const command = reason === "CopyFailed" ? undefined : jobLogsCommand(jetJob);
+  const command = reason === "CopyFailed" ? undefined : jobLogsCommand(context.jetJob);
   return { check: reason, observed: message, needed, remedy: `${remedy}; ${retry}`, command };
 }
 

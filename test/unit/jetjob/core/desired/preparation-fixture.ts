@@ -12,6 +12,7 @@ export interface PreparationCase {
   readonly attempt?: number;
   readonly cluster?: JetClusterSpecInput;
   readonly version?: string;
+  readonly uploadLimit?: PrepareTask["uploadLimit"];
 }
 
 /** Builds the inputs of a preparation pod for the JetJob `fraud` on the cluster `orders`, with the schemas' defaults. */
@@ -22,7 +23,7 @@ export function preparationInputs(given: PreparationCase): [HelperContext, Prepa
   const job = { apiVersion: jetJobKind.apiVersion, kind: jetJobKind.kind, metadata, spec };
   return [
     { job, cluster: desiredContext({ spec: cluster, version }), clusterName: "orders" },
-    { task: "prepare", attempt, program: programOf(spec) },
+    { task: "prepare", attempt, program: programOf(spec), uploadLimit: given.uploadLimit },
   ];
 }
 

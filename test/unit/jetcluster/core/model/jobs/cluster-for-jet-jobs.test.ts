@@ -74,3 +74,27 @@ test("holds a waiting job, unless its JetJob has the lock and the job may be res
     "f1",
   ]);
 });
+
+const saved = { generation: 3, nonce: "n", digest: "d", at, version: "5.7.0", entries: 1, bytes: 1, jobs: [] };
+const archive = { ...saved, live: { jobs: 1, quorum: 0 } };
+const archiving = { losslessRestart: { mode: "Archive" } } as const;
+const partLost = (millis: number) => ({ at: new Date(Date.parse(at) + millis).toISOString(), says: "", certain: true });
+
+test.each<[string, Partial<Ledger>, string | undefined]>([
+  ["a total loss", { stateLost: { at, jobs: [] } }, "backup 3"],
+  ["a partial loss after the backup", { partLost: partLost(1_000) }, "backup 3"],
+  ["a partial loss before the backup", { partLost: partLost(-1_000) }, undefined],
+])("knows which restore the cluster offers for %s", (_, loss, copy) => {
+  expect(described({ archive, ...loss }, { spec: archiving }).restoreOffer?.copy).toBe(copy);
+});
+
+test.each<Partial<Ledger>>([
+  { stateLost: { at, jobs: [] }, memberPods: [] },
+  { stopped: { lossless: true, at }, pendingRestore: { nonce: "n" } },
+])("reports Busy at each stage of an automatic restore: %j", (stage) => {
+  const spec = { ...archiving, backup: { autoRestore: { maxAgeSeconds: 600 } } };
+  expect(described({ archive, ...stage }, { spec })).toMatchObject({
+    unavailable: { kind: "Busy" },
+    isRestoring: true,
+  });
+});

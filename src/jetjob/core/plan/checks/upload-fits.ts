@@ -1,0 +1,75 @@
+/**
+ * The members hold a job's jar in their heaps. Only the preparation pod knows the jar's size, so it is told how much
+ * room there is, and fails before an upload that needs more.
+ */
+
+import { maxHeapShare, memoryLimitFor } from "../../../../hazelcast/heap-capacity.ts";
+import { patchCommand } from "../../../../jetcluster/core/messages/kubectl-commands.ts";
+import { formatSize } from "../../../../lib/format-numbers.ts";
+import type { UploadLimit } from "../../desired/helper-inputs.ts";
+import type { RolloutContext } from "../../model/job-context.ts";
+import type { MemberHeap } from "../../model/observation.ts";
+import { acceptanceValue, isAccepted, withAcceptance } from "../../model/requested-revision.ts";
+import type { JobBlocker } from "../step/step.ts";
+
+/** An upload below this share of a heap is always allowed, because it may be the fix for a job that fills the heap. */
+const negligibleHeapShare = 0.01;
+
+/** A rollback has no limit, because the output is paused and its jar was in the members a moment ago. */
+export function uploadLimit(context: RolloutContext): UploadLimit | undefined {
+  const { memory, size = 1 } = context.cluster;
+  const member = fullestMember(context);
+  if (!memory || !member || context.rollout.kind === "Rollback" || isAccepted(context.jetJob, acceptance(context)))
+    return undefined;
+  return { roomBytes: roomOf(member), share: Math.min(1, (memory.backupCount + 1) / size) };
+}
+
+/** Reads the size from the message of a preparation that `UploadCheck.java` has ended. */
+export function refusedUploadBytes(failure: string): number | undefined {
+  const [, bytes] = /^The upload needs (\d{1,15}) bytes of a member's heap\.$/.exec(failure) ?? [];
+  return bytes === undefined ? undefined : Number(bytes);
+}
+
+export function uploadFits(context: RolloutContext, bytes: number): JobBlocker | undefined {
+  const { jetJob, cluster } = context;
+  const member = fullestMember(context);
+  if (isAccepted(jetJob, acceptance(context))) return undefined;
+  // A gap in the measurements does not show that there is room now, so it does not end the back-off.
+  if (!cluster.memory || !member) {
+    return {
+      check: "PreparationFailed",
+      observed: `the jar was not uploaded: it needs about ${formatSize(bytes)} of each member's heap`,
+      needed: "a new measurement of the members' heaps",
+      remedy: "wait",
+    };
+  }
+  if (bytes <= roomOf(member)) return undefined;
+  const limit = memoryLimitFor(member.usedBytes + bytes, cluster.memory.heapPercent);
+  return {
+    check: "PreparationFailed",
+    observed: `the jar was not uploaded: it needs about ${formatSize(bytes)} of each member's heap, and ${member.name} already uses ${formatSize(member.usedBytes)} of ${formatSize(member.heapBytes)}`,
+    needed: `room for the jar within ${Math.round(maxHeapShare * 100)} % of each member's heap`,
+    remedy: `set spec.resources.limits.memory of the JetCluster ${jetJob.spec.cluster} to ${limit}, or use a smaller jar; or accept ${acceptance(context)}, with which members may run out of memory and lose data`,
+    acceptance: withAcceptance(jetJob, acceptance(context)),
+    command: patchCommand(
+      { namespace: jetJob.metadata.namespace, name: jetJob.spec.cluster },
+      { resources: { limits: { memory: limit } } },
+    ),
+  };
+}
+
+function acceptance({ rollout }: RolloutContext): string {
+  return acceptanceValue("exceed-memory", rollout.revision.number);
+}
+
+function fullestMember({ cluster }: RolloutContext): MemberHeap | undefined {
+  return cluster.memory?.members.toSorted((a, b) => freeBytes(a) - freeBytes(b))[0];
+}
+
+function freeBytes({ heapBytes, usedBytes }: MemberHeap): number {
+  return heapBytes * maxHeapShare - usedBytes;
+}
+
+function roomOf(member: MemberHeap): number {
+  return Math.floor(Math.max(freeBytes(member), member.heapBytes * negligibleHeapShare));
+}

@@ -1,0 +1,19 @@
+import { toApiTimestamp } from "../../../jetcluster/core/status/truncate-text-and-format-time.ts";
+import type { OwnedJob } from "../ledger/ledger.ts";
+import type { JobContext } from "../model/job-context.ts";
+import { type JobStep, record, warning } from "./step/step.ts";
+
+/** Reports each restore that has set the job back. The job keeps its ID, so only the cluster's record shows it. */
+export function recordRestore(context: JobContext): JobStep | undefined {
+  const { cluster, ledger, active, engine } = context;
+  const [{ job }, restored] = [ledger, cluster.lastRestore];
+  if (!restored || !job || active?.id !== job.id || job.restored?.at === restored.at) return undefined;
+  const wasSubmittedLater = job.clusterId === engine.clusterId || active.submittedAt > Date.parse(restored.at);
+  if (wasSubmittedLater) return undefined;
+  const message = `job ${job.id} ${describeRestore(restored)}`;
+  return record(context, { job: { ...job, restored } }, message, warning("JobRestored"));
+}
+
+export function describeRestore({ copy, stateAt }: NonNullable<OwnedJob["restored"]>): string {
+  return `was restored from ${copy} of ${toApiTimestamp(Date.parse(stateAt))}, so output since that time may be repeated`;
+}
