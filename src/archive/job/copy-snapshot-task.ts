@@ -1,9 +1,11 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { AddressPolicy } from "../../engine/allowed-address-policy.ts";
 import type { CopyReport } from "../../engine/deploy/staging-reports.ts";
+import { ClusterNotWholeError } from "../../engine/maps/read-agreed-cluster-view.ts";
 import { NoAnswerError } from "../../engine/protocol/errors.ts";
 import { createEngineRest } from "../../engine/rest/client.ts";
 import { type ClusterAccess, type OpenCluster, openCluster } from "../cluster/connection.ts";
+import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 import type { Output } from "../command/inspect-volume.ts";
 import { copySnapshot } from "../snapshot/copy-snapshot.ts";
 import type { CopySnapshotTask } from "./arguments.ts";
@@ -15,8 +17,11 @@ interface CopySnapshotOptions {
   readonly addresses: AddressPolicy | undefined;
 }
 
-/** A NetworkPolicy or a service mesh may admit a new pod only some seconds after it has started. */
-const connectRetry = { totalMillis: 15_000, pauseMillis: 250 };
+/**
+ * A NetworkPolicy or a service mesh may admit a new pod only some seconds after it has started, and DNS may return an
+ * earlier set of members for 30 s.
+ */
+const connectRetry = { totalMillis: 40_000, pauseMillis: 250 };
 
 /**
  * Copies a job's last snapshot to an exported snapshot of the same cluster.
@@ -26,26 +31,35 @@ export async function runCopySnapshotTask(
   task: CopySnapshotTask,
   { output, signal, addresses }: CopySnapshotOptions,
 ): Promise<CopyReport> {
-  const members = task.membersOf
-    ? await resolveMembers(task.membersOf, "the copy is retried when members are running")
-    : task.members;
   const policy = addresses ? { addresses } : {};
-  const access = { clusterName: task.clusterName, members, ...policy };
+  const findMembers = async () => {
+    const members = task.membersOf
+      ? await resolveMembers(task.membersOf, "the copy is retried when members are running")
+      : task.members;
+    return { clusterName: task.clusterName, members, ...policy };
+  };
   return await copySnapshot(task, {
-    connect: (stop) => connectWithRetries(access, stop),
+    connect: (stop) => connectWithRetries(findMembers, stop),
     rest: createEngineRest(policy),
     log: (line) => output.printError(`${line}\n`),
     signal,
   });
 }
 
-async function connectWithRetries(access: ClusterAccess, signal: AbortSignal): Promise<OpenCluster> {
+/** The errors that an empty, incomplete or outdated list of addresses causes. */
+const retriedErrors = [ArchiveRefusedError, ClusterNotWholeError, NoAnswerError];
+
+export async function connectWithRetries(
+  findMembers: () => Promise<ClusterAccess>,
+  signal: AbortSignal,
+): Promise<OpenCluster> {
   const deadline = performance.now() + connectRetry.totalMillis;
   for (;;) {
     try {
-      return await openCluster(access, signal);
+      return await openCluster(await findMembers(), signal);
     } catch (error) {
-      if (!(error instanceof NoAnswerError) || signal.aborted || performance.now() > deadline) throw error;
+      if (!retriedErrors.some((kind) => error instanceof kind) || signal.aborted || performance.now() > deadline)
+        throw error;
     }
     await pause(connectRetry.pauseMillis, undefined, { signal });
   }

@@ -10,6 +10,7 @@ import { heapPercentOption, memoryLimitVariable } from "./jvm-heap-size.ts";
 import { startCommand } from "./member-start-script.ts";
 import type { PodPart } from "./pod-template-fragment.ts";
 import { configDirectory, volumeMounts } from "./volumes.ts";
+import { podAddressesVariable } from "./wait-for-own-address.ts";
 
 export function engineContainer(context: DesiredContext, parts: readonly PodPart[]): V1Container {
   const { spec } = context.cluster;
@@ -60,6 +61,7 @@ function environment(context: DesiredContext): V1EnvVar[] {
     { name: "JAVA_OPTS", value: [...javaOptions(context), ...ipFamilyJvmOptions(context)].join(" ") },
     { name: "PROMETHEUS_PORT", value: String(spec.monitoring.engineMetricsPort) },
     memoryLimitVariable(),
+    podAddressesVariable(),
     ...(platform ? [{ name: "HAZELCAST_CONFIG", value: `${configDirectory}/hazelcast.yaml` }] : []),
     ...(license
       ? [{ name: platform ? "HZ_LICENSEKEY" : "JET_LICENSE_KEY", valueFrom: { secretKeyRef: { ...license } } }]

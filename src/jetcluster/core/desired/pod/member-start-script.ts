@@ -7,6 +7,7 @@ import { maskFunctionScript } from "../engine-config/inject-config-secrets.ts";
 import { discoveryDnsName } from "../engine-config/member-discovery-config.ts";
 import { setMaxHeap } from "./jvm-heap-size.ts";
 import { engineOverrides } from "./user-pod-template-overrides.ts";
+import { waitForOwnAddress } from "./wait-for-own-address.ts";
 
 /** The default path from which Kubernetes reads a container's termination message. */
 export const terminationLog = "/dev/termination-log";
@@ -22,8 +23,7 @@ const startScript = { platform: ["hz", "start"], jet: ["jet-start"] };
  * as the owner of the previous process's partitions, and their data would be lost despite partition backups
  * (docs/decisions/0030).
  *
- * The other members are queried only after a restart. A DNS lookup before the cluster's first start would leave a
- * negative cache entry, which the members would then read. If no member responds, the container starts normally. `$0`
+ * The other members are queried only after a restart. If no member responds, the container starts normally. `$0`
  * is the DNS name of the members.
  */
 const waitUntilActive = `
@@ -118,6 +118,7 @@ export function startCommand(context: DesiredContext, classPath: readonly string
   const { spec } = context.cluster;
   const script = [
     "trap 'exit 143' TERM",
+    waitForOwnAddress,
     ...(keepsStateOnMemberVolumes(context) ? [] : [waitUntilActive]),
     ...(engineOverrides(spec).envFrom ? [dropOwnedVariables] : []),
     setMaxHeap(context),

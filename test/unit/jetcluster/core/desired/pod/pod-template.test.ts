@@ -69,6 +69,7 @@ describe("a member's container", () => {
     expect(memberEnv(spec)).toEqual({
       JAVA_OPTS: "-XX:MaxRAMPercentage=70 -XX:+UseZGC -Dmine=1",
       PROMETHEUS_PORT: "8080",
+      JET_OPERATOR_POD_IPS: { fieldRef: { apiVersion: "v1", fieldPath: "status.podIPs" } },
       JET_OPERATOR_MEMORY_LIMIT_MIB: {
         resourceFieldRef: { containerName: "engine", resource: "limits.memory", divisor: "1Mi" },
       },
@@ -95,6 +96,7 @@ describe("a member's container", () => {
       "JAVA_OPTS",
       "PROMETHEUS_PORT",
       "JET_OPERATOR_MEMORY_LIMIT_MIB",
+      "JET_OPERATOR_POD_IPS",
       "HAZELCAST_CONFIG",
       "REGION",
     ]);
