@@ -43,6 +43,7 @@ export const fullOnlyFiles = [
     "chaos-removed-gate",
     "automatic-restore-kafka",
     "jet-job-recovery",
+    "automatic-restore-lost-node",
     "dns-cache",
     ...["dashboard", "jet-job-kafka", "jet-job-mistakes", "jet-job-operator-killed", "load-signals"],
     ...[

@@ -70,6 +70,7 @@ function summaryRows(cluster: JetCluster, now: number): [string, string][] {
         `${archive.generation}, verified ${formatAge(archive.verifiedAt, now)} ago, ${formatShortSize(archive.bytes)}, ${archive.jobs} jobs`,
     ],
     ["Backups", spec.backup && backupText(cluster, now)],
+    ["Last restore", status.lastRestore && restoreText(status.lastRestore, now)],
     ["Operation", operation && operationText(operation, now)],
     [
       "Last operation",
@@ -121,4 +122,11 @@ function formatMembers(terminal: Terminal, { members = [], views = [], memory }:
     split.length === 0 ? "" : colorize(terminal, "red", `Members disagree: ${printableText(split.join("; "))}`);
   const header = ["MEMBER", "STATE", "MASTER", "SAFE", "ADDRESS", ...(memory ? ["HEAP"] : [])];
   return `${formatTable(terminal, [header, ...rows])}${disagreement === "" ? "" : `${disagreement}\n`}`;
+}
+
+function restoreText(
+  { from, stateAt, restoredAt, automatic }: NonNullable<JetClusterStatus["lastRestore"]>,
+  now: number,
+): string {
+  return `${from} with the state of ${stateAt}, ${formatAge(restoredAt, now)} ago${automatic ? ", automatic" : ""}`;
 }

@@ -38,7 +38,7 @@ test("restores the newest backup without a command after the pod is force-delete
   expect(status?.lastRestore).toMatchObject({ from: "backup-1", automatic: true });
   client = await nextReader(client, connectionTarget(cluster, newestEngine));
   expect(await client.get("stock", "apples")).toBe("before the backup");
-  expect(await cluster.kubectl("get", "events", "--field-selector=reason=RestoreCompleted")).toContain("backup 1 of");
+  expect(await cluster.kubectl("get", "events", "--field-selector=reason=RestoreCompleted")).toContain("Backup 1 of");
 });
 
 test("asks the user and keeps clients out when the restored cluster is lost again", async () => {

@@ -56,7 +56,7 @@ function stopEmptyMembers(
 ): Step {
   const jobDeletion = deleteArchiveJob(context, "releasing the archive's volume");
   if (jobDeletion) return jobDeletion;
-  // With the policy, no client can connect to cancel new jobs, so the user's acceptance discards them.
+  // With the policy, clients are kept out, and the status has said that an acceptance discards new jobs.
   const emptiness = usesAutomaticRestore(context.cluster, context.ledger) ? [] : [noJobs];
   const gates = [healthy, jobsKnown, archiveVolumeExists, volumeFree, archiveVersionMatches(archive), ...emptiness];
   const blocker = firstBlocker(context, gates);

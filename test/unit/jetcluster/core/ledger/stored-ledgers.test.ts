@@ -116,3 +116,12 @@ describe.each(readStoredLedgers("5c58f26"))("a ledger with a JetJob's lock: $sto
     expect(forecast(observeStored(one)).ends).toBe("Done");
   });
 });
+
+test.each(readStoredLedgers("887c538"))(
+  "ledger %# of an automatic restore is kept, and allows a rollback",
+  ({ ledger }) => {
+    const text = JSON.stringify(ledger);
+    expect(readLedger(text)).toEqual({ kind: "ledger", ledger });
+    expect(firstRelease.readLedger(text).kind).toBe("ledger");
+  },
+);
