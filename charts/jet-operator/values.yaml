@@ -100,7 +100,8 @@ rbac:
   aggregate: true
   # Allows the operator to read a member's node and label the pod with its zone. Required for spec.zoneAware before
   # Kubernetes 1.35, and for spec.externalAccess.nodeAddress: ExternalIP. Creates a ClusterRole, even if
-  # scope.namespaces is set. spec.backup.autoRestore needs it to restore after pods have moved to other nodes.
+  # scope.namespaces is set. Without it, spec.backup.autoRestore does not restore after pods have moved to other nodes,
+  # and clients stay locked out until you decide.
   nodes: false
   # Required for spec.externalAccess. Allows the operator to annotate a member's pod with its public address and to
   # delete the Service of a member that was removed.

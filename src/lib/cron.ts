@@ -68,3 +68,26 @@ function expandField(field: string, first: number, last: number, names: readonly
   });
   return [...new Set(values)].sort((a, b) => a - b);
 }
+
+const macros: Readonly<Record<string, string>> = {
+  "@hourly": "0 * * * *",
+  "@daily": "0 0 * * *",
+  "@midnight": "0 0 * * *",
+  "@weekly": "0 0 * * 0",
+  "@monthly": "0 0 1 * *",
+  "@yearly": "0 0 1 1 *",
+  "@annually": "0 0 1 1 *",
+};
+
+/** Returns the longest time between two runs of a backup schedule, or undefined if it runs less than once a year. */
+export function longestPauseSeconds(expression: string): number | undefined {
+  const every = /^@every (?:(\d+)h)?(?:(\d+)m)?$/.exec(expression);
+  if (every) return 3_600 * Number(every[1] ?? 0) + 60 * Number(every[2] ?? 0);
+  const { minutes, isDue } = parseSchedule(macros[expression] ?? kubernetesSchedule(expression));
+  const days = Array.from({ length: 2 * 366 }, (_, day) => day).filter((day) => isDue(new Date(day * 86_400_000)));
+  if (days.length < 2) return undefined;
+  const longestStep = (values: readonly number[]) =>
+    Math.max(...values.map((value, at) => value - (values[at - 1] ?? value)));
+  const overnight = longestStep(days) * 1_440 - Math.max(...minutes) + Math.min(...minutes);
+  return 60 * Math.max(longestStep(minutes), overnight);
+}

@@ -20,7 +20,6 @@ import { accounts, startKafka, startTraffic, type Traffic } from "./kafka.ts";
 import { signalMembers } from "./member-processes.ts";
 import { printState } from "./operator-for.ts";
 import { installOperator, type Release } from "./operator-release.ts";
-import { backUp, restoredTo } from "./total-loss.ts";
 import { jetJobClusterSpec } from "./versioned-job.ts";
 
 const exampleCluster: JetClusterSpecInput = parse(read("examples/kafka/cluster.yaml")).spec;
@@ -45,7 +44,7 @@ async function applyManifests(): Promise<void> {
     image: { repository: engineWithKafkaRepository },
     resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "700Mi" } },
     jobs: { ...exampleCluster.jobs },
-    backup: { autoRestore: { maxAgeSeconds: 3_600 }, to: { s3 } },
+    backup: { schedule: "* * * * *", autoRestore: { maxAgeSeconds: 3_600 }, to: { s3 } },
     restoreFrom: { ifNoBackup: "StartEmpty", s3 },
   });
   await job().apply({ ...exampleJob, jar: { ...exampleJob.jar, image: jarImage } });
@@ -66,6 +65,16 @@ async function expectNewTotals(): Promise<void> {
     expect(new Set(counts).size).toBe(Math.max(...counts));
     expect(counts.lastIndexOf(1)).toBe(0);
   }
+}
+
+async function nextUpload(): Promise<void> {
+  const began = Date.now();
+  await cluster.waitFor("an upload", ({ status }) => Date.parse(status?.backupInBucket?.copiedSince ?? "") > began);
+}
+
+async function expectRestore(expected: { readonly automatic: boolean }): Promise<void> {
+  await cluster.waitFor("the restore", ({ status }) => status?.lastRestore !== undefined);
+  expect((await cluster.ready(3)).status?.lastRestore).toMatchObject(expected);
 }
 
 beforeAll(async () => {
@@ -93,25 +102,24 @@ test("the manifests start an empty cluster while the bucket is empty", async () 
 });
 
 test("the job runs again without a command after all members are killed", async () => {
-  const backedUp = await backUp(cluster);
+  await nextUpload();
   await expectNewTotals();
   expect(signalMembers(await cluster.pods(), "SIGKILL")).toBe(true);
-  const status = await restoredTo(cluster, backedUp?.archive?.copiedSince);
-  expect(status?.lastRestore).toMatchObject({ from: "backup-1", automatic: true });
+  await expectRestore({ automatic: true });
   await expectNewTotals();
   expect((await job().ready()).status?.jobId).toBe(jobId);
 });
 
 test("the same manifests bring the job back in a new namespace", async () => {
-  const { status } = await cluster.read();
   await cluster.remove();
   cluster = testedCluster(namespaces.second, exampleJob.cluster);
   await applyManifests();
-  await restoredTo(cluster, status?.backupInBucket?.copiedSince);
+  await expectRestore({ automatic: false });
   await expectNewTotals();
   expect((await job().ready()).status?.jobId).toBe(jobId);
 });
 
 test("the new cluster uploads its backups to the same prefix", async () => {
-  expect((await backUp(cluster))?.archive?.location).toContain("s3://backups/shop/streams/generation-2-");
+  await nextUpload();
+  expect(Buffer.from(await bucket.get("shop/streams/volume.json")).toString()).toContain(namespaces.second);
 });

@@ -14,6 +14,7 @@ import {
   protectedGenerationFlags,
 } from "../command-line/shared-flag-schemas.ts";
 import type { VolumeOwner } from "../volume/volume-ownership.ts";
+import type { TakeOver } from "./bucket-generations-and-owner.ts";
 import type { StorageAccess } from "./create-s3-client.ts";
 import { parseLocation, type StorageLocation } from "./parse-s3-url.ts";
 import type { Retention } from "./retention.ts";
@@ -39,7 +40,7 @@ export type StorageTask =
   | (Transfer & {
       readonly kind: "upload";
       readonly retention: Retention;
-      readonly continues?: string;
+      readonly takeOver?: TakeOver;
       readonly bytesPerSecond: number | undefined;
     })
   | (Transfer & {
@@ -61,7 +62,8 @@ export const storageUsage = `Usage: archive upload s3://BUCKET/PREFIX --director
   --keep-days N           delete archives older than N days, but always keep the newest
   --noted NONCE           also keep this archive, and all archives of an earlier JetCluster of the same name
   --pinned NONCE          also keep this archive, because it is about to be restored
-  --continues NONCE       take over the prefix from a JetCluster of the same name, if this is its newest archive
+  --take-over NONCE/N     take the prefix from a JetCluster of the same name, if this is its newest archive and
+                          it has uploaded nothing for N seconds
   --bytes-per-second N    limit the upload rate to N bytes per second
   --owner NAMESPACE/NAME  the JetCluster that owns the volume, if it differs from the owner of the archives
   --allow-empty           succeed without a download if the bucket exists and has no objects under the prefix
@@ -93,6 +95,11 @@ function parseGenerationName(given: string): string | undefined {
 function parseOwner(given: string): VolumeOwner | undefined {
   const [, namespace, name] = /^([^/]+)\/([^/]+)$/.exec(given) ?? [];
   return namespace === undefined || name === undefined ? undefined : { namespace, name };
+}
+
+function parseTakeOver(given: string): TakeOver | undefined {
+  const [, nonce, seconds] = /^([0-9a-f]{16})\/(\d{1,9})$/.exec(given) ?? [];
+  return nonce === undefined ? undefined : { nonce, afterSeconds: Number(seconds) };
 }
 
 const commonFlags = {
@@ -143,10 +150,10 @@ const storageCommands: CommandTable<StorageTask> = {
         ...transferFlags,
         ...protectedGenerationFlags,
         ...backupLimitFlags,
-        continues: protectedGenerationFlags.noted,
+        "take-over": parsedFlag(parseTakeOver, "must have the form NONCE/SECONDS").exactOptional(),
         keep: integerFlag(1, 99_999).exactOptional(),
       },
-      toTask({ keep, keepDays, noted, pinned, continues, bytesPerSecond, ...values }) {
+      toTask({ keep, keepDays, noted, pinned, takeOver, bytesPerSecond, ...values }) {
         const retention = {
           ...(keep !== undefined && { keep }),
           ...(keepDays !== undefined && { days: keepDays }),
@@ -158,7 +165,7 @@ const storageCommands: CommandTable<StorageTask> = {
           ...toTransfer(values),
           retention,
           bytesPerSecond,
-          ...(continues !== undefined && { continues }),
+          ...(takeOver && { takeOver }),
         };
       },
     }),

@@ -78,7 +78,8 @@ export async function checkOwner(
   if (found) {
     if (encodeOwnerFile(found) === encodeOwnerFile(owner)) return true;
     const [theirs, ours] = [found, owner].map(({ namespace, name }) => `${namespace}/${name}`);
-    throw new ArchiveError(place, `the archives here belong to ${theirs}, not to ${ours}: ${remedy}`);
+    const ifMoved = found.name === owner.name ? `, or delete this object if ${theirs} is gone` : "";
+    throw new ArchiveError(place, `the archives here belong to ${theirs}, not to ${ours}: ${remedy}${ifMoved}`);
   }
   const stored = await listStored(storage, signal);
   const sources = stored.flatMap(({ content }) => (content.kind === "complete" ? [content.manifest.cluster] : []));
@@ -88,21 +89,29 @@ export async function checkOwner(
   throw new ArchiveError(place, `${problem}: ${remedy}`);
 }
 
+export interface TakeOver {
+  /** The nonce of the backup that the new owner was restored from. */
+  readonly nonce: string;
+  readonly afterSeconds: number;
+}
+
 /**
  * Gives the prefix to a JetCluster that has moved to another namespace. The backup that it was restored from must still
- * be the newest one. A later one shows that the previous owner may be running.
+ * be the newest one. A later one, or any recent upload, shows that the previous owner may be running.
  * @throws ArchiveError
  */
 export async function takeOverPrefix(
   storage: Storage,
   owner: VolumeOwner,
-  restoredNonce: string,
+  { nonce, afterSeconds }: TakeOver,
   signal: AbortSignal,
 ): Promise<void> {
   const previous = await storageOwner(storage, signal);
   if (previous?.name !== owner.name || previous.namespace === owner.namespace) return;
-  const newest = (await listStored(storage, signal)).find(({ content }) => content.kind !== "interrupted");
-  if (newest?.nonce === restoredNonce) await writeOwner(storage, owner, signal);
+  const stored = await listStored(storage, signal);
+  const isSilent = stored.every(({ createdAt }) => Date.now() - createdAt.getTime() >= afterSeconds * 1_000);
+  const newest = stored.find(({ content }) => content.kind !== "interrupted");
+  if (isSilent && newest?.nonce === nonce) await writeOwner(storage, owner, signal);
 }
 
 /** @throws StorageError */

@@ -143,7 +143,7 @@ async function uploadFrom(storage: Storage, task: StorageTask & { kind: "upload"
     name === undefined
       ? (newest ?? newestComplete(directory, found))
       : selectGeneration(directory, found, name, "--name");
-  if (task.continues !== undefined) await takeOverPrefix(storage, owner, task.continues, signal);
+  if (task.takeOver) await takeOverPrefix(storage, owner, task.takeOver, signal);
   const { notAborted, ...uploaded } = await upload(storage, owner, chosen, signal);
   let removed = 0;
   const notRemoved = await tryCleanup(async () => {

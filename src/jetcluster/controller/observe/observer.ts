@@ -18,7 +18,7 @@ import type { LoadRequest, LoadSource } from "../load/sample-job-load.ts";
 import { memoryRequest } from "../memory/memory-request.ts";
 import type { MemorySource } from "../memory/memory-source.ts";
 import type { PerClusterState } from "../per-cluster-state.ts";
-import { checkDeletedMembers, type DeletedMemberClients } from "./check-deleted-members.ts";
+import { checkDeletedMembers, type DeletedMemberClients } from "../restore/check-deleted-members.ts";
 import { mayResume, observeJobs, observeMinoritySides } from "./decide-when-to-list-jobs.ts";
 import { isAnyPending, pendingObjects } from "./find-pending-pods-and-pvcs.ts";
 import type { JobSource } from "./list-and-cache-jet-jobs.ts";

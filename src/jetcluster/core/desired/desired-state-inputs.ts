@@ -60,8 +60,8 @@ export interface BackupSource {
    * Scheduled backups are then suspended.
    */
   readonly clusterId: string | undefined;
-  /** The nonce of the backup that this cluster was restored from, if it may take over that backup's prefix. */
-  readonly continuedNonce?: string;
+  /** Lets uploads take over the prefix of the backup with this nonce, once its owner has been silent for this long. */
+  readonly takeOver?: { readonly nonce: string; readonly afterSeconds: number };
   /**
    * The nonce of the archive or backup that the user may want to restore. If it is a backup, it is retained regardless
    * of `keep`.

@@ -210,14 +210,15 @@ test("retention removes superseded generations on all pages, but never the newes
   expect(fake.keys()).toHaveLength(5);
 });
 
-test("only a cluster of the same name that was restored from the newest backup takes over a prefix", async () => {
+test("only a cluster of the same name that was restored from the newest backup takes over a silent prefix", async () => {
   const storage = await connectStorage(fake);
   const [older, newest] = [await saveNewGeneration(), await saveNewGeneration()];
   for (const generation of [older, newest]) await upload(storage, owner, generation, signal);
   const moved = { ...owner, namespace: "elsewhere" };
-  await takeOverPrefix(storage, moved, older.nonce, signal);
-  await takeOverPrefix(storage, { ...moved, name: "copy" }, newest.nonce, signal);
+  await takeOverPrefix(storage, moved, { nonce: older.nonce, afterSeconds: 0 }, signal);
+  await takeOverPrefix(storage, { ...moved, name: "copy" }, { nonce: newest.nonce, afterSeconds: 0 }, signal);
+  await takeOverPrefix(storage, moved, { nonce: newest.nonce, afterSeconds: 999_999_999 }, signal);
   expect(await storageOwner(storage, signal)).toEqual(owner);
-  await takeOverPrefix(storage, moved, newest.nonce, signal);
+  await takeOverPrefix(storage, moved, { nonce: newest.nonce, afterSeconds: 0 }, signal);
   await expect(upload(storage, owner, await saveNewGeneration(), signal)).rejects.toThrow("belong to elsewhere/");
 });

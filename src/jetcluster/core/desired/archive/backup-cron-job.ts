@@ -98,7 +98,7 @@ function backupSteps(context: DesiredContext, source: BackupSource): [...Archive
     "upload",
     ...storageArguments(context, to.s3, "spec.backup.to.s3"),
     `--directory=${backupDirectory}`,
-    ...(source.continuedNonce === undefined ? [] : [`--continues=${source.continuedNonce}`]),
+    ...(source.takeOver ? [`--take-over=${source.takeOver.nonce}/${source.takeOver.afterSeconds}`] : []),
     ...retentionArguments(context, source),
   ];
   return [copy, { name: uploadContainerName, args, storage: to.s3 }];

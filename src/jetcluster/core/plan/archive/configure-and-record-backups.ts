@@ -1,6 +1,7 @@
 /** Provides the settings for the backup CronJob, and records its newest good backup in the ledger. */
 
 import { mapStoresFromSpec } from "../../../../api/jetcluster/maps/detect-map-stores.ts";
+import { longestPauseSeconds } from "../../../../lib/cron.ts";
 import { formatCount } from "../../../../lib/format-numbers.ts";
 import type { BackupSource } from "../../desired/desired-state-inputs.ts";
 import { type Ledger, suspendedJobs } from "../../ledger/ledger.ts";
@@ -27,15 +28,25 @@ export function backupSource(context: ClusterContext): BackupSource | undefined 
   const isRunningNormally = !ledger.stopped && !ledger.operation && suspendedJobs(ledger).length === 0;
   // Backups already pause for a request, so that none starts as the lock is granted and none keeps a JetJob waiting.
   const isJobBeingReplaced = ledger.jobLock !== undefined || nextLockRequest(context) !== undefined;
-  const continued = cluster.spec.restoreFrom && cluster.spec.backup.autoRestore && ledger.restored;
   return {
-    ...(continued && { continuedNonce: continued.nonce }),
+    ...prefixTakeOver(context),
     clusterName: runningClusterName(context),
     mapStores: statefulSet.mapStores ?? mapStoresFromSpec(cluster.spec),
     ...(context.config?.running && { declared: context.config.running.declared }),
     clusterId: isRunningNormally && !isLost && !isJobBeingReplaced ? ledger.clusterId : undefined,
     retainedNonce: ledger.archive?.nonce,
   };
+}
+
+/**
+ * The same manifest may be applied as a drill while the original cluster still runs. That cluster has the same
+ * schedule, so it counts as gone only when it has clearly missed a backup.
+ */
+function prefixTakeOver({ cluster: { spec }, ledger }: ClusterContext): Pick<BackupSource, "takeOver"> {
+  const { autoRestore, schedule } = spec.backup ?? {};
+  if (!spec.restoreFrom || !autoRestore || !ledger?.restored) return {};
+  const pause = schedule === undefined ? undefined : longestPauseSeconds(schedule);
+  return { takeOver: { nonce: ledger.restored.nonce, afterSeconds: pause ? 1.5 * pause : autoRestore.maxAgeSeconds } };
 }
 
 /** Records the newest good backup as the archive to restore from, if it is newer than the archive of the last stop. */

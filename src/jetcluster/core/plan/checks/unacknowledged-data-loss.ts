@@ -26,7 +26,7 @@ export const noTotalLoss: Gate = (context) => {
       : "submit the jobs again; then, to confirm the loss and let the operator continue";
   const acknowledgeRemedy = `${acknowledgement}: ${acceptCommand(context, "acknowledge-loss")}`;
   const decision = archive
-    ? "your decision whether to restore the saved state"
+    ? `your decision whether to restore the saved state${verdict ? " (clients are kept out until then)" : ""}`
     : "your confirmation, before the operator changes anything";
   return {
     check: "StateLost",

@@ -57,6 +57,9 @@ function doubtAbout(context: ClusterContext, member: MemberPod, lostAt: number):
     case "NotReady":
       return { kind: "Decline", because: `${mayRun}, which is not Ready (delete the node if it is powered off)` };
     case "Unreadable":
-      return { kind: "Decline", because: `${mayRun}, which the operator cannot read (see the chart's rbac.nodes)` };
+      return {
+        kind: "Decline",
+        because: `${mayRun}, which the operator cannot read without the chart value rbac.nodes=true`,
+      };
   }
 }

@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { podOrLoopbackAddresses } from "../../../../../src/engine/allowed-address-policy.ts";
 import { known } from "../../../../../src/engine/known-or-unknown.ts";
 import { createEngineRest, type EngineRest } from "../../../../../src/engine/rest/client.ts";
-import { checkDeletedMembers } from "../../../../../src/jetcluster/controller/observe/check-deleted-members.ts";
+import { checkDeletedMembers } from "../../../../../src/jetcluster/controller/restore/check-deleted-members.ts";
 import { ForbiddenError, NotFoundError } from "../../../../../src/kube/errors.ts";
 import { archiveMode, savedArchive } from "../../core/archive-fixture.ts";
 import { formedLedger, observe } from "../../core/observation-fixture.ts";
