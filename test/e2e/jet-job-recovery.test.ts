@@ -89,13 +89,13 @@ test("refuses a jar that does not fit, and deploys it with the suggested memory 
 test("adopts ConfigMaps that a backup tool has left without an owner, so that they are deleted with it", async () => {
   const { ledger, launcher } = jobChildNames(name);
   const { uid } = (await job.read()).metadata;
-  const patience = { timeoutMillis: 60_000, everyMillis: 500 };
+  const timeout = { timeoutMillis: 60_000, everyMillis: 500 };
   for (const child of [ledger, launcher]) {
     await cluster.kubectl("patch", "configmap", child, "--type=merge", '--patch={"metadata":{"ownerReferences":null}}');
     const owner = () => cluster.kubectl("get", "configmap", child, "-o=jsonpath={.metadata.ownerReferences[0].uid}");
-    await until(`the owner of ${child}`, async () => (await owner()) === uid || undefined, patience);
+    await until(`the owner of ${child}`, async () => (await owner()) === uid || undefined, timeout);
   }
   await job.remove();
   const path = cluster.at("configmaps", launcher);
-  expect(await until("the deletion", async () => (await isGone(cluster.api, path)) || undefined, patience)).toBe(true);
+  expect(await until("the deletion", async () => (await isGone(cluster.api, path)) || undefined, timeout)).toBe(true);
 });

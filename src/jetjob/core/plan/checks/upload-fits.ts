@@ -1,6 +1,6 @@
 /**
- * The members hold a job's jar in their heaps. Only the preparation pod knows the jar's size, so it is told how much
- * room there is, and fails before an upload that needs more.
+ * The members hold a job's jar in their heaps. Only the preparation pod knows the jar's size, so its arguments say how much
+ * room there is, and it fails before an upload that needs more.
  */
 
 import { maxHeapShare, memoryLimitFor } from "../../../../hazelcast/heap-capacity.ts";
