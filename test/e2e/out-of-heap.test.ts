@@ -1,11 +1,13 @@
 /** Tests what the operator reports when members really run out of heap. */
 
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { archiveModeSpec, nextReader } from "./archived-clusters.ts";
 import type { EngineClient } from "./clients.ts";
 import { newestEngine } from "./engines.ts";
 import { condition, disposableSpec, type TestedCluster, testedCluster } from "./jet-clusters.ts";
+import { signalMembers } from "./member-processes.ts";
 import { operatorFor, printState } from "./operator-for.ts";
 import type { Release } from "./operator-release.ts";
 
@@ -63,6 +65,10 @@ test("warns while the only member has room left, names the OutOfMemoryError, and
   await memoryReport("NotEnoughMemory");
   await expect(client.fill("more", { entries: 10_000, length: 20_000 })).rejects.toThrow();
   await client.stop();
+  const namesError = (seen: JetCluster) => condition(seen, "MemorySafe")?.message.includes("OutOfMemoryError") === true;
+  const full = await cluster.waitFor("a report of the full heap", namesError, 150_000);
+  // The liveness probe ends such a member only after an unpredictable time.
+  if (condition(full, "MemorySafe")?.reason !== "KilledForMemory") signalMembers(await cluster.pods(), "SIGKILL");
   expect(condition(await memoryReport("KilledForMemory"), "MemorySafe")?.message).toContain("OutOfMemoryError");
 
   await accept("acknowledge-loss", "StateLost");

@@ -1,8 +1,10 @@
+import { maxHeapShare } from "../../../../hazelcast/heap-capacity.ts";
 import { groupBy } from "../../../../lib/group-by.ts";
 import { describeHeapNeed, moreMemoryRemedy } from "../../messages/explain-memory-shortage.ts";
 import { afterMemberLoss, fitsInHeap } from "../../model/memory/predict-heap-use.ts";
 import type { PodFacts } from "../../model/pods/pod-facts.ts";
 import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
+import { previousCondition } from "../carry-over-previous-status.ts";
 import { type Assessment, unknownIfStopped } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 import { offersEvictionDespiteMemory } from "../offered-acceptances.ts";
@@ -38,10 +40,30 @@ function killedForMemory(assessment: Assessment): ConditionResult | undefined {
   return { type, status: "False", reason: "KilledForMemory", message };
 }
 
+/** Beyond this share, a member throws OutOfMemoryErrors. It may still pass its liveness probe for a long time. */
+const exhaustedHeapShare = 0.95;
+
+/** A member that stops responding cannot be measured again, so a nearly full heap is enough evidence in that case. */
+function hasExhaustedHeap({ context }: Assessment, pod: PodFacts): boolean {
+  const share = context.membersByPodUid.get(pod.uid)?.known ? exhaustedHeapShare : maxHeapShare;
+  const heap = context.memory?.usage?.members.find(({ name }) => name === pod.name);
+  return heap !== undefined && heap.usedBytes >= heap.heapBytes * share;
+}
+
+/**
+ * The last output of a killed container may lack the error. Its last measurement is then the evidence, and after the next
+ * measurement only the previous condition is.
+ */
 function ranOutOfHeap(assessment: Assessment): ConditionResult | undefined {
-  const failed = assessment.context.pods.filter(({ ended, terminating }) => ended?.outOfMemory && !terminating);
+  const previous = previousCondition(assessment.cluster, type);
+  const reported = previous?.reason === "KilledForMemory" ? previous.message.split(/[\s,.]+/) : [];
+  const failed = assessment.context.pods.filter((pod) => {
+    const { ended, terminating, name } = pod;
+    if (!ended || terminating || ended.reason === "OOMKilled") return false;
+    return ended.outOfMemory || reported.includes(name) || (!ended.recovered && hasExhaustedHeap(assessment, pod));
+  });
   if (failed.length === 0) return undefined;
-  const message = `Restarted after an OutOfMemoryError: ${podNames(failed)}. ${raiseLimit(assessment)}`;
+  const message = `Restarted after an OutOfMemoryError or with a nearly full heap: ${podNames(failed)}. ${raiseLimit(assessment)}`;
   return { type, status: "False", reason: "KilledForMemory", message };
 }
 
@@ -52,10 +74,13 @@ function heapsTooFull(assessment: Assessment): ConditionResult | undefined {
   const target = afterMemberLoss(usage);
   if (fitsInHeap(context, usage, target)) return undefined;
   const risk = target.absent === 0 ? "The heap is nearly full" : "The cluster may not survive the loss of a member";
+  const exhausted = context.pods.some((pod) => hasExhaustedHeap(assessment, pod))
+    ? " Check the members' logs for an OutOfMemoryError. A member that stays unresponsive after one cannot be saved: delete its pod, which loses whatever has no partition backup."
+    : "";
   const evictions = offersEvictionDespiteMemory(assessment)
     ? ` Evictions are blocked. To allow them at the risk of losing data: ${acceptCommand(context, "lose-data")}`
     : "";
-  const message = `${risk}: ${describeHeapNeed(context, usage, target)}. To make room, ${moreMemoryRemedy(context, usage, target)}.${evictions}`;
+  const message = `${risk}: ${describeHeapNeed(context, usage, target)}. To make room, ${moreMemoryRemedy(context, usage, target)}.${exhausted}${evictions}`;
   return { type, status: "False", reason: "NotEnoughMemory", message };
 }
 

@@ -216,6 +216,13 @@ describe("the status", () => {
     expect(statusOf(observation).conditions?.find(({ type }) => type === "MemorySafe")?.reason).toBe(reason);
   });
 
+  test("keeps naming a member that was killed with a full heap, although its output has no error", () => {
+    const killed = { reason: "Error", exitCode: 137, terminationMessage: undefined, recovered: false };
+    const status = statusOf(filled(1, 0.99, { pod: { 0: { ended: killed, ready: false } } }));
+    const later = statusOf(filled(1, 0.1, { status, pod: { 0: { ended: { ...killed, recovered: true } } } }));
+    expect(later.conditions?.find(({ type }) => type === "MemorySafe")?.reason).toBe("KilledForMemory");
+  });
+
   test("gives each member's heap to the plugin and the metrics", () => {
     const observation = filled(3, 0.42);
     const status = statusOf(observation);
