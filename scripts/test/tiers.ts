@@ -31,7 +31,9 @@ export const fullOnlyFiles = [
     "engine/partition-groups",
     "archive/own-serializer",
   ]),
+  ...paths("integration", ["engine/partition-markers"]),
   // These are too slow to run before every merge.
+  ...paths("e2e", ["sequential-failures"]),
   ...paths("integration", ["engine/memory-accuracy"]),
   ...paths("e2e", ["full-heaps", "out-of-heap"]),
   ...paths("integration", ["archive/sql-catalog", "launcher/programs", "launcher/sql"]),

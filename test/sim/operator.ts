@@ -3,6 +3,7 @@ import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
 import { childNames } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { jobLabel } from "../../src/api/jetjob/labels-annotations-and-names.ts";
 import type { EngineJobs, PooledJobsClient } from "../../src/engine/jobs/client.ts";
+import type { MarkerClient } from "../../src/engine/maps/partition-markers.ts";
 import type { EngineRest } from "../../src/engine/rest/client.ts";
 import type { Children } from "../../src/jetcluster/controller/apply/apply-child-objects.ts";
 import { ensurePvcs } from "../../src/jetcluster/controller/apply/reconcile-pvcs.ts";
@@ -43,6 +44,8 @@ export interface OperatorParts {
   readonly client: KubeClient;
   readonly rest: EngineRest;
   readonly jobs: EngineJobs;
+  readonly markers: MarkerClient;
+  readonly usesMarkers: boolean;
   readonly lag: Lag;
   readonly plan: Planner;
   /**
@@ -127,7 +130,7 @@ export class OperatorProcess {
   }
 
   #createController(): JetClusterController {
-    const { timeline, client, rest, jobs, plan, leads, onEvent } = this.#parts;
+    const { timeline, client, rest, jobs, markers, usesMarkers, plan, leads, onEvent } = this.#parts;
     const caches = this.#caches();
     const now = () => timeline.now;
     const mapStats = { read: () => Promise.reject(new Error("map statistics are not simulated")) };
@@ -139,7 +142,7 @@ export class OperatorProcess {
       client,
       caches,
       ...(this.#parts.startJobController && { jetJobs: this.#watchJetJobs() }),
-      engine: { rest, jobs, pooledJobs: createIdleJobPoller(jobs, rest), mapStats, heaps, jobLoad },
+      engine: { rest, jobs, pooledJobs: createIdleJobPoller(jobs, rest), markers, mapStats, heaps, jobLoad },
       events: { record: onEvent, drain: () => Promise.resolve() },
       settings: simulatedOperatorSettings,
       isLeader: leads,
@@ -158,6 +161,7 @@ export class OperatorProcess {
           // In the simulation, every map entry has the same backup count as the jobs.
           stateSize: { observe: () => ({ known: true, bytes: 0, users: false, lacking: [], notKept: [] }) },
           memory: { observe: () => undefined },
+          ...(!usesMarkers && { markers: { observe: async () => undefined, isRetryDue: () => false } }),
           hashes: cachedHashes,
         },
         reconciler: { plan, children: createSimChildren(client, caches) },

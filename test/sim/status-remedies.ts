@@ -15,6 +15,7 @@ export function followStatusRemedies(world: World): void {
     lastStep?.kind === "blocked" ? lastStep.by.find(({ check }) => check === checkName) : undefined;
   const lost = findBlocker("StatePartlyLost");
   if (lost && world.ledger?.archive) acceptArchive(world);
+  else if (lost && world.ledger?.partLost?.duringChange) acceptLoss().act(world);
   else if (lost) cancelJobAndAcceptLoss(world, /job (\S+) is not whole/.exec(lost.observed)?.[1]);
   const healthy = world.cluster?.status?.conditions?.find(({ type }) => type === "JobsHealthy");
   const hanging = podToDelete(healthy?.message);

@@ -24,6 +24,7 @@ import { createSimClient, type WriteCall, type WriteOutcome } from "./model/clie
 import { CronJobController } from "./model/cron-job-controller.ts";
 import { Engine } from "./model/engine.ts";
 import { createSimJobs } from "./model/engine-jobs.ts";
+import { createSimMarkers } from "./model/engine-markers.ts";
 import { createSimRest, type RestFaults } from "./model/engine-rest.ts";
 import { podEngineVersion } from "./model/engine-versions.ts";
 import { collectGarbage } from "./model/garbage-collector.ts";
@@ -48,6 +49,8 @@ export interface WorldOptions {
   readonly spec: JetClusterSpecInput;
   /** Returns a member's partition group by address. It must match the groups in the spec. */
   readonly groupOf?: (address: string) => unknown;
+  /** Whether the operator writes and counts partition markers. Without them, it has only the members as evidence. */
+  readonly usesMarkers?: boolean;
   readonly faults: Faults;
   readonly invariants: readonly Invariant[];
   /**
@@ -270,6 +273,8 @@ export class World {
         () => this.snapshotTime(),
         (job, island) => this.#resumed(job, island),
       ),
+      markers: createSimMarkers(this.engine, this.engineFaults),
+      usesMarkers: this.options.usesMarkers ?? false,
       lag,
       plan: (observation) => this.#planned(name, observation),
       leads: () => this.operators.at(-1) === process,

@@ -6,6 +6,7 @@ import { matchesAnyPattern } from "../../api/jetcluster/maps/match-name-patterns
 import { stagingMap } from "../../engine/deploy/staging-reports.ts";
 import type { JobId } from "../../engine/jobs/job-id.ts";
 import { type DistributedObject, isStructureKind, type NamedStructure } from "../../engine/maps/client.ts";
+import { markersName } from "../../engine/maps/partition-markers.ts";
 import type { DeclaredNames } from "../../hazelcast/data-structure-config.ts";
 import type { MapKind } from "../format/manifest.ts";
 
@@ -116,7 +117,7 @@ export function selectContents(
   const alreadySelected = new Set(maps.map(({ name }) => name));
   for (const { service, name } of objects) {
     const { kind, archived } = structures[service] ?? {};
-    if (kind === undefined) continue;
+    if (kind === undefined || name === markersName) continue;
     if (kind !== "map") {
       if (archived && isStructureKind(kind)) selectedStructures.push({ kind, name });
       else leftOut.push({ name, kind, reason: "the engine lets no client read it as it is" });

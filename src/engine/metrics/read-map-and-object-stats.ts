@@ -2,6 +2,7 @@ import { type AddressPolicy, podAddressPolicy } from "../allowed-address-policy.
 import { stagingMap } from "../deploy/staging-reports.ts";
 import { type MemberTarget, requester, toAnswer } from "../jobs/client.ts";
 import { type Answer, known, unknown } from "../known-or-unknown.ts";
+import { markersName } from "../maps/partition-markers.ts";
 import type { ProtocolSession, SessionLimits } from "../protocol/authenticated-session.ts";
 import { newestMetrics } from "../protocol/messages/member-metrics.ts";
 import { readMetricsBlob } from "./decode-metrics-blob.ts";
@@ -141,7 +142,12 @@ function indexCounts(measurements: Measurements): Map<string, number> {
  */
 async function readMeasurements(session: ProtocolSession): Promise<Measurements | undefined> {
   const newest = await session.request(newestMetrics(session.peer.memberUuid));
-  return newest && readMetricsBlob(newest.blob, [...mapMetricNames, indexMetric, ...objectMetricNames]);
+  return (
+    newest &&
+    readMetricsBlob(newest.blob, [...mapMetricNames, indexMetric, ...objectMetricNames]).filter(
+      ({ subject }) => subject !== markersName,
+    )
+  );
 }
 
 function extractMapStats(measurements: Measurements): MapStats[] {

@@ -1,6 +1,7 @@
 /** Builds the JetCluster controller from its parts. The operator and the simulation both use this wiring. */
 
 import type { EngineJobs, PooledJobsClient } from "../../engine/jobs/client.ts";
+import type { MarkerClient } from "../../engine/maps/partition-markers.ts";
 import type { HeapClient } from "../../engine/metrics/heap-client.ts";
 import type { JobLoadClient } from "../../engine/metrics/job-load-client.ts";
 import type { MapStatsSource } from "../../engine/metrics/read-map-and-object-stats.ts";
@@ -19,6 +20,7 @@ import { createEngineCommands } from "./apply/send-engine-commands.ts";
 import { createHealthPoller, type HealthPoller } from "./health-poller.ts";
 import { type Caches, cacheForObject } from "./informer-caches.ts";
 import { createLoadSource } from "./load/sample-job-load.ts";
+import { createMarkerSource } from "./loss/check-partition-markers.ts";
 import { createMemorySource } from "./memory/memory-source.ts";
 import { createSnapshotSource } from "./observe/check-snapshot-completeness.ts";
 import { createJobSource } from "./observe/list-and-cache-jet-jobs.ts";
@@ -51,6 +53,7 @@ interface EngineClients {
   readonly pooledRest?: PooledRestClient;
   readonly jobs: EngineJobs;
   readonly pooledJobs: PooledJobsClient;
+  readonly markers: MarkerClient;
   readonly mapStats: MapStatsSource;
   readonly heaps: HeapClient;
   readonly jobLoad: JobLoadClient;
@@ -126,6 +129,9 @@ function buildObserver(deps: JetClusterControllerDependencies): Observer {
     // The reconcile is delayed briefly. After an operator restart, the reconcile that confirms the job list can then
     // also report the measured state size.
     stateSize: createStateSizeSource(engine.mapStats, elapsed, (key) => enqueue(key, enqueueOptions.Soon)),
+    markers: createMarkerSource(engine.markers, elapsed, (key, reason) =>
+      deps.logger?.warn("writing the partition markers failed; retrying", { key, reason }),
+    ),
     load: createLoadSource({
       client: engine.jobLoad,
       clock: deps.clock,

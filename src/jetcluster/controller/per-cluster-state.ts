@@ -13,6 +13,7 @@ import { createRejectedWrites, type RejectedWrite, type RejectedWrites } from ".
 import { createStatusCache, type StatusCache } from "../../runtime/status-writer.ts";
 import type { EnginePollingState } from "./engine-polling.ts";
 import type { LoadSamplingState } from "./load/sample-job-load.ts";
+import type { MarkerState } from "./loss/check-partition-markers.ts";
 import type { MemoryRequest } from "./memory/memory-request.ts";
 import type { MemoryState } from "./memory/memory-source.ts";
 import type { HashState } from "./observe/desired-hashes-cache.ts";
@@ -29,6 +30,7 @@ export interface PerClusterState
   extends MemberState,
     JobState,
     StateSizeState,
+    MarkerState,
     LoadSamplingState,
     MemoryState,
     ProgressState,

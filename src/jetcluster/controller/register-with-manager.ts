@@ -1,6 +1,7 @@
 /** Connects the JetCluster controller to the manager, the real engine clients and the system clock. */
 
 import { createEngineJobs, createPooledJobsClient } from "../../engine/jobs/client.ts";
+import { createMarkerClient } from "../../engine/maps/partition-markers.ts";
 import { createHeapClient } from "../../engine/metrics/heap-client.ts";
 import { createJobLoadClient } from "../../engine/metrics/job-load-client.ts";
 import { createMapStatsSource } from "../../engine/metrics/read-map-and-object-stats.ts";
@@ -82,6 +83,7 @@ function engineClients() {
     jobs: createEngineJobs(),
     pooledJobs: createPooledJobsClient(),
     heaps: createHeapClient(),
+    markers: createMarkerClient(),
     mapStats: createMapStatsSource(),
     jobLoad: createJobLoadClient(),
   };

@@ -21,12 +21,15 @@ export class PartitionTable {
   readonly #groupOf: PartitionGroupLookup;
   /** The numbers of the partitions whose data is permanently lost. */
   readonly lost = new Set<number>();
+  /** The numbers of the partitions that hold the operator's marker. */
+  readonly marked: Set<number>;
 
   constructor(
     backups: number,
     from?: PartitionTable,
     groupOf: PartitionGroupLookup = from ? from.#groupOf : (uuid) => uuid,
   ) {
+    this.marked = new Set(from?.marked);
     this.#backups = backups;
     this.#groupOf = groupOf;
     this.#partitions = Array.from({ length: partitionCount }, (_, n) => ({ replicas: from?.replicasOf(n) ?? [] }));
@@ -48,6 +51,7 @@ export class PartitionTable {
       partition.replicas = partition.replicas.filter((uuid) => !uuids.has(uuid));
       if (partition.replicas.length === 0) {
         this.lost.add(n);
+        this.marked.delete(n);
         gone.push(n);
       }
     }

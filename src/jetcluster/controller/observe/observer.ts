@@ -15,6 +15,7 @@ import { observedLedger, runningEngine } from "../../core/model/observed-ledger.
 import { runningClusterName } from "../../core/model/spec/stop-or-restart-needed.ts";
 import { unreadableKinds } from "../informer-caches.ts";
 import type { LoadRequest, LoadSource } from "../load/sample-job-load.ts";
+import type { MarkerSource } from "../loss/check-partition-markers.ts";
 import { memoryRequest } from "../memory/memory-request.ts";
 import type { MemorySource } from "../memory/memory-source.ts";
 import type { PerClusterState } from "../per-cluster-state.ts";
@@ -56,6 +57,7 @@ export interface ObserverDependencies extends CacheReaderDependencies {
   readonly warningEvents: WarningEventSource;
   readonly progress: ProgressSource;
   readonly stateSize: StateSizeSource;
+  readonly markers: MarkerSource;
   readonly load: LoadSource;
   readonly memory: MemorySource;
 }
@@ -71,7 +73,7 @@ export function createObserver(deps: ObserverDependencies): Observer {
     },
     async isUnchanged(state, signal) {
       const request = state.stateSizeRequest;
-      if (!request || !(await deps.members.isUnchanged(state, signal))) return false;
+      if (!request || deps.markers.isRetryDue(state) || !(await deps.members.isUnchanged(state, signal))) return false;
       // The state size source refreshes when due and triggers a reconcile itself if the size changes.
       deps.stateSize.observe(state, request);
       if (state.memoryRequest) deps.memory.observe(state, state.memoryRequest);
@@ -92,6 +94,7 @@ function queriedFacts(observation: Observation) {
     deletedMembers: observation.deletedMembers,
     jobs: observation.jobs,
     sides: observation.sides,
+    markers: observation.markers,
     namespaceTerminating: observation.namespaceTerminating,
     warningEvents: observation.warningEvents,
     claimsAwaitingPod: observation.claimsAwaitingPod,
@@ -117,6 +120,7 @@ async function observeCluster(
   const deletedMembers = await checkDeletedMembers(deps.deletedMembers, cached, signal);
   const progressRequest = deps.progress.observe(state, cached.archive?.work, signal);
   const { members, jobs, sides } = await queryEngine(deps, state, cached, signal);
+  const markers = await deps.markers.observe(state, { ...cached, members, jobs } as Observation, signal);
   const namespaceTerminating = deletionTimestamp !== undefined && (await deps.namespaceTerminating(namespace, signal));
   const archiveProgress = await progressRequest;
   // Reread the caches, because a member may have exited during the queries and be back before the next reconcile.
@@ -139,6 +143,7 @@ async function observeCluster(
   return {
     ...(isAnyPending(pending) ? readCaches(deps, state, cluster) : cachedAfterQueries),
     ...responses,
+    markers,
     deletedMembers,
   };
 }

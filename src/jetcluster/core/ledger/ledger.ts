@@ -45,6 +45,8 @@ const membershipChangeSchema = z.object({
   lossAccepted: z.int().min(0).optional(),
   /** True if the StatefulSet's template must be rolled out to all members. */
   rollout: z.literal(true).optional(),
+  /** Describes a certain or possible loss during this change, which therefore ends early and not as a success. */
+  loss: z.string().optional(),
 });
 
 /** Records that a deletion timed out before the state was saved, with the names of the jobs that were running. */
@@ -141,9 +143,13 @@ export const ledgerSchema = z.object({
   /**
    * Evidence, apart from the jobs themselves, that part of the state was lost since the newest archive was saved.
    * `says` describes the evidence. `certain` means that something was found missing. Otherwise, more members were lost
-   * at once than there are partition backups.
+   * at once than there are partition backups. After a loss `duringChange`, no member is removed until the user decides.
    */
-  partLost: z.object({ at: z.string(), says: z.string(), certain: z.boolean() }).optional(),
+  partLost: z
+    .object({ at: z.string(), says: z.string(), certain: z.boolean(), duringChange: z.literal(true).optional() })
+    .optional(),
+  /** Every partition of this cluster was given a marker entry, so a partition without one has lost its data since. */
+  markers: z.object({ clusterId: z.string(), withMultiMap: z.boolean() }).optional(),
   /** A possible loss from before the last stop that the user has not acknowledged. It is only reported. */
   earlierLoss: z.object({ says: z.string(), certain: z.boolean() }).optional(),
   /**
@@ -159,6 +165,8 @@ export const ledgerSchema = z.object({
   /** When the lock was last released. A backup that began earlier may lack the job that was being replaced. */
   jobLockReleasedAt: z.string().optional(),
   changing: membershipChangeSchema.optional(),
+  /** A loss ended a rolling update, so pods may still have the old template. */
+  rolloutInterrupted: z.literal(true).optional(),
   operation: operationSchema.optional(),
   lastOperation: finishedOperationSchema.optional(),
 });

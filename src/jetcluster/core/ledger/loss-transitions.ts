@@ -29,7 +29,11 @@ export function recordTotalLoss(
   const waiting = ledger.stateLost ? ledger.stateLost.waiting : ledger.jobs?.waiting;
   const known = { ...(unsaved && { deletedAt: unsaved.at }), ...(clusterId !== undefined && { clusterId }) };
   const inBackups = { ...(waiting?.length && { waiting }), ...(toSubmit && { toSubmit }) };
-  return { ...rest, stateLost: { at, jobs, ...known, ...inBackups } };
+  return {
+    ...rest,
+    ...lossInChange(ledger, "all jobs and data are lost"),
+    stateLost: { at, jobs, ...known, ...inBackups },
+  };
 }
 
 /**
@@ -50,8 +54,10 @@ function lostClusterId({ stateLost, archive, partLost, jobs, clusterId }: Ledger
 export function acknowledgeLostJobs(ledger: Ledger, accepted: string): Ledger {
   const { jobs } = ledger;
   const waiting = jobs?.waiting.filter((job) => job.snapshots.length > 0) ?? [];
-  const { partLost: _, earlierLoss: __, ...rest } = withJobRecords(ledger, jobs && { ...jobs, waiting, vanished: [] });
-  return { ...rest, accepted };
+  const next = withJobRecords(ledger, jobs && { ...jobs, waiting, vanished: [] });
+  const { partLost, earlierLoss: _, markers, ...rest } = next;
+  // The markers may not have been counted since this loss, and would then report it a second time.
+  return { ...rest, ...(!partLost && markers && { markers }), accepted };
 }
 
 /**
@@ -59,7 +65,22 @@ export function acknowledgeLostJobs(ledger: Ledger, accepted: string): Ledger {
  * continue.
  */
 export function withPartialLoss(ledger: Ledger, partLost: NonNullable<Ledger["partLost"]>): Ledger {
-  return { ...withNextEpoch(ledger), partLost };
+  const loss = `some jobs or data ${partLost.certain ? "are" : "may be"} lost: ${partLost.says}`;
+  return {
+    ...withNextEpoch(ledger),
+    ...lossInChange(ledger, loss),
+    partLost: { ...partLost, ...(ledger.changing && { duringChange: true }) },
+  };
+}
+
+function lossInChange({ changing }: Ledger, loss: string): Pick<Ledger, "changing"> {
+  return changing ? { changing: { ...changing, loss } } : {};
+}
+
+/** Records that the partition markers were written. Without a record, they are written again. */
+export function withMarkers(ledger: Ledger, markers: Ledger["markers"]): Ledger {
+  const { markers: _, ...rest } = withNextEpoch(ledger);
+  return { ...rest, ...(markers && { markers }) };
 }
 
 /** Records the user's acknowledgment of a loss. */

@@ -99,11 +99,14 @@ export function enterStep(ledger: Ledger, step: LedgerOperation["step"], at: str
  * `quorumBase` does not fall then.
  */
 export function finishOperation(ledger: Ledger, size: number, at: string, message?: string): Ledger {
-  const { operation, changing: _, submitAgain, ...rest } = withNextEpoch(ledger);
+  const { operation, changing, submitAgain, rolloutInterrupted, ...rest } = withNextEpoch(ledger);
   const ended = currentOperation(ledger);
-  const abandoned = ended?.step === "Withdrawing" || ended?.kind === "Stop";
+  const abandoned = ended?.step === "Withdrawing" || ended?.kind === "Stop" || changing?.loss !== undefined;
+  const replacedPods = changing?.rollout || operation?.kind === "Start";
+  const isInterrupted = replacedPods ? changing?.loss !== undefined : rolloutInterrupted;
   return {
     ...rest,
+    ...(isInterrupted && { rolloutInterrupted: true }),
     ...(submitAgain !== undefined && operation?.kind !== "Start" && { submitAgain }),
     quorumBase: operation?.kind === "Stop" ? Math.max(ledger.quorumBase, size) : size,
     formedSize: size,
@@ -113,6 +116,7 @@ export function finishOperation(ledger: Ledger, size: number, at: string, messag
         result: abandoned ? "Abandoned" : "Succeeded",
         finishedAt: at,
         ...(message !== undefined && { message }),
+        ...(changing?.loss !== undefined && { message: changing.loss }),
         ...(abandoned && ended.failure !== undefined && { message: ended.failure }),
         ...(abandoned && ended.refusal !== undefined && { refusal: ended.refusal }),
         ...(abandoned && ended.refusedJob !== undefined && { refusedJob: ended.refusedJob }),

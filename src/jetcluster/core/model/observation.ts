@@ -7,6 +7,7 @@ import type { BudgetFacts, ClaimFacts, MemberService, StatefulSetFacts } from ".
 import type { JobsFacts, SplitSideFacts } from "./jobs/engine-job-facts.ts";
 import type { JetJobsFacts } from "./jobs/jet-job-facts.ts";
 import type { LoadFacts } from "./load/load-history.ts";
+import type { MarkerFacts } from "./loss/partition-marker-facts.ts";
 import type { DeletedMemberFacts } from "./membership/deleted-member-facts.ts";
 import type { MemberFacts } from "./membership/member-facts.ts";
 import type { MemoryFacts } from "./memory/memory-facts.ts";
@@ -39,6 +40,8 @@ export interface Observation {
   readonly stateSize: StateSizeFacts | undefined;
   /** How much of the members' heaps is in use. */
   readonly memory?: MemoryFacts | undefined;
+  /** The state of the partition markers. Undefined until the current members have been connected and safe. */
+  readonly markers?: MarkerFacts | undefined;
   /** The recent load of the jobs. Undefined without `spec.monitoring.loadSignals`. Only the status uses it. */
   readonly load?: LoadFacts | undefined;
   /** One entry for each pod that has an address, polled in this reconcile or a few seconds ago. */

@@ -23,6 +23,7 @@ import { enforceReplicas } from "./lifecycle/revert-manual-scale.ts";
 import { startIfStopped } from "./lifecycle/start.ts";
 import { stopIfRequested } from "./lifecycle/stop.ts";
 import { trackJobs } from "./lifecycle/track-lost-and-resubmitted-jobs.ts";
+import { detectLostPartitions } from "./loss/detect-lost-partitions.ts";
 import { detectPartialLoss } from "./loss/detect-partial-loss.ts";
 import { recordMembers } from "./loss/record-current-members.ts";
 import { blockOnTotalLoss } from "./loss/total-loss.ts";
@@ -49,6 +50,7 @@ const rules: readonly Rule[] = [
     enforceReplicas,
     deleteUnwantedArchiveJob,
     detectPartialLoss,
+    detectLostPartitions,
     releaseJobLock,
     trackJetJobsToResubmit,
     trackJobs,

@@ -1,5 +1,6 @@
 import { annotation } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
+import type { Observation } from "../../model/observation.ts";
 import type { Blocker } from "../step/step.ts";
 import type { Gate } from "./gates.ts";
 
@@ -9,7 +10,7 @@ import type { Gate } from "./gates.ts";
  * Any value except `false` pauses the cluster. This is deliberately lenient, because a user who sets the annotation to
  * a value such as `yes` intends to pause and is about to work on the cluster manually.
  */
-export const notPaused: Gate = ({ cluster }) => {
+export const notPaused = ({ cluster }: Pick<Observation, "cluster">): ReturnType<Gate> => {
   const given = cluster.metadata.annotations?.[annotation.paused];
   if (given === undefined || given === "false") return undefined;
   const command = `kubectl annotate -n ${cluster.metadata.namespace} jetcluster ${cluster.metadata.name} ${annotation.paused}-`;

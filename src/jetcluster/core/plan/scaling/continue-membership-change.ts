@@ -4,8 +4,9 @@ import { finishOperation } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { observationTime } from "../../model/observation.ts";
 import { nextWindow } from "../../model/spec/maintenance-windows.ts";
-import { healthy } from "../checks/cluster-health.ts";
+import { healthy, isHealthy } from "../checks/cluster-health.ts";
 import { refreshNextQuorum, resumeNextJob } from "../jobs/suspend-and-resume-for-operation.ts";
+import { markersCounted } from "../loss/no-loss-during-change.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 import { continueRollingUpdate, isRolloutAbandoned } from "./rolling-update.ts";
@@ -19,6 +20,8 @@ import { updateRemainingPods } from "./update-remaining-pods.ts";
  * that.
  */
 export function continueMembershipChange(context: LedgerContext, changing: MembershipChange): Step {
+  // Ending the change lets the rules for losses offer the user's options. What is left to do begins as a new change.
+  if (changing.loss !== undefined && isHealthy(context)) return finishMembershipChange(context, changing);
   const step = removeSurplusMember(context, changing) ?? continueRollingUpdate(context);
   const size = context.replicas;
   const desiredSize = sizeToKeep(context);
@@ -37,9 +40,9 @@ function removeSurplusMember(context: LedgerContext, { to }: MembershipChange): 
   return targetSize < size ? scaleDown(context, targetSize) : undefined;
 }
 
-function finishMembershipChange(context: LedgerContext, { suspended, rollout }: MembershipChange): Step {
+function finishMembershipChange(context: LedgerContext, { suspended, rollout, loss }: MembershipChange): Step {
   const { ledger } = context;
-  const blocker = healthy(context);
+  const blocker = healthy(context) ?? markersCounted(context);
   if (blocker) return waitOrBlocked(blocker);
   const size = context.replicas;
   const jobs = suspended && (refreshNextQuorum(context, size) ?? resumeNextJob(context));
@@ -47,6 +50,10 @@ function finishMembershipChange(context: LedgerContext, { suspended, rollout }: 
   // `quorumBase` decreases only now, at the end of the change, when one safe view of exactly these members has been
   // observed.
   const next = finishOperation(ledger, size, observationTime(context));
+  if (loss !== undefined) {
+    const message = `the change ends at ${formatCount(size, "member")}, because ${loss}`;
+    return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
+  }
   const continuesRollout = rollout && !isRolloutAbandoned(context) && !nextWindow(context);
   const others = continuesRollout ? updateRemainingPods(context, { ...next, epoch: ledger.epoch }) : undefined;
   const isRefreshOnly = suspended !== undefined && !rollout && isSizeRecorded(ledger, size);

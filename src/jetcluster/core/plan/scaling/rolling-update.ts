@@ -28,6 +28,7 @@ import { protectionNotRaisedAbove } from "../checks/split-brain-minimum-size.ts"
 import { placementKnown } from "../checks/zone-and-address-assigned.ts";
 import { holdForSnapshots } from "../jobs/block-or-accept-snapshot-loss.ts";
 import { jobsToSuspend, suspendBeforeMemberLeaves } from "../jobs/suspend-and-resume-for-operation.ts";
+import { noLossDuringChange } from "../loss/no-loss-during-change.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 
@@ -43,7 +44,11 @@ export function beginRollingUpdate(context: LedgerContext): Step {
   const reliance = membershipChangeReliance(context, size);
   const healthGates = hasIdlePod
     ? [remainingMembersHealthy]
-    : [healthy, ...(revertsSerialization ? [] : [noUnacceptedSnapshotLoss(reliance), fitsDuringRollingUpdate])];
+    : [
+        healthy,
+        noLossDuringChange,
+        ...(revertsSerialization ? [] : [noUnacceptedSnapshotLoss(reliance), fitsDuringRollingUpdate]),
+      ];
   // Jobs are not listed while half of the members or fewer are present. The job list is not required then, because the
   // new template may be the only way to bring the missing members back. The same applies to a template that reverts a
   // serialization change, which may be the only way to make the jobs readable.
@@ -131,7 +136,13 @@ function isFinishedRepair(context: ClusterContext, { since }: MembershipChange):
 /** Replaces one outdated pod at a time. */
 function replaceNext(context: LedgerContext, outdated: readonly PodFacts[]): Step {
   const size = context.replicas;
-  const blocker = firstBlocker(context, [healthy, placementKnown, fitsDuringRollingUpdate, evictionsBlocked]);
+  const blocker = firstBlocker(context, [
+    healthy,
+    noLossDuringChange,
+    placementKnown,
+    fitsDuringRollingUpdate,
+    evictionsBlocked,
+  ]);
   if (blocker) return waitOrBlocked(blocker);
   const held =
     holdForSnapshots(context, membershipChangeReliance(context, size)) ??

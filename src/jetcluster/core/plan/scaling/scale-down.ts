@@ -19,6 +19,7 @@ import { jobsKnown, jobsStarted, jobsWouldStrand } from "../checks/job-status-an
 import { evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
 import { runningProtectionMet } from "../checks/split-brain-minimum-size.ts";
 import { jobsToSuspend, suspendBeforeMemberLeaves } from "../jobs/suspend-and-resume-for-operation.ts";
+import { noLossDuringChange } from "../loss/no-loss-during-change.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 
@@ -40,6 +41,7 @@ export function scaleDown(context: LedgerContext, desiredSize: number): Step | u
   const staysUsable = [jobsKnown, jobsCanRestart, runningProtectionMet(desiredSize)];
   const gates = [
     ...scaleDownGates(context, desiredSize),
+    noLossDuringChange,
     ...staysUsable,
     noUnacceptedSnapshotLoss(reliance),
     fitsAfterScaleDown(desiredSize),

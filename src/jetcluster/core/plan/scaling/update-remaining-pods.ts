@@ -5,6 +5,7 @@ import { outdatedPods } from "../checks/choose-next-outdated-pod.ts";
 import { healthy } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown } from "../checks/job-status-and-quorum.ts";
+import { noLossDuringChange } from "../loss/no-loss-during-change.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 
@@ -17,7 +18,7 @@ import { type Step, waitOrBlocked } from "../step/step.ts";
  */
 export function updateRemainingPods(context: LedgerContext, base = context.ledger): Step | undefined {
   if (outdatedPods(context).length === 0 || context.statefulSet?.replicas === 1) return undefined;
-  const blocker = firstBlocker(context, [healthy, jobsKnown]);
+  const blocker = firstBlocker(context, [healthy, noLossDuringChange, jobsKnown]);
   if (blocker) return waitOrBlocked(blocker);
   const next = recordMembershipChange(base, { rollout: true }, observationTime(context));
   return planEffect(

@@ -93,7 +93,9 @@ function isBookkeepingOnly(assessment: Assessment): boolean {
   // A change of the spec that waited for the lock, or that is refused, is not fulfilled by granting or releasing it.
   const movesLock = ledger.jobLock?.token !== assessment.ledger?.jobLock?.token;
   const wasReady = previousCondition(assessment.cluster, type)?.status !== "False";
-  if (movesLock && !wasReady) return false;
+  // Markers are recorded before the spec is compared with the cluster, so that write does not fulfill it either.
+  const changesMarkers = ledger.markers?.clusterId !== assessment.ledger?.markers?.clusterId;
+  if ((movesLock || changesMarkers) && !wasReady) return false;
   return isLedgerIdle(ledger) && ledger.stateLost === undefined;
 }
 

@@ -7,13 +7,14 @@ import {
   noTotalLoss,
   unacknowledgedPartialLoss,
 } from "../../plan/checks/unacknowledged-data-loss.ts";
+import { markersCounted } from "../../plan/loss/no-loss-during-change.ts";
 import type { Blocker } from "../../plan/step/step.ts";
 import { type Assessment, explainCheck, largestView } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 
 /**
- * Reports a total or partial loss of state. It occurs when all members, or more members than there are partition
- * backups, are lost at once outside a planned stop.
+ * Reports a total or partial loss of state. It occurs when all members, or all members that hold a partition,
+ * are lost outside a planned stop.
  */
 export function stateLost(assessment: Assessment): ConditionResult {
   const type = "StateLost";
@@ -21,6 +22,12 @@ export function stateLost(assessment: Assessment): ConditionResult {
   if (loss) return { type, status: loss.status, reason: loss.reason, message: explainCheck(loss.blocker) };
   const unseen = whyLossUnknown(assessment);
   if (unseen) return { type, status: "Unknown", ...unseen };
+  const uncounted = markersCounted(assessment.context);
+  if (uncounted) return { type, status: "Unknown", reason: uncounted.check, message: explainCheck(uncounted) };
+  const { step } = assessment;
+  if (step.kind === "effect" && step.effect.kind === "WriteLedger" && step.effect.ledger.partLost) {
+    return { type, status: "Unknown", reason: "PartitionsNotSafe", message: `Recording a loss: ${step.message}.` };
+  }
   return { type, status: "False", reason: "StateKept", message: "No loss of jobs or data is known." };
 }
 
@@ -35,7 +42,7 @@ export function reportedLoss({ context, ledger }: Assessment): ReportedLoss | un
   const part = noLossSinceArchive(context);
   const blocker = part ?? unacknowledgedPartialLoss(context);
   if (!blocker || !ledger) return undefined;
-  const isCertain = part && partialLossSinceArchive(context)?.certain;
+  const isCertain = part ? partialLossSinceArchive(context)?.certain : ledger.partLost?.certain;
   return { status: isCertain ? "True" : "Unknown", reason: blocker.check, blocker };
 }
 

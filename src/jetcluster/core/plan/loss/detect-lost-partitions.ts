@@ -1,0 +1,48 @@
+import type { Ledger } from "../../ledger/ledger.ts";
+import { withMarkers, withPartialLoss } from "../../ledger/loss-transitions.ts";
+import type { LedgerContext } from "../../model/cluster-context.ts";
+import { lossShownByMarkers } from "../../model/loss/loss-shown-by-markers.ts";
+import { areMarkersMissing, type CountedMarkers } from "../../model/loss/partition-marker-facts.ts";
+import { undividedView } from "../../model/membership/group-members-by-view.ts";
+import { planEffect } from "../step/build-effect-step.ts";
+import { type Step, waitOrBlocked } from "../step/step.ts";
+import { consumeEarlierAcceptance } from "./detect-partial-loss.ts";
+import { markersCounted } from "./no-loss-during-change.ts";
+
+/**
+ * Records that the partition markers were written, or that some are missing. The write that records a loss also removes
+ * `ledger.markers`, and only then are the markers written again. A crash of the operator therefore hides no loss.
+ */
+export function detectLostPartitions(context: LedgerContext): Step | undefined {
+  const { markers, ledger } = context;
+  if (markers?.kind === "Written") {
+    return writeLedger(context, withMarkers(ledger, markers.markers), "every partition has a marker");
+  }
+  const unconfirmed = markers?.kind === "Unconfirmed" && markersCounted(context);
+  if (unconfirmed) return waitOrBlocked(unconfirmed);
+  return markers?.kind === "Counted" && areMarkersMissing(markers) ? recordMissingMarkers(context, markers) : undefined;
+}
+
+function recordMissingMarkers(context: LedgerContext, count: CountedMarkers): Step | undefined {
+  const { ledger } = context;
+  const { partLost: earlier } = ledger;
+  const found = lossShownByMarkers(context, count);
+  const record = (loss: NonNullable<Ledger["partLost"]>) => ({
+    ...withPartialLoss(ledger, loss),
+    ...(!earlier && consumeEarlierAcceptance(context)),
+  });
+  // An absent member may be cut off and bring its data back, so the markers stay as they are until all are present.
+  if ((undividedView(context.views)?.members.length ?? 0) < context.replicas) {
+    return found && !earlier ? writeLedger(context, record({ ...found, certain: false }), found.says) : undefined;
+  }
+  if (!found) return writeLedger(context, withMarkers(ledger, undefined), "partitions lost only their markers");
+  const certain = found.certain || earlier?.certain === true;
+  const [firstEvidence] = earlier?.says.split("; ") ?? [];
+  const says = firstEvidence === undefined ? found.says : `${firstEvidence}; ${found.says}`;
+  const { markers: _, ...next } = record({ ...earlier, at: found.at, says, certain });
+  return writeLedger(context, next, found.says);
+}
+
+function writeLedger(context: LedgerContext, ledger: Ledger, message: string): Step {
+  return planEffect(context, { kind: "WriteLedger", ledger }, message);
+}

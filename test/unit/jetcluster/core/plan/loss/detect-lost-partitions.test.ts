@@ -1,0 +1,54 @@
+import { expect, test } from "vitest";
+import { readLedger, writeLedger } from "../../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
+import type { MarkerFacts } from "../../../../../../src/jetcluster/core/model/loss/partition-marker-facts.ts";
+import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
+import * as firstRelease from "../../../../../fixtures/planners/f63df2d.mjs";
+import { type Case, formedLedger, observe } from "../../observation-fixture.ts";
+
+const ledger = formedLedger(5, { markers: { clusterId: "cluster-id", withMultiMap: true } });
+const planWith = (markers: MarkerFacts, more: Case) =>
+  plan({
+    ...observe({ size: 5, ledger, jobs: [], ...more }),
+    markers,
+    stateSize: undefined,
+  });
+const backups = (backupCount: number, ofMaps: number): Case => ({
+  spec: { replicas: 5, backupCount, config: { hazelcast: { map: { default: { "backup-count": ofMaps } } } } },
+});
+
+test.each<[string, number, number | undefined, Case, boolean | undefined]>([
+  ["both sets are a certain loss", 9, 9, backups(1, 1), true],
+  ["both sets are a possible loss if all maps have more backups", 9, 9, backups(1, 2), false],
+  ["the only set are a possible loss", 9, undefined, backups(1, 1), false],
+  ["the map after a merge are no loss without jobs", 9, 0, backups(1, 1), undefined],
+  ["the map after a merge are a possible loss of job state", 9, 0, { jobs: [{ id: "r", status: "RUNNING" }] }, false],
+  ["the multimap are a possible loss if maps have one backup", 0, 9, backups(2, 1), false],
+  ["the multimap are no loss if all data has two backups", 0, 9, backups(2, 2), undefined],
+])("missing markers in %s", (_, missingInMap, missingInMultiMap, more, certain) => {
+  const step = planWith({ kind: "Counted", partitions: 271, missingInMap, missingInMultiMap }, more);
+  if (step.kind !== "effect" || step.effect.kind !== "WriteLedger") throw new Error(JSON.stringify(step));
+  expect(step.effect.ledger.partLost?.certain).toBe(certain);
+  expect(step.effect.ledger.markers).toBeUndefined();
+});
+
+test.each<MarkerFacts>([{ kind: "Unconfirmed" }, { kind: "Failed", reason: "no answer" }])(
+  "removes no member while the count is $kind",
+  (markers) => {
+    expect(planWith(markers, { spec: { replicas: 3 } })).toMatchObject({
+      kind: "wait",
+      for: { check: "PartitionsNotSafe" },
+    });
+  },
+);
+
+test("a stored ledger keeps the markers and a loss during a change, and the first release reads it", () => {
+  const at = "2026-01-01T11:00:00.000Z";
+  const stored = {
+    ...ledger,
+    rolloutInterrupted: true,
+    partLost: { at, says: "9 of 271 partitions", certain: true, duringChange: true },
+    changing: { since: at, at, replicas: 4, to: 3, loss: "some jobs or data are lost" },
+  } as const;
+  expect(readLedger(writeLedger(stored))).toMatchObject({ ledger: stored });
+  expect(firstRelease.readLedger(writeLedger(stored))).toMatchObject({ ledger: { partLost: { certain: true } } });
+});
