@@ -14,7 +14,7 @@ const operationMillis = 600_000;
 const backupMillis = 120_000;
 
 /** Patches only the given fields, so that concurrent actions do not undo each other. */
-function patchSpec({ api, path }: TestedCluster, spec: object): Promise<void> {
+export function patchSpec({ api, path }: TestedCluster, spec: object): Promise<void> {
   const patch = () => api.request("PATCH", path, { spec }, "application/merge-patch+json");
   return withRetries(`the patch ${JSON.stringify(spec)}`, patch);
 }

@@ -41,7 +41,9 @@ export function findViolations(history: History): Violation[] {
   return history.episodes.flatMap((record, index) => {
     if (!record.checkpoint) return [];
     const episode = judgedEpisode(history, { ...record, checkpoint: record.checkpoint }, index);
-    const findings = [checkResults, checkWrites, checkSides, checkRecovery].flatMap((check) => check(episode));
+    const findings = [checkResults, checkWrites, checkBallast, checkSides, checkRecovery].flatMap((check) =>
+      check(episode),
+    );
     return findings.map((finding) => ({ ...finding, episode: index }));
   });
 }
@@ -96,6 +98,15 @@ function checkWrites(episode: JudgedEpisode): Finding[] {
     `acknowledged writes are missing: ${formatSome(writes.map(({ key }) => key))}`;
   if (unexplained.length > 0) return [{ property: "WritesKept", message: describe(unexplained) }];
   return lost.length === 0 || episode.isReported() ? [] : [unreported(describe(lost))];
+}
+
+/** The ballast is older than any fault, so a split does not excuse its loss. */
+function checkBallast({ checkpoint, earlier, exceedsBackups, isReported }: JudgedEpisode): Finding[] {
+  const lost = (checkpoint.missingBallast ?? 0) - Math.max(0, ...earlier.map((each) => each.missingBallast ?? 0));
+  if (lost <= 0) return [];
+  const message = `${lost} entries of the ballast are missing`;
+  if (!exceedsBackups) return [{ property: "WritesKept", message }];
+  return isReported() ? [] : [unreported(message)];
 }
 
 export function findLostWrites({ writes }: History, { at, keys }: Pick<Checkpoint, "at" | "keys">) {

@@ -27,13 +27,25 @@ export async function takeCheckpoint(
   if (obstacle !== undefined) {
     const keys = await readMap(writers, history, at).catch(() => undefined);
     const outputs = await readOutputs(10_000);
-    return { at, endedAt: Date.now(), obstacle, outputs, ...(keys && { keys }) };
+    const missingBallast = await countMissingBallast(environment).catch(() => undefined);
+    return { at, endedAt: Date.now(), obstacle, outputs, missingBallast, ...(keys && { keys }) };
   }
   const [outputs, keys] = await Promise.all([
     readOutputs(resultsMillis),
     writers.waitForProgress().then(() => readMap(writers, history, at)),
   ]);
-  return { at, endedAt: Date.now(), outputs, keys };
+  const missingBallast = await countMissingBallast(environment);
+  return { at, endedAt: Date.now(), outputs, keys, missingBallast };
+}
+
+async function countMissingBallast({ weight }: Environment): Promise<number | undefined> {
+  if (!weight) return undefined;
+  return await readUntilComplete(
+    "the ballast",
+    weight.countMissingBallast,
+    (count) => count === 0,
+    missingWritesMillis,
+  );
 }
 
 function readMap(writers: Writers, history: History, at: number): Promise<string[]> {

@@ -1,5 +1,6 @@
 /** Runs the episodes of a schedule against the environment, and records the history. */
 
+import { weightedSteps } from "./weight.ts";
 import { setTimeout as sleep } from "node:timers/promises";
 import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Progress } from "../cluster/binaries.ts";
@@ -18,7 +19,7 @@ import type { StepContext } from "./step-context.ts";
 import { formatCheckpoint, formatStep } from "./timeline.ts";
 import { startWriters } from "./writers.ts";
 
-const runners = { ...actions, ...faults };
+const runners = { ...actions, ...faults, ...weightedSteps };
 /** The duration of a short episode. An episode begins only if this much time remains for it. */
 const episodeMillis = 60_000;
 

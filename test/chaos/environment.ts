@@ -44,6 +44,7 @@ export interface Environment {
   readonly bucket: TestedBucket;
   readonly jobs: readonly (TestedJob & Pipeline)[];
   readonly clients: readonly EngineClient[];
+  readonly weight?: { readonly sqlJob: TestedJob; countMissingBallast(): Promise<number> };
   /** The size that was last requested. */
   replicas: number;
 }

@@ -15,10 +15,10 @@ import type { Pod } from "./observer.ts";
 import type { FaultKind } from "./schedule.ts";
 import { choose, type StepContext, type StepRunner, withRetries } from "./step-context.ts";
 
-const noMember: StepResult = { outcome: "Skipped", detail: "no member was running" };
+export const noMember: StepResult = { outcome: "Skipped", detail: "no member was running" };
 
 /** Returns an empty list if too few members run for a minute, as in a stopped cluster. */
-function chooseVictims({ observer, step }: StepContext, count: number): Promise<Pod[]> {
+export function chooseVictims({ observer, step }: StepContext, count: number): Promise<Pod[]> {
   const probe = async () => {
     const running = observer.memberPods().filter((pod) => engineProcesses([pod]) !== undefined);
     if (running.length < count) return undefined;
@@ -27,7 +27,7 @@ function chooseVictims({ observer, step }: StepContext, count: number): Promise<
   return until("a running member", probe, { timeoutMillis: 60_000, everyMillis: 1_000 }).catch(() => []);
 }
 
-function affected(pods: readonly Pod[], verb: string): StepResult {
+export function affected(pods: readonly Pod[], verb: string): StepResult {
   const victims = pods.map(({ metadata }) => metadata.name);
   return { outcome: "Done", detail: `${verb} ${victims.join(" and ")}`, victims };
 }

@@ -46,6 +46,8 @@ export interface Checkpoint {
   readonly obstacle?: string;
   /** The map's keys that have the written value. Absent if a cluster that had not recovered could not be read. */
   readonly keys?: readonly string[];
+  /** The number of missing or changed entries among those that a weighted run wrote before its first episode. */
+  readonly missingBallast?: number | undefined;
   readonly outputs: readonly JobOutput[];
 }
 

@@ -3,7 +3,7 @@
 import process from "node:process";
 import { parseArgs } from "node:util";
 import { parsePositiveInteger } from "../../scripts/bench/arguments.ts";
-import { createSchedule } from "./schedule.ts";
+import { createSchedule, parseSchedule } from "./schedule.ts";
 
 // A run erases its cluster, so the default is a spare one. The modules below read the name when they are imported.
 process.env["JET_CLUSTER"] ??= "b";
@@ -12,10 +12,11 @@ const { runChaos } = await import("./run-chaos.ts");
 
 const gateNames = removedGates.map(({ name }) => name).join(", ");
 
-const usage = `npm run chaos -- [--minutes=30] [--seed=N] [--keep]
+const usage = `npm run chaos -- [--minutes=30 | --episodes=LIST] [--seed=N] [--keep]
 npm run chaos -- --remove-gate=NAME [--keep]
 
   --minutes       how long episodes keep starting, without the setup
+  --episodes      runs exactly these episodes, such as roll+killMember,stopAndStart
   --seed          selects the episodes; the default is a random seed
   --keep          leaves the test cluster running afterwards
   --remove-gate   runs a fixed schedule against an operator without this safety gate (${gateNames})`;
@@ -26,6 +27,7 @@ function parseOptions(args: string[]) {
     options: {
       minutes: { type: "string", default: "30" },
       seed: { type: "string", default: String(1 + Math.floor(Math.random() * 1_000_000)) },
+      episodes: { type: "string" },
       keep: { type: "boolean" },
       "remove-gate": { type: "string" },
     },
@@ -37,7 +39,9 @@ function parseOptions(args: string[]) {
   }
   const seed = parsePositiveInteger("seed", values.seed);
   const minutes = parsePositiveInteger("minutes", values.minutes);
-  const schedule = removedGate ? exposingSchedule(removedGate) : createSchedule({ seed, minutes });
+  const seeded =
+    values.episodes === undefined ? createSchedule({ seed, minutes }) : parseSchedule(values.episodes, seed);
+  const schedule = removedGate ? exposingSchedule(removedGate) : seeded;
   return { schedule, removedGate, afterwards: values.keep ? "Keep" : "Remove" } as const;
 }
 

@@ -31,18 +31,21 @@ export async function waitForRecovery(environment: Environment, history: History
   }
 }
 
+const allJobs = ({ jobs, weight }: Environment) => (weight ? [...jobs, weight.sqlJob] : jobs);
+
 async function findObstacle(environment: Environment, history: History): Promise<string | undefined> {
   return (await findObstacleInStatus(environment)) ?? (await findObstacleInMembers(environment, history));
 }
 
-async function findObstacleInStatus({ cluster, jobs, replicas }: Environment): Promise<string | undefined> {
+async function findObstacleInStatus(environment: Environment): Promise<string | undefined> {
+  const { cluster, replicas } = environment;
   const now = await cluster.read();
   const ready = condition(now, "Ready");
   if (ready?.observedGeneration !== now.metadata.generation) return "the operator has not seen the JetCluster's spec";
   if (ready?.status !== "True") return `the JetCluster is not Ready (${ready?.reason}): ${ready?.message}`;
   const updated = now.status?.updatedMembers;
   if (updated !== replicas) return `${updated} of ${replicas} members have the current template`;
-  for (const { name, read } of jobs) {
+  for (const { name, read } of allJobs(environment)) {
     const job = await read();
     const jobReady = jobCondition(job, "Ready");
     if (job.status?.observedGeneration !== job.metadata.generation) return `the operator has not seen ${name}'s spec`;
@@ -53,7 +56,8 @@ async function findObstacleInStatus({ cluster, jobs, replicas }: Environment): P
 
 /** The next fault stays within the backups only if they are really in place, whatever the status says. */
 async function findObstacleInMembers(environment: Environment, { samples }: History): Promise<string | undefined> {
-  const { cluster, jobs, replicas } = environment;
+  const { cluster, replicas } = environment;
+  const jobs = allJobs(environment);
   const views = samples.at(-1)?.views ?? [];
   if (views.length !== replicas) return `${views.length} of ${replicas} members respond`;
   for (const { pod, runningJobs } of views) {
@@ -65,8 +69,11 @@ async function findObstacleInMembers(environment: Environment, { samples }: Hist
   return undefined;
 }
 
-async function awaitsDecision({ cluster, jobs }: Environment): Promise<boolean> {
-  const [now, ...jetJobs] = await Promise.all([cluster.read(), ...jobs.map(({ read }) => read())]);
+async function awaitsDecision(environment: Environment): Promise<boolean> {
+  const [now, ...jetJobs] = await Promise.all([
+    environment.cluster.read(),
+    ...allJobs(environment).map(({ read }) => read()),
+  ]);
   const stalled = [condition(now, "Stalled"), ...jetJobs.map((job) => jobCondition(job, "Stalled"))];
   return jetJobs.some(jobReportsLoss) || (clusterReportsLoss(now) && stalled.some((each) => each?.status === "True"));
 }

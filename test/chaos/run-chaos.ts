@@ -1,5 +1,6 @@
 /** One chaos run from start to end. It replaces the test cluster that `JET_CLUSTER` selects with an empty one. */
 
+import { addWeight } from "./weight.ts";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { inspect } from "node:util";
@@ -56,7 +57,7 @@ async function setUpAndDrive({ schedule, removedGate }: ChaosOptions, history: H
   startingPipelines.catch(() => undefined);
   await using bucket = await startBucket();
   const environment = await startEnvironment({ pipelines: await startingPipelines, bucket, removedGate }, progress);
-  await drive(schedule, environment, history, progress);
+  await drive(schedule, schedule.weighted ? await addWeight(environment) : environment, history, progress);
 }
 
 async function report(history: History, errors: readonly string[]): Promise<ChaosResult> {

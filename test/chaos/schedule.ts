@@ -7,12 +7,15 @@ export const actionKinds = ["scale", "roll", "upgradeJob", "backUp", "stopAndSta
 export const memberFaultKinds = ["killMember", "freezeMember", "splitNetwork"] as const;
 const otherFaultKinds = ["killOperator", "stopApiServer", "stopBucket"] as const;
 export const faultKinds = [...memberFaultKinds, ...otherFaultKinds] as const;
+/** Each of these takes more members away than the partition backups cover. */
+export const finalKinds = ["exceedBackups", "killInSequence"] as const;
+const stepKinds = [...actionKinds, ...faultKinds, ...finalKinds, "scaleDownTooFar"] as const;
 
 export type ActionKind = (typeof actionKinds)[number];
 export type FaultKind = (typeof faultKinds)[number] | "exceedBackups";
 
 export interface Step {
-  readonly kind: ActionKind | FaultKind;
+  readonly kind: (typeof stepKinds)[number];
   /** The delay from the start of the episode. */
   readonly afterSeconds: number;
   /** How long a freeze, a split or an outage lasts. It is 0 for the other kinds. */
@@ -28,6 +31,8 @@ export interface Schedule {
   readonly seed: number;
   readonly minutes: number;
   readonly jobCount: number;
+  /** Whether the run has the data and the SQL job of weight.ts. */
+  readonly weighted?: true;
   /** There are more than fit into the time, because the duration of an episode depends on the machine. */
   readonly episodes: readonly Episode[];
   /** This many episodes run even if the time is over. */
@@ -36,7 +41,7 @@ export interface Schedule {
   readonly finalEpisode?: Episode;
 }
 
-/** A run of at least this length has every kind of step and a second job. */
+/** A run of at least this length is weighted, and has every action, every single fault and a second job. */
 const longRunMinutes = 15;
 const maxEpisodesPerMinute = 4;
 
@@ -54,8 +59,30 @@ export function createSchedule({ seed, minutes }: Pick<Schedule, "seed" | "minut
   const episodes: Episode[] = [];
   while (episodes.length < minutes * maxEpisodesPerMinute) episodes.push(...createRound(random));
   if (minutes < longRunMinutes) return { seed, minutes, jobCount: 1, episodes, requiredEpisodes: 1 };
-  const finalEpisode = [createStep("exceedBackups", createRandom(seed))];
-  return { seed, minutes, jobCount: 2, episodes, requiredEpisodes: actionKinds.length, finalEpisode };
+  const extra = createRandom(seed);
+  const finalEpisode = [createStep(extra.pick(finalKinds), extra)];
+  episodes.splice(actionKinds.length, 0, [createStep("scaleDownTooFar", extra)]);
+  return {
+    seed,
+    minutes,
+    jobCount: 2,
+    weighted: true,
+    episodes,
+    requiredEpisodes: actionKinds.length + 1,
+    finalEpisode,
+  };
+}
+
+/** Returns a weighted run of exactly these episodes, such as `roll+killMember,stopAndStart`. */
+export function parseSchedule(text: string, seed: number): Schedule {
+  const random = createRandom(seed);
+  const parseStep = (name: string) => {
+    const kind = stepKinds.find((each) => each === name);
+    if (!kind) throw new RangeError(`--episodes "${name}": expected one of ${stepKinds.join(", ")}`);
+    return createStep(kind, random);
+  };
+  const episodes = text.split(",").map((episode) => episode.split("+").map(parseStep));
+  return { seed, minutes: 0, jobCount: 1, weighted: true, episodes, requiredEpisodes: episodes.length };
 }
 
 /** Returns one episode for each kind of action, and pairs each with a different kind of fault. */

@@ -40,10 +40,11 @@ export function formatStep({ kind, outcome, detail }: StepRecord): string {
   return `${kind} ends (${outcome}): ${detail}`;
 }
 
-export function formatCheckpoint({ obstacle, keys, outputs }: Checkpoint): string {
+export function formatCheckpoint({ obstacle, keys, outputs, missingBallast }: Checkpoint): string {
   const recovery = obstacle === undefined ? "recovered" : `not recovered, because ${obstacle}`;
   const results = outputs.map(({ job, totals }) => `${totals.length} new results of ${job}`);
-  return [recovery, keys ? `${keys.length} map entries` : "the map is unreadable", ...results].join("; ");
+  const ballast = missingBallast === undefined ? [] : [`${missingBallast} ballast entries missing`];
+  return [recovery, keys ? `${keys.length} map entries` : "the map is unreadable", ...ballast, ...results].join("; ");
 }
 
 function formatViews({ views }: EngineSample): string {

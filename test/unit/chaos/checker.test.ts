@@ -106,3 +106,12 @@ test("an excused loss stays excused, but does not excuse a loss in the next epis
     { property: "WritesKept", episode: 2, message: expect.stringContaining("late") },
   ]);
 });
+
+test("excuses missing ballast only after faults beyond the backups, and only if the loss is reported", () => {
+  const judge = (changes: Changes) =>
+    findViolations(history({ ...changes, checkpoint: { missingBallast: 7 } })).map(({ property }) => property);
+  const steps = [step("killInSequence", "m-0", "m-1")];
+  expect(judge({ steps: split, statuses: report() })).toEqual(["WritesKept"]);
+  expect(judge({ steps })).toEqual(["LossReported"]);
+  expect(judge({ steps, statuses: report() })).toEqual([]);
+});
