@@ -6540,6 +6540,52 @@ spec:
 ---
 # Source: jet-operator/templates/admission-policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: statefulsets.jet-operator.jet-operator
+  labels:
+    app.kubernetes.io/name: jet-operator
+    app.kubernetes.io/instance: "jet-operator"
+    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/part-of: jet-operator
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: jet-operator-0.2.0
+spec:
+  # The policy sees the StatefulSets of other applications too, and must never block them.
+  failurePolicy: Ignore
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [apps]
+        apiVersions: [v1]
+        resources: [statefulsets, statefulsets/scale]
+        operations: [UPDATE]
+  matchConditions:
+    # A Scale object has no labels, annotations or owner, so only its selector identifies it.
+    - name: runs-members
+      expression: >-
+        request.kind.kind == "Scale"
+        ? oldObject.?status.?selector.orValue("") == "jet-operator.io/cluster=" + request.name
+        : oldObject.spec.selector.?matchLabels[?"jet-operator.io/cluster"].orValue("") == request.name
+    # The policy prevents accidents and is no access control, so the request may say who makes it.
+    - name: not-the-operator-or-an-override
+      expression: >-
+        !(request.?options.?fieldManager.orValue("") in ["jet-operator", "accept-data-loss"])
+  validations:
+    - expression: object.?spec.?replicas.orValue(0) >= oldObject.?spec.?replicas.orValue(0)
+      messageExpression: >-
+        "scaling this StatefulSet down can lose the members' state: use 'kubectl jet stop " + request.name + " -n " +
+        request.namespace + "' or 'kubectl scale jetcluster " + request.name + " -n " + request.namespace +
+        " --replicas=N'; to override this check, use kubectl patch with --field-manager=accept-data-loss"
+    - expression: >-
+        dyn(object).?spec.?template.?metadata.?annotations[?"kubectl.kubernetes.io/restartedAt"].orValue("") in
+        ["", dyn(oldObject).?spec.?template.?metadata.?annotations[?"kubectl.kubernetes.io/restartedAt"].orValue("")]
+      messageExpression: >-
+        "this would restart no member, because the operator replaces the pods: use 'kubectl jet restart " +
+        request.name + " -n " + request.namespace + "'"
+---
+# Source: jet-operator/templates/admission-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
   name: jet-operator.jet-operator
@@ -6553,4 +6599,21 @@ metadata:
     helm.sh/chart: jet-operator-0.2.0
 spec:
   policyName: jet-operator.jet-operator
+  validationActions: [Deny]
+---
+# Source: jet-operator/templates/admission-policy.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: statefulsets.jet-operator.jet-operator
+  labels:
+    app.kubernetes.io/name: jet-operator
+    app.kubernetes.io/instance: "jet-operator"
+    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/component: operator
+    app.kubernetes.io/part-of: jet-operator
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: jet-operator-0.2.0
+spec:
+  policyName: statefulsets.jet-operator.jet-operator
   validationActions: [Deny]

@@ -108,9 +108,9 @@ rbac:
   externalAccess: false
 
 admissionPolicy:
-  # Creates a ValidatingAdmissionPolicy that rejects foreground deletion of a JetCluster whose state must be saved
-  # first. With foreground deletion, the garbage collector removes all pods without waiting for the operator. You need
-  # permission to create this cluster-scoped resource.
+  # Creates ValidatingAdmissionPolicies that reject requests which bypass the operator: foreground deletion of a
+  # JetCluster whose state must be saved first, and scaling down or restarting its StatefulSet. You need permission to
+  # create these cluster-scoped resources.
   create: true
 
 persistentVolumeClaims:

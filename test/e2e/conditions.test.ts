@@ -210,7 +210,13 @@ test("does not report Suspended while a manually started member of a stopped clu
   const losslessRestart = { mode: "Archive" as const, archive: { storage: { size: "1Gi" } } };
   await cluster.apply({ ...spec, losslessRestart, suspend: true });
   await cluster.waitFor("Suspended", (seen) => isHealthy(seen, "Suspended"));
-  await cluster.kubectl("scale", "statefulset", "torn", "--replicas=1");
+  await cluster.kubectl(
+    "patch",
+    "statefulset",
+    "torn",
+    "--field-manager=accept-data-loss",
+    '--patch={"spec":{"replicas":1}}',
+  );
   await waitForUnhealthy("Suspended");
   await cluster.waitFor("Suspended again", (seen) => isHealthy(seen, "Suspended"));
 });

@@ -115,7 +115,13 @@ test("manually scaling the StatefulSet to 0 and deleting it keeps every volume",
   );
   await cluster.kubectl("annotate", "jetcluster", "vault", `${annotation.paused}=true`);
   await cluster.waitFor("the pause", (now) => JSON.stringify(now.status?.blockedBy ?? []).includes("Paused"));
-  await cluster.kubectl("scale", "statefulset", "vault", "--replicas=0");
+  await cluster.kubectl(
+    "patch",
+    "statefulset",
+    "vault",
+    "--field-manager=accept-data-loss",
+    '--patch={"spec":{"replicas":0}}',
+  );
   const noPodsLeft = async () => ((await cluster.pods()).length === 0 ? true : undefined);
   await until("all pods to be gone", noPodsLeft, { timeoutMillis: 300_000, everyMillis: 1_000 });
   expect(await listPvcs()).toBe(originalPvcs);

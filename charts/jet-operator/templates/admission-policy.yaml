@@ -29,23 +29,64 @@ spec:
         PrunePropagationPolicy=background), or set spec.deletion.graceful to false first
 ---
 apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
+kind: ValidatingAdmissionPolicy
 metadata:
-  name: {{ $name }}
+  name: statefulsets.{{ $name }}
   labels:
     {{- include "jet-operator.labels" . | nindent 4 }}
 spec:
-  policyName: {{ $name }}
+  # The policy sees the StatefulSets of other applications too, and must never block them.
+  failurePolicy: Ignore
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [apps]
+        apiVersions: [v1]
+        resources: [statefulsets, statefulsets/scale]
+        operations: [UPDATE]
+  matchConditions:
+    # A Scale object has no labels, annotations or owner, so only its selector identifies it.
+    - name: runs-members
+      expression: >-
+        request.kind.kind == "Scale"
+        ? oldObject.?status.?selector.orValue("") == "jet-operator.io/cluster=" + request.name
+        : oldObject.spec.selector.?matchLabels[?"jet-operator.io/cluster"].orValue("") == request.name
+    # The policy prevents accidents and is no access control, so the request may say who makes it.
+    - name: not-the-operator-or-an-override
+      expression: >-
+        !(request.?options.?fieldManager.orValue("") in ["jet-operator", "accept-data-loss"])
+  validations:
+    - expression: object.?spec.?replicas.orValue(0) >= oldObject.?spec.?replicas.orValue(0)
+      messageExpression: >-
+        "scaling this StatefulSet down can lose the members' state: use 'kubectl jet stop " + request.name + " -n " +
+        request.namespace + "' or 'kubectl scale jetcluster " + request.name + " -n " + request.namespace +
+        " --replicas=N'; to override this check, use kubectl patch with --field-manager=accept-data-loss"
+    - expression: >-
+        dyn(object).?spec.?template.?metadata.?annotations[?"kubectl.kubernetes.io/restartedAt"].orValue("") in
+        ["", dyn(oldObject).?spec.?template.?metadata.?annotations[?"kubectl.kubernetes.io/restartedAt"].orValue("")]
+      messageExpression: >-
+        "this would restart no member, because the operator replaces the pods: use 'kubectl jet restart " +
+        request.name + " -n " + request.namespace + "'"
+{{- range $policy := list $name (printf "statefulsets.%s" $name) }}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: {{ $policy }}
+  labels:
+    {{- include "jet-operator.labels" $ | nindent 4 }}
+spec:
+  policyName: {{ $policy }}
   validationActions: [Deny]
-  {{- if .Values.scope.namespaces }}
+  {{- if $.Values.scope.namespaces }}
   matchResources:
     namespaceSelector:
       matchExpressions:
         - key: kubernetes.io/metadata.name
           operator: In
           values:
-            {{- range .Values.scope.namespaces | uniq | sortAlpha }}
+            {{- range $.Values.scope.namespaces | uniq | sortAlpha }}
             - {{ . | quote }}
             {{- end }}
   {{- end }}
+{{- end }}
 {{- end }}

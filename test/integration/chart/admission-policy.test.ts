@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { finalizer } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { fieldManager, finalizer, label } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { chart, helm } from "../../cluster/helm.ts";
 import { CommandFailed, until } from "../../cluster/run.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
@@ -42,4 +42,44 @@ test("rejects foreground deletion of a JetCluster that must be saved first, beca
   expect(rejection).toContain("--cascade=background");
   expect(await tryDelete("lossless", "background")).toBeUndefined();
   expect(await tryDelete("other", "foreground")).toBeUndefined();
+});
+
+async function createStatefulSet(name: string, labels: Readonly<Record<string, string>>): Promise<void> {
+  const template = { metadata: { labels }, spec: { containers: [{ name: "engine", image: "none" }] } };
+  const spec = { replicas: 3, serviceName: name, selector: { matchLabels: labels }, template };
+  await server.kubectl(
+    ["create", "-f", "-"],
+    JSON.stringify({ apiVersion: "apps/v1", kind: "StatefulSet", metadata: { name }, spec }),
+  );
+}
+
+test("rejects scaling down or restarting the members' StatefulSet, except for the operator or with the override", async () => {
+  await createStatefulSet("orders", { [label.cluster]: "orders" });
+  await createStatefulSet("database", { app: "database" });
+  const run = (...words: string[]) => server.kubectl(words).then(() => "allowed", String);
+  const patch = (replicas: number, ...more: string[]) =>
+    run(
+      "patch",
+      "sts/orders",
+      "--type=json",
+      `--patch=[{"op":"add","path":"/spec/replicas","value":${replicas}}]`,
+      ...more,
+    );
+  await expect
+    .poll(() => patch(0, "--dry-run=server"), { timeout: 60_000 })
+    .toContain("kubectl jet stop orders -n default");
+  expect(await run("scale", "sts/orders", "--replicas=0")).toContain("kubectl jet stop orders");
+  expect(await run("scale", "sts/orders", "--replicas=2", "--current-replicas=3")).toContain(
+    "kubectl scale jetcluster orders",
+  );
+  expect(await run("rollout", "restart", "sts/orders")).toContain("kubectl jet restart orders -n default");
+
+  expect(await run("annotate", "sts/orders", "team=shop")).toBe("allowed");
+  expect(await patch(2, `--field-manager=${fieldManager}`)).toBe("allowed");
+  expect(await run("patch", "sts/orders", "--field-manager=accept-data-loss", '--patch={"spec":{"replicas":0}}')).toBe(
+    "allowed",
+  );
+  expect(await run("scale", "sts/orders", "--replicas=3")).toBe("allowed");
+  expect(await run("scale", "sts/database", "--replicas=0")).toBe("allowed");
+  expect(await run("rollout", "restart", "sts/database")).toBe("allowed");
 });

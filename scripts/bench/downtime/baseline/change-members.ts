@@ -44,7 +44,9 @@ export function rollOutTemplate(baseline: Baseline, members: readonly Member[]):
 }
 
 export async function setReplicas({ cluster: { handle } }: Baseline, replicas: number): Promise<void> {
-  await mergePatch(handle, handle.at("apps/statefulsets", childNames(handle.name).statefulSet), { spec: { replicas } });
+  const statefulSet = handle.at("apps/statefulsets", childNames(handle.name).statefulSet);
+  // The chart's admission policy rejects a scale-down without this field manager.
+  await mergePatch(handle, `${statefulSet}?fieldManager=accept-data-loss`, { spec: { replicas } });
 }
 
 export async function writeTemplate(baseline: Baseline): Promise<void> {
