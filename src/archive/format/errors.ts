@@ -1,3 +1,5 @@
+import { enlargeVolumeRemedy } from "../../api/jetcluster/required-archive-free-space.ts";
+
 /**
  * A problem with an archive. The message always starts with the file's path. Retrying does not help, because it does
  * not change the stored bytes.
@@ -51,8 +53,6 @@ export class UnknownFormatError extends ArchiveError {
     this.version = version;
   }
 }
-
-const enlargeVolumeRemedy = "make the volume larger (spec.losslessRestart.archive.storage.size) or keep fewer archives";
 
 /** Remedies by operating system error code, for errors whose own message does not suggest one. */
 const remedies: Readonly<Record<string, string>> = {

@@ -1,5 +1,9 @@
 import { statfs } from "node:fs/promises";
-import { requiredFreeBytes } from "../../api/jetcluster/required-archive-free-space.ts";
+import {
+  enlargeVolumeRemedy,
+  requiredFreeBytes,
+  reservedForStop,
+} from "../../api/jetcluster/required-archive-free-space.ts";
 import { ArchiveError, ioError } from "../format/errors.ts";
 import { totalStoredBytes } from "../format/manifest.ts";
 import { listGenerations, removeInterrupted, removeUnverified } from "../volume/generation-directories.ts";
@@ -38,7 +42,7 @@ export async function prepareVolume({ directory, owner, keep, noted, pinned }: A
 export async function requireSpaceForStop(volume: string, backupBytes: number): Promise<void> {
   const [newest = 0] = await verifiedSizes(volume);
   const needed = requiredFreeBytes(Math.max(newest, backupBytes));
-  await requireFreeSpace(volume, needed, "for the archive of the next stop, in addition to this backup");
+  await requireFreeSpace(volume, needed, reservedForStop);
 }
 
 const dayMillis = 24 * 60 * 60 * 1_000;
@@ -81,7 +85,7 @@ async function requireFreeSpace(volume: string, needed: number, purpose: string)
   const free = await freeBytes(volume);
   if (free >= needed) return;
   const mebibytes = (bytes: number) => `${Math.ceil(bytes / 1024 / 1024)} MiB`;
-  const problem = `${mebibytes(free)} are free, ${mebibytes(needed)} are needed ${purpose}; make the volume larger (spec.losslessRestart.archive.storage.size) or keep fewer archives`;
+  const problem = `${mebibytes(free)} are free, ${mebibytes(needed)} are needed ${purpose}; ${enlargeVolumeRemedy}`;
   throw new ArchiveError(volume, problem);
 }
 

@@ -23,8 +23,11 @@ export interface WriteBehindOptions {
   readonly signal: AbortSignal;
 }
 
-/** The number of unwritten entries by map name. It is 0 where Hazelcast does not report the number. */
-export type Unwritten = ReadonlyMap<string, number>;
+/**
+ * The number of unwritten entries by map name. It is 0 where Hazelcast does not report the number, and `Unknown` where
+ * the only measurement may predate the last write.
+ */
+export type Unwritten = ReadonlyMap<string, number | "Unknown">;
 
 interface WriteBehindMap {
   readonly name: string;
@@ -95,12 +98,16 @@ async function awaitEmptyQueues(maps: ClusterMaps, awaited: readonly WriteBehind
       awaited.map(({ name }) => [name, entries.get(name) ?? 0] as const).filter(([, n]) => n > 0),
     );
     const total = [...unwritten.values()].reduce((sum, count) => sum + count, 0);
-    const isFresh = collectedAt.every((at, member) => at === undefined || at !== stale[member]);
+    const isFresh = collectedAt.every((at, member) => at !== undefined && at !== stale[member]);
     if (isFresh && total === 0) return unwritten;
     if (options.awaitsProgress && isFresh && total < shortest) {
       [shortest, deadline] = [total, performance.now() + limitMillis];
     }
-    if (performance.now() > deadline) return unwritten;
+    if (performance.now() > deadline) {
+      return isFresh
+        ? unwritten
+        : new Map(awaited.map(({ name }) => [name, unwritten.get(name) ?? "Unknown"] as const));
+    }
     await pause(pollMillis, undefined, { signal: options.signal });
   }
 }
@@ -108,7 +115,12 @@ async function awaitEmptyQueues(maps: ClusterMaps, awaited: readonly WriteBehind
 /** @throws ArchiveRefusedError if any map has unwritten entries. */
 export function requireAllWritten(unwritten: Unwritten): void {
   if (unwritten.size === 0) return;
-  const maps = [...unwritten].map(([name, count]) => `map ${name} has ${count === 0 ? "" : `${count} `}entries`);
+  const maps = [...unwritten].map(([name, count]) =>
+    count === "Unknown" ? `map ${name} may have entries` : `map ${name} has ${count === 0 ? "" : `${count} `}entries`,
+  );
   const observed = `${maps.join(" and ")} that the write-behind MapStore has not written`;
-  throw new ArchiveRefusedError("UnwrittenEntries", observed, "check the store and the members' logs");
+  const remedy = [...unwritten.values()].includes("Unknown")
+    ? "the members collected no new metrics in time; set metrics.collection-frequency-seconds in spec.config.hazelcast to 20 or less"
+    : "check the store and the members' logs";
+  throw new ArchiveRefusedError("UnwrittenEntries", observed, remedy);
 }

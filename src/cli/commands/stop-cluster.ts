@@ -19,7 +19,12 @@ kubectl jet start reverses the stop, even while it is in progress.`,
     const { cluster, changed } = await editCluster(session, call.positionals[0] ?? "", ({ spec }) =>
       spec.suspend ? [] : [{ op: "add", path: "/spec/suspend", value: true }],
     );
-    const notes = [...pausedNotice(session, cluster), ...lossNotice(cluster), waitNote(session, cluster, "Suspended")];
+    const notes = [
+      ...pausedNotice(session, cluster),
+      ...lossNotice(cluster),
+      ...notKeptNotice(cluster),
+      waitNote(session, cluster, "Suspended"),
+    ];
     return printEditResult(call, {
       object: cluster,
       changed,
@@ -32,6 +37,11 @@ kubectl jet start reverses the stop, even while it is in progress.`,
 function lossNotice(cluster: JetCluster): string[] {
   const ready = findCondition(cluster, "LosslessReady");
   return ready?.status === "False" ? [`Some state may be lost: ${ready.message}`] : [];
+}
+
+function notKeptNotice({ status }: JetCluster): string[] {
+  const names = (status?.notKept ?? []).map(({ kind, name }) => `${kind} ${name}`);
+  return names.length === 0 ? [] : [`The stop does not keep: ${names.join(", ")}. See the condition AllStateKept.`];
 }
 
 export function waitNote(session: Session, { metadata: { namespace, name } }: JetCluster, condition: string): string {

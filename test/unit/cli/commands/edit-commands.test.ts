@@ -29,6 +29,12 @@ describe("stop and start", () => {
     expect(orders.spec.suspend).toBe(false);
   });
 
+  test("stop names what it does not keep", async () => {
+    const orders = cluster("orders");
+    storeCluster({ ...orders, status: { ...orders.status, notKept: [{ kind: "cache", name: "sessions" }] } });
+    expect((await api.plugin("stop", "orders")).errors).toContain("cache sessions");
+  });
+
   test("write nothing if the cluster is already in the desired state", async () => {
     storeCluster(cluster("orders", {}, { suspend: true }));
     const { code, printed } = await api.plugin("stop", "orders", "-o", "json");

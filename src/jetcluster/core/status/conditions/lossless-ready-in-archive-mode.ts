@@ -1,8 +1,8 @@
 import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
+import { showsFullVolume } from "../../../../api/jetcluster/required-archive-free-space.ts";
 import { formatDuration, formatSize } from "../../../../lib/format-numbers.ts";
 import { parseQuantity } from "../../../../lib/quantity.ts";
 import type { Archive } from "../../ledger/archive-record-schema.ts";
-
 import type { ArchiveFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { requiredArchiveCapacity } from "../../model/archive/estimate-archive-size.ts";
 import type { StateSize } from "../../model/archive/state-size-types.ts";
@@ -12,6 +12,7 @@ import { archiveImageKnown, noForeignArchive } from "../../plan/checks/archive/a
 import type { Assessment } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 import { lossAtStop } from "./all-state-kept.ts";
+import { lastBackupFailureStatus } from "./backed-up.ts";
 
 const type = "LosslessReady";
 
@@ -50,6 +51,8 @@ export function archiveReady(assessment: Assessment): ConditionResult {
       message: `The last save failed, so no member was stopped: ${last.message}. ${again}`,
     };
   }
+  const full = volumeFoundFull(assessment);
+  if (full) return full;
   const before = stateSize ? undefined : previousSizeCondition(assessment);
   if (before) return before;
   const size = stateSize?.known ? stateSize : undefined;
@@ -84,6 +87,21 @@ function volumeUnavailable(
   const previous = cluster.status?.conditions?.find((condition) => condition.type === type);
   const stillApplies = previous?.reason === verdict.reason && !context.claimsAwaitingPod.includes(claim.name);
   return stillApplies ? { ...verdict, message: previous.message } : undefined;
+}
+
+/**
+ * Only a pod that mounts the volume can measure its free space. What the last backup found there outranks the estimate
+ * from the capacity, which does not know what else is on the volume.
+ */
+function volumeFoundFull(assessment: Assessment): ConditionResult | undefined {
+  const { lastBackupFailure: failure } = lastBackupFailureStatus(assessment);
+  if (!failure || !showsFullVolume(failure.message)) return undefined;
+  const { context, ledger } = assessment;
+  const failed = (context.archive?.backups ?? []).filter(({ phase }) => phase === "Failed");
+  const measuredAt = Math.max(Date.parse(failure.since), ...failed.map(({ endedAt = 0 }) => endedAt));
+  if (ledger?.archive && Date.parse(ledger.archive.at) > measuredAt) return undefined;
+  const message = `The volume had too little free space for a stop. ${failure.message}. The next backup or stop measures it again.`;
+  return { type, status: "False", reason: "ArchiveVolumeTooSmall", message };
 }
 
 const sizeBasedReasons = ["ArchiveVolume", "ArchiveVolumeTooSmall", "MapsNotArchived"];
