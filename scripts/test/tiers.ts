@@ -43,6 +43,7 @@ export const fullOnlyFiles = [
     ...["backup-commands", "example-claims", "previous-release", "public-images", "restore-repair", "data-safety"],
     ...["ip-families", "kubectl-plan", "maintenance-window", "mesh", "object-storage", "operator-killed"],
     "chaos-removed-gate",
+    "upgrade-frees-stop",
     "automatic-restore-kafka",
     "jet-job-recovery",
     "automatic-restore-lost-node",

@@ -1,7 +1,11 @@
 /** Writes the status of a custom resource, and recognizes the watch events that these writes cause. */
 import type { KubeClient } from "../kube/client/client.ts";
+import { isWriteRejection } from "../kube/errors.ts";
+import type { EventRecorder } from "../kube/events/recorder.ts";
 import { apiVersionOf, type KubeObject, type Resource } from "../kube/resource-types.ts";
+import { withoutSecrets } from "../lib/mask-secrets.ts";
 import { sameJson } from "../lib/same-json.ts";
+import { omitFields, rejectedFields } from "./omit-rejected-fields.ts";
 import type { WriteTracker } from "./rejected-write-backoff.ts";
 
 interface WithStatus extends KubeObject {
@@ -25,6 +29,8 @@ export interface StatusCache<T extends WithStatus> {
    * write.
    */
   isOwnWrite(object: T): boolean;
+  /** The fields that are left out for as long as the API server rejects the whole status. */
+  omittedFields?: readonly string[] | undefined;
 }
 
 export function createStatusCache<T extends WithStatus>(): StatusCache<T> {
@@ -49,8 +55,11 @@ export function createStatusCache<T extends WithStatus>(): StatusCache<T> {
   };
 }
 
-interface StatusWriteOptions<T extends WithStatus> {
+export interface StatusWriteOptions<T extends WithStatus> {
   readonly client: KubeClient;
+  readonly events: Pick<EventRecorder, "record">;
+  /** The status that the API server has. */
+  readonly published: T["status"];
   readonly resource: Resource;
   readonly fieldManager: string;
   readonly cache: StatusCache<T>;
@@ -60,26 +69,70 @@ interface StatusWriteOptions<T extends WithStatus> {
 }
 
 /**
- * Applies the status to the object with this UID. A rejection is tolerated, so that an operator that is newer than its
- * CustomResourceDefinition can still do its work.
- * @returns the written object, or undefined if the write is rejected.
+ * Applies the status to the object with this UID. An operator that is newer than its CustomResourceDefinition must
+ * still work and report, so a rejection causes a Warning event, and the status is written without the rejected fields.
+ * The whole status is retried with backoff.
+ * @returns the written object, or undefined if nothing was written.
  */
 export async function writeStatus<T extends WithStatus>(
   object: T,
   status: T["status"],
-  { client, resource, fieldManager, cache, writes, signal }: StatusWriteOptions<T>,
+  options: StatusWriteOptions<T>,
 ): Promise<T | undefined> {
+  const { resource, cache, writes, events } = options;
+  const target = { object: `${resource.kind}/${object.metadata.name}`, effect: "WriteStatus" };
+  const written = await writes.attempt(target, () => applyStatus(object, status, options));
+  const [rejection] = writes.rejected();
+  writes.end();
+  if (!rejection) {
+    cache.omittedFields = undefined;
+    return written;
+  }
+  if (!cache.omittedFields) {
+    const message = `The status is incomplete or out of date, because the API server rejects it. If you have upgraded the operator, apply its CustomResourceDefinition ${resource.plural}.${resource.group}. The error was: ${withoutSecrets(rejection.message)}`;
+    events.record({ involved: object, type: "Warning", reason: "StatusRejected", message });
+  }
+  learnRejectedFields(cache, rejection.message);
+  return applyAcceptedFields(object, status, options);
+}
+
+/** A rejection may name only the first of several fields, so this repeats while it finds more to omit. */
+async function applyAcceptedFields<T extends WithStatus>(
+  object: T,
+  rejected: T["status"],
+  options: StatusWriteOptions<T>,
+): Promise<T | undefined> {
+  const { cache, published } = options;
+  const { omittedFields = [] } = cache;
+  const status = omitFields(rejected, omittedFields);
+  if (omittedFields.length === 0 || sameJson(status, published)) return undefined;
+  try {
+    return await applyStatus(object, status, options);
+  } catch (error) {
+    if (!isWriteRejection(error)) throw error;
+    return learnRejectedFields(cache, error.serverMessage) ? applyAcceptedFields(object, status, options) : undefined;
+  }
+}
+
+/** @returns whether the message names a field that is not omitted yet. */
+function learnRejectedFields<T extends WithStatus>(cache: StatusCache<T>, message: string): boolean {
+  const { omittedFields: before = [] } = cache;
+  cache.omittedFields = [...new Set([...before, ...rejectedFields(message)])];
+  return cache.omittedFields.length > before.length;
+}
+
+function applyStatus<T extends WithStatus>(
+  object: T,
+  status: T["status"],
+  { client, resource, fieldManager, cache, signal }: StatusWriteOptions<T>,
+): Promise<T> {
   const { namespace, name, uid } = object.metadata;
   const body = { apiVersion: apiVersionOf(resource), kind: resource.kind, metadata: { name, namespace, uid }, status };
   cache.expect(status);
-  const written = await writes.attempt({ object: `${resource.kind}/${name}`, effect: "WriteStatus" }, () =>
-    client.apply<T>(
-      { resource, namespace, name },
-      body,
-      { fieldManager, force: true, subresource: "status" },
-      { signal },
-    ),
+  return client.apply<T>(
+    { resource, namespace, name },
+    body,
+    { fieldManager, force: true, subresource: "status" },
+    { signal },
   );
-  writes.end();
-  return written;
 }

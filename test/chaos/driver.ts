@@ -1,6 +1,5 @@
 /** Runs the episodes of a schedule against the environment, and records the history. */
 
-import { weightedSteps } from "./weight.ts";
 import { setTimeout as sleep } from "node:timers/promises";
 import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Progress } from "../cluster/binaries.ts";
@@ -17,6 +16,7 @@ import type { Episode, Schedule } from "./schedule.ts";
 import { clusterReportsLoss } from "./statuses.ts";
 import type { StepContext } from "./step-context.ts";
 import { formatCheckpoint, formatStep } from "./timeline.ts";
+import { weightedSteps } from "./weight.ts";
 import { startWriters } from "./writers.ts";
 
 const runners = { ...actions, ...faults, ...weightedSteps };

@@ -1,6 +1,5 @@
 /** One chaos run from start to end. It replaces the test cluster that `JET_CLUSTER` selects with an empty one. */
 
-import { addWeight } from "./weight.ts";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { inspect } from "node:util";
@@ -14,6 +13,7 @@ import { keepPodLogs, saveLogs } from "./logs.ts";
 import type { RemovedGate } from "./removed-gates.ts";
 import type { Schedule } from "./schedule.ts";
 import { formatTime, formatTimeline } from "./timeline.ts";
+import { addWeight } from "./weight.ts";
 
 export interface ChaosOptions {
   readonly schedule: Schedule;

@@ -11,7 +11,7 @@ const allowed: Record<string, readonly string[]> = {
   "kubectl-complete-jet": ["cli"],
   main: ["operator", "config", "http", "observability"],
   operator: ["jetcluster/controller", "jetjob/controller", "runtime"],
-  runtime: ["config", "kube", "observability"],
+  runtime: ["api", "config", "kube", "observability"],
   config: ["api"],
   hazelcast: [],
   api: ["hazelcast"],

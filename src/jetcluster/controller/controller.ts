@@ -82,6 +82,7 @@ export function createJetClusterController(deps: JetClusterControllerDependencie
     cacheFor: (written) => cacheForObject(caches, written),
     onRejected: (key, { message, ...target }) =>
       logger?.warn("write rejected; retrying with backoff", { key, ...target, reason: message }),
+    now: deps.now,
     elapsed: substitutes?.rejectionTime ?? (() => clock.monotonic()),
   });
   const observer = buildObserver(deps);

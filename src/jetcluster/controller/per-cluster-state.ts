@@ -9,6 +9,7 @@
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { createExpectations, type ExpectationCache, type Expectations } from "../../kube/cache/expectations.ts";
 import type { KubeObject } from "../../kube/resource-types.ts";
+import { ProgressTracker } from "../../runtime/progress-tracker.ts";
 import { createRejectedWrites, type RejectedWrite, type RejectedWrites } from "../../runtime/rejected-write-backoff.ts";
 import { createStatusCache, type StatusCache } from "../../runtime/status-writer.ts";
 import type { EnginePollingState } from "./engine-polling.ts";
@@ -39,6 +40,7 @@ export interface PerClusterState
     JetJobsState,
     EnginePollingState,
     StatusDebounceState {
+  readonly progressTracker: ProgressTracker;
   readonly expectations: Expectations;
   readonly statusCache: StatusCache<JetCluster>;
   /** The rejected API server writes and engine commands. They are part of the next observation. */
@@ -88,6 +90,8 @@ export interface ClusterStateOptions {
   readonly onRejected: (key: string, rejection: RejectedWrite) => void;
   /** Returns monotonic time in milliseconds. */
   readonly elapsed: () => number;
+  /** Returns milliseconds since the epoch. */
+  readonly now: () => number;
 }
 
 export function createClusterStates(options: ClusterStateOptions): ClusterStates {
@@ -120,6 +124,7 @@ function newState(key: string, lifetime: AbortSignal, options: ClusterStateOptio
     expectations: createExpectations(options.cacheFor),
     statusCache: createStatusCache(),
     rejectedWrites: createRejectedWrites((rejection) => options.onRejected(key, rejection), options.elapsed),
+    progressTracker: new ProgressTracker(options.now),
     nameConflicts: [],
   };
 }

@@ -1,5 +1,6 @@
 import type { JetCluster, JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
 import { livePriority } from "../../kube/queue/workqueue.ts";
+import { withProgress } from "../../runtime/report-no-progress.ts";
 import { plan } from "../core/plan/plan.ts";
 import { blockReasons } from "../core/plan/step/block-reasons.ts";
 import type { Step } from "../core/plan/step/step.ts";
@@ -14,6 +15,7 @@ import type { ReconcileContext, ReconcilerDependencies } from "./reconcile-conte
 import { withReconcileLog } from "./reconcile-log.ts";
 import { computeRequeue } from "./requeue.ts";
 import { debounceStatus, type StatusTiming } from "./status-debounce.ts";
+import { trackClusterFailures, trackedStep } from "./track-progress.ts";
 
 /** The requeue delay while the cache has not yet seen the operator's last write. */
 const staleCacheRequeueMillis = 200;
@@ -43,8 +45,11 @@ export function createReconciler(deps: ReconcilerDependencies) {
       log.skipped("CacheStale");
       return { requeueAfterMillis: staleCacheRequeueMillis };
     }
-    const observation = await deps.observer.observe(state, state.statusCache.restore(found), signal);
-    return planAndApply(deps, { state, publishedStatus: found.status, observation, signal, log });
+    const cluster = state.statusCache.restore(found);
+    return trackClusterFailures(deps, { state, cluster, signal }, async () => {
+      const observation = await deps.observer.observe(state, cluster, signal);
+      return planAndApply(deps, { state, publishedStatus: found.status, observation, signal, log });
+    });
   });
 }
 
@@ -59,7 +64,8 @@ async function planAndApply(
   // Log the assessed step instead of the planned one, because it also reflects the writes that were rejected. They are
   // often the reason why nothing happens.
   reconcile.log.planned(assessment.step);
-  const status = buildStatus(assessment);
+  state.progressTracker.planned(trackedStep(assessment.step));
+  const status = withProgress(observation.cluster, buildStatus(assessment), state.progressTracker);
   deps.onObserved(state.key, { observation, status });
   if (isRemovingFinalizer(reconcile, step)) {
     await attemptEffect(deps, reconcile, step);

@@ -1,6 +1,7 @@
 import type { V1ConfigMap } from "@kubernetes/client-node";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { keyOf } from "../../kube/resource-types.ts";
+import { ProgressTracker } from "../../runtime/progress-tracker.ts";
 import { createRejectedWrites, type RejectedWrites } from "../../runtime/rejected-write-backoff.ts";
 import { createStatusCache, type StatusCache } from "../../runtime/status-writer.ts";
 import type { JobObservation } from "../core/model/observation.ts";
@@ -10,6 +11,7 @@ import type { JobControllerDependencies } from "./dependencies.ts";
 export interface JobState {
   readonly uid: string;
   readonly clusterKey: string;
+  readonly progressTracker: ProgressTracker;
   readonly statusCache: StatusCache<JetJob>;
   readonly rejectedWrites: RejectedWrites;
   /** The ledger's ConfigMap as this process wrote it, until the cache has caught up. */
@@ -34,6 +36,7 @@ export function createJobState(deps: JobControllerDependencies, jetJob: JetJob, 
   return {
     uid: jetJob.metadata.uid,
     clusterKey,
+    progressTracker: new ProgressTracker(deps.now),
     statusCache: createStatusCache(),
     rejectedWrites: createRejectedWrites(
       (rejection) => deps.logger?.warn("a request for a JetJob was rejected", { key, ...rejection }),

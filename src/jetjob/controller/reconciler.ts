@@ -17,6 +17,7 @@ import { observe } from "./observe/observer.ts";
 import type { Depth } from "./observe/read-engine-facts.ts";
 import { createJobState, type JobState, newestJetJob } from "./per-job-state.ts";
 import { expectsEffect, idleMillis, pollsWithoutLock, requeueMillis } from "./requeue.ts";
+import { trackedStep, trackJobFailures } from "./track-progress.ts";
 
 /**
  * Creates the reconcile function of JetJobs. One reconcile observes the job, plans a step, executes its effect
@@ -41,7 +42,8 @@ export function createJobReconciler(deps: JobControllerDependencies): Reconcile 
     if (!cached) return {};
     const state = states.get(key) ?? createJobState(deps, cached, objectKey(namespace, cached.spec.cluster));
     states.set(key, state);
-    return reconcile(deps, { lister, polling }, { found: newestJetJob(state, cached), state, signal });
+    const request = { found: newestJetJob(state, cached), state, signal };
+    return trackJobFailures(deps, request, () => reconcile(deps, { lister, polling }, request));
   };
 }
 
@@ -124,6 +126,7 @@ async function executePlanned(planned: Planned): Promise<Planned & { readonly is
 async function executeStep({ context, step }: Planned): Promise<"Done" | "Rejected"> {
   const { deps, state, observation } = context;
   const { name, generation } = observation.jetJob.metadata;
+  state.progressTracker.planned(trackedStep(step));
   const writes = state.rejectedWrites.begin("effect", { now: deps.now(), generation });
   if (step.kind === "effect") {
     await writes.attempt({ object: `JetJob/${name}`, effect: step.effect.kind }, () => executeAndRecord(context, step));

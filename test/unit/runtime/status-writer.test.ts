@@ -16,6 +16,8 @@ function write(apply: (ref: unknown, body: object) => Promise<object>, cache = c
   return writeStatus(widget, status, {
     client: fakeClient({ apply: apply as KubeClient["apply"] }),
     resource,
+    events: { record: () => {} },
+    published: undefined,
     fieldManager: "test",
     cache,
     writes: createRejectedWrites(() => {}).begin("status", { now: 0, generation: 1 }),

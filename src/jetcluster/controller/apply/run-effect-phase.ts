@@ -48,6 +48,7 @@ export async function attemptEffect(
     if (executed.written) state.expectations.expect(executed.written);
     if (executed.deleted) state.expectations.expectGone(executed.deleted);
   } catch (error) {
+    state.progressTracker.noteError(error);
     if (error instanceof StaleObservationError) return progressRequeueMillis;
     if (!(error instanceof AlreadyExistsError)) throw error;
     // The existing object lacks the operator's label, or it would be in the cache.

@@ -18,6 +18,8 @@ export async function publishStatus(
   if (sameJson(reconcile.publishedStatus, status)) return reconcile.publishedStatus;
   const written = await writeStatus(cluster, status, {
     client: deps.client,
+    events: deps.events,
+    published: reconcile.publishedStatus,
     resource: jetClusterResource,
     fieldManager: statusFieldManager,
     cache: reconcile.state.statusCache,

@@ -1,6 +1,7 @@
 /** Truncates a text to the limit of its field. The API server rejects the whole status if one field is too long. */
 export function truncateText(text: string, limit: number): string {
-  return text.length <= limit ? text : `${text.slice(0, limit - 1)}…`;
+  // Half of a surrogate pair would come back changed, and the status would then be written in every reconcile.
+  return (text.length <= limit ? text : `${text.slice(0, limit - 1)}…`).toWellFormed();
 }
 
 /** Formats a time with whole seconds, as the Kubernetes API does. */

@@ -4,6 +4,7 @@ import { jetJobResource } from "../../../api/jetjob/labels-annotations-and-names
 import { NotFoundError } from "../../../kube/errors.ts";
 import { keyOf } from "../../../kube/resource-types.ts";
 import { sameJson } from "../../../lib/same-json.ts";
+import { withProgress } from "../../../runtime/report-no-progress.ts";
 import { writeStatus } from "../../../runtime/status-writer.ts";
 import type { JobObservation } from "../../core/model/observation.ts";
 import type { JobBlockReason } from "../../core/plan/step/block-reasons.ts";
@@ -25,7 +26,7 @@ const maxDelayMillis = 3_000;
 export async function publishStatus(context: EffectContext, step: JobStep, published: JetJobStatus | undefined) {
   const { deps, state, observation, signal } = context;
   const { jetJob } = observation;
-  const status = buildJobStatus(observation, step);
+  const status = withProgress(jetJob, buildJobStatus(observation, step), state.progressTracker);
   const isCurrent = sameJson(published, status);
   state.statusDelayedSince = isCurrent ? undefined : (state.statusDelayedSince ?? deps.clock.monotonic());
   const delayedMillis = deps.clock.monotonic() - (state.statusDelayedSince ?? Number.NEGATIVE_INFINITY);
@@ -34,6 +35,8 @@ export async function publishStatus(context: EffectContext, step: JobStep, publi
   if (isCurrent) return;
   const written = await writeStatus(jetJob, status, {
     client: deps.client,
+    events: deps.events,
+    published,
     resource: jetJobResource,
     fieldManager: statusFieldManager,
     cache: state.statusCache,

@@ -7,7 +7,7 @@ import {
 /** Returns a store without clusters. Its informer caches never see a write. */
 export function emptyStates(): ClusterStates {
   const cache = { get: () => undefined, reachedVersion: () => undefined };
-  return createClusterStates({ cacheFor: () => cache, onRejected: () => {}, elapsed: () => 0 });
+  return createClusterStates({ cacheFor: () => cache, onRejected: () => {}, elapsed: () => 0, now: () => 0 });
 }
 
 export function newState(key = "shop/orders"): PerClusterState {
