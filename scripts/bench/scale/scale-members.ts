@@ -1,5 +1,5 @@
 import { createServer, type Socket } from "node:net";
-import { longField } from "../../../src/engine/protocol/message-field-codec.ts";
+import { intField, longField } from "../../../src/engine/protocol/message-field-codec.ts";
 import { serveClient } from "../../../test/fake-enterprise/client-protocol.ts";
 import { type Job, newFacts } from "../../../test/fake-enterprise/facts.ts";
 import { readProtocolHeader } from "../../../test/fake-enterprise/listener.ts";
@@ -31,6 +31,11 @@ const sizeReplies = new Map<number, Reply>([
   [0x200100, { fixed: [longField(1n)], fields: [[emptyStateMetrics], longField(1n)] }],
   [0x000800, { fields: [[]] }],
   [0x200500, { fields: [Buffer.from("<hazelcast></hazelcast>")] }],
+  // The writes and the counts of the partition markers.
+  [0x012c00, {}],
+  [0x020100, {}],
+  [0x012a00, { fixed: [intField(271)] }],
+  [0x020a00, { fixed: [intField(271)] }],
 ]);
 
 /**

@@ -47,6 +47,8 @@ const membershipChangeSchema = z.object({
   rollout: z.literal(true).optional(),
   /** Describes a certain or possible loss during this change, which therefore ends early and not as a success. */
   loss: z.string().optional(),
+  /** The loss is only inferred from missing members, and markers from before it can still refute it. */
+  lossInferred: z.literal(true).optional(),
 });
 
 /** Records that a deletion timed out before the state was saved, with the names of the jobs that were running. */

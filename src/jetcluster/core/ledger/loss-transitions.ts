@@ -74,7 +74,25 @@ export function withPartialLoss(ledger: Ledger, partLost: NonNullable<Ledger["pa
 }
 
 function lossInChange({ changing }: Ledger, loss: string): Pick<Ledger, "changing"> {
-  return changing ? { changing: { ...changing, loss } } : {};
+  if (!changing) return {};
+  const { lossInferred: _, ...rest } = changing;
+  return { changing: { ...rest, loss } };
+}
+
+/** Like `withPartialLoss`, for a loss whose only evidence is that members were missing. */
+export function withInferredLoss(ledger: Ledger, partLost: NonNullable<Ledger["partLost"]>): Ledger {
+  const next = withPartialLoss(ledger, partLost);
+  const isRefutable = ledger.markers?.clusterId === ledger.clusterId && ledger.changing?.loss === undefined;
+  return next.changing && isRefutable ? { ...next, changing: { ...next.changing, lossInferred: true } } : next;
+}
+
+/** Lets a change continue although members were missing. The possible loss is still reported. */
+export function withoutLossInChange(ledger: Ledger): Ledger {
+  const next = withNextEpoch(ledger);
+  if (!next.changing || !next.partLost) return next;
+  const { loss: _, lossInferred: __, ...changing } = next.changing;
+  const { duringChange: ___, ...partLost } = next.partLost;
+  return { ...next, changing, partLost };
 }
 
 /** Records that the partition markers were written. Without a record, they are written again. */

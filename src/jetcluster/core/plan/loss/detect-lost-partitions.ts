@@ -1,5 +1,5 @@
 import type { Ledger } from "../../ledger/ledger.ts";
-import { withMarkers, withPartialLoss } from "../../ledger/loss-transitions.ts";
+import { withMarkers, withoutLossInChange, withPartialLoss } from "../../ledger/loss-transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { lossShownByMarkers } from "../../model/loss/loss-shown-by-markers.ts";
 import { areMarkersMissing, type CountedMarkers } from "../../model/loss/partition-marker-facts.ts";
@@ -20,7 +20,10 @@ export function detectLostPartitions(context: LedgerContext): Step | undefined {
   }
   const unconfirmed = markers?.kind === "Unconfirmed" && markersCounted(context);
   if (unconfirmed) return waitOrBlocked(unconfirmed);
-  return markers?.kind === "Counted" && areMarkersMissing(markers) ? recordMissingMarkers(context, markers) : undefined;
+  if (markers?.kind !== "Counted") return undefined;
+  if (areMarkersMissing(markers)) return recordMissingMarkers(context, markers);
+  const isRefuted = ledger.changing?.lossInferred && ledger.partLost && markers.missingInMultiMap === 0;
+  return isRefuted ? writeLedger(context, withoutLossInChange(ledger), "no partition was lost") : undefined;
 }
 
 function recordMissingMarkers(context: LedgerContext, count: CountedMarkers): Step | undefined {

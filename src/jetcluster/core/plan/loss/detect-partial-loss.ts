@@ -1,5 +1,5 @@
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import { withPartialLoss } from "../../ledger/loss-transitions.ts";
+import { withInferredLoss, withPartialLoss } from "../../ledger/loss-transitions.ts";
 import { isArchiveBeingChecked } from "../../model/archive/find-archive-job.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { lostAtOnce, restartedWhilePassive } from "../../model/loss/detect-simultaneous-member-loss.ts";
@@ -25,7 +25,8 @@ export function detectPartialLoss(context: LedgerContext): Step | undefined {
   const message = replaced ?? lostAtOnce(context);
   if (message === undefined) return undefined;
   const loss = { at: observationTime(context), says: message, certain: replaced !== undefined };
-  const next = { ...withPartialLoss(context.ledger, loss), ...consumeEarlierAcceptance(context) };
+  const record = loss.certain ? withPartialLoss : withInferredLoss;
+  const next = { ...record(context.ledger, loss), ...consumeEarlierAcceptance(context) };
   return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
 }
 

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { readLedger, writeLedger } from "../../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
+import { withInferredLoss, withPartialLoss } from "../../../../../../src/jetcluster/core/ledger/loss-transitions.ts";
 import type { MarkerFacts } from "../../../../../../src/jetcluster/core/model/loss/partition-marker-facts.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import * as firstRelease from "../../../../../fixtures/planners/f63df2d.mjs";
@@ -51,4 +52,17 @@ test("a stored ledger keeps the markers and a loss during a change, and the firs
   } as const;
   expect(readLedger(writeLedger(stored))).toMatchObject({ ledger: stored });
   expect(firstRelease.readLedger(writeLedger(stored))).toMatchObject({ ledger: { partLost: { certain: true } } });
+});
+
+test.each([
+  ["let a change continue after members were only missing", withInferredLoss, undefined],
+  ["that were written again after a loss do not let a change continue", withPartialLoss, true],
+])("complete markers %s", (_, record, duringChange) => {
+  const at = "2026-01-01T11:00:00.000Z";
+  const changing = { since: at, at, replicas: 5, to: 3 };
+  const lost = record({ ...ledger, changing }, { at, says: "evidence", certain: false });
+  const step = planWith({ kind: "Counted", partitions: 271, missingInMap: 0, missingInMultiMap: 0 }, { ledger: lost });
+  if (step.kind !== "effect" || step.effect.kind !== "WriteLedger") throw new Error(JSON.stringify(step));
+  expect(step.effect.ledger.partLost).toEqual({ at, says: "evidence", certain: false, duringChange });
+  expect(step.effect.ledger.lastOperation?.result === "Abandoned").toBe(duringChange === true);
 });
