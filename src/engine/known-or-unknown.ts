@@ -40,12 +40,18 @@ const excerptLimit = 200;
  * through this function before it is used in a reason.
  */
 export function excerpt(text: string): string {
-  const printable = text.slice(0, 4 * excerptLimit).replace(/[^\x21-\x7e]+/g, " ");
+  return excerptWithout(/[^\x21-\x7e]+/g, text);
+}
+
+function excerptWithout(unwanted: RegExp, text: string): string {
+  const printable = text.slice(0, 4 * excerptLimit).replace(unwanted, " ");
   const trimmed = withoutSecrets(printable).trim();
-  return trimmed.length > excerptLimit ? `${trimmed.slice(0, excerptLimit - 3)}...` : trimmed;
+  return trimmed.length > excerptLimit ? `${trimmed.slice(0, excerptLimit - 3).toWellFormed()}...` : trimmed;
 }
 
 const firstStackFrame = /\n\t(?:at |\.\.\. \d)/;
+/** A job's error is the user's own text, which may be in any script. */
+const controlsAndSpaces = /[\p{C}\p{Z}]+/gu;
 const maxCauses = 3;
 
 /**
@@ -54,7 +60,7 @@ const maxCauses = 3;
  */
 export function failureExcerpt(stackTrace: string): string {
   const [exception = "", ...causes] = stackTrace.split("\nCaused by: ");
-  const messageOf = (text: string) => excerpt(text.split(firstStackFrame, 1)[0] ?? "");
+  const messageOf = (text: string) => excerptWithout(controlsAndSpaces, text.split(firstStackFrame, 1)[0] ?? "");
   return causes
     .slice(-maxCauses)
     .map(messageOf)

@@ -26,3 +26,7 @@ test("does not repeat a cause that the first line already has", () => {
 test("masks a secret in the innermost cause", () => {
   expect(failureExcerpt(`JetException\n${frames}Caused by: login with password=hunter2`)).not.toContain("hunter2");
 });
+
+test("a job's error keeps letters of any script, but no control characters", () => {
+  expect(failureExcerpt("größe\u202e\u001b 日本")).toBe("größe 日本");
+});

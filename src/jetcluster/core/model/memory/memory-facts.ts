@@ -5,4 +5,6 @@ export interface MemoryFacts {
   readonly usage: MemoryUsage | undefined;
   /** Why the measurement cannot be relied on yet for the current spec and members. */
   readonly pending?: string;
+  /** True if a member did not respond to the last measurement. */
+  readonly hasFailed?: boolean;
 }

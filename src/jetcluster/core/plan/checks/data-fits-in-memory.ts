@@ -24,7 +24,7 @@ import {
 import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
 import type { Blocker } from "../step/step.ts";
-import type { Gate } from "./gates.ts";
+import { type Gate, noActionNeeded } from "./gates.ts";
 
 /** A change that has begun may fill more of the heap, so that a little growth does not interrupt it halfway. */
 const maxHeapShareOnceBegun = 0.85;
@@ -105,11 +105,12 @@ function shortage(context: ClusterContext, usage: MemoryUsage, target: HeapTarge
 }
 
 function notMeasured(context: ClusterContext, why: string): Blocker {
+  const needed = "the heap use of every member, to check that the data still fits";
+  const blocker = { check: "MemoryUnchecked", observed: why, needed, remedy: noActionNeeded } as const;
+  if (!context.memory?.hasFailed) return blocker;
   return {
-    check: "MemoryUnchecked",
-    observed: why,
-    needed: "the heap use of every member, to check that the data still fits",
-    remedy: `wait: this usually takes less than 20 seconds; or, to skip the check this once, at the risk of losing data: ${acceptCommand(context, "exceed-memory")}`,
+    ...blocker,
+    remedy: `check the member's log; or, to skip the check this once, at the risk of losing data: ${acceptCommand(context, "exceed-memory")}`,
     accepts: ["exceed-memory"],
   };
 }

@@ -1,9 +1,11 @@
 import { maxHeapShare } from "../../../../hazelcast/heap-capacity.ts";
 import { groupBy } from "../../../../lib/group-by.ts";
+import { sameJson } from "../../../../lib/same-json.ts";
 import { describeHeapNeed, moreMemoryRemedy } from "../../messages/explain-memory-shortage.ts";
-import { afterMemberLoss, fitsInHeap } from "../../model/memory/predict-heap-use.ts";
+import { afterMemberLoss, fitsInHeap, heapSettings } from "../../model/memory/predict-heap-use.ts";
 import type { PodFacts } from "../../model/pods/pod-facts.ts";
 import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
+import { podSpecChanged } from "../../model/spec/stop-or-restart-needed.ts";
 import { previousCondition } from "../carry-over-previous-status.ts";
 import { type Assessment, unknownIfStopped } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
@@ -20,6 +22,9 @@ export function memorySafe(assessment: Assessment): ConditionResult {
   );
   const [first] = problems;
   if (first) return { ...first, message: problems.map(({ message }) => message).join(" ") };
+  if (hasNewHeaps(assessment)) {
+    return { type, status: "Unknown", reason: "MemoryUnchecked", message: "The new heaps have not been measured yet." };
+  }
   const { memory, members } = assessment.context;
   if (memory?.usage && !assessment.currentOperation && members.some(({ known }) => !known)) {
     const message = "A member does not respond, so its heap cannot be measured. Its log shows any OutOfMemoryError.";
@@ -29,6 +34,13 @@ export function memorySafe(assessment: Assessment): ConditionResult {
     ? "The data fits in the members' heaps, and no member has run out of memory."
     : "No member has run out of memory. The members have reported no heap metrics, so their data is not checked.";
   return { type, status: "True", reason: "EnoughMemory", message };
+}
+
+/** Whether all members have been replaced with another heap size since the last measurement. */
+function hasNewHeaps({ context, cluster }: Assessment): boolean {
+  const sizedBy = context.memory?.usage?.sizedBy;
+  if (!sizedBy || podSpecChanged(context) || sameJson(sizedBy, heapSettings(cluster.spec))) return false;
+  return context.pods.every(({ templateHash }) => templateHash === context.statefulSet?.templateHash);
 }
 
 function killedForMemory(assessment: Assessment): ConditionResult | undefined {
@@ -70,7 +82,7 @@ function ranOutOfHeap(assessment: Assessment): ConditionResult | undefined {
 function heapsTooFull(assessment: Assessment): ConditionResult | undefined {
   const { context } = assessment;
   const usage = context.memory?.usage;
-  if (!usage || context.replicas === 0) return undefined;
+  if (!usage || context.replicas === 0 || hasNewHeaps(assessment)) return undefined;
   const target = afterMemberLoss(usage);
   if (fitsInHeap(context, usage, target)) return undefined;
   const risk = target.absent === 0 ? "The heap is nearly full" : "The cluster may not survive the loss of a member";

@@ -209,6 +209,8 @@ describe("the status", () => {
   test.each<[string, Observation]>([
     ["EnoughMemory", filled(3, 0.5)],
     ["NotEnoughMemory", filled(3, 0.55)],
+    ["MemoryUnchecked", filled(3, 0.7, { spec: limit("4Gi") })],
+    ["MemoryUnchecked", filled(3, 0.1, { member: { 1: "NoAnswer: timed out" } })],
     ["EnoughMemory", filled(1, 0.7)],
     ["NotEnoughMemory", filled(1, 0.8)],
     ["KilledForMemory", filled(3, 0.1, { pod: { 1: { ended } } })],
@@ -221,6 +223,12 @@ describe("the status", () => {
     const status = statusOf(filled(1, 0.99, { pod: { 0: { ended: killed, ready: false } } }));
     const later = statusOf(filled(1, 0.1, { status, pod: { 0: { ended: { ...killed, recovered: true } } } }));
     expect(later.conditions?.find(({ type }) => type === "MemorySafe")?.reason).toBe("KilledForMemory");
+  });
+
+  test.each([false, true])("offers to skip a measurement only if it has failed (%s)", (hasFailed) => {
+    const memory = { usage: usageOf(3, 0.1), pending: "measuring", hasFailed };
+    const { acceptances = [] } = statusOf({ ...observe({ size: 3, ...edited }), memory });
+    expect(acceptances.map(({ action }) => action)).toEqual(hasFailed ? ["exceed-memory"] : []);
   });
 
   test("gives each member's heap to the plugin and the metrics", () => {
