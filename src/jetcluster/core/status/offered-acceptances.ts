@@ -7,7 +7,7 @@ import { isTooFullToEvict } from "../model/membership/allowed-pod-evictions.ts";
 import { type AcceptedAction, requiredAcceptValue } from "../model/spec/risk-acceptance-annotation.ts";
 import { resumeBlocker, suspendedWaitingJobs } from "../plan/checks/job-may-resume.ts";
 import type { Assessment } from "./condition-inputs.ts";
-import { reportedLoss } from "./conditions/state-lost.ts";
+import { isRestoreOffered, reportedLoss } from "./conditions/state-lost.ts";
 
 /**
  * Builds `status.acceptances`: the risky actions and losses that the user can accept now by setting the accept
@@ -30,7 +30,8 @@ export function acceptancesStatus(assessment: Assessment): Pick<JetClusterStatus
   return acceptances.length > 0 ? { acceptances } : {};
 }
 
-function acceptancesForJobs({ context, cluster, keepsPreviousJobs }: Assessment): AcceptedAction[] {
+function acceptancesForJobs(assessment: Assessment): AcceptedAction[] {
+  const { context, cluster, keepsPreviousJobs } = assessment;
   if (!hasLedger(context) || hasLoss(context, "Total")) return [];
   const { ledger } = context;
   if (keepsPreviousJobs) {
@@ -41,7 +42,7 @@ function acceptancesForJobs({ context, cluster, keepsPreviousJobs }: Assessment)
   }
   const suspended = suspendedWaitingJobs(context);
   const isMissingJobs =
-    hasLoss(context, "VanishedJobs") ||
+    (hasLoss(context, "VanishedJobs") && !isRestoreOffered(assessment)) ||
     (jobsForUserToSubmit(context).length > 0 && !ledger.operation && !ledger.stopped);
   const isLosing = unfinishedJobs(context).some(
     (job) => job.completeness.kind === "Incomplete" && isRunningOrStarting(job),

@@ -21,7 +21,7 @@ import { type Assessment, capitalizeSentence, explainCheck } from "../condition-
 import type { ConditionResult } from "../condition-result.ts";
 import { unlistedJobs } from "../job-list-status.ts";
 import { describeJobsToSubmit } from "../jobs-to-resubmit.ts";
-import { whyLossUnknown } from "./state-lost.ts";
+import { isRestoreOffered, whyLossUnknown } from "./state-lost.ts";
 
 const type = "JobsHealthy";
 
@@ -175,10 +175,14 @@ function hangProblem(job: JobFacts, context: ClusterContext): JobProblem | undef
   return { message, damaged: false };
 }
 
-function describeVanishedJobs({ context }: Assessment): string | undefined {
+function describeVanishedJobs(assessment: Assessment): string | undefined {
+  const { context } = assessment;
   const vanished = findLoss(context, "VanishedJobs")?.jobs;
   if (!vanished) return undefined;
   const names = vanished.map((job) => `${nameAndId(job)}, ${job.cause ?? `noticed ${job.at}`}`).join("; ");
+  if (isRestoreOffered(assessment)) {
+    return `Jobs are gone, although they were not cancelled: ${names}. The StateLost condition shows how to restore them.`;
+  }
   const confirm = `confirm that you have seen this (the command deletes nothing): ${acceptCommand(context, "acknowledge-loss")}`;
   if (vanished.length === 1) {
     return `This job is gone, although it was not cancelled: ${names}. Submit it again if you need it; then ${confirm}.`;

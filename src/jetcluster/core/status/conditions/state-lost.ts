@@ -46,6 +46,11 @@ export function reportedLoss({ context, ledger }: Assessment): ReportedLoss | un
   return { status: isCertain ? "True" : "Unknown", reason: blocker.check, blocker };
 }
 
+/** While a restore is offered, no other condition may suggest acknowledging the loss, which would give that restore up. */
+export function isRestoreOffered(assessment: Assessment): boolean {
+  return reportedLoss(assessment)?.blocker.accepts?.includes("restore-archive") === true;
+}
+
 /** Returns the reason why it is currently unknown whether all state still exists, if there is one. */
 export function whyLossUnknown({
   ledger,

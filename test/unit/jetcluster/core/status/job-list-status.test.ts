@@ -7,6 +7,7 @@ import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../../naming.ts";
+import { archiveMode, claim, savedArchive } from "../archive-fixture.ts";
 import { type Case, formedLedger, now, observe, uuidAt } from "../observation-fixture.ts";
 
 function statusAt(scenario: Case): JetClusterStatus {
@@ -127,6 +128,18 @@ describe("JobsHealthy", () => {
       expect(summary).toMatch(/^False JobsVanished: .*payments \(v\), .*2026-01-01T11:00:00.000Z/);
       expect(summary).toContain("kubectl annotate");
     }
+  });
+
+  test("does not suggest acknowledging a vanished job while a restore would bring it back", () => {
+    const vanished = [{ id: "v", name: "payments", at: "2026-01-01T12:00:00.000Z" }];
+    const archive = { ...savedArchive, jobs: [{ id: "v", ran: true, quorum: 0 }] };
+    const summary = jobsHealthy({
+      ledger: { ...withJobRecords({ vanished }), archive },
+      spec: archiveMode,
+      archive: { claim, work: undefined },
+    });
+    expect(summary).toMatch(/^False JobsVanished: .*StateLost/);
+    expect(summary).not.toContain("acknowledge-loss");
   });
 });
 
