@@ -152,7 +152,7 @@ export const ledgerSchema = z.object({
     .optional(),
   /** Every partition of this cluster was given a marker entry, so a partition without one has lost its data since. */
   markers: z.object({ clusterId: z.string(), withMultiMap: z.boolean() }).optional(),
-  /** A possible loss from before the last stop that the user has not acknowledged. It is only reported. */
+  /** A loss from before the last stop that the user has not acknowledged. If it is certain, backups wait. */
   earlierLoss: z.object({ says: z.string(), certain: z.boolean() }).optional(),
   /**
    * The most recently used acceptance, which is the annotation value with which the user approves a risky action. Each

@@ -7,7 +7,7 @@ import * as z from "zod";
 import { parseStoredJson } from "../../../api/common/parse-stored-json.ts";
 import { archiveSchema } from "./archive-record-schema.ts";
 import { suspendedJobSchema, waitingJobSchema } from "./job-record-schemas.ts";
-import { type Ledger, suspendedJobs, unsavedSchema } from "./ledger.ts";
+import { type Ledger, ledgerSchema, suspendedJobs, unsavedSchema } from "./ledger.ts";
 
 const claimRecordSchema = z.object({
   uid: z.string(),
@@ -24,6 +24,8 @@ const claimRecordSchema = z.object({
   clusterId: z.string().optional(),
   /** Set if the JetCluster was deleted without saving its state. */
   unsaved: unsavedSchema.optional(),
+  /** An unacknowledged loss from before the archive was saved. A deletion saves whatever is left. */
+  earlierLoss: ledgerSchema.shape.earlierLoss,
   /** True if the archive holds all the cluster's state, because the cluster is stopping, stopped or being restored. */
   stopped: z.literal(true).optional(),
   /**
@@ -43,6 +45,7 @@ export function toClaimRecord(ledger: Ledger, clusterName: string): ClaimRecord 
   const { archive: saved, jobs, unsaved: lost } = ledger;
   const suspended = suspendedJobs(ledger);
   const waiting = jobs?.waiting.filter(({ by }) => by === "Stop") ?? [];
+  const loss = (isOnlyInArchive(ledger) && ledger.partLost) || ledger.earlierLoss;
   return {
     uid,
     epoch,
@@ -53,6 +56,7 @@ export function toClaimRecord(ledger: Ledger, clusterName: string): ClaimRecord 
     ...(saved && { archive: saved, ...(clusterId !== undefined && !stateLost && { clusterId }) }),
     ...(lost && { unsaved: lost, ...(clusterId !== undefined && { clusterId }) }),
     ...(saved && isOnlyInArchive(ledger) && { stopped: true as const }),
+    ...(loss && { earlierLoss: { says: loss.says, certain: loss.certain } }),
     ...(suspended.length > 0 && { suspended: [...suspended] }),
     ...(waiting.length > 0 && { waiting }),
   };

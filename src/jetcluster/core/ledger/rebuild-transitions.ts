@@ -14,6 +14,7 @@ interface RecoveredFields {
   readonly clusterId?: string | undefined;
   readonly archive?: Archive | undefined;
   readonly unsaved?: Ledger["unsaved"];
+  readonly earlierLoss?: Ledger["earlierLoss"];
   readonly suspended?: readonly SuspendedJob[];
   readonly waiting?: readonly WaitingJob[];
 }
@@ -43,6 +44,7 @@ export function reopenLedger(recovered: RecoveredFields, start: ReopenOptions): 
     // cluster.
     ...(recovered.clusterId !== undefined && { clusterId: recovered.clusterId }),
     ...(recovered.unsaved && { unsaved: recovered.unsaved }),
+    ...(recovered.earlierLoss && { earlierLoss: recovered.earlierLoss }),
     // If the members turn out to be a new cluster, the user can restore this archive.
     ...(recovered.archive && { archive: recovered.archive }),
     ...(recovered.waiting?.length && { jobs: { waiting: [...recovered.waiting], vanished: [] } }),

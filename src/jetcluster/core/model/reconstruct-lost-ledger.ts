@@ -30,6 +30,7 @@ export interface RecoveredState {
   readonly clusterId?: string | undefined;
   /** What was lost when the earlier JetCluster was deleted. */
   readonly unsaved: ClaimRecord["unsaved"];
+  readonly earlierLoss?: ClaimRecord["earlierLoss"];
   /** The newest verified archive. */
   readonly archive: Archive | undefined;
   /**
@@ -70,6 +71,7 @@ export function recoverState(observation: Observation): RecoveredState | undefin
     version: newest?.version ?? status?.version ?? observation.engine.version,
     clusterId: keepsStateOnMemberVolumes(observation) ? undefined : (status?.clusterId ?? newest?.clusterId),
     unsaved: newest?.unsaved,
+    earlierLoss: newest?.earlierLoss,
     archive: newest?.archive,
     stopped: newest?.stopped ?? false,
     suspended: newest?.suspended ?? [],

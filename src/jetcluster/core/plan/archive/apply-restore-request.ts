@@ -94,7 +94,8 @@ function archiveFrom(context: ClusterContext, result: ArchiveResult): Archive {
 function startingFrom(ledger: Ledger, verified: Archive, accepted: string, now: string): Ledger {
   const known = ledger.archive?.digest === verified.digest ? ledger.archive : undefined;
   if (known && ledger.stopped?.lossless) return { ...withNextEpoch(ledger), accepted };
-  const { jobs, partLost, stateLost, unsaved, toSubmit, withoutState, clusterId, ...kept } = withNextEpoch(ledger);
+  const { jobs, partLost, earlierLoss, stateLost, unsaved, toSubmit, withoutState, clusterId, ...kept } =
+    withNextEpoch(ledger);
   const archive = known ?? verified;
   return {
     ...kept,

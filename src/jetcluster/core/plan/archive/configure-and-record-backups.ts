@@ -23,7 +23,8 @@ import type { Step } from "../step/step.ts";
 export function backupSource(context: ClusterContext): BackupSource | undefined {
   const { ledger, cluster, statefulSet } = context;
   if (!cluster.spec.backup || !statefulSet || !ledger || backupBlocker(context)) return undefined;
-  const isLost = hasLoss(context, "Total") || partialLossSinceArchive(context) !== undefined;
+  const isLost =
+    hasLoss(context, "Total") || partialLossSinceArchive(context) !== undefined || ledger.earlierLoss?.certain;
   // Jobs that the operator suspended for a membership change would be copied as if the user had suspended them.
   const isRunningNormally = !ledger.stopped && !ledger.operation && suspendedJobs(ledger).length === 0;
   // Backups already pause for a request, so that none starts as the lock is granted and none keeps a JetJob waiting.

@@ -102,11 +102,17 @@ export const unacknowledgedPartialLoss: Gate = (context) => {
           says: `these jobs are gone, although they were not cancelled: ${loss.jobs.map(nameAndId).join(", ")}`,
         }
       : loss;
+  const { name, namespace } = context.cluster.metadata;
+  const list = `kubectl jet backup list ${name} -n ${namespace}`;
+  const isSavedIncomplete = loss.kind === "BeforeStop" && loss.certain;
+  const goBack = isSavedIncomplete
+    ? `the cluster was saved after the loss, so restore an older copy if there is one (${list}); otherwise `
+    : "";
   return {
     check: "StatePartlyLost",
     observed: `some jobs or data ${partLost.certain ? "are" : "may be"} lost: ${partLost.says}`,
     needed: "your check of the jobs; the cluster keeps working meanwhile",
-    remedy: `cancel jobs that the JobsHealthy condition reports as damaged, submit missing ones again; then, to clear this message (the command deletes nothing): ${acceptCommand(context, "acknowledge-loss")}`,
+    remedy: `${goBack}cancel jobs that the JobsHealthy condition reports as damaged, submit missing ones again; then, to clear this message (the command deletes nothing): ${acceptCommand(context, "acknowledge-loss")}`,
     accepts: ["acknowledge-loss"],
   };
 };

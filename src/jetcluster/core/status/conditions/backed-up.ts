@@ -136,6 +136,7 @@ function whyBackupsImpossible({ context }: Assessment): ReasonAndMessage | undef
 
 function pendingLossDecision({ context }: Assessment): ReasonAndMessage | undefined {
   if (hasLoss(context, "Total")) return { reason: "StateLost", message: "see StateLost" };
+  if (context.ledger?.earlierLoss?.certain) return { reason: "StatePartlyLost", message: "see StateLost" };
   const partLost = partialLossSinceArchive(context);
   if (!partLost) return undefined;
   const message = `part of the state ${partLost.certain ? "is" : "may be"} lost (${partLost.message})`;

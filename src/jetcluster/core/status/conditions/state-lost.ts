@@ -42,7 +42,7 @@ export function reportedLoss({ context, ledger }: Assessment): ReportedLoss | un
   const part = noLossSinceArchive(context);
   const blocker = part ?? unacknowledgedPartialLoss(context);
   if (!blocker || !ledger) return undefined;
-  const isCertain = part ? partialLossSinceArchive(context)?.certain : ledger.partLost?.certain;
+  const isCertain = part ? partialLossSinceArchive(context)?.certain : (ledger.partLost ?? ledger.earlierLoss)?.certain;
   return { status: isCertain ? "True" : "Unknown", reason: blocker.check, blocker };
 }
 

@@ -7,10 +7,13 @@ import {
   toClaimRecord,
 } from "../../../../../../src/jetcluster/core/ledger/pvc-recovery-annotation.ts";
 import { enterHalting, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
-
 import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
+import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { ownedPvcs } from "../../../../../../src/jetcluster/core/model/pods/owned-pvcs.ts";
+import { backupSource } from "../../../../../../src/jetcluster/core/plan/archive/configure-and-record-backups.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
+import { stateLost } from "../../../../../../src/jetcluster/core/status/conditions/state-lost.ts";
 import { naming } from "../../../../../naming.ts";
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
 import { type Case, clusterUid, formedLedger, observe } from "../../observation-fixture.ts";
@@ -184,5 +187,31 @@ describe("the predecessor had another lossless mode", () => {
     expect(ownedPvcs(observe({ ...scenario, claims: volumesLeft(5) })).map(({ name }) => name)).toEqual([claim.name]);
     const withOwnRecord = Array.from({ length: 5 }, () => ({ stamp: toClaimRecord(formedLedger(3), "orders") }));
     expect(summarizeStep(plan(observe({ ...scenario, claims: withOwnRecord })))).toBe("done");
+  });
+});
+
+describe("the predecessor was deleted after a partial loss that was not acknowledged", () => {
+  const earlierLoss = { says: "91 partitions are lost", certain: true };
+  const halting = enterHalting(
+    { ...running, partLost: { ...earlierLoss, at } },
+    { size: 3, lossless: true, because: "Remove", archive: savedArchive },
+    at,
+  );
+
+  test.each([halting, finishStop(halting, at)])("the new cluster inherits the loss (%#)", (ledger) => {
+    expect(ledgerAfter({ ...archiving, archive: archiveLeft(ledger) }).earlierLoss).toEqual(earlierLoss);
+  });
+
+  test("it reports the loss, and takes no backup that would displace a complete one", () => {
+    const spec = { ...archiveMode, backup: { schedule: "@hourly" } };
+    const seen = observe({
+      size: 3,
+      spec,
+      ...withFinalizer,
+      archive: { claim, work: undefined },
+      ledger: formedLedger(3, { earlierLoss }),
+    });
+    expect(stateLost(assess(seen, plan(seen)))).toMatchObject({ status: "True", message: naming("backup list") });
+    expect(backupSource(clusterContext(seen))).toMatchObject({ clusterId: undefined });
   });
 });
