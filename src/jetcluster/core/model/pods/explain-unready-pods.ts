@@ -1,6 +1,11 @@
-import { classesPrefix, operatorNamePrefix } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import {
+  classesPrefix,
+  engineContainerName,
+  operatorNamePrefix,
+} from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { maxHeapShare } from "../../../../hazelcast/heap-capacity.ts";
 import { explainTermination } from "../../messages/explain-container-termination.ts";
-import { describeCommand, type PodRef } from "../../messages/kubectl-commands.ts";
+import { describeCommand, logCommand, type PodRef } from "../../messages/kubectl-commands.ts";
 import { remedyCommandFor, remedyFor } from "../../messages/kubernetes-error-remedies.ts";
 import type { ClusterContext } from "../cluster-context.ts";
 import type { Observation } from "../observation.ts";
@@ -42,7 +47,10 @@ function whyNotReady(observation: Observation, ordinal: number): UnreadyPod | un
   }
   if (pod.terminating) return { pod: name, observed: "terminating" };
   if (pod.ready) return undefined;
-  const cause = explainLastTermination(pod, observation, ref) ?? explainNonEngineCause(pod, observation, ref);
+  const cause =
+    explainLastTermination(pod, observation, ref) ??
+    explainNonEngineCause(pod, observation, ref) ??
+    explainFullHeap(pod, observation, ref);
   if (cause) return { pod: name, ...cause };
   const messages = [
     pod.waitingReason,
@@ -72,6 +80,25 @@ function explainNonEngineCause(
   if (!other || (other.name.startsWith(operatorNamePrefix) && !other.name.startsWith(classesPrefix))) return undefined;
   return explainContainer(other, ref);
 }
+
+/** A member that has run out of heap can stay alive and unready indefinitely, and cannot shut down gracefully either. */
+function explainFullHeap(
+  pod: PodFacts,
+  { memory, now }: Observation,
+  ref: PodRef,
+): Omit<UnreadyPod, "pod"> | undefined {
+  const heap = memory?.usage?.members.find(({ name }) => name === pod.name);
+  const mayBeStarting = pod.startedAt === undefined || now - pod.startedAt < usualStartMillis;
+  if (!heap || mayBeStarting || heap.usedBytes < heap.heapBytes * maxHeapShare) return undefined;
+  return {
+    observed: "not ready, and its heap was nearly full when it was last measured",
+    remedy:
+      "if its log shows an OutOfMemoryError, it is unlikely to recover: delete its pod with --grace-period=1, which loses whatever no other member holds",
+    command: logCommand(ref, engineContainerName),
+  };
+}
+
+const usualStartMillis = 120_000;
 
 function explainWithRemedy(ref: PodRef, why: string, inspectCommand: string): UnreadyPod {
   return {

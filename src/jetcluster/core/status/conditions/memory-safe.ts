@@ -87,7 +87,7 @@ function heapsTooFull(assessment: Assessment): ConditionResult | undefined {
   if (fitsInHeap(context, usage, target)) return undefined;
   const risk = target.absent === 0 ? "The heap is nearly full" : "The cluster may not survive the loss of a member";
   const exhausted = context.pods.some((pod) => hasExhaustedHeap(assessment, pod))
-    ? " Check the members' logs for an OutOfMemoryError. A member that stays unresponsive after one cannot be saved: delete its pod, which loses whatever has no partition backup."
+    ? " Check the members' logs for an OutOfMemoryError. A member that stays unresponsive after one cannot be saved: delete its pod with --grace-period=1, which loses whatever no other member holds."
     : "";
   const evictions = offersEvictionDespiteMemory(assessment)
     ? ` Evictions are blocked. To allow them at the risk of losing data: ${acceptCommand(context, "lose-data")}`

@@ -231,6 +231,11 @@ describe("the status", () => {
     expect(acceptances.map(({ action }) => action)).toEqual(hasFailed ? ["exceed-memory"] : []);
   });
 
+  test("does not advise waiting for an unready member whose heap is full", () => {
+    const [blocker] = statusOf(filled(3, 0.97, { pod: { 1: { ready: false } } })).blockedBy ?? [];
+    expect(blocker?.remedy).toContain("OutOfMemoryError");
+  });
+
   test("gives each member's heap to the plugin and the metrics", () => {
     const observation = filled(3, 0.42);
     const status = statusOf(observation);
