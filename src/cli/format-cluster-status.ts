@@ -67,7 +67,7 @@ function summaryRows(cluster: JetCluster, now: number): [string, string][] {
     [
       "Archive",
       archive &&
-        `${archive.generation}, verified ${formatAge(archive.verifiedAt, now)} ago, ${formatShortSize(archive.bytes)}, ${archive.jobs} jobs`,
+        `${archive.copiedSince === undefined ? "" : "backup "}${archive.generation}, verified ${formatAge(archive.verifiedAt, now)} ago, ${formatShortSize(archive.bytes)}, ${archive.jobs} jobs`,
     ],
     ["Backups", spec.backup && backupText(cluster, now)],
     ["Last restore", status.lastRestore && restoreText(status.lastRestore, now)],

@@ -7,6 +7,7 @@ import { nameAndId } from "../../model/jobs/job-status-queries.ts";
 import { missingJobs } from "../../model/loss/detect-vanished-jobs.ts";
 import { findLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
+import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
 import { automaticRestoreVerdict, type RestoreVerdict } from "./archive/automatic-restore-allowed.ts";
 import type { Gate } from "./gates.ts";
@@ -137,3 +138,26 @@ export const noJobLost: Gate = (context) => {
  * state.
  */
 export const noTotalLossSinceArchive: Gate = (context) => (context.ledger?.archive ? noTotalLoss(context) : undefined);
+
+/** It is known whether the last change of members lost partitions. */
+export const markersCounted: Gate = (context) => {
+  const { markers } = context;
+  if (!stopPolicy(context).blocksOnLoss) return undefined;
+  if (markers?.kind !== "Unconfirmed" && markers?.kind !== "Failed") return undefined;
+  return {
+    check: "PartitionsNotSafe",
+    observed:
+      markers.kind === "Failed"
+        ? `the partition markers could not be counted: ${markers.reason}`
+        : "some partition markers are missing and will be counted again",
+    needed: "a count of the markers, which shows whether partitions were lost",
+    remedy: "wait; if this lasts, check the members' logs",
+  };
+};
+
+export const noLossDuringChange: Gate = (context) => {
+  if (!stopPolicy(context).blocksOnLoss) return undefined;
+  const loss =
+    context.ledger?.partLost?.duringChange && (noLossSinceArchive(context) ?? unacknowledgedPartialLoss(context));
+  return loss ? { ...loss, needed: "your decision, before another member is removed" } : markersCounted(context);
+};

@@ -4,10 +4,10 @@ import type { LedgerContext } from "../../model/cluster-context.ts";
 import { lossShownByMarkers } from "../../model/loss/loss-shown-by-markers.ts";
 import { areMarkersMissing, type CountedMarkers } from "../../model/loss/partition-marker-facts.ts";
 import { undividedView } from "../../model/membership/group-members-by-view.ts";
+import { markersCounted } from "../checks/unacknowledged-data-loss.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 import { consumeEarlierAcceptance } from "./detect-partial-loss.ts";
-import { markersCounted } from "./no-loss-during-change.ts";
 
 /**
  * Records that the partition markers were written, or that some are missing. The write that records a loss also removes

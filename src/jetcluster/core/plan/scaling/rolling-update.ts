@@ -25,10 +25,10 @@ import { jobsKnown, jobsStarted } from "../checks/job-status-and-quorum.ts";
 import { remainingMembersSafe } from "../checks/members-connected-and-safe.ts";
 import { allNodesReachable, evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
 import { protectionNotRaisedAbove } from "../checks/split-brain-minimum-size.ts";
+import { noLossDuringChange } from "../checks/unacknowledged-data-loss.ts";
 import { placementKnown } from "../checks/zone-and-address-assigned.ts";
 import { holdForSnapshots } from "../jobs/block-or-accept-snapshot-loss.ts";
 import { jobsToSuspend, suspendBeforeMemberLeaves } from "../jobs/suspend-and-resume-for-operation.ts";
-import { noLossDuringChange } from "../loss/no-loss-during-change.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 

@@ -18,8 +18,8 @@ import {
 import { jobsKnown, jobsStarted, jobsWouldStrand } from "../checks/job-status-and-quorum.ts";
 import { evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
 import { runningProtectionMet } from "../checks/split-brain-minimum-size.ts";
+import { noLossDuringChange } from "../checks/unacknowledged-data-loss.ts";
 import { jobsToSuspend, suspendBeforeMemberLeaves } from "../jobs/suspend-and-resume-for-operation.ts";
-import { noLossDuringChange } from "../loss/no-loss-during-change.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 

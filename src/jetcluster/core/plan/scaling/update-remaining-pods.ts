@@ -5,7 +5,7 @@ import { outdatedPods } from "../checks/choose-next-outdated-pod.ts";
 import { healthy } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown } from "../checks/job-status-and-quorum.ts";
-import { noLossDuringChange } from "../loss/no-loss-during-change.ts";
+import { noLossDuringChange } from "../checks/unacknowledged-data-loss.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 

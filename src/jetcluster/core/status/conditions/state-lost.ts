@@ -3,11 +3,11 @@ import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-arc
 import { currentBackupCount, formatFewBackups } from "../../model/membership/effective-backup-count.ts";
 import { membersMissingFrom } from "../../model/membership/group-members-by-view.ts";
 import {
+  markersCounted,
   noLossSinceArchive,
   noTotalLoss,
   unacknowledgedPartialLoss,
 } from "../../plan/checks/unacknowledged-data-loss.ts";
-import { markersCounted } from "../../plan/loss/no-loss-during-change.ts";
 import type { Blocker } from "../../plan/step/step.ts";
 import { type Assessment, explainCheck, largestView } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
