@@ -117,8 +117,8 @@ describe.each(readStoredLedgers("5c58f26"))("a ledger with a JetJob's lock: $sto
   });
 });
 
-test.each(readStoredLedgers("887c538"))(
-  "ledger %# of an automatic restore is kept, and allows a rollback",
+test.each(["887c538", "2f0df2c"].flatMap(readStoredLedgers))(
+  "ledger %# of an automatic restore or an accepted memory risk is kept, and allows a rollback",
   ({ ledger }) => {
     const text = JSON.stringify(ledger);
     expect(readLedger(text)).toEqual({ kind: "ledger", ledger });
