@@ -13,7 +13,8 @@ import { readNodeOptions } from "./scale-operator.ts";
 import { type Phase, type ScaleTask, tableHead, tableLine } from "./scale-results.ts";
 
 const repository = join(import.meta.dirname, "../../..");
-const crdPath = "crds/jet-operator.io_jetclusters.yaml";
+/** Without the JetJob CRD, the operator keeps looking for it and never becomes idle. */
+const crdPath = "crds";
 
 /**
  * Measures the operator's resource use with many clusters. It uses a real etcd, API server and StatefulSet controller,
