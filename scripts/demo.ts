@@ -7,12 +7,16 @@ import type { JetCluster } from "../src/api/jetcluster/jet-cluster.ts";
 import { restartDaemons } from "../test/cluster/bring-up.ts";
 import { clusterHost, up } from "../test/cluster/cluster.ts";
 import { requirePrerequisites } from "../test/cluster/prerequisites.ts";
-import { nextReader } from "../test/e2e/archived-clusters.ts";
-import type { EngineClient } from "../test/e2e/clients.ts";
-import { importEngineImage } from "../test/e2e/engines.ts";
-import { withLowCpuSettings } from "../test/e2e/jet-clusters.ts";
-import { installOperator, removeWithClusters, restrictedNamespace } from "../test/e2e/operator-release.ts";
-import { submitSampleJob, suspendJob } from "../test/e2e/sample-job.ts";
+import { nextReader } from "../test/e2e/support/archive/archived-clusters.ts";
+import type { EngineClient } from "../test/e2e/support/clients/clients.ts";
+import { submitSampleJob, suspendJob } from "../test/e2e/support/jobs/sample-job.ts";
+import { importEngineImage } from "../test/e2e/support/members/engines.ts";
+import { withLowCpuSettings } from "../test/e2e/support/members/jet-clusters.ts";
+import {
+  installOperator,
+  removeWithClusters,
+  restrictedNamespace,
+} from "../test/e2e/support/operator/operator-release.ts";
 import { rollOut, uploadJar } from "./demo/jet-job.ts";
 import { demoJobs, type ProgressByJob, verifyProgress, waitForJobProgress, waitForJobStatuses } from "./demo/jobs.ts";
 import { narrator } from "./demo/narrator.ts";

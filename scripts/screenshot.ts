@@ -11,7 +11,7 @@ const repository = join(import.meta.dirname, "..");
 const screenshots = join(repository, "test-reports/screenshots");
 const picture = join(repository, "docs/images/dashboard.png");
 
-const test = ["vitest", "run", "--project=e2e", "--bail=1", "--reporter=verbose", "test/e2e/dashboard.test.ts"];
+const test = ["vitest", "run", "--project=e2e", "--bail=1", "--reporter=verbose", "test/e2e/plugin/dashboard.test.ts"];
 const { signal } = abortOnTerminationSignal();
 
 try {

@@ -6,11 +6,20 @@ import { port } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { up } from "../../test/cluster/cluster.ts";
 import { healNetwork, splitNetwork } from "../../test/cluster/network-split.ts";
 import { until } from "../../test/cluster/run.ts";
-import { importEngineImage, newestEngine } from "../../test/e2e/engines.ts";
-import { condition, disposableSpec, type TestedCluster, testedCluster } from "../../test/e2e/jet-clusters.ts";
-import { signalMembers } from "../../test/e2e/member-processes.ts";
-import { startOperatorProcess } from "../../test/e2e/operator-process.ts";
-import { applyDefinitions, removeWithClusters, restrictedNamespace } from "../../test/e2e/operator-release.ts";
+import { importEngineImage, newestEngine } from "../../test/e2e/support/members/engines.ts";
+import {
+  condition,
+  disposableSpec,
+  type TestedCluster,
+  testedCluster,
+} from "../../test/e2e/support/members/jet-clusters.ts";
+import { signalMembers } from "../../test/e2e/support/members/member-processes.ts";
+import { startOperatorProcess } from "../../test/e2e/support/operator/operator-process.ts";
+import {
+  applyDefinitions,
+  removeWithClusters,
+  restrictedNamespace,
+} from "../../test/e2e/support/operator/operator-release.ts";
 import { cachedCheckout } from "../../test/images/commit-checkout.ts";
 import { parsePositiveInteger } from "./arguments.ts";
 

@@ -4,8 +4,8 @@ import { jetJobKind } from "../../src/api/jetjob/labels-annotations-and-names.ts
 import { clusterHost } from "../../test/cluster/cluster.ts";
 import { connect } from "../../test/cluster/kube-watch.ts";
 import { until } from "../../test/cluster/run.ts";
-import { jobCondition } from "../../test/e2e/jet-jobs.ts";
-import { type SampleJob, sampleJobArguments } from "../../test/e2e/sample-job.ts";
+import { jobCondition } from "../../test/e2e/support/jobs/jet-jobs.ts";
+import { type SampleJob, sampleJobArguments } from "../../test/e2e/support/jobs/sample-job.ts";
 import { sampleJobJar } from "../../test/images/sample-job.ts";
 
 interface ClusterName {

@@ -1,7 +1,7 @@
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
 import { until } from "../../test/cluster/run.ts";
-import type { EngineClient } from "../../test/e2e/clients.ts";
-import { type JobProgress, type SampleJob, waitForCount } from "../../test/e2e/sample-job.ts";
+import type { EngineClient } from "../../test/e2e/support/clients/clients.ts";
+import { type JobProgress, type SampleJob, waitForCount } from "../../test/e2e/support/jobs/sample-job.ts";
 
 const keys = 10;
 const settings = { keys, rate: 100, snapshotMillis: 1_000 };

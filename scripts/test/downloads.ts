@@ -4,7 +4,7 @@ import { canInstallPackages } from "../../test/cluster/packages.ts";
 import { oldestKubernetes } from "../../test/cluster/paths.ts";
 import { ensurePackages } from "../../test/cluster/prerequisites.ts";
 import { prometheusImage } from "../../test/cluster/prometheus-package.ts";
-import { knownEngines, newestEngine } from "../../test/e2e/engines.ts";
+import { knownEngines, newestEngine } from "../../test/e2e/support/members/engines.ts";
 import { ensureImage, type ImageName } from "../../test/images/images.ts";
 import { sampleJobJar } from "../../test/images/sample-job.ts";
 import { actionlint } from "../../test/integration/actionlint.ts";

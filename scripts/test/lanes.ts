@@ -2,7 +2,7 @@ import process from "node:process";
 import { cacheDirectory } from "../../test/cluster/paths.ts";
 import { command } from "../stages.ts";
 
-/** Must match the lane selection in test/e2e/lane.ts. Three lanes suit an otherwise idle machine. */
+/** Must match the lane selection in test/e2e/support/kubernetes/lane.ts. Three lanes suit an otherwise idle machine. */
 const { JET_CLUSTER: onlyCluster, JET_TEST_LANES: laneCount = "2" } = process.env;
 const allLanes = onlyCluster === undefined ? ["a", "c", "e"].slice(0, Number(laneCount)) : [onlyCluster];
 

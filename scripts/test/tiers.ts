@@ -16,12 +16,12 @@ const repositoryRoot = join(import.meta.dirname, "../..");
 const paths = (suite: Suite, names: readonly string[]) => names.map((name) => `test/${suite}/${name}.test.ts`);
 
 /** All unit tests are in this tier too. */
-export const quickFiles = [...paths("sim", ["simulation"]), ...paths("e2e", ["main-story"])];
+export const quickFiles = [...paths("sim", ["simulation"]), ...paths("e2e", ["lifecycle/main-story"])];
 
 export const fullOnlyFiles = [
   // These test the test rig. Any other cluster test fails too when the rig is broken.
   ...testFiles("integration").filter((file) => file.startsWith("test/integration/rig/")),
-  ...paths("e2e", ["cluster", "cluster-lifecycle", "cluster-network", "images"]),
+  ...paths("e2e", ["rig/kubernetes", "rig/up-and-down", "rig/network", "rig/images"]),
   // These test the fake Enterprise member, which contains no code of the operator.
   ...paths("integration", ["fake-enterprise/hot-restart", "conformance"]),
   // These record how the engine behaves, which no change to the operator affects.
@@ -33,39 +33,70 @@ export const fullOnlyFiles = [
   ]),
   ...paths("integration", ["engine/partition-markers"]),
   // These are too slow to run before every merge.
-  ...paths("e2e", ["sequential-failures"]),
+  ...paths("e2e", ["failures/sequential-failures"]),
   ...paths("integration", ["engine/memory-accuracy"]),
-  ...paths("e2e", ["full-heaps", "out-of-heap"]),
+  ...paths("e2e", ["failures/full-heaps", "failures/out-of-heap"]),
   ...paths("integration", ["archive/sql-catalog", "launcher/programs", "launcher/sql"]),
   ...paths("integration", ["dashboard/api-server", "dashboard/pages", "engine/job-load"]),
   ...paths("e2e", [
-    ...["archive-clients", "archive-contents", "archive-kills", "archive-losses", "conditions", "engine-upgrade"],
-    ...["backup-commands", "example-claims", "previous-release", "public-images", "restore-repair", "data-safety"],
-    ...["ip-families", "kubectl-plan", "maintenance-window", "mesh", "object-storage", "operator-killed"],
-    "chaos-removed-gate",
-    "upgrade-frees-stop",
-    "automatic-restore-kafka",
-    "jet-job-recovery",
-    "automatic-restore-lost-node",
-    "dns-cache",
-    ...["dashboard", "jet-job-kafka", "jet-job-mistakes", "jet-job-operator-killed", "load-signals"],
-    ...[
-      "outside-clients",
-      "own-pod-mistakes",
-      "releases",
-      "slow-start",
-      "snapshot-completeness",
-      "stuck-job",
-      "two-nodes",
-      "zones",
-    ],
+    "archive/clients",
+    "archive/contents",
+    "archive/engine-upgrade",
+    "archive/kills",
+    "archive/losses",
+    "archive/restore-repair",
+    "archive/snapshot-completeness",
+    "archive/stuck-job",
+    "backup/automatic-restore-kafka",
+    "backup/automatic-restore-lost-node",
+    "backup/commands",
+    "backup/object-storage",
+    "chaos/removed-gate",
+    "failures/conditions",
+    "failures/data-safety",
+    "failures/example-claims",
+    "failures/operator-killed",
+    "failures/two-nodes",
+    "failures/zones",
+    "install/upgrade-frees-stop",
+    "install/upgrade-from-first-release",
+    "install/upgrade-from-previous-release",
+    "jobs/kafka",
+    "jobs/load-signals",
+    "jobs/mistakes",
+    "jobs/operator-killed",
+    "jobs/recovery",
+    "lifecycle/maintenance-window",
+    "members/own-pod-mistakes",
+    "members/public-images",
+    "members/slow-start",
+    "network/dns-cache",
+    "network/ip-families",
+    "network/mesh",
+    "network/outside-clients",
+    "plugin/dashboard",
+    "plugin/plan",
   ]),
 ];
 
 /** These start first, in this order, so that no worker is left alone with a slow file at the end of a run. */
 export const slowFiles = [
-  ...paths("e2e", ["archive-kills", "archive-losses", "releases", "operator-killed", "jet-job-kafka"]),
-  ...paths("e2e", ["chaos", "jet-cluster", "split-brain", "archive", "small-cluster", "lifecycle", "lossless-restart"]),
+  ...paths("e2e", [
+    "archive/kills",
+    "archive/losses",
+    "install/upgrade-from-first-release",
+    "failures/operator-killed",
+    "jobs/kafka",
+  ]),
+  ...paths("e2e", [
+    "chaos/short-run",
+    "lifecycle/create-to-delete",
+    "failures/split-brain",
+    "archive/stop-and-start",
+    "lifecycle/manual-changes",
+    "lifecycle/spec-changes",
+    "hot-restart/stop-and-start",
+  ]),
   ...paths("sim", ["simulation", "kills", "conditions"]),
 ];
 

@@ -3,7 +3,7 @@
 import { childNames, label } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { until } from "../cluster/run.ts";
-import { condition, isGone, type TestedCluster } from "../e2e/jet-clusters.ts";
+import { condition, isGone, type TestedCluster } from "../e2e/support/members/jet-clusters.ts";
 import { clusterSizes, jobSpec } from "./environment.ts";
 import type { ActionKind } from "./schedule.ts";
 import { clusterReportsLoss } from "./statuses.ts";

@@ -3,7 +3,7 @@
  * in one episode cannot excuse a loss in another.
  */
 
-import { accounts, type Total } from "../e2e/kafka.ts";
+import { accounts, type Total } from "../e2e/support/jobs/kafka.ts";
 import type { AcknowledgedWrite, Checkpoint, EngineSample, EpisodeRecord, History, View } from "./history.ts";
 
 export type Property =

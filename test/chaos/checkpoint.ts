@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../cluster/run.ts";
-import { accounts, type Total } from "../e2e/kafka.ts";
+import { accounts, type Total } from "../e2e/support/jobs/kafka.ts";
 import { findLostWrites } from "./checker.ts";
 import { type Environment, type Pipeline, unlimitedRounds } from "./environment.ts";
 import type { Checkpoint, History, JobOutput } from "./history.ts";

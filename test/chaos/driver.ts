@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Progress } from "../cluster/binaries.ts";
 import { until } from "../cluster/run.ts";
-import type { TestedCluster } from "../e2e/jet-clusters.ts";
+import type { TestedCluster } from "../e2e/support/members/jet-clusters.ts";
 import { actions } from "./actions.ts";
 import { findViolations } from "./checker.ts";
 import { takeCheckpoint } from "./checkpoint.ts";

@@ -8,7 +8,7 @@ import { nodeProcesses } from "../cluster/holder.ts";
 import { healNetwork, splitNetwork } from "../cluster/network-split.ts";
 import { nodePlans } from "../cluster/paths.ts";
 import { run, until } from "../cluster/run.ts";
-import { engineProcesses, signalMembers } from "../e2e/member-processes.ts";
+import { engineProcesses, signalMembers } from "../e2e/support/members/member-processes.ts";
 import { backupCount } from "./environment.ts";
 import type { StepResult } from "./history.ts";
 import type { Pod } from "./observer.ts";

@@ -1,6 +1,6 @@
 /** What a chaos run records, and all that the checker may use. Times are milliseconds since the epoch. */
 
-import type { Total } from "../e2e/kafka.ts";
+import type { Total } from "../e2e/support/jobs/kafka.ts";
 import type { Step } from "./schedule.ts";
 
 export interface History {

@@ -6,7 +6,7 @@ import { jetClusterKind, label, port } from "../../src/api/jetcluster/labels-ann
 import type { JetJob } from "../../src/api/jetjob/jet-job.ts";
 import { createPooledJobsClient } from "../../src/engine/jobs/client.ts";
 import { type KubeObject, watch } from "../cluster/kube-watch.ts";
-import type { TestedCluster } from "../e2e/jet-clusters.ts";
+import type { TestedCluster } from "../e2e/support/members/jet-clusters.ts";
 import type { Environment } from "./environment.ts";
 import type { History, StatusChange, View } from "./history.ts";
 import { clusterReportsLoss, jobReportsLoss, summarizeCluster, summarizeJob } from "./statuses.ts";

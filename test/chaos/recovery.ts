@@ -1,9 +1,9 @@
 /** Waits until the cluster and its jobs have recovered from an episode, without helping them. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { readMemberHealth } from "../e2e/health-sampler.ts";
-import { condition } from "../e2e/jet-clusters.ts";
-import { jobCondition } from "../e2e/jet-jobs.ts";
+import { jobCondition } from "../e2e/support/jobs/jet-jobs.ts";
+import { readMemberHealth } from "../e2e/support/members/health-sampler.ts";
+import { condition } from "../e2e/support/members/jet-clusters.ts";
 import type { Environment } from "./environment.ts";
 import type { History } from "./history.ts";
 import { clusterReportsLoss, jobReportsLoss } from "./statuses.ts";

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { inspect } from "node:util";
 import { down, up } from "../cluster/cluster.ts";
-import { startBucket } from "../e2e/bucket.ts";
+import { startBucket } from "../e2e/support/archive/bucket.ts";
 import { findViolations, type Violation } from "./checker.ts";
 import { drive } from "./driver.ts";
 import { backupCount, startEnvironment, startPipelines } from "./environment.ts";

@@ -2,8 +2,8 @@
 
 import type { Condition, JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../src/api/jetjob/jet-job.ts";
-import { condition } from "../e2e/jet-clusters.ts";
-import { jobCondition } from "../e2e/jet-jobs.ts";
+import { jobCondition } from "../e2e/support/jobs/jet-jobs.ts";
+import { condition } from "../e2e/support/members/jet-clusters.ts";
 
 /**
  * Whether the status tells the user that state is or may be lost. The other reasons of an Unknown `StateLost` do not

@@ -3,9 +3,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
 import { until } from "../cluster/run.ts";
-import { readMemberHealth } from "../e2e/health-sampler.ts";
-import { testedJob } from "../e2e/jet-jobs.ts";
-import { signalMembers } from "../e2e/member-processes.ts";
+import { testedJob } from "../e2e/support/jobs/jet-jobs.ts";
+import { readMemberHealth } from "../e2e/support/members/health-sampler.ts";
+import { signalMembers } from "../e2e/support/members/member-processes.ts";
 import { patchSpec } from "./actions.ts";
 import type { Environment } from "./environment.ts";
 import { affected, chooseVictims, noMember } from "./faults.ts";

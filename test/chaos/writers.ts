@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../cluster/run.ts";
-import type { EngineClient } from "../e2e/clients.ts";
+import type { EngineClient } from "../e2e/support/clients/clients.ts";
 import type { History } from "./history.ts";
 
 export interface Writers extends Disposable {

@@ -5,8 +5,8 @@ import { contentKey } from "./image-writer.ts";
 import { nodeBaseLayer, nodeBaseLayerKey } from "./node-root.ts";
 
 const repository = join(import.meta.dirname, "../..");
-const program = join(repository, "test/e2e/client-program.ts");
-const sources = [program, join(repository, "test/e2e/client-structures.ts")];
+const program = join(repository, "test/e2e/support/clients/client-program.ts");
+const sources = [program, join(repository, "test/e2e/support/clients/client-structures.ts")];
 
 /** The official Node client behind a small HTTP server, as one bundle. */
 export function nodeClientRecipe(): Recipe {

@@ -1,9 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { up } from "../../../test/cluster/cluster.ts";
-import { type EngineVersion, importEngineImage, newestEngine } from "../../../test/e2e/engines.ts";
-import type { TestedCluster } from "../../../test/e2e/jet-clusters.ts";
-import { operatorFor, printState } from "../../../test/e2e/operator-for.ts";
-import { type Release, removeWithClusters } from "../../../test/e2e/operator-release.ts";
+import { type EngineVersion, importEngineImage, newestEngine } from "../../../test/e2e/support/members/engines.ts";
+import type { TestedCluster } from "../../../test/e2e/support/members/jet-clusters.ts";
+import { operatorFor, printState } from "../../../test/e2e/support/operator/operator-for.ts";
+import { type Release, removeWithClusters } from "../../../test/e2e/support/operator/operator-release.ts";
 import { seconds } from "../job-upgrade/report.ts";
 import { createBaselineSide } from "./baseline/baseline-side.ts";
 import { EngineWatcher } from "./engine-watcher.ts";

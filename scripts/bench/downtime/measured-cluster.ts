@@ -3,11 +3,11 @@
 import type { JetCluster, JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../../src/api/jetjob/jet-job.ts";
 import { type KubeObject, watch } from "../../../test/cluster/kube-watch.ts";
-import type { EngineVersion } from "../../../test/e2e/engines.ts";
-import { type TestedCluster, testedCluster } from "../../../test/e2e/jet-clusters.ts";
-import { testedJob } from "../../../test/e2e/jet-jobs.ts";
-import { removeClusters } from "../../../test/e2e/operator-release.ts";
-import { jetJobClusterSpec, uploadVersionedJar, versionedSpec } from "../../../test/e2e/versioned-job.ts";
+import { testedJob } from "../../../test/e2e/support/jobs/jet-jobs.ts";
+import { jetJobClusterSpec, uploadVersionedJar, versionedSpec } from "../../../test/e2e/support/jobs/versioned-job.ts";
+import type { EngineVersion } from "../../../test/e2e/support/members/engines.ts";
+import { type TestedCluster, testedCluster } from "../../../test/e2e/support/members/jet-clusters.ts";
+import { removeClusters } from "../../../test/e2e/support/operator/operator-release.ts";
 
 export interface Pod extends KubeObject {
   readonly status: {

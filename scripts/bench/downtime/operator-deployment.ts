@@ -6,7 +6,7 @@ import { settingsFrom } from "../../../src/jetcluster/controller/operator-settin
 import type { OperatorSettings } from "../../../src/jetcluster/core/desired/desired-state-inputs.ts";
 import { clusterHost } from "../../../test/cluster/cluster.ts";
 import { until } from "../../../test/cluster/run.ts";
-import type { Release } from "../../../test/e2e/operator-release.ts";
+import type { Release } from "../../../test/e2e/support/operator/operator-release.ts";
 
 export const releaseName = "bench-downtime";
 

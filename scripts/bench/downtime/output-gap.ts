@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { Client } from "hazelcast-client";
-import { historyAfterProgress, type ResultReader, readResults } from "../../../test/e2e/versioned-job.ts";
+import { historyAfterProgress, type ResultReader, readResults } from "../../../test/e2e/support/jobs/versioned-job.ts";
 import { type Interval, longestGap } from "../job-upgrade/gaps.ts";
 import type { SideContext } from "./side.ts";
 

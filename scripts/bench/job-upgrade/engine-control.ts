@@ -5,8 +5,8 @@ import { createEngineJobs, createPooledJobsClient, type JobStatus } from "../../
 import type { JobId } from "../../../src/engine/jobs/job-id.ts";
 import type { Answer } from "../../../src/engine/known-or-unknown.ts";
 import { PermanentFailure, until } from "../../../test/cluster/run.ts";
-import type { TestedCluster } from "../../../test/e2e/jet-clusters.ts";
-import { rolloutMillis } from "../../../test/e2e/jet-jobs.ts";
+import { rolloutMillis } from "../../../test/e2e/support/jobs/jet-jobs.ts";
+import type { TestedCluster } from "../../../test/e2e/support/members/jet-clusters.ts";
 
 export interface EngineControl extends Disposable {
   /** Returns the time at which the job was first seen to have stopped running. */

@@ -6,7 +6,7 @@ import { plan } from "../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../src/jetcluster/core/status/status.ts";
 import { run } from "../../cluster/run.ts";
-import { type Holdings, parseHoldings } from "../../e2e/holdings.ts";
+import { type Holdings, parseHoldings } from "../../e2e/support/archive/stored-contents.ts";
 import { mavenArtifact } from "../../images/maven.ts";
 import { archiveMode } from "../../unit/jetcluster/core/archive-fixture.ts";
 import { observe } from "../../unit/jetcluster/core/observation-fixture.ts";

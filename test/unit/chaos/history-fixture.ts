@@ -1,5 +1,5 @@
 import type { Checkpoint, EpisodeRecord, History, StepRecord } from "../../chaos/history.ts";
-import { accounts, type Total } from "../../e2e/kafka.ts";
+import { accounts, type Total } from "../../e2e/support/jobs/kafka.ts";
 
 /** Returns the correct results of these rounds for every account. */
 export const results = (...rounds: readonly number[]): Total[] =>

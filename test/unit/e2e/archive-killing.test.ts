@@ -1,7 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test, vi } from "vitest";
 import type { Ledger } from "../../../src/jetcluster/core/ledger/ledger.ts";
-import { formatKill, type Kill, planKills, scheduleKills, type Victim } from "../../e2e/archive-killing.ts";
+import {
+  formatKill,
+  type Kill,
+  planKills,
+  scheduleKills,
+  type Victim,
+} from "../../e2e/support/archive/archive-killing.ts";
 
 /** Returns a ledger at an operation step such as `Stop/Saving`, or without an operation if none is given. */
 function ledgerAt(operationStep?: string): Ledger {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { chosenMembers } from "../../e2e/archive-victims.ts";
+import { chosenMembers } from "../../e2e/support/archive/archive-victims.ts";
 
 const pod = (name: string) => ({ metadata: { name, uid: name, resourceVersion: "1" } });
 const members = ["vault-2", "vault-0", "vault-1"].map(pod);

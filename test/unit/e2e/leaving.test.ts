@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { HealthSample } from "../../e2e/health-sampler.ts";
-import { type Departure, findSimultaneousDepartures, findUnsafeDepartures } from "../../e2e/leaving.ts";
+import type { HealthSample } from "../../e2e/support/members/health-sampler.ts";
+import { type Departure, findSimultaneousDepartures, findUnsafeDepartures } from "../../e2e/support/members/leaving.ts";
 
 /** Returns health samples in which the members `0…size-1` each report a safe cluster at these times. */
 function safeSamples(size: number, times: readonly number[], change: Partial<HealthSample> = {}): HealthSample[] {

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { engineProcesses } from "../../e2e/member-processes.ts";
+import { engineProcesses } from "../../e2e/support/members/member-processes.ts";
 
 const proc = mkdtempSync(join(tmpdir(), "proc-"));
 afterAll(() => rmSync(proc, { recursive: true }));

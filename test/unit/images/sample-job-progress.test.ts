@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { computeJobProgress } from "../../e2e/sample-job.ts";
+import { computeJobProgress } from "../../e2e/support/jobs/sample-job.ts";
 
 const began = 1_700_000_000_000;
 const restarted = began + 60_000;

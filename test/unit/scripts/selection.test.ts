@@ -8,15 +8,18 @@ const selectedFiles = (task: Task, ...argv: string[]) => select(task, argv).flat
 
 test("npm test runs the checks, the unit tests, a short simulation and one end-to-end scenario", () => {
   expect(select("test", []).map(({ part }) => part)).toEqual(["check", "unit", "sim", "e2e"]);
-  expect(selectedFiles("test", "e2e")).toEqual(["test/e2e/main-story.test.ts"]);
+  expect(selectedFiles("test", "e2e")).toEqual(["test/e2e/lifecycle/main-story.test.ts"]);
 });
 
-test.each(["lifecycle", "jet-cluster", "split-brain", "lossless-restart", "archive"])(
-  "test:cluster includes %s",
-  (name) => {
-    expect(selectedFiles("test:cluster")).toContain(`test/e2e/${name}.test.ts`);
-  },
-);
+test.each([
+  "lifecycle/spec-changes",
+  "lifecycle/create-to-delete",
+  "failures/split-brain",
+  "hot-restart/stop-and-start",
+  "archive/stop-and-start",
+])("test:cluster includes %s", (name) => {
+  expect(selectedFiles("test:cluster")).toContain(`test/e2e/${name}.test.ts`);
+});
 
 test("each file runs exactly once: in npm test, in test:cluster, or only in test:full", () => {
   expect([...selectedFiles("test"), ...selectedFiles("test:cluster"), ...fullOnlyFiles].sort()).toEqual(
@@ -32,9 +35,9 @@ test("every listed file exists", () => {
 });
 
 test("parts and files run in the task's order, and a named file runs whatever its tier", () => {
-  expect(select("test", ["test/e2e/zones.test.ts", "check"])).toEqual([
+  expect(select("test", ["test/e2e/failures/zones.test.ts", "check"])).toEqual([
     { part: "check", files: [] },
-    { part: "e2e", files: ["test/e2e/zones.test.ts"] },
+    { part: "e2e", files: ["test/e2e/failures/zones.test.ts"] },
   ]);
 });
 

@@ -3,7 +3,7 @@ import {
   helperPodContext,
   type OperatorSettings,
 } from "../../../../src/jetcluster/core/desired/desired-state-inputs.ts";
-import { newestEngine } from "../../../../test/e2e/engines.ts";
+import { newestEngine } from "../../../../test/e2e/support/members/engines.ts";
 import type { SideContext } from "../side.ts";
 import type { Step } from "../steps.ts";
 

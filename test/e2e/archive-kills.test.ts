@@ -1,4 +1,0 @@
-import { testKills } from "./archive-sweep.ts";
-
-/** No single failure loses state. The loss of all members at once is tested in test/e2e/archive-losses.test.ts. */
-testKills([["worker", "operator"], ["member"], ["master"]]);

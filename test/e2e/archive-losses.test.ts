@@ -1,7 +1,0 @@
-import { testKills } from "./archive-sweep.ts";
-
-/**
- * When more members fail than there are partition backups, the cluster is restored from its newest archive, which is
- * never lost.
- */
-testKills([["everybody"], ["most"]]);

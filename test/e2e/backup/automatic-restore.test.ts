@@ -1,0 +1,51 @@
+/** A cluster with `spec.backup.autoRestore` loses its only member twice. The second test depends on the first. */
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { up } from "../../cluster/cluster.ts";
+import { cleanCluster, nextReader } from "../support/archive/archived-clusters.ts";
+import { backUp, forceDeleteMembers, restoredTo } from "../support/archive/total-loss.ts";
+import type { EngineClient } from "../support/clients/clients.ts";
+import { connectionTarget, smallSpec } from "../support/jobs/job-cluster.ts";
+import { importEngineImage, newestEngine } from "../support/members/engines.ts";
+import { condition, type TestedCluster } from "../support/members/jet-clusters.ts";
+import { installOperator, type Release } from "../support/operator/operator-release.ts";
+
+const namespace = "jet-e2e-auto-restore";
+let operator: Release | undefined;
+let cluster: TestedCluster;
+let client: EngineClient;
+
+beforeAll(async () => {
+  await up({}, console.log);
+  operator = await installOperator({ name: "auto-restore", watches: [namespace] });
+  await importEngineImage(newestEngine);
+  cluster = await cleanCluster(namespace, "orders");
+});
+afterAll(async () => {
+  await client?.stop();
+  await cluster?.remove();
+  await operator?.end();
+});
+
+test("restores the newest backup without a command after the pod is force-deleted", async () => {
+  await cluster.apply({ ...smallSpec(newestEngine), replicas: 1, backup: { autoRestore: { maxAgeSeconds: 3_600 } } });
+  await cluster.ready(1);
+  client = await nextReader(undefined, connectionTarget(cluster, newestEngine));
+  await client.set("stock", "apples", "before the backup");
+  const backedUp = await backUp(cluster);
+  await client.set("stock", "apples", "after the backup");
+  await forceDeleteMembers(cluster);
+  const status = await restoredTo(cluster, backedUp?.archive?.copiedSince);
+  expect(status?.lastRestore).toMatchObject({ from: "backup-1", automatic: true });
+  client = await nextReader(client, connectionTarget(cluster, newestEngine));
+  expect(await client.get("stock", "apples")).toBe("before the backup");
+  expect(await cluster.kubectl("get", "events", "--field-selector=reason=RestoreCompleted")).toContain("Backup 1 of");
+});
+
+test("asks the user and keeps clients out when the restored cluster is lost again", async () => {
+  await forceDeleteMembers(cluster);
+  const lost = await cluster.waitFor("the refusal", (now) => condition(now, "Stalled")?.reason === "StateLost");
+  expect(condition(lost, "StateLost")?.message).toContain("backup 1 was already restored automatically");
+  expect(lost.status?.acceptances?.map(({ action }) => action)).toContain("restore-archive");
+  const [pod] = await cluster.pods();
+  for (const host of [cluster.name, pod!.status.podIP!]) expect(await client.canConnect(host, 5701)).toBe(false);
+});

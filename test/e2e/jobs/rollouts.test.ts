@@ -1,0 +1,89 @@
+/** Follows one JetJob through its life on a single member, so each test depends on the one before. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { nextReader } from "../support/archive/archived-clusters.ts";
+import { expectRefusedUpgrade } from "../support/archive/refused-upgrade.ts";
+import type { EngineClient } from "../support/clients/clients.ts";
+import { jobCondition, testedJob } from "../support/jobs/jet-jobs.ts";
+import { connectionTarget } from "../support/jobs/job-cluster.ts";
+import {
+  expectExactlyOnce,
+  jetJobClusterSpec,
+  uploadVersionedJar,
+  versionedSpec,
+} from "../support/jobs/versioned-job.ts";
+import { testedEngines } from "../support/members/engines.ts";
+import { testedCluster } from "../support/members/jet-clusters.ts";
+import { operatorFor } from "../support/operator/operator-for.ts";
+import type { Release } from "../support/operator/operator-release.ts";
+
+const version = testedEngines[0]!;
+const cluster = testedCluster("jet-e2e-jobs", "orders");
+const name = "counter";
+const job = testedJob(cluster, name, () => operator);
+const secondVersion = versionedSpec(name, { version: "v2" });
+
+let operator: Release | undefined;
+let reader: EngineClient;
+
+beforeAll(async () => {
+  operator = await operatorFor(cluster.namespace, { name: "jobs", version });
+  await cluster.apply(jetJobClusterSpec(version, 1));
+  await uploadVersionedJar(cluster, version);
+});
+afterAll(() => operator?.end());
+
+async function expectNoNewResults(): Promise<void> {
+  const before = await reader.size(name);
+  await sleep(1_500);
+  expect(await reader.size(name)).toBe(before);
+}
+
+test("deploys a job that is applied together with its cluster", async () => {
+  await job.apply(versionedSpec(name, { version: "v1" }));
+  await cluster.ready(1);
+  reader = await nextReader(undefined, connectionTarget(cluster, version));
+  expect((await job.ready()).status).toMatchObject({ revision: 1, jobStatus: "RUNNING", jobId: expect.any(String) });
+  await expectExactlyOnce(reader, name, ["v1"]);
+});
+
+test("upgrades the job with its state", async () => {
+  const before = (await job.read()).status?.jobId;
+  await job.apply(secondVersion);
+  const { status } = await job.ready();
+  expect(status?.revisions).toMatchObject([{ revision: 2, jobId: status?.jobId }, { jobId: before }]);
+  await expectExactlyOnce(reader, name, ["v1", "v2"]);
+});
+
+test("refuses an upgrade that would drop the state of a renamed stage", async () => {
+  const renamed = versionedSpec(name, { version: "renamed", stage: "tally" });
+  await expectRefusedUpgrade(job, renamed, { reason: "StateWouldBeDropped", mentions: /\bcount\b/ });
+  await expectExactlyOnce(reader, name, ["v1", "v2"]);
+});
+
+test("rolls back a version that fails before its first snapshot", async () => {
+  await job.apply(versionedSpec(name, { version: "broken", behavior: "FailAtStart" }));
+  const rolledBack = await job.waitForPhase("RolledBack");
+  expect(jobCondition(rolledBack, "Ready")).toMatchObject({ status: "False", reason: "RolledBack" });
+  expect(rolledBack.status?.lastError?.message).toContain("fails on purpose");
+  await expectExactlyOnce(reader, name, ["v1", "v2"]);
+});
+
+test("suspends the job and resumes it from its state", async () => {
+  await job.apply(secondVersion);
+  const { jobId } = (await job.ready()).status ?? {};
+  await job.apply({ ...secondVersion, suspend: true });
+  await job.waitFor(
+    "the suspension",
+    ({ status }) => status?.phase === "Suspended" && status.jobStatus === "SUSPENDED",
+  );
+  await expectNoNewResults();
+  await job.apply(secondVersion);
+  expect((await job.ready()).status?.jobId).toBe(jobId);
+  await expectExactlyOnce(reader, name, ["v1", "v2"]);
+});
+
+test("cancels the job when the JetJob is deleted", async () => {
+  await job.remove();
+  await expectNoNewResults();
+});

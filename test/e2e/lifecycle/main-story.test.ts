@@ -1,0 +1,72 @@
+/**
+ * The one test of `npm test` that runs on a real Kubernetes. It follows one cluster through its life, so each test
+ * depends on the one before.
+ */
+import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { clusterHost } from "../../cluster/cluster.ts";
+import { nextReader } from "../support/archive/archived-clusters.ts";
+import type { EngineClient } from "../support/clients/clients.ts";
+import { waitForNewProgress } from "../support/jobs/counting-job.ts";
+import { connectionTarget, smallSpec } from "../support/jobs/job-cluster.ts";
+import { type JobProgress, submitSampleJob, waitForCount } from "../support/jobs/sample-job.ts";
+import { condition, testedCluster } from "../support/members/jet-clusters.ts";
+import { operatorFor, printState } from "../support/operator/operator-for.ts";
+import type { Release } from "../support/operator/operator-release.ts";
+
+const version = "5.7.0";
+const cluster = testedCluster("jet-e2e-story", "orders");
+const target = connectionTarget(cluster, version);
+const stock = { entries: 1_000, length: 1_000 };
+const keys = 10;
+
+let operator: Release | undefined;
+let reader: EngineClient;
+let progress: JobProgress;
+
+const apply = (spec: JetClusterSpecInput) => cluster.apply({ ...smallSpec(version), ...spec });
+
+beforeAll(async () => {
+  operator = await operatorFor(cluster.namespace, { name: "story", version });
+});
+afterEach(async ({ task }) => {
+  if (task.result?.state === "fail" && operator) await printState(cluster, operator);
+});
+afterAll(() => operator?.end());
+
+test("the operator that Helm installed forms a cluster of three members", async () => {
+  await apply({ replicas: 3 });
+  expect(condition(await cluster.ready(3), "QuorumMet")?.status).toBe("True");
+});
+
+test("a streaming job runs, and a client writes to a map", async () => {
+  await submitSampleJob(clusterHost, target, { name: "count", keys });
+  reader = await nextReader(undefined, target);
+  progress = await waitForCount(reader, { count: 100, keys, timeoutMillis: 120_000 });
+  expect(progress.bad).toBe(0);
+  await reader.fill("stock", stock);
+});
+
+test("an even number of members is rejected", async () => {
+  await expect(apply({ replicas: 4 })).rejects.toThrow(/odd/);
+});
+
+test.each([5, 3])("scaling to %i members keeps the job's state", async (replicas) => {
+  await apply({ replicas });
+  await cluster.ready(replicas);
+  progress = await waitForNewProgress(reader, progress);
+});
+
+test("a stop leaves no member running", async () => {
+  await apply({ suspend: true });
+  await cluster.waitFor("Suspended", (now) => condition(now, "Suspended")?.status === "True");
+  expect((await cluster.pods()).filter(({ metadata }) => /^orders-\d+$/.test(metadata.name))).toEqual([]);
+});
+
+test("a start restores the map and resumes the job with no update lost or repeated", async () => {
+  await apply({ suspend: false });
+  await cluster.ready(3);
+  reader = await nextReader(reader, target);
+  await waitForNewProgress(reader, progress);
+  expect(await reader.differing("stock", stock)).toBe(0);
+});
