@@ -68,6 +68,8 @@ export interface JobFacts {
    * was never written (`JobRepository.writeJobExecutionRecord`).
    */
   readonly recordedAt: Millis | undefined;
+  /** Set if the job executes, but its snapshots are overdue. It has completed none since this time. */
+  readonly snapshotsOverdueSince?: Millis | undefined;
   /**
    * For a job that is neither running nor suspended: how long the operator has seen it in transition, and how long it
    * has made no progress. These are durations, because they are measured with a different clock than the observation's.
