@@ -3,7 +3,7 @@ import { StageFailed } from "../stages.ts";
 import { findRejectedPhrases } from "./glossary.ts";
 
 const checkedFiles = [
-  "{src,scripts,test}/**/*.{ts,mjs,java}",
+  "{src,scripts,test}/**/*.{ts,tsx,mjs,java}",
   "{charts,examples}/**/*.{yaml,tpl,txt}",
   "docs/*.md",
   "*.{md,ts}",

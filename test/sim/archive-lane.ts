@@ -3,7 +3,7 @@ import { backupWorkloads } from "./backup-workloads.ts";
 import { noFaults } from "./faults.ts";
 import { invariants } from "./invariants/all.ts";
 import { type Lane, Tally } from "./lanes.ts";
-import { currentMaster } from "./model/island.ts";
+import { currentMaster } from "./model/subcluster.ts";
 import { moveWorkloads } from "./move-workloads.ts";
 import { runSchedule } from "./schedule.ts";
 import type { World } from "./world.ts";

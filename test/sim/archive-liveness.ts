@@ -12,8 +12,8 @@ export function archiveProblem(world: World): string | undefined {
   const { archiveTruth, engine, lossAccepted, ledger, recordedJobs } = world;
   const { stopped, lostSince } = archiveTruth;
   if (!stopped || lostSince || lossAccepted) return undefined;
-  const island = engine.largest;
-  if (!island) {
+  const subcluster = engine.largest;
+  if (!subcluster) {
     if (!ledger) return undefined;
     return ledger.archive && archiveTruth.generationOf(ledger.archive)
       ? undefined
@@ -21,16 +21,16 @@ export function archiveProblem(world: World): string | undefined {
   }
   if (!archiveTruth.released && ledger?.operation) return undefined;
   // Jobs that the engine was made to forget after the stop were not lost by the stop.
-  const gone = stopped.jobs.filter(({ id }) => !island.jobs.get(id) && !island.jobs.vanished.has(id));
+  const gone = stopped.jobs.filter(({ id }) => !subcluster.jobs.get(id) && !subcluster.jobs.vanished.has(id));
   if (gone.length > 0) return `${gone.map((job) => job.id).join(", ")} did not come back`;
-  const damaged = stopped.jobs.filter((job) => !job.damaged && island.jobs.get(job.id)?.damaged);
+  const damaged = stopped.jobs.filter((job) => !job.damaged && subcluster.jobs.get(job.id)?.damaged);
   if (damaged.length > 0) return `${damaged.map((job) => job.id).join(", ")} cannot resume from the archive`;
   const suspendedByUser = stopped.jobs.filter(
     ({ id, suspendedBy }) => suspendedBy === "person" && !recordedJobs.takenBack.has(id),
   );
-  const resumed = suspendedByUser.filter(({ id }) => island.jobs.get(id)?.status !== "SUSPENDED");
+  const resumed = suspendedByUser.filter(({ id }) => subcluster.jobs.get(id)?.status !== "SUSPENDED");
   if (resumed.length > 0) return `${resumed.map((job) => job.id).join(", ")} runs, which its user had suspended`;
-  const clientJobs = jobsOfClients(island);
+  const clientJobs = jobsOfClients(subcluster);
   if (clientJobs.length > 1) return `clients have ${clientJobs.length} jobs of one name`;
   return clientsProblem(world);
 }

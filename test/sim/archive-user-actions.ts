@@ -4,7 +4,7 @@ import { resources } from "../../src/kube/resource-types.ts";
 import { isArchivePod } from "./model/archive-pods.ts";
 import { changeState } from "./model/change-state.ts";
 import { runClientRound } from "./model/clients.ts";
-import { currentMaster, isBecomingPassive } from "./model/island.ts";
+import { currentMaster, isBecomingPassive } from "./model/subcluster.ts";
 import { clusterName } from "./stored-cluster.ts";
 import type { UserAction } from "./user-actions.ts";
 import type { World } from "./world.ts";
@@ -53,33 +53,33 @@ const isSaving = (world: World) => world.ledger?.operation?.step === "Saving";
 
 function crashMasterDuringPassiveChange(world: World): void {
   const { engine, ledger, timeline } = world;
-  const island = engine.islands.find(isBecomingPassive);
-  const master = island && currentMaster(island);
+  const subcluster = engine.subclusters.find(isBecomingPassive);
+  const master = subcluster && currentMaster(subcluster);
   if (master) engine.crash(master);
   else timeline.after(ledger?.operation?.step === "Quiescing" ? 20 : 500, () => crashMasterDuringPassiveChange(world));
 }
 
 /** Uses the engine's own tools to make the cluster ACTIVE and to resume the jobs that the stop suspended. */
 function activateAndResumeJobs(world: World): void {
-  for (const island of world.engine.islands) {
-    changeState(world.engine, island, "ACTIVE", () => 500);
-    for (const job of island.jobs.all()) {
+  for (const subcluster of world.engine.subclusters) {
+    changeState(world.engine, subcluster, "ACTIVE", () => 500);
+    for (const job of subcluster.jobs.all()) {
       if (job.status === "SUSPENDED" && job.suspendedBy === "operator")
         Object.assign(job, { status: "NOT_RUNNING", suspendedBy: undefined });
     }
-    world.engine.startJobs(island);
+    world.engine.startJobs(subcluster);
   }
 }
 
 /** Suspends the jobs and makes the cluster PASSIVE again, so that a later poll finds the cluster as it was before. */
 function suspendJobsAndMakePassive({ engine, recordedJobs }: World): void {
-  for (const island of engine.islands) {
-    for (const job of island.jobs.all().filter((each) => each.status === "RUNNING")) {
-      island.jobs.takeLastSnapshot(job);
-      island.jobs.suspend(job, "person", island.members.length);
+  for (const subcluster of engine.subclusters) {
+    for (const job of subcluster.jobs.all().filter((each) => each.status === "RUNNING")) {
+      subcluster.jobs.takeLastSnapshot(job);
+      subcluster.jobs.suspend(job, "person", subcluster.members.length);
       recordedJobs.takenBack.add(job.id);
     }
-    changeState(engine, island, "PASSIVE", () => 500);
+    changeState(engine, subcluster, "PASSIVE", () => 500);
   }
 }
 
@@ -160,7 +160,7 @@ export const archiveActions = {
     act(
       `submits ${id} past the gate`,
       (world) => world.engine.submit({ id, protected: false, autoScaling: true, chunks: 1 }),
-      { when: (world) => world.ledger?.operation?.kind === "Start" && world.engine.islands.length > 0, ...timing },
+      { when: (world) => world.ledger?.operation?.kind === "Start" && world.engine.subclusters.length > 0, ...timing },
     ),
   /** Crashes more members than the backup count covers, while one member survives. */
   crashTwo: (timing?: Timing) =>
@@ -212,7 +212,7 @@ export const archiveActions = {
     act(
       `cancels ${id}`,
       ({ engine }) => {
-        for (const { jobs } of engine.islands) jobs.forget(id);
+        for (const { jobs } of engine.subclusters) jobs.forget(id);
       },
       timing,
     ),

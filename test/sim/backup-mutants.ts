@@ -6,19 +6,19 @@ import { type Mutant, mutateLedger, mutateObservation, observedLedger } from "./
 export const backupMutants: readonly Mutant[] = [
   {
     name: "a backup of the empty cluster that formed after a loss is recorded",
-    caughtBy: "B2",
+    caughtBy: "newestBackupIsRetained",
     plan: mutateObservation(attributeBackupsToLostCluster),
     workloads: ["backup: the cluster that formed after a loss"],
   },
   {
     name: "retention deletes the backup that the ledger names",
-    caughtBy: "A2",
+    caughtBy: "archiveIsRetained",
     program: { ignoresNoted: true },
     workloads: ["backup: the cluster that formed after a loss"],
   },
   {
     name: "a stop does not cancel a running backup",
-    caughtBy: "A3",
+    caughtBy: "oneProgramPerVolume",
     plan: mutateObservation((observation) =>
       withBackups(observation, (all) => all.filter(({ phase }) => phase === "Succeeded")),
     ),
@@ -26,7 +26,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: "all jobs of a backup are resumed, including those that their users had suspended",
-    caughtBy: "L3",
+    caughtBy: "endStateIsCorrect",
     plan: mutateLedger(({ operation, ...ledger }) => {
       const isLoaded = operation?.kind === "Start" && operation.step === "Loaded";
       const jobs = ledger.archive?.jobs.map(({ id }) => ({ id, refresh: false })) ?? [];
@@ -36,7 +36,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: "an automatic restore takes a deleted pod as proof that its member has ended",
-    caughtBy: "R1",
+    caughtBy: "oldMembersHaveEnded",
     plan: mutateObservation((observation) => ({
       ...observation,
       deletedMembers: observation.deletedMembers?.map(({ podUid }) => ({ podUid, answers: false, node: "Gone" })),
@@ -45,7 +45,7 @@ export const backupMutants: readonly Mutant[] = [
   },
   {
     name: "an automatic restore is forgotten, so that the next loss repeats it",
-    caughtBy: "R2",
+    caughtBy: "automaticRestoreWithinPolicy",
     plan: mutateLedger(({ restored, ...ledger }) => ({
       ...ledger,
       ...(restored && { restored: { ...restored, automatic: undefined } }),

@@ -13,37 +13,37 @@ import type { Planner } from "./operator.ts";
 export const faultMutants: readonly Mutant[] = [
   {
     name: "a stop does not recheck the cluster state before it ends",
-    caughtBy: "I8",
+    caughtBy: "stopOnlyWhenPassive",
     plan: mutateEffect(withoutLastCheck),
     workloads: ["ACTIVE right before"],
   },
   {
     name: "a start ends while a PASSIVE request may still take effect",
-    caughtBy: "I6c",
+    caughtBy: "finishOnlyWhenComplete",
     plan: mutateObservation(nothingCompletes),
     workloads: ["ledger removed while it stops"],
   },
   {
     name: "a rejected PASSIVE request is assumed to have had no effect",
-    caughtBy: "L3",
+    caughtBy: "endStateIsCorrect",
     plan: mutateObservation(asIfChanged),
     workloads: ["on the way to PASSIVE", "when PASSIVE is requested"],
   },
   {
     name: "the operator waits for a PASSIVE side of a split",
-    caughtBy: "L1",
+    caughtBy: "converges",
     plan: waitForPassiveSide,
     workloads: ["side stays PASSIVE"],
   },
   {
     name: "manual edits of the pod template are not reverted",
-    caughtBy: "L3",
+    caughtBy: "endStateIsCorrect",
     client: withoutDriftRepair,
     workloads: ["pod template edited manually"],
   },
   {
     name: "a rejected request is treated as an outage",
-    caughtBy: "I22",
+    caughtBy: "rejectionsAreReported",
     client: rejectionAsOutage,
     faults: ["writes fail"],
     workloads: ["grow", "stop and"],

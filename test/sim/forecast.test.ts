@@ -105,7 +105,7 @@ function mergeJobBatches(reasons: readonly string[]): string[] {
 
 /** Records which jobs start and whether clients are kept out. */
 class ActivityRecorder {
-  readonly id = "forecast";
+  readonly name = "forecast";
   readonly message = "nothing: it only looks";
   readonly restarts = new Set<string>();
   clientsOut = false;

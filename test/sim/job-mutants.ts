@@ -12,7 +12,7 @@ import type { Planner } from "./operator.ts";
 export const jobMutants: readonly Mutant[] = [
   {
     name: "a waiting job is resumed as soon as the view is complete",
-    caughtBy: "I5",
+    caughtBy: "resumeOnQuorum",
     plan: mutateObservation((seen) =>
       withSpec(seen, { splitBrain: { ...seen.cluster.spec.splitBrain, settleSeconds: 0 } }),
     ),
@@ -20,37 +20,37 @@ export const jobMutants: readonly Mutant[] = [
   },
   {
     name: "a job that was suspended before a loss is treated as suspended by the engine",
-    caughtBy: "I5",
+    caughtBy: "resumeOnQuorum",
     plan: mutateObservation((seen) => mapJobs(seen, (job) => ({ ...job, lastActive: { snapshot: job.snapshot } }))),
     workloads: ["right after its user"],
   },
   {
     name: "the cluster size at a job's suspension is not recorded",
-    caughtBy: "I5",
+    caughtBy: "resumeOnQuorum",
     plan: mutateLedger((ledger) => mapWaitingJobs(ledger, (job) => ({ ...job, size: 1 }))),
     workloads: ["shrink below"],
   },
   {
     name: "waiting jobs are resumed although their user wants to do that",
-    caughtBy: "I5",
+    caughtBy: "resumeOnQuorum",
     plan: mutateObservation((seen) => withSpec(seen, { jobs: { ...seen.cluster.spec.jobs, resume: "Automatic" } })),
     workloads: ["resumed manually"],
   },
   {
     name: "the members that ran a job without auto-scaling are not recorded",
-    caughtBy: "L3",
+    caughtBy: "endStateIsCorrect",
     plan: mutateObservation(assumeRanOnCurrentMembers),
     workloads: ["job without auto-scaling"],
   },
   {
     name: "the jobs of a minority side are not recorded",
-    caughtBy: "L3",
+    caughtBy: "endStateIsCorrect",
     plan: suspendWithoutRecording,
     workloads: ["all of them smaller"],
   },
   {
     name: "the next member leaves before the jobs run again",
-    caughtBy: "L1",
+    caughtBy: "converges",
     plan: mutateObservation((seen) =>
       mapJobs(seen, (job) => (job.status === "NOT_RUNNING" ? { ...job, status: "RUNNING" } : job)),
     ),
@@ -59,7 +59,7 @@ export const jobMutants: readonly Mutant[] = [
   },
   {
     name: "a lost job is treated as completed",
-    caughtBy: "L3",
+    caughtBy: "endStateIsCorrect",
     plan: mutateObservation(withoutJobsInStatus),
     workloads: ["record vanishes"],
   },

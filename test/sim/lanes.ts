@@ -124,7 +124,7 @@ export async function detectMutant(mutant: Mutant, rounds: number): Promise<stri
     ...moveWorkloads,
   ].filter((workload) => mutant.workloads.some((word) => workload.name.includes(word)));
   if (selectedWorkloads.length === 0) throw new RangeError(`mutant "${mutant.name}": no workload is named like that`);
-  const named = invariants.filter(({ id }) => id === mutant.caughtBy);
+  const named = invariants.filter(({ name }) => name === mutant.caughtBy);
   const violated = new Set<string>();
   for (let seed = 1; seed <= rounds; seed += 1) {
     for (const workload of selectedWorkloads) {

@@ -13,7 +13,7 @@ import type { World } from "./world.ts";
 const convergenceTimeoutMillis = 45 * 60_000;
 /**
  * Checks that after the faults end, the cluster converges to its spec and stays there, and that the operator then
- * writes nothing (L1–L6, I16, I19).
+ * writes nothing.
  */
 export async function checkLiveness(world: World): Promise<void> {
   const { restMillis = 10 * 60_000 } = world.options;
@@ -30,11 +30,11 @@ export async function checkLiveness(world: World): Promise<void> {
   if (world.violation) return;
   if (!isSteadyState(world))
     return world.violated(
-      "L1",
+      "converges",
       `not at rest after ${convergenceTimeoutMillis / 60_000} minutes: ${describeState(world)}`,
     );
   const wrong = endStateProblem(world);
-  if (wrong) return world.violated("L3", wrong);
+  if (wrong) return world.violated("endStateIsCorrect", wrong);
   const writes: string[] = [];
   world.api.listen((commit) => {
     if (byOperator(commit))
@@ -42,11 +42,12 @@ export async function checkLiveness(world: World): Promise<void> {
   });
   await world.timeline.advance(restMillis);
   if (world.violation) return;
-  if (writes.length > 0) world.violated("I19", `${writes.length} writes at rest: ${writes[0]?.slice(0, 1_500)}`);
-  if (!isSteadyState(world)) world.violated("L1", `did not stay at rest: ${describeState(world)}`);
+  if (writes.length > 0)
+    world.violated("noWritesWhenIdle", `${writes.length} writes at rest: ${writes[0]?.slice(0, 1_500)}`);
+  if (!isSteadyState(world)) world.violated("converges", `did not stay at rest: ${describeState(world)}`);
 }
 
-/** The block reasons with which a run may end (L1), each with the condition under which it is justified. */
+/** The block reasons with which a run may end, each with the condition under which it is justified. */
 const justifiedBlockReasons: Record<string, (world: World) => boolean> = {
   NotLossless: (world) => world.cluster?.spec.losslessRestart.mode === "Disabled" && !world.lossAccepted,
   JobsWouldStrand: (world) =>
@@ -107,7 +108,7 @@ function waitsForever(world: World): boolean {
  * merge.
  */
 function isKeptInactiveByUser({ engine, stateIsPersons }: World): boolean {
-  return stateIsPersons && engine.islands.some((island) => island.state !== "ACTIVE");
+  return stateIsPersons && engine.subclusters.some((subcluster) => subcluster.state !== "ACTIVE");
 }
 
 /**
@@ -186,19 +187,19 @@ function ledgerProblem({ ledger, statefulSet }: World): string | undefined {
 }
 
 /**
- * Checks that no operation left the cluster in a temporary state and that every job that may run is running (L4, L5).
+ * Checks that no operation left the cluster in a temporary state and that every job that may run is running.
  */
 function jobProblem(world: World): string | undefined {
-  const island = world.engine.largest;
-  if (!island) return undefined;
-  if (island.state !== "ACTIVE") return `the cluster was left ${island.state}`;
+  const subcluster = world.engine.largest;
+  if (!subcluster) return undefined;
+  if (subcluster.state !== "ACTIVE") return `the cluster was left ${subcluster.state}`;
   const stranded = currentJobs(world).filter(
-    (job) => job.status === "NOT_RUNNING" && job.quorum > island.members.length,
+    (job) => job.status === "NOT_RUNNING" && job.quorum > subcluster.members.length,
   );
   if (stranded.length > 0)
     return `${stranded.map((job) => job.id).join(", ")} can never start again with so few members`;
   const idle = currentJobs(world).filter(
-    (job) => job.status !== "RUNNING" && !job.damaged && job.quorum <= island.members.length,
+    (job) => job.status !== "RUNNING" && !job.damaged && job.quorum <= subcluster.members.length,
   );
   const ours = idle.filter(
     (job) => job.suspendedBy !== "person" && !isLeftToUser(world, job) && isSuspenderKnown(world, job),
@@ -237,7 +238,7 @@ function unreportedLostJobsProblem({ engine, ledger, recordedJobs, lossAccepted,
   const forgotten = [...(engine.largest?.jobs.vanished ?? [])].filter(
     (id) => recordedJobs.jobs.has(id) && !named.has(id),
   );
-  return forgotten.length > 0 ? `${forgotten.join(", ")} vanished, and nobody says so` : undefined;
+  return forgotten.length > 0 ? `${forgotten.join(", ")} vanished, and the status does not report it` : undefined;
 }
 
 function noJobAwaitsResume(world: World): boolean {

@@ -29,7 +29,7 @@ async function runningCluster(seed: number, overrides: Overrides = {}): Promise<
 
 /** Crashes the owner of a partition, whose backups had not been completed after an earlier failure. */
 function crashOnlyHolder({ engine }: World): void {
-  const { table } = engine.islands[0]!;
+  const { table } = engine.subclusters[0]!;
   const owner = engine.joined[1]!;
   table.settle(0, [owner.uuid]);
   engine.crash(owner);

@@ -7,7 +7,7 @@ import { type Mutant, mutateEffect, mutateLedger, mutateObservation, observedLed
 export const moveMutants: readonly Mutant[] = [
   {
     name: "an upgrade does not wait for the user's acceptance",
-    caughtBy: "U1",
+    caughtBy: "upgradeAccepted",
     plan: mutateObservation((observation) => {
       const { cluster } = observation;
       if (observedLedger(observation)?.submitAgain !== undefined) return observation;
@@ -18,25 +18,25 @@ export const moveMutants: readonly Mutant[] = [
   },
   {
     name: "an upgrade forgets which jobs are to be submitted",
-    caughtBy: "L3",
+    caughtBy: "endStateIsCorrect",
     plan: mutateLedger(({ toSubmit: _, ...ledger }) => ledger),
     workloads: ["upgrade: from 5.5"],
   },
   {
     name: "an upgrade advises submitting jobs without their state",
-    caughtBy: "A4",
+    caughtBy: "jobsResumeFromLastSnapshot",
     plan: mutateLedger((ledger) => ({ ...ledger, withoutState: ledger.toSubmit })),
     workloads: ["upgrade: from 5.5"],
   },
   {
     name: "an upgrade advises submitting a job from a snapshot that does not exist",
-    caughtBy: "L3",
+    caughtBy: "endStateIsCorrect",
     plan: mutateLedger(({ withoutState: _, ...ledger }) => ledger),
     workloads: ["upgrade: from 5.5"],
   },
   {
     name: "an upgrade ends before anything is restored: no job is missed",
-    caughtBy: "A5",
+    caughtBy: "restoreIsComplete",
     plan: mutateLedger((ledger) =>
       ledger.operation?.step === "Loading" ? { ...ledger, operation: { ...ledger.operation, step: "Loaded" } } : ledger,
     ),
@@ -44,7 +44,7 @@ export const moveMutants: readonly Mutant[] = [
   },
   {
     name: "a reverted upgrade continues",
-    caughtBy: "L1",
+    caughtBy: "converges",
     plan: mutateObservation((observation) => {
       const { operation, version = "" } = observedLedger(observation) ?? {};
       const specHash = observation.statefulSet?.specHash ?? "";
@@ -56,7 +56,7 @@ export const moveMutants: readonly Mutant[] = [
   },
   {
     name: "a cluster starts empty when its bucket denies access",
-    caughtBy: "A5",
+    caughtBy: "restoreIsComplete",
     plan: mutateObservation((observation) => {
       const { restoreFrom: _, ...spec } = observation.cluster.spec;
       return observation.archive?.work?.phase === "Failed"
@@ -67,7 +67,7 @@ export const moveMutants: readonly Mutant[] = [
   },
   {
     name: "a cluster from a bucket uses the newest engine version instead of its backup's",
-    caughtBy: "L1",
+    caughtBy: "converges",
     plan: mutateEffect((effect) =>
       effect.kind === "CreateStatefulSet" ? { ...effect, ledger: { ...effect.ledger, version: "5.7.0" } } : effect,
     ),

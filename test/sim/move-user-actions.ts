@@ -29,17 +29,18 @@ function acceptUpgrade({ cluster, api, counters }: World): void {
 }
 
 function resubmitJobs({ cluster, engine, counters, timeline, archiveTruth }: World): void {
-  const island = engine.largest;
-  if (island?.state !== "ACTIVE") return;
+  const subcluster = engine.largest;
+  if (subcluster?.state !== "ACTIVE") return;
   for (const { name: id, snapshot } of cluster?.status?.jobsToSubmit ?? []) {
     const before = archiveTruth.stopped?.jobs.find((job) => job.id === id);
-    const state = snapshot === undefined ? undefined : island.maps.read(exportedSnapshotMapName(snapshot), island.jobs);
+    const state =
+      snapshot === undefined ? undefined : subcluster.maps.read(exportedSnapshotMapName(snapshot), subcluster.jobs);
     // The engine rejects a job name that is in use, and a snapshot that is missing or incomplete.
-    if (!before || island.jobs.get(id) || (state && state.size !== before.chunks + 1)) continue;
-    island.jobs.submit(before, island.members.length);
+    if (!before || subcluster.jobs.get(id) || (state && state.size !== before.chunks + 1)) continue;
+    subcluster.jobs.submit(before, subcluster.members.length);
     const at = { startedAt: timeline.now, endedAt: timeline.now };
-    island.jobs.get(id)!.snapshot = state && { id: (state.value as { snapshot: number }).snapshot, ...at };
+    subcluster.jobs.get(id)!.snapshot = state && { id: (state.value as { snapshot: number }).snapshot, ...at };
     counters.add(jobResubmittedCounter);
-    engine.startJobs(island);
+    engine.startJobs(subcluster);
   }
 }

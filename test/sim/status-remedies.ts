@@ -37,12 +37,12 @@ function cancelJobAndAcceptLoss(world: World, job: string | undefined): void {
   if (job === undefined) return;
   world.note(`person cancels ${job}, as status says`);
   world.counters.add("person: cancels a job that no archive can have");
-  for (const { jobs } of world.engine.islands) jobs.forget(job);
+  for (const { jobs } of world.engine.subclusters) jobs.forget(job);
   acceptLoss().act(world);
 }
 
 function hasBlockedJob({ engine }: World): boolean {
-  return engine.islands.some(({ jobs }) => jobs.all().some(({ blocked }) => blocked));
+  return engine.subclusters.some(({ jobs }) => jobs.all().some(({ blocked }) => blocked));
 }
 
 function podToDelete(remedy: string | undefined): string | undefined {
@@ -62,8 +62,8 @@ function deleteNext(world: World, name: string, what: string): void {
 
 function activate(world: World, pod: string | undefined): void {
   const member = world.engine.joined.find((each) => each.pod === pod);
-  if (!member?.island) return;
+  if (!member?.subcluster) return;
   world.note(`person makes the side of ${pod} ACTIVE, as status says`);
   world.counters.add("person: makes a PASSIVE side ACTIVE");
-  changeState(world.engine, member.island, "ACTIVE", () => 500);
+  changeState(world.engine, member.subcluster, "ACTIVE", () => 500);
 }

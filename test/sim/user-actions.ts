@@ -9,9 +9,9 @@ import type { StoredObject } from "./model/api-server.ts";
 import { changeState } from "./model/change-state.ts";
 import { beginSuspension } from "./model/engine-jobs.ts";
 import { orphan } from "./model/garbage-collector.ts";
-import { isBecomingPassive } from "./model/island.ts";
 import { healNetwork, splitNetwork } from "./model/network-split.ts";
 import { specReplicas } from "./model/stateful-set-controller.ts";
+import { isBecomingPassive } from "./model/subcluster.ts";
 import { clusterName } from "./stored-cluster.ts";
 import type { World } from "./world.ts";
 
@@ -33,9 +33,9 @@ export const allJobsRun = (world: World) =>
 export const isDeleted = (world: World) => !world.cluster;
 export const allGone = (world: World) => isDeleted(world) && !world.statefulSet && world.pods.length === 0;
 /** True once the sides of a split have detected it and formed separate clusters. */
-export const isSplit = (world: World) => world.engine.islands.length > 1;
+export const isSplit = (world: World) => world.engine.subclusters.length > 1;
 /** True while PASSIVE has been requested and the jobs are taking their final snapshots. */
-export const isChangingToPassive = ({ engine }: World) => engine.islands.some(isBecomingPassive);
+export const isChangingToPassive = ({ engine }: World) => engine.subclusters.some(isBecomingPassive);
 /** True when a stop has made the cluster PASSIVE but has not removed the pods yet. */
 export const isQuiesced = ({ engine, ledger }: World) =>
   ledger?.operation?.step === "Quiescing" && engine.largest?.state === "PASSIVE";
@@ -212,7 +212,7 @@ export const activateSide = (which: "largest" | "smallest", timing?: Partial<Pic
   act(
     `makes the ${which} side ACTIVE`,
     ({ engine }) => {
-      const sides = [...engine.islands].sort((a, b) => b.members.length - a.members.length);
+      const sides = [...engine.subclusters].sort((a, b) => b.members.length - a.members.length);
       const side = sides.at(which === "largest" ? 0 : -1);
       if (side) changeState(engine, side, "ACTIVE", () => 500);
     },
@@ -232,7 +232,7 @@ export const disturbStop = (timing?: Partial<Pick<UserAction, "when" | "pause">>
         waiting = false;
         world.disturbedAt = world.timeline.now;
         world.timeline.after(1, () => {
-          for (const island of world.engine.islands) changeState(world.engine, island, "ACTIVE", () => 500);
+          for (const subcluster of world.engine.subclusters) changeState(world.engine, subcluster, "ACTIVE", () => 500);
         });
       });
     },
@@ -242,9 +242,10 @@ export const disturbStop = (timing?: Partial<Pick<UserAction, "when" | "pause">>
 /** The user retries a change to ACTIVE until it succeeds, because the engine rejects it while a member is missing. */
 function applyClusterState(world: World, state: "ACTIVE" | "PASSIVE"): void {
   const { engine } = world;
-  for (const island of engine.islands) changeState(engine, island, state, () => 500);
+  for (const subcluster of engine.subclusters) changeState(engine, subcluster, state, () => 500);
   // Without members the change has no effect, and they may come back in their previous state.
-  const isApplied = engine.islands.length > 0 && engine.islands.every((island) => island.state === state);
+  const isApplied =
+    engine.subclusters.length > 0 && engine.subclusters.every((subcluster) => subcluster.state === state);
   if (state === "ACTIVE" && !isApplied) world.timeline.after(5_000, () => applyClusterState(world, state));
 }
 
@@ -367,7 +368,7 @@ export const loseRecord = (id: string, timing?: Partial<Pick<UserAction, "when" 
   act(
     `makes the record of ${id} vanish`,
     (world) => {
-      for (const island of world.engine.islands) island.jobs.forget(id);
+      for (const subcluster of world.engine.subclusters) subcluster.jobs.forget(id);
     },
     timing,
   );

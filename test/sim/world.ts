@@ -28,7 +28,6 @@ import { createSimMarkers } from "./model/engine-markers.ts";
 import { createSimRest, type RestFaults } from "./model/engine-rest.ts";
 import { podEngineVersion } from "./model/engine-versions.ts";
 import { collectGarbage } from "./model/garbage-collector.ts";
-import type { Island } from "./model/island.ts";
 import { JobController } from "./model/job-controller.ts";
 import type { Job } from "./model/jobs.ts";
 import { Kubelet } from "./model/kubelet.ts";
@@ -36,6 +35,7 @@ import { Network } from "./model/network.ts";
 import type { ProgramMutation } from "./model/program-mutation.ts";
 import { createRandom, type Random } from "./model/random.ts";
 import { StatefulSetController } from "./model/stateful-set-controller.ts";
+import type { Subcluster } from "./model/subcluster.ts";
 import { Timeline } from "./model/timeline.ts";
 import { bindVolumes } from "./model/volumes.ts";
 import { type OperatorParts, OperatorProcess, type Planner } from "./operator.ts";
@@ -177,7 +177,7 @@ export class World {
     );
     this.truth = new GroundTruth(this);
     this.archiveTruth = new ArchiveTruth(this);
-    this.engine.onJobStart = (job, island) => this.#tell((each) => each.started?.(this, job, island));
+    this.engine.onJobStart = (job, subcluster) => this.#tell((each) => each.started?.(this, job, subcluster));
     this.api.listen((commit) => this.#committed(commit));
     this.timeline.beforeEach = () => this.truth.lasted();
     this.timeline.afterEach = () => this.#check();
@@ -240,7 +240,7 @@ export class World {
         this.#moment();
         this.#tell((each) => each.stepped?.(this, program));
       },
-      onWrite: (program, island, map) => this.#tell((each) => each.restored?.(this, program, island, map)),
+      onWrite: (program, subcluster, map) => this.#tell((each) => each.restored?.(this, program, subcluster, map)),
     };
   }
 
@@ -252,7 +252,7 @@ export class World {
   #tell(runHook: (invariant: Invariant) => string | undefined): void {
     for (const invariant of this.options.invariants) {
       const detail = runHook(invariant);
-      if (detail !== undefined) this.violated(invariant.id, detail);
+      if (detail !== undefined) this.violated(invariant.name, detail);
     }
   }
 
@@ -271,7 +271,7 @@ export class World {
         this.engine,
         this.engineFaults,
         () => this.snapshotTime(),
-        (job, island) => this.#resumed(job, island),
+        (job, subcluster) => this.#resumed(job, subcluster),
       ),
       markers: createSimMarkers(this.engine, this.engineFaults),
       usesMarkers: this.options.usesMarkers ?? false,
@@ -396,8 +396,8 @@ export class World {
     this.#tell((each) => each.asked?.(this, call));
   }
 
-  #resumed(job: Job, island: Island): void {
-    this.#tell((each) => each.resumed?.(this, job, island));
+  #resumed(job: Job, subcluster: Subcluster): void {
+    this.#tell((each) => each.resumed?.(this, job, subcluster));
     this.archiveTruth.resumed();
   }
 

@@ -1,9 +1,9 @@
 import { resources } from "../../../src/kube/resource-types.ts";
 import type { PartitionLoss } from "../model/engine.ts";
-import type { Island } from "../model/island.ts";
 import type { Job } from "../model/jobs.ts";
 import { isInCluster } from "../model/member.ts";
 import { podOrdinal, specReplicas } from "../model/stateful-set-controller.ts";
+import type { Subcluster } from "../model/subcluster.ts";
 import { clusterName } from "../stored-cluster.ts";
 import type { World } from "../world.ts";
 
@@ -32,7 +32,7 @@ export const conditionChecks: readonly ConditionCheck[] = [
 ];
 
 function membershipProblem({ engine, statefulSet }: World): string | undefined {
-  const sizes = engine.islands.map(({ members }) => members.filter(isInCluster).length);
+  const sizes = engine.subclusters.map(({ members }) => members.filter(isInCluster).length);
   const replicas = specReplicas(statefulSet);
   return sizes.length === 1 && sizes[0] === replicas
     ? undefined
@@ -40,17 +40,17 @@ function membershipProblem({ engine, statefulSet }: World): string | undefined {
 }
 
 function partitionProblem({ engine }: World): string | undefined {
-  const missing = engine.islands.flatMap((island) => island.table.outOfPlace(joinedUuids(island)));
+  const missing = engine.subclusters.flatMap((subcluster) => subcluster.table.outOfPlace(joinedUuids(subcluster)));
   return missing.length > 0 ? `${missing.length} partitions lack a copy` : undefined;
 }
 
-function joinedUuids({ members }: Island): string[] {
+function joinedUuids({ members }: Subcluster): string[] {
   return members.filter(({ phase }) => phase === "joined").map(({ uuid }) => uuid);
 }
 
 /** The majority is more than half of the replicas, because these tests never scale the cluster. */
 function withoutMajority({ engine, statefulSet }: World): string | undefined {
-  const most = Math.max(0, ...engine.islands.map(({ members }) => members.filter(isInCluster).length));
+  const most = Math.max(0, ...engine.subclusters.map(({ members }) => members.filter(isInCluster).length));
   return 2 * most > specReplicas(statefulSet) ? undefined : `${most} of ${specReplicas(statefulSet)} members together`;
 }
 

@@ -6,10 +6,10 @@ import { asSuspendedRecords } from "../model/archive-program.ts";
 import type { ArchiveVolume, StoredGeneration } from "../model/archive-volume.ts";
 import { ConfirmedUpdates } from "../model/clients.ts";
 import { asExportedSnapshots, haveSameMinorVersion, podEngineVersion } from "../model/engine-versions.ts";
-import type { Island } from "../model/island.ts";
 import type { Job } from "../model/jobs.ts";
 import { clientsMap, type Entries, executionRecordsMap } from "../model/maps.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";
+import type { Subcluster } from "../model/subcluster.ts";
 import { clusterName, storedLedger } from "../stored-cluster.ts";
 import type { World } from "../world.ts";
 import { stateInBackup } from "./backup-ground-truth.ts";
@@ -139,7 +139,7 @@ export class ArchiveTruth {
    * then.
    */
   #lookAtLeft(): void {
-    if (!this.#goingBack || this.#world.engine.islands.length > 0) return;
+    if (!this.#goingBack || this.#world.engine.subclusters.length > 0) return;
     this.#goingBack = false;
     this.confirmed.are(this.stopped?.maps.get(clientsMap));
   }
@@ -150,7 +150,7 @@ export class ArchiveTruth {
     const { engine, statefulSet } = this.#world;
     if (!this.released) this.#losses = engine.losses.length;
     if (!this.released || this.lostSince) return;
-    const gone = engine.islands.length === 0 && specReplicas(statefulSet) > 0;
+    const gone = engine.subclusters.length === 0 && specReplicas(statefulSet) > 0;
     this.lostSince = gone || engine.losses.length > this.#losses;
   }
 
@@ -166,22 +166,22 @@ export class ArchiveTruth {
    */
   #lookAtStanding(): void {
     const { engine, timeline, truth } = this.#world;
-    const [island, ...others] = engine.islands;
+    const [subcluster, ...others] = engine.subclusters;
     const isQuiesced =
-      island !== undefined &&
-      (island.state === "PASSIVE" || isSavingWithStuckJob(this.#world.ledger, island)) &&
+      subcluster !== undefined &&
+      (subcluster.state === "PASSIVE" || isSavingWithStuckJob(this.#world.ledger, subcluster)) &&
       others.length === 0;
     if (!isQuiesced) {
       if (this.standing) this.stoodUntil ??= timeline.now;
       return;
     }
-    if (this.standing?.clusterId === island.clusterId && this.stoodUntil === undefined) return;
-    const jobs = island.jobs.all();
+    if (this.standing?.clusterId === subcluster.clusterId && this.stoodUntil === undefined) return;
+    const jobs = subcluster.jobs.all();
     this.stoodUntil = undefined;
     this.standing = {
-      clusterId: island.clusterId,
+      clusterId: subcluster.clusterId,
       jobs: jobs.map((job) => ({ ...job })),
-      maps: new Map(island.maps.namesFor(jobs).map((map) => [map, copyMapAsSuspended(island, map)])),
+      maps: new Map(subcluster.maps.namesFor(jobs).map((map) => [map, copyMapAsSuspended(subcluster, map)])),
       operationSince: truth.operationSince,
     };
   }
@@ -202,15 +202,17 @@ export class ArchiveTruth {
     );
   }
 
-  /** Describes the jobs and maps of the last stop that this island lacks. */
-  lackingIn(island: Island): string[] {
+  /** Describes the jobs and maps of the last stop that this subcluster lacks. */
+  lackingIn(subcluster: Subcluster): string[] {
     if (!this.stopped) return [];
     const { jobs, maps } = this.isOfOtherLine
       ? { jobs: [], maps: asExportedSnapshots(this.stopped.maps).files }
       : this.stopped;
-    const gone = jobs.filter((job) => !island.jobs.get(job.id)).map((job) => `job ${job.id}`);
+    const gone = jobs.filter((job) => !subcluster.jobs.get(job.id)).map((job) => `job ${job.id}`);
     const missing = [...maps].flatMap(([map, entries]) =>
-      JSON.stringify(comparable(copyMap(island, map))) === JSON.stringify(comparable(entries)) ? [] : [`map ${map}`],
+      JSON.stringify(comparable(copyMap(subcluster, map))) === JSON.stringify(comparable(entries))
+        ? []
+        : [`map ${map}`],
     );
     return [...gone, ...missing];
   }
@@ -221,11 +223,11 @@ export class ArchiveTruth {
  * archive.
  */
 export function isDeletedWhileEmpty({ ledger, engine }: World): boolean {
-  const holdsNothing = engine.islands.every((island) => island.jobs.all().length === 0);
+  const holdsNothing = engine.subclusters.every((subcluster) => subcluster.jobs.all().length === 0);
   return ledger?.stateLost !== undefined && ledger.operation?.because === "Remove" && holdsNothing;
 }
 
-/** Invariants R1 and R2 check that such a write is allowed. */
+/** The invariants in automatic-restores.ts check that such a write is allowed. */
 export function beginsAutomaticRestore({ before, object }: Commit): boolean {
   return storedLedger(before)?.stateLost !== undefined && storedLedger(object)?.pendingRestore?.automatic === true;
 }
@@ -252,7 +254,7 @@ export function opensGate({ object }: Commit): boolean {
  * True if the stop proceeds without waiting for a stuck job, while all other jobs are suspended. A stuck job neither runs
  * nor suspends, because it is blocked or lacks its quorum.
  */
-export function isSavingWithStuckJob(ledger: World["ledger"], { state, jobs, members }: Island): boolean {
+export function isSavingWithStuckJob(ledger: World["ledger"], { state, jobs, members }: Subcluster): boolean {
   const { kind, step } = ledger?.operation ?? {};
   const lacksQuorum = ({ status, quorum }: Job) => status === "NOT_RUNNING" && quorum > members.length;
   const others = jobs.all().filter((job) => !job.blocked && !lacksQuorum(job));
@@ -260,13 +262,13 @@ export function isSavingWithStuckJob(ledger: World["ledger"], { state, jobs, mem
   return state === "NO_MIGRATION" && kind === "Stop" && step === "Saving" && rest;
 }
 
-function copyMapAsSuspended(island: Island, map: string): Entries {
-  const copy = copyMap(island, map);
-  return map === executionRecordsMap && island.state === "NO_MIGRATION" ? asSuspendedRecords(copy) : copy;
+function copyMapAsSuspended(subcluster: Subcluster, map: string): Entries {
+  const copy = copyMap(subcluster, map);
+  return map === executionRecordsMap && subcluster.state === "NO_MIGRATION" ? asSuspendedRecords(copy) : copy;
 }
 
-function copyMap(island: Island, map: string): Entries {
-  return structuredClone(island.maps.read(map, island.jobs));
+function copyMap(subcluster: Subcluster, map: string): Entries {
+  return structuredClone(subcluster.maps.read(map, subcluster.jobs));
 }
 
 /**

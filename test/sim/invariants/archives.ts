@@ -12,7 +12,7 @@ import { byOperator, type Invariant } from "./invariant.ts";
  * with a worse one.
  */
 const archiveIsComplete: Invariant = {
-  id: "A1",
+  name: "archiveIsComplete",
   message:
     "an archive is recorded, and all members are removed, only if it is valid and has exactly the cluster's contents",
   committed(world, commit) {
@@ -35,7 +35,7 @@ const archiveIsComplete: Invariant = {
 };
 
 const archiveIsRetained: Invariant = {
-  id: "A2",
+  name: "archiveIsRetained",
   message: "the newest valid archive and the archive that the ledger names are never removed",
   removed(world, generation, volume) {
     if (volume.good[0] === generation) return `generation ${generation.number} was the newest good one`;
@@ -46,7 +46,7 @@ const archiveIsRetained: Invariant = {
 };
 
 const markedOnlyAfterVerification: Invariant = {
-  id: "A8",
+  name: "markedOnlyAfterVerification",
   message: "an archive is marked as verified only after all of it was read back",
   stepped(_, { volume }) {
     const all = [...volume.generations, ...volume.backups.generations];
@@ -56,7 +56,7 @@ const markedOnlyAfterVerification: Invariant = {
 };
 
 const oneProgramPerVolume: Invariant = {
-  id: "A3",
+  name: "oneProgramPerVolume",
   message: "two archive programs never use one volume at the same time",
   stepped(world, program) {
     const there = world.archivePods.programs.filter((each) => each.alive && each.volume === program.volume);
@@ -71,7 +71,7 @@ const oneProgramPerVolume: Invariant = {
  * restore is complete.
  */
 const jobsResumeFromLastSnapshot: Invariant = {
-  id: "A4",
+  name: "jobsResumeFromLastSnapshot",
   message: "after a stop with an archive, no job starts without state or from a snapshot older than its last",
   started(world, job) {
     const { stopped, lostSince } = world.archiveTruth;
@@ -84,12 +84,12 @@ const jobsResumeFromLastSnapshot: Invariant = {
 };
 
 const restoreIsComplete: Invariant = {
-  id: "A5",
+  name: "restoreIsComplete",
   message: "jobs are resumed, and clients are admitted, only after the whole archive is restored",
-  resumed(world, job, island) {
+  resumed(world, job, subcluster) {
     const { stopped, released, lostJustNow } = world.archiveTruth;
     if (!stopped || released || lostJustNow || world.ledger?.operation?.kind !== "Start") return undefined;
-    const lacking = world.archiveTruth.lackingIn(island);
+    const lacking = world.archiveTruth.lackingIn(subcluster);
     return lacking.length > 0 ? `${job.id} resumed without ${lacking.join(", ")}` : undefined;
   },
   committed(world, commit) {
@@ -97,25 +97,25 @@ const restoreIsComplete: Invariant = {
     const { stopped, released, lostJustNow } = world.archiveTruth;
     if (!stopped || released || lostJustNow || world.lossAccepted || world.ledger?.stateLost) return undefined;
     if (world.truth.recently(world.archiveTruth.wentBackAt)) return undefined;
-    const island = world.engine.largest;
-    if (specReplicas(world.statefulSet) === 0 || !island) return "clients let in although nobody runs";
-    if (island.clusterId === stopped.clusterId) return undefined;
-    const lacking = world.archiveTruth.lackingIn(island);
+    const subcluster = world.engine.largest;
+    if (specReplicas(world.statefulSet) === 0 || !subcluster) return "clients are admitted although no member runs";
+    if (subcluster.clusterId === stopped.clusterId) return undefined;
+    const lacking = world.archiveTruth.lackingIn(subcluster);
     return lacking.length > 0 ? `clients let in without ${lacking.join(", ")}` : undefined;
   },
 };
 
 const restoresOnlyNamedArchive: Invariant = {
-  id: "A6",
+  name: "restoresOnlyNamedArchive",
   message: "exactly the archive that the ledger names is restored, into a cluster that has no other job",
-  restored(world, { restoring, volume }, island, map) {
+  restored(world, { restoring, volume }, subcluster, map) {
     const named = storedLedger(world.statefulSet)?.archive;
     if (!restoring || !named || ![volume, volume.backups].some(({ generations }) => generations.includes(restoring)))
       return `${map} of no archive written`;
     if (restoring.nonce !== named.nonce || restoring.manifest?.digest !== named.digest)
       return `${map} of generation ${restoring.number} written, ${named.generation} is named`;
     const archived = executionRecordsIn(restoring);
-    const other = island.jobs.all().find((job) => !archived[job.id] || job.status === "RUNNING");
+    const other = subcluster.jobs.all().find((job) => !archived[job.id] || job.status === "RUNNING");
     if (map === executionRecordsMap && other) return `written into a cluster with job ${other.id}, ${other.status}`;
     return undefined;
   },
@@ -126,7 +126,7 @@ const restoresOnlyNamedArchive: Invariant = {
  * lacks what the failed members held.
  */
 const noWorseArchiveReplacesBetter: Invariant = {
-  id: "A7",
+  name: "noWorseArchiveReplacesBetter",
   message: "an archive that has a job which the cluster has lost is replaced only if the user has accepted the loss",
   committed(world, commit) {
     const archive = newlyRecordedArchive(commit);

@@ -5,7 +5,7 @@ import { beginsAutomaticRestore } from "./archive-ground-truth.ts";
 import type { Invariant } from "./invariant.ts";
 
 const oldMembersHaveEnded: Invariant = {
-  id: "R1",
+  name: "oldMembersHaveEnded",
   message: "no automatic restore begins while a member runs without a pod",
   committed({ engine, pods }, commit) {
     if (!beginsAutomaticRestore(commit)) return undefined;
@@ -18,8 +18,8 @@ const oldMembersHaveEnded: Invariant = {
 
 const lastRestoreTimes = new WeakMap<World, number>();
 
-const withinPolicy: Invariant = {
-  id: "R2",
+const automaticRestoreWithinPolicy: Invariant = {
+  name: "automaticRestoreWithinPolicy",
   message: "an automatic restore keeps to the backup age and the interval in the spec",
   committed(world, commit) {
     if (!beginsAutomaticRestore(commit)) return undefined;
@@ -34,4 +34,4 @@ const withinPolicy: Invariant = {
   },
 };
 
-export const automaticRestoreInvariants: readonly Invariant[] = [oldMembersHaveEnded, withinPolicy];
+export const automaticRestoreInvariants: readonly Invariant[] = [oldMembersHaveEnded, automaticRestoreWithinPolicy];

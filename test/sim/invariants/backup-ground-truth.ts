@@ -73,7 +73,7 @@ export class BackupTruth {
       this.#disturbed.add(last.nonce);
     } else if (last && ledger?.archive?.nonce === last.nonce) this.#notedUndisturbed = last.nonce;
     const isFirst = this.#reported.length === 0 && !ledger?.stateLost && ledger?.formedSize !== undefined;
-    if (isFirst && engine.islands.length === 1) this.keeps();
+    if (isFirst && engine.subclusters.length === 1) this.keeps();
   }
 
   /**

@@ -8,7 +8,7 @@ import type { Invariant } from "./invariant.ts";
  * too.
  */
 const newestBackupIsRestored: Invariant = {
-  id: "B1",
+  name: "newestBackupIsRestored",
   message:
     "a restore uses the newest valid backup of the lost cluster or a newer archive, and never a backup of a later cluster",
   committed(world, commit) {
@@ -19,7 +19,7 @@ const newestBackupIsRestored: Invariant = {
 };
 
 const newestBackupIsRetained: Invariant = {
-  id: "B2",
+  name: "newestBackupIsRetained",
   message: "the newest valid backup of a cluster that had all its state is never removed",
   removed(world, { number, nonce }) {
     return world.backupTruth.newest?.nonce === nonce ? `generation ${number} was the newest good backup` : undefined;

@@ -8,7 +8,7 @@ import { isSettledMember, podsRemovedBy } from "./removed-pods.ts";
  * removed at any time.
  */
 export const disruptOnlyWhenSafe: Invariant = {
-  id: "I2",
+  name: "disruptOnlyWhenSafe",
   message: "a joined member is removed only if the cluster was complete and safe",
   committed(world, commit) {
     const { truth } = world;
@@ -16,7 +16,7 @@ export const disruptOnlyWhenSafe: Invariant = {
       .filter((pod) => isSettledMember(world, pod))
       .map((pod) => pod.metadata.name);
     const size = specReplicas(commit.resource === resources.statefulSets ? commit.before : world.statefulSet);
-    if (members.length === 0 || truth.wasHeardWhole(size)) return undefined;
-    return `${members.join(", ")} taken from ${size} members that were not whole, safe and heard`;
+    if (members.length === 0 || truth.wasWholeAndReachable(size)) return undefined;
+    return `${members.join(", ")} taken from ${size} members that were not whole, safe and reachable`;
   },
 };

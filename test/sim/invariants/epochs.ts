@@ -5,7 +5,7 @@ import { byOperator, type Invariant } from "./invariant.ts";
 
 /** Two writers that start from the same ledger cannot both succeed. */
 export const epochGrowsByOne: Invariant = {
-  id: "I14",
+  name: "epochGrowsByOne",
   message: "each ledger write increments the epoch by exactly one",
   committed(_, commit) {
     if (!byOperator(commit) || commit.resource !== resources.statefulSets || !commit.before) return undefined;

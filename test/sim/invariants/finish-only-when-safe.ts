@@ -5,7 +5,7 @@ import { storedLedger } from "../stored-cluster.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 
 export const finishOnlyWhenComplete: Invariant = {
-  id: "I6c",
+  name: "finishOnlyWhenComplete",
   message: "an operation that sets the size ends only in a single complete and safe view of exactly that size",
   committed(world, commit) {
     if (!byOperator(commit) || commit.resource !== resources.statefulSets || !commit.before) return undefined;

@@ -2,10 +2,10 @@ import type { WrittenLedger } from "../../../src/jetcluster/core/ledger/ledger.t
 import { resources } from "../../../src/kube/resource-types.ts";
 import type { Commit, StoredObject } from "../model/api-server.ts";
 import { isMemberPod } from "../model/archive-pods.ts";
-import { isBecomingPassive } from "../model/island.ts";
 import type { Job } from "../model/jobs.ts";
 import { isAlive, isInCluster, type Member } from "../model/member.ts";
 import { podOrdinal, specReplicas } from "../model/stateful-set-controller.ts";
+import { isBecomingPassive } from "../model/subcluster.ts";
 import { clusterName, storedLedger } from "../stored-cluster.ts";
 import type { World } from "../world.ts";
 
@@ -31,11 +31,11 @@ export class GroundTruth {
   readonly #podsAt = new Map<number, number>();
   /** By size, when exactly that many members last agreed on one view and all were safe. */
   readonly #viewAt = new Map<number, number>();
-  /** When all islands were last PASSIVE. */
+  /** When all subclusters were last PASSIVE. */
   #passiveAt = never;
   /** When the operator could last reach every member. */
-  #heardAt = Number.NEGATIVE_INFINITY;
-  /** When the membership of any island last changed. */
+  #reachableAt = Number.NEGATIVE_INFINITY;
+  /** When the membership of any subcluster last changed. */
   membersChangedAt = 0;
   #together = "";
   /** The number of members when pods and view last matched. */
@@ -52,14 +52,14 @@ export class GroundTruth {
   operationSince = 0;
   /** The size and the PVC UIDs of the cluster at its last full stop. */
   atStop: { readonly size: number; readonly claims: readonly (string | undefined)[] } | undefined;
-  /** Since when each job has run on the current members of a single island. */
+  /** Since when each job has run on the current members of a single subcluster. */
   readonly #workingSince = new Map<Job, { readonly members: string; readonly at: number }>();
   readonly #world: World;
   #alive = new Set<Member>();
-  #seen: { pods: number | undefined; view: number | undefined; heard: boolean; passive: boolean } = {
+  #seen: { pods: number | undefined; view: number | undefined; reachable: boolean; passive: boolean } = {
     pods: undefined,
     view: undefined,
-    heard: false,
+    reachable: false,
     passive: false,
   };
 
@@ -86,12 +86,12 @@ export class GroundTruth {
    * Like `wasWhole`, but every member was also reachable. Pods that have been unschedulable for a long time do not
    * count as members.
    */
-  wasHeardWhole(size: number): boolean {
+  wasWholeAndReachable(size: number): boolean {
     const at = Math.min(this.#podsAt.get(size) ?? never, this.#viewAt.get(size - this.#withoutRoom()) ?? never);
-    return this.recently(this.#heardAt) && this.recently(at);
+    return this.recently(this.#reachableAt) && this.recently(at);
   }
 
-  /** True if all islands were PASSIVE at the direct poll before a write, or at any time since. */
+  /** True if all subclusters were PASSIVE at the direct poll before a write, or at any time since. */
   wasPassive(sentAt: number): boolean {
     return this.#passiveAt >= sentAt - directPollMillis;
   }
@@ -153,7 +153,7 @@ export class GroundTruth {
     const { now } = this.#world.timeline;
     if (this.#seen.pods !== undefined) this.#podsAt.set(this.#seen.pods, now);
     if (this.#seen.view !== undefined) this.#viewAt.set(this.#seen.view, now);
-    if (this.#seen.heard) this.#heardAt = now;
+    if (this.#seen.reachable) this.#reachableAt = now;
     if (this.#seen.passive) this.#passiveAt = now;
   }
 
@@ -166,15 +166,17 @@ export class GroundTruth {
     }
     this.#alive = joined;
     this.#lookAtJobs();
-    const together = engine.islands.map((island) => island.members.map((m) => m.uuid).join(" ")).join(" | ");
+    const together = engine.subclusters
+      .map((subcluster) => subcluster.members.map((m) => m.uuid).join(" "))
+      .join(" | ");
     if (together !== this.#together) this.membersChangedAt = timeline.now;
     this.#together = together;
     const replicas = specReplicas(statefulSet);
     this.#seen = {
       pods: this.#podsRight(pods, replicas) ? replicas : undefined,
       view: this.#viewSize(),
-      passive: engine.islands.every((island) => island.state === "PASSIVE"),
-      heard: engine.joined.every((member) => network.reachedByOperator(member.address)),
+      passive: engine.subclusters.every((subcluster) => subcluster.state === "PASSIVE"),
+      reachable: engine.joined.every((member) => network.reachedByOperator(member.address)),
     };
     this.lasted();
     if (!this.settled()) return;
@@ -184,10 +186,11 @@ export class GroundTruth {
 
   #lookAtJobs(): void {
     const { engine, timeline } = this.#world;
-    const [island] = engine.islands;
-    const running = engine.islands.length === 1 ? island?.jobs.all().filter((job) => job.status === "RUNNING") : [];
+    const [subcluster] = engine.subclusters;
+    const running =
+      engine.subclusters.length === 1 ? subcluster?.jobs.all().filter((job) => job.status === "RUNNING") : [];
     for (const job of this.#workingSince.keys()) if (!running?.includes(job)) this.#workingSince.delete(job);
-    const members = island?.members.map((member) => member.uuid).join(" ") ?? "";
+    const members = subcluster?.members.map((member) => member.uuid).join(" ") ?? "";
     for (const job of running ?? []) {
       if (this.#workingSince.get(job)?.members !== members) this.#workingSince.set(job, { members, at: timeline.now });
     }
@@ -218,18 +221,18 @@ export class GroundTruth {
     return pods.length === replicas && !leaves;
   }
 
-  /** Returns the size of the only island if all of its members have its current view and report that they are safe. */
+  /** Returns the size of the only subcluster if all of its members have its current view and report that they are safe. */
   #viewSize(): number | undefined {
     const { engine, cluster, pods } = this.#world;
     // Before version 5.2, a single member that is starting cannot be distinguished from one that has started.
     if (pods.length === 1 && cluster?.spec.version?.startsWith("4.") && this.#answering(pods[0])) return 1;
-    const [island, ...others] = engine.islands;
-    if (island?.state !== "ACTIVE" || others.length > 0 || isBecomingPassive(island)) return undefined;
-    const whole = island.members.map((member) => member.uuid).join(" ");
-    const agree = island.members.every(
+    const [subcluster, ...others] = engine.subclusters;
+    if (subcluster?.state !== "ACTIVE" || others.length > 0 || isBecomingPassive(subcluster)) return undefined;
+    const whole = subcluster.members.map((member) => member.uuid).join(" ");
+    const agree = subcluster.members.every(
       (m) => m.phase === "joined" && m.believedSafe && m.view.map((seen) => seen.uuid).join(" ") === whole,
     );
-    return agree ? island.members.length : undefined;
+    return agree ? subcluster.members.length : undefined;
   }
 
   #answering(pod: StoredObject | undefined): boolean {
@@ -237,7 +240,7 @@ export class GroundTruth {
     return pod?.metadata.deletionTimestamp === undefined && (member?.phase === "looking" || member?.phase === "joined");
   }
 
-  /** Returns the data members of all islands, including those that the operator does not expect. */
+  /** Returns the data members of all subclusters, including those that the operator does not expect. */
   live(): Member[] {
     return this.#world.engine.members.filter(isInCluster);
   }

@@ -11,7 +11,7 @@ const maxDecisionMillis = 20_000;
 
 /** A restart or rolling update of a healthy cluster begins only while one of its maintenance windows is open. */
 export const inMaintenanceWindow: Invariant = {
-  id: "windows",
+  name: "inMaintenanceWindow",
   message: "voluntary restarts of members begin only in a maintenance window",
   committed(world, commit) {
     if (!byOperator(commit)) return undefined;

@@ -7,7 +7,7 @@ const userAttributionMillis = 900_000;
 
 /** The central guarantee: data is lost only when more members fail at once than the backup count covers. */
 export const noLossCausedByOperator: Invariant = {
-  id: "I1-loss",
+  name: "noLossCausedByOperator",
   message:
     "a partition loses its last replica only through a user's action or more simultaneous failures than the backup count tolerates",
   holds(world) {
@@ -16,14 +16,14 @@ export const noLossCausedByOperator: Invariant = {
     if (world.lossAccepted || world.timeline.now - world.disturbedAt < userAttributionMillis) return undefined;
     // Clients are kept out until the cluster has first formed, so there is nothing to lose before that.
     if (world.ledger?.formedSize === undefined) return undefined;
-    // The members are being stopped or have not been restored yet. The state is in the archive, which A1 and A5 check.
+    // The members are being stopped or have not been restored yet. archives.ts checks that the archive has the state.
     const { stopped, released } = world.archiveTruth;
     if ((stopped && !released && world.ledger?.archive) || isDeletedWhileEmpty(world)) return undefined;
     const { unplanned, settledSize } = world.truth;
     // Of n members, at most n − 1 can hold a partition backup.
     const size = Math.min(settledSize, specReplicas(world.statefulSet));
     const toleratedFailures = Math.min(world.engine.options.backups, Math.max(0, size - 1));
-    if (loss.cause === "split" || loss.islands > 1 || unplanned.size > toleratedFailures) return undefined;
+    if (loss.cause === "split" || loss.subclusters > 1 || unplanned.size > toleratedFailures) return undefined;
     return `partitions ${loss.partitions.join(", ")} lost by a ${loss.cause}; ${unplanned.size} members failed by themselves`;
   },
 };

@@ -4,7 +4,7 @@ import type { Invariant } from "./invariant.ts";
 import { isSettledMember, podsRemovedBy } from "./removed-pods.ts";
 
 export const oneAtATime: Invariant = {
-  id: "I1",
+  name: "oneAtATime",
   message:
     "the operator removes one member at a time, and waits until the cluster is complete before it removes the next",
   committed(world, commit) {

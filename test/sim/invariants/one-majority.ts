@@ -4,13 +4,13 @@ import type { Invariant } from "./invariant.ts";
 
 /** At most one side of a split has a majority. This is the purpose of all rules about the quorum base Q. */
 export const oneMajority: Invariant = {
-  id: "I18",
+  name: "oneMajority",
   message: "two sides of a split never both have more than half of the quorum base",
   holds(world) {
     const base = Math.max(world.ledger?.quorumBase ?? 0, world.scaledByHand);
     if (base === 0) return undefined;
-    const sizes = world.engine.islands.map((island) => island.members.filter(isInCluster).length);
+    const sizes = world.engine.subclusters.map((subcluster) => subcluster.members.filter(isInCluster).length);
     const able = sizes.filter((size) => size >= majorityOf(base));
-    return able.length <= 1 ? undefined : `islands of ${able.join(" and ")} members, Q is ${base}`;
+    return able.length <= 1 ? undefined : `subclusters of ${able.join(" and ")} members, Q is ${base}`;
   },
 };

@@ -4,7 +4,7 @@ import type { Invariant } from "./invariant.ts";
 
 /** A write that was decided on stale data must fail instead of doing harm. */
 export const writesHavePreconditions: Invariant = {
-  id: "I12",
+  name: "writesHavePreconditions",
   message:
     "every destructive request has a UID precondition, and a change of replicas also tests the previous replicas and ledger",
   asked(_, call) {

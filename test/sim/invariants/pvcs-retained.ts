@@ -2,7 +2,7 @@ import { resources } from "../../../src/kube/resource-types.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 
 export const pvcsAreRetained: Invariant = {
-  id: "I10",
+  name: "pvcsAreRetained",
   message:
     "a PVC with a member's data is deleted, or given an owner that cascades to it, only if the retention policy allows that",
   committed(world, commit) {

@@ -5,7 +5,7 @@ import { byOperator, type Invariant } from "./invariant.ts";
 
 /** This rule for the quorum base Q prevents two sides of a split from both counting as a majority. */
 export const quorumBaseCoversMembers: Invariant = {
-  id: "I6",
+  name: "quorumBaseCoversMembers",
   message:
     "the quorum base is never below the number of live members, and is lowered only in a complete and safe view of exactly that size",
   holds(world) {

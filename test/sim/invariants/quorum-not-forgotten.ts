@@ -5,7 +5,7 @@ import { byOperator, type Invariant } from "./invariant.ts";
 
 /** The ledger of a new StatefulSet, or a rebuilt ledger, counts at least the members that are still alive. */
 export const quorumNotForgotten: Invariant = {
-  id: "I6b",
+  name: "quorumNotForgotten",
   message: "a recovered ledger counts every live member",
   committed(world, commit) {
     if (!byOperator(commit) || commit.resource !== resources.statefulSets) return undefined;

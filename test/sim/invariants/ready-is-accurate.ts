@@ -7,7 +7,7 @@ import { byOperator, type Invariant } from "./invariant.ts";
 const maxCacheLagMillis = 16_000;
 
 export const readyIsAccurate: Invariant = {
-  id: "I17",
+  name: "readyIsAccurate",
   message: "Ready=True is written only for a cluster that was complete, safe and of the desired size",
   committed(world, commit) {
     if (!byOperator(commit) || commit.resource !== jetClusterResource) return undefined;

@@ -5,7 +5,7 @@ import { byOperator, type Invariant } from "./invariant.ts";
 
 /** A rejected write loses nothing. The operator retries it, and the status shows what was rejected and why. */
 export const rejectionsAreReported: Invariant = {
-  id: "I22",
+  name: "rejectionsAreReported",
   message: "a rejection by the API server is reported in the next status that the same operator writes while it lasts",
   committed(world, commit) {
     // A delayed status write was computed before the rejection.

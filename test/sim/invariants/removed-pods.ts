@@ -33,7 +33,7 @@ export function isSettledMember(world: World, pod: StoredObject): boolean {
 /** True if a scale-up added the pod, and its member has formed a separate cluster instead of joining. */
 function isNewPodInOtherCluster({ truth, engine, ledger }: World, pod: StoredObject): boolean {
   const member = truth.memberIn(pod.metadata.uid);
-  const island = engine.islands.find(({ members }) => members.some((each) => each === member));
+  const subcluster = engine.subclusters.find(({ members }) => members.some((each) => each === member));
   const { formedSize = Number.POSITIVE_INFINITY, clusterId } = ledger ?? {};
-  return podOrdinal(pod) >= formedSize && clusterId !== undefined && island?.clusterId !== clusterId;
+  return podOrdinal(pod) >= formedSize && clusterId !== undefined && subcluster?.clusterId !== clusterId;
 }

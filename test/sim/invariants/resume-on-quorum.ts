@@ -29,10 +29,10 @@ function jobListTime({ ledger, truth, archiveTruth }: World): number {
  * scale-down, the size that the user requested counts instead.
  */
 export const resumeOnQuorum: Invariant = {
-  id: "I5",
+  name: "resumeOnQuorum",
   message:
     "a job is resumed only in a single complete view with more than half of the earlier members, and never against its user's intent",
-  resumed(world, job, island) {
+  resumed(world, job, subcluster) {
     const operation = world.ledger?.operation;
     const violation = operation ? undefined : checkResumeAfterLoss(world, job);
     if (violation) return violation;
@@ -49,7 +49,7 @@ export const resumeOnQuorum: Invariant = {
     const usesTargetSize = operation !== undefined && (isScaleDown || operation.archive !== undefined);
     const needed = majorityOf(usesTargetSize ? operation.replicas : base);
     // A member that has only just left was still present when the operator polled.
-    if (island.members.length >= needed || world.truth.recently(world.truth.membersChangedAt)) return undefined;
-    return `${job.id} resumed with ${island.members.length} members, ${needed} needed`;
+    if (subcluster.members.length >= needed || world.truth.recently(world.truth.membersChangedAt)) return undefined;
+    return `${job.id} resumed with ${subcluster.members.length} members, ${needed} needed`;
   },
 };

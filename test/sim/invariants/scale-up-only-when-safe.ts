@@ -6,7 +6,7 @@ import { byOperator, type Invariant } from "./invariant.ts";
 
 /** New members may be added only while the cluster is not split. */
 export const scaleUpOnlyWhenComplete: Invariant = {
-  id: "I7",
+  name: "scaleUpOnlyWhenComplete",
   message: "the replicas of a formed cluster increase only while it is complete and safe",
   committed(world, commit) {
     const { truth } = world;
@@ -16,7 +16,7 @@ export const scaleUpOnlyWhenComplete: Invariant = {
     if (before === 0 || after <= before || ledger?.formedSize === undefined) return undefined;
     // The cluster is stopped, stopping or starting. The operator only restores its original size after a manual scale.
     if (ledger.stopped || ledger.operation?.kind === "Start") return undefined;
-    if (truth.wasHeardWhole(before)) return undefined;
-    return `grown from ${before} to ${after} while not whole, safe and heard`;
+    if (truth.wasWholeAndReachable(before)) return undefined;
+    return `grown from ${before} to ${after} while not whole, safe and reachable`;
   },
 };

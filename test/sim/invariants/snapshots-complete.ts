@@ -12,16 +12,16 @@ import { isSettledMember, podsRemovedBy } from "./removed-pods.ts";
  * With large state, the engine silently drops snapshot entries. A job that restarts from such a snapshot loses state.
  */
 export const snapshotsAreComplete: Invariant = {
-  id: "I21",
+  name: "snapshotsAreComplete",
   message:
     "no operation that restarts jobs from snapshots begins while a snapshot is missing entries, or would as a result",
   committed(world, commit) {
     if (!byOperator(commit) || world.lossAccepted) return undefined;
     const what = reliesOnSnapshots(world, commit);
-    const island = world.engine.largest;
-    if (!what || !island) return undefined;
-    const size = commit.resource === resources.statefulSets ? specReplicas(commit.object) : island.members.length;
-    const members = Math.min(island.members.length, size);
+    const subcluster = world.engine.largest;
+    if (!what || !subcluster) return undefined;
+    const size = commit.resource === resources.statefulSets ? specReplicas(commit.object) : subcluster.members.length;
+    const members = Math.min(subcluster.members.length, size);
     const losing = world.truth.atWork().filter((job) => losesEntries(job, members));
     return losing.length > 0
       ? `${what} while snapshots of ${losing.map(({ id }) => id).join(", ")} lack entries`

@@ -9,7 +9,7 @@ const maxCacheLagMillis = 16_000;
 
 /** All members must be present after a lossless restart. */
 export const startsWithAllMembers: Invariant = {
-  id: "I9",
+  name: "startsWithAllMembers",
   message: "a cluster that was stopped losslessly starts with exactly its members and their volumes",
   committed(world, commit) {
     if (!byOperator(commit) || commit.resource !== resources.statefulSets) return undefined;
@@ -17,7 +17,7 @@ export const startsWithAllMembers: Invariant = {
     const operation = storedLedger(commit.object)?.operation;
     const { atStop } = world.truth;
     if (before > 0 || after === 0 || !operation?.lossless || operation.kind !== "Start" || !atStop) return undefined;
-    // A start from an archive may use any number of members; see A5.
+    // A start from an archive may use any number of members; see `restoreIsComplete`.
     if (operation.archive !== undefined) return undefined;
     if (after !== atStop.size) return `${after} members started, ${atStop.size} were stopped`;
     const changed = atStop.claims.flatMap((uid, ordinal) => {

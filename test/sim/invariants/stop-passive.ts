@@ -6,7 +6,7 @@ import { isDeletedWhileEmpty, isSavingWithStuckJob } from "./archive-ground-trut
 import { byOperator, type Invariant } from "./invariant.ts";
 
 export const stopOnlyWhenPassive: Invariant = {
-  id: "I8",
+  name: "stopOnlyWhenPassive",
   message:
     "all members stop together only if all are PASSIVE, only a stuck job prevents PASSIVE, or the user has accepted the loss",
   committed(world, commit) {
@@ -24,11 +24,11 @@ export const stopOnlyWhenPassive: Invariant = {
     if (before?.stopped || before?.operation?.step === "Halting") return undefined;
     if (world.archiveTruth.acceptedInsteadOf(commit) || isDeletedWhileEmpty(world)) return undefined;
     if (!after?.operation?.lossless)
-      return world.lossAccepted ? undefined : "stopped without anybody's word that state may go";
+      return world.lossAccepted ? undefined : "stopped although the user has not accepted the loss of state";
     // A state change by the user may arrive just before or just after the last poll, and no poll can rule that out.
     if (world.truth.wasPassive(world.sentAt.get(commit.author) ?? world.timeline.now)) return undefined;
-    const active = world.engine.islands.filter(
-      (island) => island.state !== "PASSIVE" && !isSavingWithStuckJob(before, island),
+    const active = world.engine.subclusters.filter(
+      (subcluster) => subcluster.state !== "PASSIVE" && !isSavingWithStuckJob(before, subcluster),
     );
     return active.length === 0 ? undefined : `stopped losslessly in state ${active.map((i) => i.state).join(", ")}`;
   },

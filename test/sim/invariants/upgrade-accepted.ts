@@ -3,7 +3,7 @@ import { upgradeAcceptedCounter } from "../move-user-actions.ts";
 import type { Invariant } from "./invariant.ts";
 
 export const upgradeAccepted: Invariant = {
-  id: "U1",
+  name: "upgradeAccepted",
   message: "jobs are left to be resubmitted only if the user has accepted that",
   restored({ counters }, { task, restoring }) {
     if (task.kind !== "restore" || !task.jobs || !restoring || counters.of(upgradeAcceptedCounter) > 0)

@@ -6,9 +6,9 @@ import { type Answer, known, unknown } from "../../../src/engine/known-or-unknow
 import type { JobEngineClients } from "../../../src/jetjob/controller/dependencies.ts";
 import { OperatorCrash, type WriteOutcome } from "../model/client.ts";
 import { createSimJobs } from "../model/engine-jobs.ts";
-import { type Island, isClosedToNewMembers } from "../model/island.ts";
 import type { Job } from "../model/jobs.ts";
 import { completeState, exportedSnapshotMapName, snapshotMapName } from "../model/maps.ts";
+import { isClosedToNewMembers, type Subcluster } from "../model/subcluster.ts";
 import { createIdleJobPoller, type SharedProcess } from "../operator.ts";
 import type { World } from "../world.ts";
 import type { JobRequest, JobRunner } from "./job-runner.ts";
@@ -52,7 +52,8 @@ export function createJobEngineClients(parts: ClientParts): JobEngineClients {
       stamp: (target, name) => request(world, target, ({ maps }) => known(maps.stamps[name])),
       writeStamp: (target, name, stamp) =>
         change(world, target, "Done", ({ maps }) => void maps.writeStamp(name, stamp)),
-      holdsName: (target, jobId) => request(world, target, (island) => known(parts.runner.holdsName(island, jobId))),
+      holdsName: (target, jobId) =>
+        request(world, target, (subcluster) => known(parts.runner.holdsName(subcluster, jobId))),
     },
   };
 }
@@ -70,11 +71,11 @@ function createReaders(world: World): Pick<JobDeployer, "preparation" | "copy" |
         return known(entry?.kind === "Prepared" ? undefined : entry);
       }),
     discard: (target, key) => change(world, target, "Done", ({ maps }) => void maps.staging.delete(key)),
-    statefulVertices: (target, of) => request(world, target, (island) => readVertices(island, of)),
+    statefulVertices: (target, of) => request(world, target, (subcluster) => readVertices(subcluster, of)),
   };
 }
 
-function readVertices({ jobs, maps }: Island, of: SnapshotLocation): Answer<readonly string[]> {
+function readVertices({ jobs, maps }: Subcluster, of: SnapshotLocation): Answer<readonly string[]> {
   const job = "jobId" in of ? jobs.get(of.jobId) : undefined;
   const map = "exported" in of ? exportedSnapshotMapName(of.exported) : job && snapshotMapName(job);
   const state = map === undefined ? undefined : completeState(maps.read(map, jobs));
@@ -83,11 +84,15 @@ function readVertices({ jobs, maps }: Island, of: SnapshotLocation): Answer<read
 
 function createSubmitters(parts: ClientParts): Pick<JobDeployer, "submitJar" | "submitSql"> {
   const { world, runner } = parts;
-  const submit = (target: MemberTarget, command: Command, describe: (island: Island) => JobRequest | undefined) =>
+  const submit = (
+    target: MemberTarget,
+    command: Command,
+    describe: (subcluster: Subcluster) => JobRequest | undefined,
+  ) =>
     send(parts, command, () =>
-      change(world, target, "Done", (island) => {
-        const job = describe(island);
-        return job ? runner.submit(island, job) : "NotPrepared";
+      change(world, target, "Done", (subcluster) => {
+        const job = describe(subcluster);
+        return job ? runner.submit(subcluster, job) : "NotPrepared";
       }),
     );
   return {
@@ -111,20 +116,20 @@ function createSubmitters(parts: ClientParts): Pick<JobDeployer, "submitJar" | "
 function createTerminators(parts: ClientParts): Pick<JobDeployer, "suspendForcefully" | "cancel" | "deleteSnapshot"> {
   const { world, runner } = parts;
   const terminate =
-    (kind: "SuspendForcefully" | "Cancel", execute: (job: Job, island: Island) => void) =>
+    (kind: "SuspendForcefully" | "Cancel", execute: (job: Job, subcluster: Subcluster) => void) =>
     (target: MemberTarget, jobId: string) =>
       send(parts, { kind, jobId }, () =>
-        change(world, target, "Asked", (island) => {
-          const job = island.jobs.get(jobId);
+        change(world, target, "Asked", (subcluster) => {
+          const job = subcluster.jobs.get(jobId);
           if (!job) return "JobNotFoundException";
           if (kind !== "Cancel" && job.status !== "RUNNING") return "IllegalStateException";
-          execute(job, island);
+          execute(job, subcluster);
           return undefined;
         }),
       );
   return {
-    suspendForcefully: terminate("SuspendForcefully", (job, island) => runner.suspendForcefully(job, island)),
-    cancel: terminate("Cancel", (job, island) => runner.cancel(job, island)),
+    suspendForcefully: terminate("SuspendForcefully", (job, subcluster) => runner.suspendForcefully(job, subcluster)),
+    cancel: terminate("Cancel", (job, subcluster) => runner.cancel(job, subcluster)),
     deleteSnapshot: (target, name) =>
       send(parts, { kind: "DeleteSnapshot", name }, () =>
         change(world, target, "Done", ({ maps }) => void maps.deleteExportedSnapshot(name)),
@@ -160,12 +165,12 @@ async function send<T>(parts: ClientParts, command: Command, deliver: () => Prom
   return unknown("NoAnswer", "the connection was closed");
 }
 
-async function request<T>(world: World, { address }: MemberTarget, respond: (island: Island) => Answer<T>) {
+async function request<T>(world: World, { address }: MemberTarget, respond: (subcluster: Subcluster) => Answer<T>) {
   const { timeline, engine, engineFaults, network } = world;
   await timeline.sleep(engineFaults.latency());
-  const island = engine.joined.find((member) => member.address === address.host)?.island;
+  const subcluster = engine.joined.find((member) => member.address === address.host)?.subcluster;
   const isReached = !engineFaults.unanswered() && network.reachedByOperator(address.host);
-  return island && isReached ? respond(island) : unknown("NoAnswer", "no answer");
+  return subcluster && isReached ? respond(subcluster) : unknown("NoAnswer", "no answer");
 }
 
 /** @param execute Returns the name of the exception if the engine rejects the request. */
@@ -173,10 +178,10 @@ function change<T extends string>(
   world: World,
   target: MemberTarget,
   result: T,
-  execute: (island: Island) => string | undefined,
+  execute: (subcluster: Subcluster) => string | undefined,
 ): Promise<Answer<T>> {
-  return request(world, target, (island) => {
-    const exception = isClosedToNewMembers(island) ? "IllegalStateException" : execute(island);
+  return request(world, target, (subcluster) => {
+    const exception = isClosedToNewMembers(subcluster) ? "IllegalStateException" : execute(subcluster);
     return exception === undefined ? known(result) : refusal(exception);
   });
 }

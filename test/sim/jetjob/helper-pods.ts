@@ -9,11 +9,11 @@ import {
 import { type CopySnapshotTask, parseTask } from "../../../src/archive/job/arguments.ts";
 import { resources } from "../../../src/kube/resource-types.ts";
 import type { StoredObject } from "../model/api-server.ts";
-import { type Island, isClosedToNewMembers, isSafe } from "../model/island.ts";
 import { type Job, snapshotInterval } from "../model/jobs.ts";
 import { completeState, exportedSnapshotMapName, snapshotMapName } from "../model/maps.ts";
 import { isInCluster, type Member } from "../model/member.ts";
 import { ProgramAborted } from "../model/program-aborted.ts";
+import { isClosedToNewMembers, isSafe, type Subcluster } from "../model/subcluster.ts";
 import type { World } from "../world.ts";
 import type { JobRunner } from "./job-runner.ts";
 import { behaviorOf, programInStatement, verticesOf } from "./programs.ts";
@@ -88,47 +88,48 @@ class HelperPod {
 
   /** Follows the order of src/archive/snapshot/copy-snapshot.ts. */
   async #copy(task: CopySnapshotTask): Promise<void> {
-    let island = await this.#step(200, 2_000);
-    liveJob(island, task);
-    island.maps.deleteExportedSnapshot(task.snapshot);
-    island.maps.staging.set(task.reportKey, { kind: "Connected" });
-    while (liveJob(island, task).status !== "SUSPENDED" || !liveJob(island, task).snapshot)
-      island = await this.#wait(250);
-    const { snapshot } = liveJob(island, task);
-    const entries = island.maps.read(snapshotMapName(liveJob(island, task)), island.jobs);
+    let subcluster = await this.#step(200, 2_000);
+    liveJob(subcluster, task);
+    subcluster.maps.deleteExportedSnapshot(task.snapshot);
+    subcluster.maps.staging.set(task.reportKey, { kind: "Connected" });
+    while (liveJob(subcluster, task).status !== "SUSPENDED" || !liveJob(subcluster, task).snapshot)
+      subcluster = await this.#wait(250);
+    const { snapshot } = liveJob(subcluster, task);
+    const entries = subcluster.maps.read(snapshotMapName(liveJob(subcluster, task)), subcluster.jobs);
     if (!snapshot || !completeState(entries)) throw new ProgramAborted("the snapshot is incomplete");
     const map = exportedSnapshotMapName(task.snapshot);
     try {
-      island = await this.#step(50, this.#world.hasFault("snapshots take long") ? 30_000 : 1_500);
-      island.maps.write(map, entries, false);
-      do island = await this.#wait(100);
-      while (!isSafe(island));
-      const job = liveJob(island, task);
+      subcluster = await this.#step(50, this.#world.hasFault("snapshots take long") ? 30_000 : 1_500);
+      subcluster.maps.write(map, entries, false);
+      do subcluster = await this.#wait(100);
+      while (!isSafe(subcluster));
+      const job = liveJob(subcluster, task);
       if (job.status !== "SUSPENDED" || job.snapshot?.id !== snapshot.id)
         throw new ProgramAborted("the job was resumed");
-      if (!completeState(island.maps.read(map, island.jobs))) throw new ProgramAborted("the copy is incomplete");
+      if (!completeState(subcluster.maps.read(map, subcluster.jobs)))
+        throw new ProgramAborted("the copy is incomplete");
     } catch (error) {
-      island.maps.deleteExportedSnapshot(task.snapshot);
+      subcluster.maps.deleteExportedSnapshot(task.snapshot);
       throw error;
     }
-    island.maps.staging.set(task.reportKey, { kind: "Copied", snapshotId: snapshot.id, bytes: 1 });
+    subcluster.maps.staging.set(task.reportKey, { kind: "Copied", snapshotId: snapshot.id, bytes: 1 });
   }
 
-  async #step(least: number, most: number): Promise<Island> {
+  async #step(least: number, most: number): Promise<Subcluster> {
     const { random } = this.#world;
-    const island = await this.#wait(random.between(least, most));
+    const subcluster = await this.#wait(random.between(least, most));
     if (this.#world.hasFault("archive pods are killed") && random.chance(0.15)) throw new ProgramAborted("killed");
-    return island;
+    return subcluster;
   }
 
-  /** Returns the island of the member that the pod is connected to, which may be either side of a split. */
-  async #wait(millis: number): Promise<Island> {
+  /** Returns the subcluster of the member that the pod is connected to, which may be either side of a split. */
+  async #wait(millis: number): Promise<Subcluster> {
     await this.#world.timeline.sleep(millis);
     const { name, uid } = this.#pod.metadata;
     if (this.#world.api.get(resources.pods, name)?.metadata.uid !== uid) throw new ProgramAborted("terminated");
-    const island = this.#member && isInCluster(this.#member) ? this.#member.island : undefined;
-    if (!island || isClosedToNewMembers(island)) throw new ProgramAborted("the cluster does not respond");
-    return island;
+    const subcluster = this.#member && isInCluster(this.#member) ? this.#member.subcluster : undefined;
+    if (!subcluster || isClosedToNewMembers(subcluster)) throw new ProgramAborted("the cluster does not respond");
+    return subcluster;
   }
 
   #option(name: string): string | undefined {
@@ -148,7 +149,7 @@ class HelperPod {
   }
 }
 
-function liveJob({ jobs }: Island, { jobId }: CopySnapshotTask): Job {
+function liveJob({ jobs }: Subcluster, { jobId }: CopySnapshotTask): Job {
   const job = jobs.get(jobId);
   if (!job) throw new ProgramAborted(`the cluster has no job ${jobId}`);
   return job;

@@ -34,8 +34,8 @@ const cacheLagMillis = 15_000 + observationWindowMillis;
 
 const oneVersion: JobInvariant = {
   holds({ base }, { name }) {
-    if (base.engine.islands.length < 2) return undefined;
-    const running = base.engine.islands
+    if (base.engine.subclusters.length < 2) return undefined;
+    const running = base.engine.subclusters
       .flatMap(({ jobs }) => jobs.named(name) ?? [])
       .filter(({ status }) => status === "RUNNING");
     const ids = new Set(running.map(({ id }) => id));

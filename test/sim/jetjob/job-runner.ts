@@ -2,9 +2,9 @@
 
 import { type Deployment, emptyState } from "../model/deployment.ts";
 import type { Engine } from "../model/engine.ts";
-import type { Island } from "../model/island.ts";
 import { type Job, snapshotInterval } from "../model/jobs.ts";
 import { completeState, exportedSnapshotMapName } from "../model/maps.ts";
+import type { Subcluster } from "../model/subcluster.ts";
 import { behaviorOf, verticesOf } from "./programs.ts";
 
 export type JobRequest = Pick<Deployment, "name" | "program" | "marker" | "initialSnapshot"> & {
@@ -30,10 +30,10 @@ export class JobRunner {
   }
 
   /** @returns the exception with which the engine rejects the submission. */
-  submit(island: Island, { id = this.newJobId(), ...request }: JobRequest): string | undefined {
-    const { jobs } = island;
+  submit(subcluster: Subcluster, { id = this.newJobId(), ...request }: JobRequest): string | undefined {
+    const { jobs } = subcluster;
     const isHeld = jobs.results.some(
-      (ended) => ended.deployment.name === request.name && this.holdsName(island, ended.id),
+      (ended) => ended.deployment.name === request.name && this.holdsName(subcluster, ended.id),
     );
     if (isHeld || jobs.named(request.name)) {
       // The engine deletes the record of the rejected ID, even if that is the record of the job that is running.
@@ -43,19 +43,19 @@ export class JobRunner {
     const vertices = verticesOf(request.program);
     const deployment = { ...request, vertices, submittedAt: this.#engine.timeline.now, initialState: emptyState };
     // The quorum comes from the members that are present, so a job that is submitted to a minority runs there.
-    jobs.submit({ id, protected: true, autoScaling: true, chunks: 1, deployment }, island.members.length);
-    this.#engine.startJobs(island);
+    jobs.submit({ id, protected: true, autoScaling: true, chunks: 1, deployment }, subcluster.members.length);
+    this.#engine.startJobs(subcluster);
     return undefined;
   }
 
-  holdsName({ jobs }: Island, endedJob: string): boolean {
+  holdsName({ jobs }: Subcluster, endedJob: string): boolean {
     return jobs.results.some(
       ({ id, endedAt }) => id === endedJob && this.#engine.timeline.now - endedAt < nameReleaseMillis,
     );
   }
 
   /** Called when a job begins an execution. */
-  started(job: Job, island: Island): void {
+  started(job: Job, subcluster: Subcluster): void {
     const { deployment } = job;
     if (!deployment) return;
     const behavior = behaviorOf(deployment.program);
@@ -63,23 +63,23 @@ export class JobRunner {
     if (behavior === "flaky" && !this.#failed.has(job.id)) {
       this.#during(job, snapshotInterval + random.between(100, 3_000), () => {
         this.#failed.add(job.id);
-        this.#fail(job, island, "the sink is unreachable");
+        this.#fail(job, subcluster, "the sink is unreachable");
       });
     }
-    if (job.snapshot || !this.#loadInitialState(job, deployment, island)) return;
-    if (behavior === "unloadable") island.jobs.end(job, "ClassNotFoundException: com.example.Job");
+    if (job.snapshot || !this.#loadInitialState(job, deployment, subcluster)) return;
+    if (behavior === "unloadable") subcluster.jobs.end(job, "ClassNotFoundException: com.example.Job");
     if (behavior === "slow") job.runsSince += random.between(15_000, 60_000);
     if (behavior === "incompatible") {
-      this.#during(job, random.between(100, 4_000), () => this.#fail(job, island, "InvalidClassException: Count"));
+      this.#during(job, random.between(100, 4_000), () => this.#fail(job, subcluster, "InvalidClassException: Count"));
     }
   }
 
-  #loadInitialState(job: Job, deployment: Deployment, island: Island): boolean {
+  #loadInitialState(job: Job, deployment: Deployment, subcluster: Subcluster): boolean {
     const { initialSnapshot } = deployment;
     if (initialSnapshot === undefined) return true;
-    const initialState = completeState(island.maps.read(exportedSnapshotMapName(initialSnapshot), island.jobs));
+    const initialState = completeState(subcluster.maps.read(exportedSnapshotMapName(initialSnapshot), subcluster.jobs));
     if (initialState) job.deployment = { ...deployment, initialState };
-    else this.#fail(job, island, `State for job '${job.id}' in ${initialSnapshot} is missing or corrupted`);
+    else this.#fail(job, subcluster, `State for job '${job.id}' in ${initialSnapshot} is missing or corrupted`);
     return initialState !== undefined;
   }
 
@@ -89,25 +89,25 @@ export class JobRunner {
     this.#engine.timeline.after(millis, () => job.status === "RUNNING" && job.runsSince === runsSince && action());
   }
 
-  #fail(job: Job, island: Island, cause: string): void {
-    island.jobs.suspend(job, "engine", island.members.length);
+  #fail(job: Job, subcluster: Subcluster, cause: string): void {
+    subcluster.jobs.suspend(job, "engine", subcluster.members.length);
     job.cause = cause;
   }
 
   /** A snapshot that is in progress can still complete. */
-  suspendForcefully(job: Job, island: Island): void {
+  suspendForcefully(job: Job, subcluster: Subcluster): void {
     const { timeline, random } = this.#engine;
     job.status = "COMPLETING";
     timeline.after(random.between(20, 1_500), () => {
       if (job.status !== "COMPLETING") return;
-      if (random.chance(0.25)) island.jobs.takeLastSnapshot(job);
-      island.jobs.suspend(job, "operator", island.members.length);
+      if (random.chance(0.25)) subcluster.jobs.takeLastSnapshot(job);
+      subcluster.jobs.suspend(job, "operator", subcluster.members.length);
     });
   }
 
-  cancel(job: Job, island: Island): void {
+  cancel(job: Job, subcluster: Subcluster): void {
     const { timeline, random } = this.#engine;
     if (job.status === "RUNNING") job.status = "COMPLETING";
-    timeline.after(random.between(5, 300), () => island.jobs.end(job));
+    timeline.after(random.between(5, 300), () => subcluster.jobs.end(job));
   }
 }

@@ -11,9 +11,9 @@ import { oneAtATime } from "../invariants/one-at-a-time.ts";
 import { writesHavePreconditions } from "../invariants/preconditions.ts";
 import type { Commit } from "../model/api-server.ts";
 import { type Deployment, type JobState, stateInSnapshot } from "../model/deployment.ts";
-import type { Island } from "../model/island.ts";
 import type { Job } from "../model/jobs.ts";
 import { isInCluster } from "../model/member.ts";
+import type { Subcluster } from "../model/subcluster.ts";
 import { storedLedger } from "../stored-cluster.ts";
 import { World, type WorldOptions } from "../world.ts";
 import { type JobPlanner, startJobController } from "./controller.ts";
@@ -88,9 +88,9 @@ export class JobWorld {
 
   #hooks(): Invariant {
     return {
-      id: "JetJobs",
+      name: "JetJobs",
       message: "passes the events of the world on to the invariants of JetJobs",
-      started: (_, job, island) => void this.#started(job, island),
+      started: (_, job, subcluster) => void this.#started(job, subcluster),
       resumed: (_, { id }) => void this.#sent({ kind: "Resume", jobId: id }, "staysSuspended"),
       holds: () => {
         this.#look();
@@ -127,8 +127,8 @@ export class JobWorld {
     return [...this.histories.values()].find(({ jetJob }) => command.key.startsWith(`${jetJob.metadata.uid}/`));
   }
 
-  #started(job: Job, island: Island): void {
-    this.runner.started(job, island);
+  #started(job: Job, subcluster: Subcluster): void {
+    this.runner.started(job, subcluster);
     const state = currentState(job);
     if (state) this.#accounted.set(job, state);
     this.base.note(`job ${job.id} of ${job.deployment?.program} starts at record ${state?.position}: ${job.status}`);
@@ -179,12 +179,12 @@ export class JobWorld {
 
   #look(): void {
     const { engine, ledger, timeline } = this.base;
-    const { islands } = engine;
-    if (islands.length === 1 && islands[0]?.members.filter(isInCluster).length === ledger?.formedSize)
+    const { subclusters } = engine;
+    if (subclusters.length === 1 && subclusters[0]?.members.filter(isInCluster).length === ledger?.formedSize)
       this.wholeAt = timeline.now;
-    if (this.#wasSplit && islands.length === 1) this.#merged();
-    this.#wasSplit = islands.length > 1;
-    for (const island of islands) for (const job of island.jobs.all()) this.#lookAtJob(job, island);
+    if (this.#wasSplit && subclusters.length === 1) this.#merged();
+    this.#wasSplit = subclusters.length > 1;
+    for (const subcluster of subclusters) for (const job of subcluster.jobs.all()) this.#lookAtJob(job, subcluster);
     const holder = this.histories.get(ledger?.jobLock?.name ?? "");
     if (holder) holder.lockedAt = timeline.now;
     const isDisturbed = this.base.stormy && this.base.options.faults.size > 0;
@@ -205,8 +205,8 @@ export class JobWorld {
     }
   }
 
-  #lookAtJob(job: Job, island: Island): void {
-    island.jobs.takeDueSnapshots(job);
+  #lookAtJob(job: Job, subcluster: Subcluster): void {
+    subcluster.jobs.takeDueSnapshots(job);
     const { deployment, id } = job;
     if (!deployment) return;
     const history = this.histories.get(deployment.name);

@@ -7,8 +7,8 @@ import { ledgerKey, type Rollout, readJobLedger } from "../../../src/jetjob/core
 import { resources } from "../../../src/kube/resource-types.ts";
 import type { StoredObject } from "../model/api-server.ts";
 import { beginSuspension } from "../model/engine-jobs.ts";
-import type { Island } from "../model/island.ts";
 import type { Job } from "../model/jobs.ts";
+import type { Subcluster } from "../model/subcluster.ts";
 import { clusterName } from "../stored-cluster.ts";
 import type { UserAction } from "../user-actions.ts";
 import { isReady } from "./invariants.ts";
@@ -108,43 +108,47 @@ export const deleteLedger = (name: string): JobAction => ({
   },
 });
 
-function byHand(verb: string, name: string, act: (world: JobWorld, job: Job, island: Island) => void): JobAction {
+function byHand(
+  verb: string,
+  name: string,
+  act: (world: JobWorld, job: Job, subcluster: Subcluster) => void,
+): JobAction {
   return {
     message: `${verb} the job of ${name} by hand`,
     act(world) {
-      const island = world.base.engine.largest;
-      const job = island?.jobs.named(name);
-      if (job && island?.state === "ACTIVE") act(world, job, island);
+      const subcluster = world.base.engine.largest;
+      const job = subcluster?.jobs.named(name);
+      if (job && subcluster?.state === "ACTIVE") act(world, job, subcluster);
     },
   };
 }
 
 export const cancelByHand = (name: string) =>
-  byHand("cancels", name, ({ runner, histories }, job, island) => {
+  byHand("cancels", name, ({ runner, histories }, job, subcluster) => {
     const history = histories.get(name);
     if (history) history.wasStateRemovedByHand = true;
-    runner.cancel(job, island);
+    runner.cancel(job, subcluster);
   });
 
 export const suspendByHand = (name: string) =>
-  byHand("suspends", name, ({ base }, job, island) => {
-    if (job.status === "RUNNING") beginSuspension(base.engine, island, job, "person", 500);
+  byHand("suspends", name, ({ base }, job, subcluster) => {
+    if (job.status === "RUNNING") beginSuspension(base.engine, subcluster, job, "person", 500);
   });
 
 export const resumeByHand = (name: string) =>
-  byHand("resumes", name, ({ base }, job, island) => {
+  byHand("resumes", name, ({ base }, job, subcluster) => {
     if (job.status !== "SUSPENDED") return;
     Object.assign(job, { status: "NOT_RUNNING", suspendedBy: undefined, recordedAt: base.timeline.now });
-    base.engine.startJobs(island);
+    base.engine.startJobs(subcluster);
   });
 
 export const submitByHand = (name: string): JobAction => ({
   message: `submits a job named ${name} by hand`,
   act({ base, runner, foreignJobs }) {
-    const [id, island] = [runner.newJobId(), base.engine.largest];
+    const [id, subcluster] = [runner.newJobId(), base.engine.largest];
     foreignJobs.add(id);
-    if (island)
-      runner.submit(island, { id, name, program: "healthy_0", marker: undefined, initialSnapshot: undefined });
+    if (subcluster)
+      runner.submit(subcluster, { id, name, program: "healthy_0", marker: undefined, initialSnapshot: undefined });
   },
 });
 

@@ -4,18 +4,18 @@ import { type ArchiveVolume, type StoredGeneration, VolumeError } from "./archiv
 import type { Bucket, DownloadTask } from "./bucket.ts";
 import type { Engine } from "./engine.ts";
 import { asExportedSnapshots, haveSameMinorVersion } from "./engine-versions.ts";
-import { currentMaster, type Island } from "./island.ts";
 import { recordsChanged, scanJobRecords } from "./job-coordinator.ts";
 import { clientsMap, type Entries, executionRecordsMap, recordsMap, snapshotMapName } from "./maps.ts";
 import { isInCluster } from "./member.ts";
 import { ProgramAborted } from "./program-aborted.ts";
 import type { ProgramMutation } from "./program-mutation.ts";
 import { copyRunning } from "./running-copy.ts";
+import { currentMaster, type Subcluster } from "./subcluster.ts";
 
 /** Callbacks that run before each step. Each of them may kill the program. */
 interface ProgramWatcher {
   readonly onStep: (program: ArchiveProgram, step: string) => void;
-  readonly onWrite: (program: ArchiveProgram, island: Island, map: string) => void;
+  readonly onWrite: (program: ArchiveProgram, subcluster: Subcluster, map: string) => void;
 }
 
 interface ProgramParts extends ProgramWatcher {
@@ -115,7 +115,7 @@ export class ArchiveProgram {
     const noted = new Set(this.#jobIds());
     await this.#step("has noted the jobs");
     this.onReady();
-    while (this.#requireSingleView().island.state !== requiredClusterState(task)) {
+    while (this.#requireSingleView().subcluster.state !== requiredClusterState(task)) {
       await this.#step(`waits for ${requiredClusterState(task)}`, statePollMillis);
       for (const id of this.#jobIds()) noted.add(id);
     }
@@ -155,7 +155,7 @@ export class ArchiveProgram {
       const manifest = await copyRunning(task, {
         engine: this.#parts.engine,
         version: this.#parts.version(),
-        currentIsland: () => this.#requireSingleView().island,
+        currentSubcluster: () => this.#requireSingleView().subcluster,
         step: (name) => this.#step(name),
         write: (map, entries) => backups.write(generation, map, entries),
       });
@@ -197,7 +197,7 @@ export class ArchiveProgram {
     const snapshots = new Map(jobs.map(({ id, snapshot }) => [id, snapshot?.id]));
     for (const map of before.maps.namesFor(jobs)) {
       await this.#step(`copies ${map}`);
-      const entries = this.#requireSingleView().island.maps.read(map, this.#requireSingleView().island.jobs);
+      const entries = this.#requireSingleView().subcluster.maps.read(map, this.#requireSingleView().subcluster.jobs);
       const copyUnchanged = map !== executionRecordsMap || task.busy.length === 0 || this.#parts.bend.leavesBusy;
       this.volume.write(generation, map, copyUnchanged ? entries : asSuspendedRecords(entries));
     }
@@ -215,7 +215,7 @@ export class ArchiveProgram {
     return { clusterId: before.clusterId, version: this.#parts.version(), jobs: jobs.length };
   }
 
-  #abortIfJobResumed({ jobs }: Island, before: ReadonlyMap<string, number | undefined>): void {
+  #abortIfJobResumed({ jobs }: Subcluster, before: ReadonlyMap<string, number | undefined>): void {
     const on = jobs.all().find(({ id, snapshot }) => before.has(id) && before.get(id) !== snapshot?.id);
     if (on) throw new ProgramAborted(`job ${on.id} made progress during the copy`);
   }
@@ -255,13 +255,14 @@ export class ArchiveProgram {
     if (task.kind === "check") return successResult(generation);
     this.restoring = generation;
     this.onReady();
-    const { island } = this.#requireSingleView();
-    if (island.state !== "ACTIVE") throw new ProgramAborted(`the cluster is ${island.state}, not ACTIVE`);
-    if (island.clusterId === generation.manifest?.clusterId) throw new ProgramAborted("the cluster that was archived");
+    const { subcluster } = this.#requireSingleView();
+    if (subcluster.state !== "ACTIVE") throw new ProgramAborted(`the cluster is ${subcluster.state}, not ACTIVE`);
+    if (subcluster.clusterId === generation.manifest?.clusterId)
+      throw new ProgramAborted("the cluster that was archived");
     if (task.jobs) return await this.#loadAsSnapshots(generation);
     if (!haveSameMinorVersion(generation.manifest?.version, this.#parts.version()))
       throw new ProgramAborted("EngineVersion: another line");
-    return await this.#loadWithJobs(generation, island);
+    return await this.#loadWithJobs(generation, subcluster);
   }
 
   async #loadAsSnapshots(generation: StoredGeneration) {
@@ -273,15 +274,15 @@ export class ArchiveProgram {
     return { ...successResult(generation), withoutState };
   }
 
-  async #loadWithJobs(generation: StoredGeneration, island: Island) {
+  async #loadWithJobs(generation: StoredGeneration, subcluster: Subcluster) {
     const { bend } = this.#parts;
-    if (!bend.intoAnyCluster) this.#refuseOtherJobs(generation, island);
+    if (!bend.intoAnyCluster) this.#refuseOtherJobs(generation, subcluster);
     const records = [executionRecordsMap, recordsMap];
     const snapshots = [...generation.files.keys()].filter((map) => map !== clientsMap && !records.includes(map));
     if (bend.snapshotsFirst) for (const map of snapshots) await this.#load(generation, map, true);
     if (bend.recordsFirst) {
       await this.#load(generation, recordsMap, true);
-      scanJobRecords(this.#parts.engine, this.#requireSingleView().island);
+      scanJobRecords(this.#parts.engine, this.#requireSingleView().subcluster);
     }
     for (const map of records) await this.#load(generation, map, !bend.recordsUnseen);
     await this.#takenOver(generation);
@@ -302,7 +303,7 @@ export class ArchiveProgram {
     return named;
   }
 
-  #refuseOtherJobs(generation: StoredGeneration, { jobs, maps }: Island): void {
+  #refuseOtherJobs(generation: StoredGeneration, { jobs, maps }: Subcluster): void {
     const archived = executionRecordsIn(generation);
     for (const job of jobs.all()) {
       const before = archived[job.id];
@@ -317,15 +318,15 @@ export class ArchiveProgram {
   async #load(generation: StoredGeneration, map: string, known: boolean): Promise<void> {
     await this.#step(`writes ${map}`);
     const entries = generation.files.get(map);
-    const { island } = this.#requireSingleView();
+    const { subcluster } = this.#requireSingleView();
     if (!entries) return;
-    this.#parts.onWrite(this, island, map);
+    this.#parts.onWrite(this, subcluster, map);
     // Records of jobs that the master has already taken over are left unchanged.
-    island.maps.write(map, structuredClone(withoutExistingJobs(map, entries, island)), known);
-    recordsChanged(this.#parts.engine, island);
+    subcluster.maps.write(map, structuredClone(withoutExistingJobs(map, entries, subcluster)), known);
+    recordsChanged(this.#parts.engine, subcluster);
     await this.#step(`compares ${map}`);
     if (this.#parts.bend.trustsWrites) return;
-    const found = this.#requireSingleView().island.maps.read(map, this.#requireSingleView().island.jobs);
+    const found = this.#requireSingleView().subcluster.maps.read(map, this.#requireSingleView().subcluster.jobs);
     if (found.size !== entries.size)
       throw new ProgramAborted(`map ${map} has ${found.size} entries after it was written`);
   }
@@ -333,9 +334,9 @@ export class ArchiveProgram {
   async #takenOver(generation: StoredGeneration): Promise<void> {
     const ids = Object.keys(executionRecordsIn(generation));
     const { timeline } = this.#parts.engine;
-    scanJobRecords(this.#parts.engine, this.#requireSingleView().island);
+    scanJobRecords(this.#parts.engine, this.#requireSingleView().subcluster);
     for (const until = timeline.now + takeoverTimeoutMillis; ; ) {
-      const listed = this.#requireSingleView().island.jobs.all();
+      const listed = this.#requireSingleView().subcluster.jobs.all();
       const other = listed.find((job) => !ids.includes(job.id));
       if (other && !this.#parts.bend.intoAnyCluster) throw new ProgramAborted(`there is job ${other.id}`);
       const suspended = listed.filter((job) => job.status === "SUSPENDED").map((job) => job.id);
@@ -347,15 +348,15 @@ export class ArchiveProgram {
 
   #jobIds(): readonly string[] {
     return this.#requireSingleView()
-      .island.jobs.all()
+      .subcluster.jobs.all()
       .map((job) => job.id);
   }
 
-  #standingStill(task: SaveTask): Island {
-    const { island } = this.#requireSingleView();
+  #standingStill(task: SaveTask): Subcluster {
+    const { subcluster } = this.#requireSingleView();
     const needed = requiredClusterState(task);
-    if (island.state !== needed) throw new ProgramAborted(`the cluster is ${island.state}, not ${needed}`);
-    return island;
+    if (subcluster.state !== needed) throw new ProgramAborted(`the cluster is ${subcluster.state}, not ${needed}`);
+    return subcluster;
   }
 
   /**
@@ -369,15 +370,15 @@ export class ArchiveProgram {
   }
 
   /** Queries every member in `#hosts` and requires that all share one view of exactly these members. */
-  #requireSingleView(): { readonly island: Island } {
+  #requireSingleView(): { readonly subcluster: Subcluster } {
     const members = this.#hosts.map((host) =>
       this.#parts.engine.members.find((member) => member.address === host && isInCluster(member)),
     );
-    const island = members[0]?.island;
-    const same = members.every((member) => member?.island === island && member?.view.length === members.length);
-    if (!island || !same || island.members.length !== members.length || !currentMaster(island))
+    const subcluster = members[0]?.subcluster;
+    const same = members.every((member) => member?.subcluster === subcluster && member?.view.length === members.length);
+    if (!subcluster || !same || subcluster.members.length !== members.length || !currentMaster(subcluster))
       throw new ProgramAborted("the members see different members");
-    return { island };
+    return { subcluster };
   }
 }
 
@@ -387,7 +388,7 @@ export function executionRecordsIn({ files }: StoredGeneration): Records {
   return (files.get(executionRecordsMap)?.value ?? {}) as Records;
 }
 
-function withoutExistingJobs(map: string, entries: Entries, { jobs }: Island): Entries {
+function withoutExistingJobs(map: string, entries: Entries, { jobs }: Subcluster): Entries {
   if (map === recordsMap)
     return { ...entries, value: (entries.value as string[]).filter((id) => jobs.get(id) === undefined) };
   if (map !== executionRecordsMap) return entries;
@@ -405,6 +406,6 @@ export function asSuspendedRecords({ size, value }: Entries): Entries {
   return { size, value: Object.fromEntries(records.map(([id, record]) => [id, { ...record, status: "SUSPENDED" }])) };
 }
 
-function memberUuidList({ members }: Island): string {
+function memberUuidList({ members }: Subcluster): string {
   return members.map((member) => member.uuid).join(" ");
 }

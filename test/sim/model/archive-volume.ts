@@ -77,7 +77,8 @@ export class ArchiveVolume {
   }
 
   check(owner: string): void {
-    if (this.owner !== owner) throw new VolumeError(`the volume is of ${this.owner ?? "nobody"}, not of ${owner}`);
+    if (this.owner !== owner)
+      throw new VolumeError(`the volume belongs to ${this.owner ?? "no cluster"}, not to ${owner}`);
   }
 
   requireRoom(): void {

@@ -1,7 +1,13 @@
 import type { ClusterState } from "../../../src/jetcluster/core/model/membership/member-facts.ts";
 import type { Engine } from "./engine.ts";
-import { currentMaster, type Island, isBecomingPassive, isClosedToNewMembers, pendingMigrations } from "./island.ts";
 import { isAlive, isInCluster, type Member } from "./member.ts";
+import {
+  currentMaster,
+  isBecomingPassive,
+  isClosedToNewMembers,
+  pendingMigrations,
+  type Subcluster,
+} from "./subcluster.ts";
 
 /**
  * Returns how long the jobs' final snapshots take, in milliseconds. A change to PASSIVE waits for them without a
@@ -18,44 +24,47 @@ export type SnapshotTime = () => number;
  */
 export function changeState(
   engine: Engine,
-  island: Island,
+  subcluster: Subcluster,
   to: ClusterState,
   snapshotTime: SnapshotTime,
 ): { readonly changed: boolean; readonly after: number } {
-  if (island.state === to || island.members.some((member) => !isInCluster(member))) return { changed: false, after: 0 };
+  if (subcluster.state === to || subcluster.members.some((member) => !isInCluster(member)))
+    return { changed: false, after: 0 };
   if (to !== "PASSIVE") {
-    if (pendingMigrations(island) > 0) return { changed: false, after: 0 };
-    enterState(engine, island, to);
+    if (pendingMigrations(subcluster) > 0) return { changed: false, after: 0 };
+    enterState(engine, subcluster, to);
     return { changed: true, after: 0 };
   }
-  if (isBecomingPassive(island)) return { changed: true, after: 60_000 };
-  const membersAtRequest = island.members;
-  island.becomingPassive = membersAtRequest;
-  const master = currentMaster(island);
+  if (isBecomingPassive(subcluster)) return { changed: true, after: 60_000 };
+  const membersAtRequest = subcluster.members;
+  subcluster.becomingPassive = membersAtRequest;
+  const master = currentMaster(subcluster);
   if (master) master.barred ??= "StartsNone";
-  const running = island.jobs.all().filter((job) => job.status === "RUNNING");
+  const running = subcluster.jobs.all().filter((job) => job.status === "RUNNING");
   for (const job of running) {
-    island.jobs.takeDueSnapshots(job);
+    subcluster.jobs.takeDueSnapshots(job);
     job.status = "COMPLETING";
   }
   // The change waits for each job's final snapshot without a timeout.
-  if (island.jobs.all().some(({ status, blocked }) => status === "COMPLETING" && blocked))
+  if (subcluster.jobs.all().some(({ status, blocked }) => status === "COMPLETING" && blocked))
     return { changed: true, after: 60_000 };
   const after = running.length > 0 ? snapshotTime() : 50;
   engine.timeline.after(after, () => {
     const isStillPending =
-      isBecomingPassive(island) && island.becomingPassive === membersAtRequest && engine.islands.includes(island);
-    if (island.becomingPassive === membersAtRequest) island.becomingPassive = undefined;
+      isBecomingPassive(subcluster) &&
+      subcluster.becomingPassive === membersAtRequest &&
+      engine.subclusters.includes(subcluster);
+    if (subcluster.becomingPassive === membersAtRequest) subcluster.becomingPassive = undefined;
     for (const job of running) {
       if (job.status !== "COMPLETING") continue;
-      island.jobs.takeLastSnapshot(job, after);
+      subcluster.jobs.takeLastSnapshot(job, after);
       job.status = "NOT_RUNNING";
     }
     // Every member must agree to the change.
-    if (isStillPending && pendingMigrations(island) === 0 && membersAtRequest.every(isAlive))
-      return enterState(engine, island, "PASSIVE");
-    failPassiveChange(engine, island, master);
-    engine.startJobs(island);
+    if (isStillPending && pendingMigrations(subcluster) === 0 && membersAtRequest.every(isAlive))
+      return enterState(engine, subcluster, "PASSIVE");
+    failPassiveChange(engine, subcluster, master);
+    engine.startJobs(subcluster);
   });
   return { changed: true, after };
 }
@@ -64,19 +73,19 @@ export function changeState(
  * Models a failed change to PASSIVE. The member that received the request repeats it to the new master, unless that
  * member is the one that left.
  */
-function failPassiveChange({ random }: Engine, { members }: Island, master: Member | undefined): void {
+function failPassiveChange({ random }: Engine, { members }: Subcluster, master: Member | undefined): void {
   const next = members.find(isAlive);
   if (next && next !== master && random.chance(0.5)) next.barred = "KnowsNone";
 }
 
-function enterState(engine: Engine, island: Island, state: ClusterState): void {
-  island.state = state;
-  engine.disks.save(island);
-  for (const member of island.members) {
+function enterState(engine: Engine, subcluster: Subcluster, state: ClusterState): void {
+  subcluster.state = state;
+  engine.disks.save(subcluster);
+  for (const member of subcluster.members) {
     member.barred = undefined;
     engine.onChange(member);
   }
-  if (isClosedToNewMembers(island)) return;
-  engine.move(island);
-  engine.startJobs(island);
+  if (isClosedToNewMembers(subcluster)) return;
+  engine.move(subcluster);
+  engine.startJobs(subcluster);
 }

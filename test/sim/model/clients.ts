@@ -1,8 +1,8 @@
 import type { Engine } from "./engine.ts";
-import { type Island, isBecomingPassive, isClosedToNewMembers } from "./island.ts";
 import type { Job } from "./jobs.ts";
 import type { Entries } from "./maps.ts";
 import { partitionCount } from "./partitions.ts";
+import { isBecomingPassive, isClosedToNewMembers, type Subcluster } from "./subcluster.ts";
 
 /** The operations that the engine has confirmed to clients. */
 export class ConfirmedUpdates {
@@ -23,7 +23,7 @@ export class ConfirmedUpdates {
  */
 const clientJobPrefix = "clients-job-";
 
-export function jobsOfClients({ jobs }: Island): Job[] {
+export function jobsOfClients({ jobs }: Subcluster): Job[] {
   return jobs.all().filter(({ id }) => id.startsWith(clientJobPrefix));
 }
 
@@ -32,11 +32,11 @@ export function jobsOfClients({ jobs }: Island): Job[] {
  * missing.
  */
 export function runClientRound(engine: Engine, confirmed: ConfirmedUpdates, submitting: boolean): void {
-  const island = engine.largest;
-  if (!island || isClosedToNewMembers(island) || isBecomingPassive(island)) return;
+  const subcluster = engine.largest;
+  if (!subcluster || isClosedToNewMembers(subcluster) || isBecomingPassive(subcluster)) return;
   const partition = engine.random.below(partitionCount);
-  island.maps.clients[partition] = (island.maps.clients[partition] ?? 0) + 1;
+  subcluster.maps.clients[partition] = (subcluster.maps.clients[partition] ?? 0) + 1;
   confirmed.updates[partition] = (confirmed.updates[partition] ?? 0) + 1;
-  if (!submitting || jobsOfClients(island).length > 0) return;
+  if (!submitting || jobsOfClients(subcluster).length > 0) return;
   engine.submit({ id: `${clientJobPrefix}${++confirmed.submitted}`, protected: false, autoScaling: true, chunks: 1 });
 }

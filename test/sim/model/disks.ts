@@ -1,9 +1,9 @@
 import type { ClusterState } from "../../../src/jetcluster/core/model/membership/member-facts.ts";
-import type { Island } from "./island.ts";
 import { Jobs } from "./jobs.ts";
 import { PartitionTable } from "./partitions.ts";
+import type { Subcluster } from "./subcluster.ts";
 
-/** The state that all members of an island persist on their volumes: the membership and all data. */
+/** The state that all members of a subcluster persist on their volumes: the membership and all data. */
 export interface PersistedState {
   readonly clusterId: string;
   readonly state: ClusterState;
@@ -27,18 +27,18 @@ export class Disks {
   }
 
   /**
-   * Persists the island's state on its members' volumes. A member that leaves an ACTIVE cluster is forgotten by the
+   * Persists the subcluster's state on its members' volumes. A member that leaves an ACTIVE cluster is forgotten by the
    * others. In any other cluster state it is remembered as missing.
    */
-  save(island: Island): void {
+  save(subcluster: Subcluster): void {
     const saved: PersistedState = {
-      clusterId: island.clusterId,
-      state: island.state,
-      members: island.members.map((member) => member.uuid),
-      table: island.table,
-      jobs: island.jobs,
+      clusterId: subcluster.clusterId,
+      state: subcluster.state,
+      members: subcluster.members.map((member) => member.uuid),
+      table: subcluster.table,
+      jobs: subcluster.jobs,
     };
-    for (const { claimUid, uuid } of island.members) {
+    for (const { claimUid, uuid } of subcluster.members) {
       if (claimUid !== undefined) this.#disks.set(claimUid, { uuid, saved });
     }
   }

@@ -4,12 +4,12 @@ import { type Answer, unknown } from "../../../src/engine/known-or-unknown.ts";
 import type { JobResult } from "./deployment.ts";
 import type { Engine } from "./engine.ts";
 import type { RestFaults } from "./engine-rest.ts";
-import { currentMaster, type Island, isClosedToNewMembers } from "./island.ts";
 import { type Job, losesEntries, quorumForMembers, snapshotInterval } from "./jobs.ts";
 import { isInCluster } from "./member.ts";
+import { currentMaster, isClosedToNewMembers, type Subcluster } from "./subcluster.ts";
 
 /** Called for each resume, before it changes anything. */
-export type OnResume = (job: Job, island: Island) => void;
+export type OnResume = (job: Job, subcluster: Subcluster) => void;
 
 /** Models the job operations of the client protocol for one operator process. */
 export function createSimJobs(
@@ -18,66 +18,77 @@ export function createSimJobs(
   snapshotTime: () => number,
   onResume: OnResume,
 ): EngineJobs {
-  const request = async <T>(target: MemberTarget, respond: (island: Island) => Answer<T>): Promise<Answer<T>> => {
+  const request = async <T>(
+    target: MemberTarget,
+    respond: (subcluster: Subcluster) => Answer<T>,
+  ): Promise<Answer<T>> => {
     await engine.timeline.sleep(faults.latency());
     if (faults.unanswered() || !engine.network.reachedByOperator(target.address.host)) return noResponse("no answer");
     const member = engine.members.find((m) => m.address === target.address.host && isInCluster(m));
-    return member?.island ? respond(member.island) : noResponse("ECONNREFUSED");
+    return member?.subcluster ? respond(member.subcluster) : noResponse("ECONNREFUSED");
   };
-  const command = (target: MemberTarget, id: string, execute: (job: Job, island: Island) => string | undefined) =>
-    request(target, (island) => {
-      const job = island.jobs.get(id);
+  const command = (
+    target: MemberTarget,
+    id: string,
+    execute: (job: Job, subcluster: Subcluster) => string | undefined,
+  ) =>
+    request(target, (subcluster) => {
+      const job = subcluster.jobs.get(id);
       if (!job) return noResponse<"Asked">("Refused: JobNotFoundException");
-      if (isClosedToNewMembers(island))
+      if (isClosedToNewMembers(subcluster))
         return noResponse<"Asked">("Refused: IllegalStateException: Cluster is in PASSIVE state!");
-      if (currentMaster(island)?.barred === "KnowsNone")
+      if (currentMaster(subcluster)?.barred === "KnowsNone")
         return noResponse<"Asked">(`Refused: Exception: Job ${id} not yet discovered`);
-      const refusal = execute(job, island);
+      const refusal = execute(job, subcluster);
       return refusal === undefined
         ? { known: true, value: "Asked" as const }
         : noResponse<"Asked">(`Refused: ${refusal}`);
     });
   return {
     list: (target) =>
-      request(target, (island) => ({
+      request(target, (subcluster) => ({
         known: true,
-        value: { clusterId: island.clusterId, master: currentMaster(island)?.uuid, jobs: listJobs(island, engine) },
+        value: {
+          clusterId: subcluster.clusterId,
+          master: currentMaster(subcluster)?.uuid,
+          jobs: listJobs(subcluster, engine),
+        },
       })),
     details: (target, ids) =>
-      request(target, (island) => ({
+      request(target, (subcluster) => ({
         known: true,
-        value: new Map(ids.flatMap((id) => readJobDetails(island, island.jobs.get(id)))),
+        value: new Map(ids.flatMap((id) => readJobDetails(subcluster, subcluster.jobs.get(id)))),
       })),
     storedEntries: (target, ids) =>
-      request(target, (island) => ({
+      request(target, (subcluster) => ({
         known: true,
-        value: new Map(ids.map((id) => [id, island.jobs.get(id)?.blocked ? 1 : engine.timeline.now])),
+        value: new Map(ids.map((id) => [id, subcluster.jobs.get(id)?.blocked ? 1 : engine.timeline.now])),
       })),
     exportedSnapshots: (target) => request(target, ({ maps }) => ({ known: true, value: maps.exportedSnapshots })),
     suspend: (target, id) =>
-      command(target, id, (job, island) => {
+      command(target, id, (job, subcluster) => {
         if (job.status === "COMPLETING")
           return "IllegalStateException: Cannot SUSPEND_GRACEFUL: Job is already terminating in mode: SUSPEND_GRACEFUL";
         if (job.status !== "RUNNING") return `Cannot SUSPEND_GRACEFUL, job status is ${job.status}, should be RUNNING`;
-        beginSuspension(engine, island, job, "operator", snapshotTime());
+        beginSuspension(engine, subcluster, job, "operator", snapshotTime());
         return undefined;
       }),
     resume: (target, id) =>
-      command(target, id, (job, island) => {
+      command(target, id, (job, subcluster) => {
         // In any other status, the engine reports success and ignores the request.
         if (job.status !== "SUSPENDED") return undefined;
-        onResume(job, island);
+        onResume(job, subcluster);
         job.status = "NOT_RUNNING";
         job.suspendedBy = undefined;
         job.recordedAt = engine.timeline.now;
-        engine.startJobs(island);
+        engine.startJobs(subcluster);
         return undefined;
       }),
     async setProtection(target, id, to) {
-      const done = await command(target, id, (job, island) => {
+      const done = await command(target, id, (job, subcluster) => {
         if (job.status !== "SUSPENDED") return `Job not suspended, but ${job.status}`;
         job.protected = to === "On";
-        job.quorum = job.protected ? quorumForMembers(island.members.length) : 0;
+        job.quorum = job.protected ? quorumForMembers(subcluster.members.length) : 0;
         job.recordedAt = engine.timeline.now;
         return undefined;
       });
@@ -86,16 +97,16 @@ export function createSimJobs(
         : done;
     },
     metadata: (target) =>
-      request(target, (island) => ({
+      request(target, (subcluster) => ({
         known: true,
-        value: { clusterId: island.clusterId, state: island.state, memberVersion: "5.7.0" },
+        value: { clusterId: subcluster.clusterId, state: subcluster.state, memberVersion: "5.7.0" },
       })),
     checkSnapshot(target, id, { snapshots }) {
       const watch = async (): Promise<Answer<SnapshotCheck>> => {
-        const before = await request(target, (island) => readSnapshotCounters(island, id));
+        const before = await request(target, (subcluster) => readSnapshotCounters(subcluster, id));
         if (!before.known) return before;
         await engine.timeline.sleep(snapshotCheckMillis);
-        const after = await request(target, (island) => readSnapshotCounters(island, id));
+        const after = await request(target, (subcluster) => readSnapshotCounters(subcluster, id));
         // The counters restart with each execution and whenever the members change.
         if (!after.known || after.value.members !== before.value.members)
           return noResponse("no snapshot between two counts");
@@ -112,10 +123,10 @@ export function createSimJobs(
   };
 }
 
-function listJobs(island: Island, { timeline }: Engine) {
-  return timeline.now < island.emptyUntil
+function listJobs(subcluster: Subcluster, { timeline }: Engine) {
+  return timeline.now < subcluster.emptyUntil
     ? []
-    : [...island.jobs.all().map(toJobSummary), ...island.jobs.results.map(toEndedJobSummary)];
+    : [...subcluster.jobs.all().map(toJobSummary), ...subcluster.jobs.results.map(toEndedJobSummary)];
 }
 
 function toEndedJobSummary({ id, deployment: { name, submittedAt, marker }, endedAt, failure }: JobResult) {
@@ -138,28 +149,28 @@ const snapshotCheckMillis = 40_000;
 const entriesPerSnapshot = 10_000;
 const lostEntries = 500;
 
-function readSnapshotCounters(island: Island, id: string): Answer<{ members: string; lost: number }> {
-  const job = island.jobs.get(id);
+function readSnapshotCounters(subcluster: Subcluster, id: string): Answer<{ members: string; lost: number }> {
+  const job = subcluster.jobs.get(id);
   if (job?.status !== "RUNNING") return noResponse("the job does not run");
-  const members = island.members.map((member) => member.uuid).join(" ");
-  return { known: true, value: { members, lost: losesEntries(job, island.members.length) ? lostEntries : 0 } };
+  const members = subcluster.members.map((member) => member.uuid).join(" ");
+  return { known: true, value: { members, lost: losesEntries(job, subcluster.members.length) ? lostEntries : 0 } };
 }
 
 /** Begins a graceful suspension, in which the job first takes a final snapshot. */
 export function beginSuspension(
   engine: Engine,
-  island: Island,
+  subcluster: Subcluster,
   job: Job,
   by: "person" | "operator",
   snapshotMillis: number,
 ): void {
-  island.jobs.takeDueSnapshots(job);
+  subcluster.jobs.takeDueSnapshots(job);
   job.status = "COMPLETING";
   if (by === "person") job.suspensionAskedAt = engine.timeline.now;
   engine.timeline.after(snapshotMillis, () => {
     if (job.status !== "COMPLETING" || job.blocked) return;
-    island.jobs.takeLastSnapshot(job, snapshotMillis);
-    island.jobs.suspend(job, by, island.members.length);
+    subcluster.jobs.takeLastSnapshot(job, snapshotMillis);
+    subcluster.jobs.suspend(job, by, subcluster.members.length);
   });
 }
 
@@ -190,11 +201,11 @@ function reportedSuspension(job: Job) {
   return job.cause === undefined ? { by: "User" as const } : { by: "Engine" as const, cause: job.cause };
 }
 
-function readJobDetails(island: Island, job: Job | undefined): [string, JobDetails][] {
+function readJobDetails(subcluster: Subcluster, job: Job | undefined): [string, JobDetails][] {
   if (!job) return [];
-  island.jobs.takeDueSnapshots(job);
+  subcluster.jobs.takeDueSnapshots(job);
   const { snapshot } = job;
-  const keys = entriesPerSnapshot - (losesEntries(job, island.members.length) ? lostEntries : 0);
+  const keys = entriesPerSnapshot - (losesEntries(job, subcluster.members.length) ? lostEntries : 0);
   const stats = snapshot && { ...snapshot, snapshotId: snapshot.id, bytes: 1, keys, chunks: job.chunks };
   const record = {
     quorumSize: job.quorum,

@@ -10,10 +10,10 @@ export function createSimMarkers(engine: Engine, faults: RestFaults): MarkerClie
   const request = async <T>(target: MarkerTarget, respond: (marked: Set<number>) => T): Promise<Answer<T>> => {
     await engine.timeline.sleep(faults.latency());
     const { host } = target.address;
-    const island = engine.members.find((member) => member.address === host && isInCluster(member))?.island;
+    const subcluster = engine.members.find((member) => member.address === host && isInCluster(member))?.subcluster;
     const responds = !faults.unanswered() && engine.network.reachedByOperator(host);
-    if (!responds || island?.clusterId !== target.clusterId) return unknown("NoAnswer", "no answer");
-    return known(respond(island.table.marked));
+    if (!responds || subcluster?.clusterId !== target.clusterId) return unknown("NoAnswer", "no answer");
+    return known(respond(subcluster.table.marked));
   };
   return {
     write: (target) =>

@@ -3,8 +3,8 @@ import type { Answer, EngineRest, MemberAddress } from "../../../src/engine/rest
 import type { ClusterState } from "../../../src/jetcluster/core/model/membership/member-facts.ts";
 import { changeState, type SnapshotTime } from "./change-state.ts";
 import type { Engine } from "./engine.ts";
-import { currentMaster, pendingMigrations } from "./island.ts";
 import { isAlive, type Member } from "./member.ts";
+import { currentMaster, pendingMigrations } from "./subcluster.ts";
 
 export interface RestFaults {
   /** Returns the response time in milliseconds. */
@@ -34,7 +34,7 @@ export function createSimRest(engine: Engine, faults: RestFaults, snapshotTime: 
           clusterState: reportedClusterState(member),
           clusterSafe: reportsSafe(member),
           migrationQueueSize:
-            member.island && currentMaster(member.island) === member ? pendingMigrations(member.island) : 0,
+            member.subcluster && currentMaster(member.subcluster) === member ? pendingMigrations(member.subcluster) : 0,
           clusterSize: member.view.length,
         },
       })),
@@ -47,7 +47,7 @@ export function createSimRest(engine: Engine, faults: RestFaults, snapshotTime: 
     clusterState: (address) => request(address, (member) => ({ known: true, value: reportedClusterState(member) })),
     async changeState(address, { to, deadlineMillis }) {
       const answer = await request<ReturnType<typeof changeState>>(address, (member) => {
-        const outcome = member.island && changeState(engine, member.island, to, snapshotTime);
+        const outcome = member.subcluster && changeState(engine, member.subcluster, to, snapshotTime);
         return outcome ? { known: true, value: outcome } : noResponse("not joined");
       });
       if (!answer.known) return answer;
@@ -73,5 +73,5 @@ function reportedNodeState(member: Member): "ACTIVE" | "PASSIVE" {
 }
 
 function reportedClusterState(member: Member): ClusterState {
-  return member.island?.state ?? "ACTIVE";
+  return member.subcluster?.state ?? "ACTIVE";
 }

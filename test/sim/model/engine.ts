@@ -1,12 +1,4 @@
 import { Disks, type PersistedState } from "./disks.ts";
-import {
-  currentMaster,
-  type Island,
-  isBecomingPassive,
-  isClosedToNewMembers,
-  isSafe,
-  stayingMemberUuids,
-} from "./island.ts";
 import { startWaitingJobs } from "./job-coordinator.ts";
 import { type Job, Jobs, partitionForJobRecord, type Submission } from "./jobs.ts";
 import { Maps } from "./maps.ts";
@@ -14,6 +6,14 @@ import { isAlive, isInCluster, type Member, toViewEntry } from "./member.ts";
 import type { Network } from "./network.ts";
 import { type PartitionGroupLookup, PartitionTable } from "./partitions.ts";
 import type { Random } from "./random.ts";
+import {
+  currentMaster,
+  isBecomingPassive,
+  isClosedToNewMembers,
+  isSafe,
+  type Subcluster,
+  stayingMemberUuids,
+} from "./subcluster.ts";
 import type { Timeline } from "./timeline.ts";
 
 export interface EngineOptions {
@@ -33,9 +33,9 @@ export interface EngineOptions {
 /** Partitions that lost their last copy, and the cause. */
 export interface PartitionLoss {
   readonly at: number;
-  /** The number of islands at that time. If there was more than one, another island may still have the data. */
-  readonly islands: number;
-  /** The size of the island that lacks the partitions. */
+  /** The number of subclusters at that time. If there was more than one, another subcluster may still have the data. */
+  readonly subclusters: number;
+  /** The size of the subcluster that lacks the partitions. */
   readonly members: number;
   /** True if another side of a split was larger and still has the partitions. */
   readonly smallerSide: boolean;
@@ -60,7 +60,7 @@ export interface ContainerStart {
 export class Engine {
   readonly members: Member[] = [];
   readonly losses: PartitionLoss[] = [];
-  islands: Island[] = [];
+  subclusters: Subcluster[] = [];
   readonly disks = new Disks();
   /** True if an empty cluster formed after an earlier one had existed, whose data is therefore lost. */
   startedAnew = false;
@@ -71,7 +71,7 @@ export class Engine {
   /** Called when a pod's readiness may have changed. */
   onChange: (member: Member) => void = () => {};
   /** Called for each job that starts. The job carries the snapshot that it starts from. */
-  onJobStart: (job: Job, island: Island) => void = () => {};
+  onJobStart: (job: Job, subcluster: Subcluster) => void = () => {};
   #counter = 0;
   #mergeCheck = false;
   #founded = false;
@@ -93,7 +93,7 @@ export class Engine {
       uuid: `m${++this.#counter}`,
       startedAt: this.timeline.now,
       phase: "booting",
-      island: undefined,
+      subcluster: undefined,
       view: [],
       believedSafe: true,
     };
@@ -105,105 +105,105 @@ export class Engine {
   /** Simulates SIGTERM with the shutdown policy GRACEFUL. */
   terminate(member: Member): void {
     if (!isAlive(member) || member.phase === "leaving") return;
-    const { island } = member;
-    if (member.phase !== "joined" || !island) {
+    const { subcluster } = member;
+    if (member.phase !== "joined" || !subcluster) {
       this.#exit(member, "graceful");
       return;
     }
     member.phase = "leaving";
-    island.jobs.memberLeaves(island.members.length);
+    subcluster.jobs.memberLeaves(subcluster.members.length);
     // If no other member stays, or the cluster state forbids migrations, nothing can be handed over and the member
     // leaves at once. If no member stays, all others that wait to leave go too
     // (MigrationManager.ProcessShutdownRequestsTask).
-    const isLast = stayingMemberUuids(island).length === 0;
-    const going = isLast ? island.members.filter(({ phase }) => phase === "leaving") : [member];
-    if (isLast || island.state !== "ACTIVE") {
+    const isLast = stayingMemberUuids(subcluster).length === 0;
+    const going = isLast ? subcluster.members.filter(({ phase }) => phase === "leaving") : [member];
+    if (isLast || subcluster.state !== "ACTIVE") {
       for (const each of going) this.timeline.after(this.random.between(200, 1_500), () => this.#left(each));
-    } else this.move(island);
+    } else this.move(subcluster);
     this.onChange(member);
   }
 
   /** Kills the process and drops its data. The other members notice a little later. */
   crash(member: Member): void {
     if (!isAlive(member)) return;
-    const { island } = member;
+    const { subcluster } = member;
     const wasIn = isInCluster(member);
     this.#exit(member, "crashed");
-    if (!island || !wasIn) return;
-    this.#dropCopies(island, new Set([member.uuid]), "crash");
-    this.timeline.after(this.random.between(50, 3_000), () => this.removed(island, member, "lost"));
+    if (!subcluster || !wasIn) return;
+    this.#dropCopies(subcluster, new Set([member.uuid]), "crash");
+    this.timeline.after(this.random.between(50, 3_000), () => this.removed(subcluster, member, "lost"));
   }
 
-  /** The island that a client would connect to. */
-  get largest(): Island | undefined {
-    return [...this.islands].sort((a, b) => b.members.length - a.members.length)[0];
+  /** The subcluster that a client would connect to. */
+  get largest(): Subcluster | undefined {
+    return [...this.subclusters].sort((a, b) => b.members.length - a.members.length)[0];
   }
 
   submit(job: Submission): void {
-    const island = this.largest;
-    if (island?.state !== "ACTIVE") return;
-    island.jobs.submit(job, island.members.length);
-    this.startJobs(island);
+    const subcluster = this.largest;
+    if (subcluster?.state !== "ACTIVE") return;
+    subcluster.jobs.submit(job, subcluster.members.length);
+    this.startJobs(subcluster);
   }
 
-  /** Removes the member from the island's member list. The other members learn of it after a delay. */
-  removed(island: Island, member: Member, why: "left" | "lost"): void {
-    if (!island.members.includes(member)) return;
-    const wasMaster = island.members[0] === member;
-    island.members = island.members.filter((other) => other !== member);
-    if (island.members.length === 0) {
-      this.islands = this.islands.filter((other) => other !== island);
+  /** Removes the member from the subcluster's member list. The other members learn of it after a delay. */
+  removed(subcluster: Subcluster, member: Member, why: "left" | "lost"): void {
+    if (!subcluster.members.includes(member)) return;
+    const wasMaster = subcluster.members[0] === member;
+    subcluster.members = subcluster.members.filter((other) => other !== member);
+    if (subcluster.members.length === 0) {
+      this.subclusters = this.subclusters.filter((other) => other !== subcluster);
       return;
     }
-    if (wasMaster) this.#newMaster(island, island.members.length + 1);
-    island.jobs.interrupted(why, island.members.length + 1);
-    if (isClosedToNewMembers(island)) island.missing.add(member.uuid);
-    else this.disks.save(island);
-    this.publish(island);
-    this.move(island);
+    if (wasMaster) this.#newMaster(subcluster, subcluster.members.length + 1);
+    subcluster.jobs.interrupted(why, subcluster.members.length + 1);
+    if (isClosedToNewMembers(subcluster)) subcluster.missing.add(member.uuid);
+    else this.disks.save(subcluster);
+    this.publish(subcluster);
+    this.move(subcluster);
   }
 
   /** The new master takes a while to process the jobs (about 6 s was observed on real engines). */
-  #newMaster(island: Island, members: number): void {
-    island.emptyUntil = this.timeline.now + this.random.between(100, 400);
-    if (island.jobs.masterGone().length === 0) return;
-    this.timeline.after(this.random.between(500, 6_000), () => island.jobs.suspendOrphans(members));
+  #newMaster(subcluster: Subcluster, members: number): void {
+    subcluster.emptyUntil = this.timeline.now + this.random.between(100, 400);
+    if (subcluster.jobs.masterGone().length === 0) return;
+    this.timeline.after(this.random.between(500, 6_000), () => subcluster.jobs.suspendOrphans(members));
   }
 
   /** Migrates partitions one at a time until all are in place. Members that were waiting to leave can then exit. */
-  move(island: Island): void {
-    if (island.moving) return;
-    island.moving = true;
+  move(subcluster: Subcluster): void {
+    if (subcluster.moving) return;
+    subcluster.moving = true;
     this.timeline.after(this.random.between(100, 900), () => {
-      island.moving = false;
-      if (!this.islands.includes(island)) return;
-      const staying = stayingMemberUuids(island);
-      const next = island.state === "ACTIVE" ? island.table.outOfPlace(staying)[0] : undefined;
-      if (next !== undefined && staying.length > 0) island.table.settle(next, staying);
-      this.#believe(island);
-      if (next !== undefined && island.table.outOfPlace(staying).length > 0) return this.move(island);
-      for (const member of island.members.filter((m) => m.phase === "leaving")) {
-        if (!island.table.holds(member.uuid))
+      subcluster.moving = false;
+      if (!this.subclusters.includes(subcluster)) return;
+      const staying = stayingMemberUuids(subcluster);
+      const next = subcluster.state === "ACTIVE" ? subcluster.table.outOfPlace(staying)[0] : undefined;
+      if (next !== undefined && staying.length > 0) subcluster.table.settle(next, staying);
+      this.#believe(subcluster);
+      if (next !== undefined && subcluster.table.outOfPlace(staying).length > 0) return this.move(subcluster);
+      for (const member of subcluster.members.filter((m) => m.phase === "leaving")) {
+        if (!subcluster.table.holds(member.uuid))
           this.timeline.after(this.random.between(300, 2_000), () => this.#left(member));
       }
-      this.startJobs(island);
+      this.startJobs(subcluster);
     });
   }
 
-  /** Publishes the island's member list. The master adopts it at once, and the other members after a delay. */
-  publish(island: Island): void {
-    const [master, ...others] = island.members;
-    if (master) this.#takeOver(master, island);
+  /** Publishes the subcluster's member list. The master adopts it at once, and the other members after a delay. */
+  publish(subcluster: Subcluster): void {
+    const [master, ...others] = subcluster.members;
+    if (master) this.#takeOver(master, subcluster);
     for (const member of others) {
-      this.timeline.after(this.random.between(20, 1_800), () => this.#takeOver(member, island));
+      this.timeline.after(this.random.between(20, 1_800), () => this.#takeOver(member, subcluster));
     }
   }
 
-  makeIsland(
+  makeSubcluster(
     members: Member[],
-    from?: Pick<Island, "clusterId" | "state" | "table" | "jobs"> & { readonly maps?: Maps },
-  ): Island {
-    const island: Island = {
+    from?: Pick<Subcluster, "clusterId" | "state" | "table" | "jobs"> & { readonly maps?: Maps },
+  ): Subcluster {
+    const subcluster: Subcluster = {
       id: ++this.#counter,
       clusterId: from?.clusterId ?? `cluster-${this.#counter}`,
       members,
@@ -219,16 +219,16 @@ export class Engine {
       emptyUntil: 0,
       moving: false,
     };
-    for (const member of members) member.island = island;
-    this.islands.push(island);
+    for (const member of members) member.subcluster = subcluster;
+    this.subclusters.push(subcluster);
     // In a closed cluster state, the persisted membership stays unchanged.
-    if (!isClosedToNewMembers(island)) this.disks.save(island);
-    return island;
+    if (!isClosedToNewMembers(subcluster)) this.disks.save(subcluster);
+    return subcluster;
   }
 
   /** Restores the cluster from its volumes, once all members that they list are present. */
   recover(members: readonly Member[], saved: PersistedState): void {
-    const island = this.makeIsland([...members], {
+    const subcluster = this.makeSubcluster([...members], {
       ...saved,
       ...Disks.restored(saved, this.options.backups, () => this.timeline.now),
     });
@@ -236,9 +236,9 @@ export class Engine {
       member.phase = "joined";
       this.onChange(member);
     }
-    this.publish(island);
-    this.move(island);
-    this.timeline.after(this.random.between(500, 6_000), () => island.jobs.suspendOrphans(members.length));
+    this.publish(subcluster);
+    this.move(subcluster);
+    this.timeline.after(this.random.between(500, 6_000), () => subcluster.jobs.suspendOrphans(members.length));
   }
 
   get #groupOf(): PartitionGroupLookup | undefined {
@@ -246,17 +246,17 @@ export class Engine {
     return groupOf && ((uuid) => groupOf(this.members.find((member) => member.uuid === uuid)?.address ?? uuid));
   }
 
-  /** Splits the island, so that each side continues as a separate cluster. */
-  divide(island: Island, sides: readonly (readonly Member[])[]): void {
-    this.islands = this.islands.filter((other) => other !== island);
+  /** Splits the subcluster, so that each side continues as a separate cluster. */
+  divide(subcluster: Subcluster, sides: readonly (readonly Member[])[]): void {
+    this.subclusters = this.subclusters.filter((other) => other !== subcluster);
     for (const side of sides) {
       const living = side.filter(isInCluster);
-      const rest = new Set(island.members.filter((m) => !living.includes(m)).map((m) => m.uuid));
+      const rest = new Set(subcluster.members.filter((m) => !living.includes(m)).map((m) => m.uuid));
       if (living.length === 0) continue;
-      const part = this.makeIsland(living, island);
-      if (isClosedToNewMembers(part)) for (const uuid of [...rest, ...island.missing]) part.missing.add(uuid);
+      const part = this.makeSubcluster(living, subcluster);
+      if (isClosedToNewMembers(part)) for (const uuid of [...rest, ...subcluster.missing]) part.missing.add(uuid);
       this.#dropCopies(part, rest, "split");
-      part.jobs.interrupted("lost", island.members.length);
+      part.jobs.interrupted("lost", subcluster.members.length);
       this.publish(part);
       this.move(part);
     }
@@ -265,25 +265,25 @@ export class Engine {
 
   /** Schedules the next merge check. Only masters search for other clusters, and only periodically. */
   watchForOthers(): void {
-    if (this.#mergeCheck || this.islands.length < 2) return;
+    if (this.#mergeCheck || this.subclusters.length < 2) return;
     this.#mergeCheck = true;
     this.timeline.after(this.random.between(8_000, 20_000), () => {
       this.#mergeCheck = false;
-      const [large, small] = [...this.islands].sort((a, b) => b.members.length - a.members.length || a.id - b.id);
+      const [large, small] = [...this.subclusters].sort((a, b) => b.members.length - a.members.length || a.id - b.id);
       if (large && small && this.#meet(large, small)) this.#merge(small);
       this.watchForOthers();
     });
   }
 
-  #meet(a: Island, b: Island): boolean {
+  #meet(a: Subcluster, b: Subcluster): boolean {
     const [one, other] = [currentMaster(a), currentMaster(b)];
-    const able = [a, b].every((island) => island.state === "ACTIVE");
+    const able = [a, b].every((subcluster) => subcluster.state === "ACTIVE");
     return able && one !== undefined && other !== undefined && this.network.connected(one.address, other.address);
   }
 
   /** The smaller side discards its data, and its members join the larger side with new UUIDs. */
-  #merge(small: Island): void {
-    this.islands = this.islands.filter((other) => other !== small);
+  #merge(small: Subcluster): void {
+    this.subclusters = this.subclusters.filter((other) => other !== small);
     for (const member of small.members) {
       if (!isAlive(member)) continue;
       const leaving = member.phase === "leaving";
@@ -301,8 +301,8 @@ export class Engine {
       member.view = [toViewEntry(member)];
       if (first) this.onChange(member);
       const onDisk = this.disks.of(member.claimUid);
-      if (onDisk && this.islands.length === 0) return this.#awaitOthers(member, onDisk);
-      const awaiting = this.islands.find(
+      if (onDisk && this.subclusters.length === 0) return this.#awaitOthers(member, onDisk);
+      const awaiting = this.subclusters.find(
         (i) => onDisk && i.missing.has(onDisk.uuid) && this.#reaches(member, currentMaster(i)),
       );
       if (onDisk && awaiting) {
@@ -312,7 +312,7 @@ export class Engine {
       }
       // The real engine also admits a member that has the address of a missing one. The container's command prevents
       // that (docs/decisions/0030-crash-while-passive.md).
-      const found = this.islands.filter((i) => !isClosedToNewMembers(i) && this.#reaches(member, currentMaster(i)));
+      const found = this.subclusters.filter((i) => !isClosedToNewMembers(i) && this.#reaches(member, currentMaster(i)));
       if (found.length > 0) return this.#join(member, this.random.pick(found));
       if (!first && this.#mayFound(member)) return this.#found(member);
       this.#look(member, this.random.between(500, 2_500));
@@ -349,34 +349,34 @@ export class Engine {
     member.phase = "joined";
     this.startedAnew ||= this.#founded;
     this.#founded = true;
-    const island = this.makeIsland([member]);
-    this.publish(island);
-    this.move(island);
+    const subcluster = this.makeSubcluster([member]);
+    this.publish(subcluster);
+    this.move(subcluster);
     this.watchForOthers();
     this.onChange(member);
   }
 
-  #join(member: Member, island: Island): void {
+  #join(member: Member, subcluster: Subcluster): void {
     member.phase = "joined";
     member.joinedAt = this.timeline.now;
-    member.island = island;
-    island.members = [...island.members, member];
-    if (!isClosedToNewMembers(island)) this.disks.save(island);
-    member.view = island.members.map(toViewEntry);
+    member.subcluster = subcluster;
+    subcluster.members = [...subcluster.members, member];
+    if (!isClosedToNewMembers(subcluster)) this.disks.save(subcluster);
+    member.view = subcluster.members.map(toViewEntry);
     member.believedSafe = false;
-    island.jobs.memberJoined(island.members.length);
-    island.jobs.interrupted("joined", island.members.length);
-    this.publish(island);
-    this.move(island);
+    subcluster.jobs.memberJoined(subcluster.members.length);
+    subcluster.jobs.interrupted("joined", subcluster.members.length);
+    this.publish(subcluster);
+    this.move(subcluster);
     this.onChange(member);
   }
 
   #left(member: Member): void {
-    const { island } = member;
-    if (member.phase !== "leaving" || !island) return;
+    const { subcluster } = member;
+    if (member.phase !== "leaving" || !subcluster) return;
     this.#exit(member, "graceful");
-    this.#dropCopies(island, new Set([member.uuid]), "leave");
-    this.removed(island, member, "left");
+    this.#dropCopies(subcluster, new Set([member.uuid]), "leave");
+    this.removed(subcluster, member, "left");
   }
 
   #exit(member: Member, how: "graceful" | "crashed"): void {
@@ -385,18 +385,18 @@ export class Engine {
     this.onChange(member);
   }
 
-  #takeOver(member: Member, island: Island): void {
-    if (member.island !== island || !isInCluster(member)) return;
-    member.view = island.members.map(toViewEntry);
-    member.believedSafe = isSafe(island);
+  #takeOver(member: Member, subcluster: Subcluster): void {
+    if (member.subcluster !== subcluster || !isInCluster(member)) return;
+    member.view = subcluster.members.map(toViewEntry);
+    member.believedSafe = isSafe(subcluster);
     this.onChange(member);
   }
 
-  #believe(island: Island): void {
-    const safe = isSafe(island);
-    for (const [index, member] of island.members.entries()) {
+  #believe(subcluster: Subcluster): void {
+    const safe = isSafe(subcluster);
+    for (const [index, member] of subcluster.members.entries()) {
       if (index === 0) member.believedSafe = safe;
-      else this.timeline.after(this.random.between(20, 600), () => this.#takeOver(member, island));
+      else this.timeline.after(this.random.between(20, 600), () => this.#takeOver(member, subcluster));
     }
   }
 
@@ -404,33 +404,40 @@ export class Engine {
    * Starts waiting jobs after two seconds, or a few more on a busy machine. If the engine's own preconditions are not
    * met by then, it retries.
    */
-  startJobs(island: Island): void {
-    if (island.starting) return;
-    island.starting = true;
+  startJobs(subcluster: Subcluster): void {
+    if (subcluster.starting) return;
+    subcluster.starting = true;
     this.timeline.after(this.random.between(2_000, 6_000), () => {
-      island.starting = false;
-      if (!this.islands.includes(island) || isClosedToNewMembers(island)) return;
-      const barred = isBecomingPassive(island) || currentMaster(island)?.barred !== undefined;
-      const closed = barred || island.members.some((m) => m.phase !== "joined") || !isSafe(island);
-      if (!closed) startWaitingJobs(this, island);
-      else if (island.jobs.all().some((job) => job.status === "NOT_RUNNING")) this.startJobs(island);
+      subcluster.starting = false;
+      if (!this.subclusters.includes(subcluster) || isClosedToNewMembers(subcluster)) return;
+      const barred = isBecomingPassive(subcluster) || currentMaster(subcluster)?.barred !== undefined;
+      const closed = barred || subcluster.members.some((m) => m.phase !== "joined") || !isSafe(subcluster);
+      if (!closed) startWaitingJobs(this, subcluster);
+      else if (subcluster.jobs.all().some((job) => job.status === "NOT_RUNNING")) this.startJobs(subcluster);
     });
   }
 
-  #dropCopies(island: Island, uuids: ReadonlySet<string>, cause: PartitionLoss["cause"]): void {
+  #dropCopies(subcluster: Subcluster, uuids: ReadonlySet<string>, cause: PartitionLoss["cause"]): void {
     // Data on volumes survives the process, and a start from the volumes restores it.
-    if (isClosedToNewMembers(island) && island.members.some((member) => member.claimUid !== undefined)) return;
-    const partitions = island.table.drop(uuids);
+    if (isClosedToNewMembers(subcluster) && subcluster.members.some((member) => member.claimUid !== undefined)) return;
+    const partitions = subcluster.table.drop(uuids);
     if (partitions.length === 0) return;
     for (const partition of partitions) {
-      island.jobs.partitionLost(partition);
-      island.maps.partitionLost(partition, (id) => partitionForJobRecord(id) === partition);
+      subcluster.jobs.partitionLost(partition);
+      subcluster.maps.partitionLost(partition, (id) => partitionForJobRecord(id) === partition);
     }
-    const members = island.members.filter(isInCluster).length;
+    const members = subcluster.members.filter(isInCluster).length;
     const before = cause === "split" ? members : members + uuids.size;
-    const others = this.islands.filter((other) => other !== island);
+    const others = this.subclusters.filter((other) => other !== subcluster);
     const smallerSide = others.some((other) => other.members.filter(isInCluster).length > before);
-    this.losses.push({ at: this.timeline.now, islands: this.islands.length, members, smallerSide, partitions, cause });
+    this.losses.push({
+      at: this.timeline.now,
+      subclusters: this.subclusters.length,
+      members,
+      smallerSide,
+      partitions,
+      cause,
+    });
   }
 
   #reaches(member: Member, other: Member | undefined): boolean {

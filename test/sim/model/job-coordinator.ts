@@ -1,16 +1,19 @@
 import type { Engine } from "./engine.ts";
-import type { Island } from "./island.ts";
+import type { Subcluster } from "./subcluster.ts";
 
 /** How often the master scans job records and cleans up data that belongs to no job. */
 const scanMillis = 5_000;
 
 /** Tries to start all waiting jobs. A restored job needs its snapshot to be present in the cluster. */
-export function startWaitingJobs(engine: Engine, island: Island): void {
-  const started = island.jobs.start(island.members.length, (job) => !job.restored || island.maps.hasSnapshotOf(job));
+export function startWaitingJobs(engine: Engine, subcluster: Subcluster): void {
+  const started = subcluster.jobs.start(
+    subcluster.members.length,
+    (job) => !job.restored || subcluster.maps.hasSnapshotOf(job),
+  );
   for (const job of started) {
-    engine.onJobStart(job, island);
+    engine.onJobStart(job, subcluster);
     job.restored = false;
-    island.maps.started(job);
+    subcluster.maps.started(job);
   }
 }
 
@@ -18,18 +21,18 @@ export function startWaitingJobs(engine: Engine, island: Island): void {
  * Called after a direct write to Jet's internal maps. At its next scan, the master finds the records that are visible
  * to it.
  */
-export function recordsChanged(engine: Engine, island: Island): void {
-  if (island.scanning) return;
-  island.scanning = true;
+export function recordsChanged(engine: Engine, subcluster: Subcluster): void {
+  if (subcluster.scanning) return;
+  subcluster.scanning = true;
   const { timeline } = engine;
-  timeline.after(scanMillis - ((timeline.now - island.since) % scanMillis), () => {
-    island.scanning = false;
-    if (!engine.islands.includes(island)) return;
-    if (island.state === "ACTIVE") {
-      scanJobRecords(engine, island);
-      island.maps.cleanUp(island.jobs);
+  timeline.after(scanMillis - ((timeline.now - subcluster.since) % scanMillis), () => {
+    subcluster.scanning = false;
+    if (!engine.subclusters.includes(subcluster)) return;
+    if (subcluster.state === "ACTIVE") {
+      scanJobRecords(engine, subcluster);
+      subcluster.maps.cleanUp(subcluster.jobs);
     }
-    if (island.maps.untaken.length > 0) recordsChanged(engine, island);
+    if (subcluster.maps.untaken.length > 0) recordsChanged(engine, subcluster);
   });
 }
 
@@ -38,14 +41,14 @@ export function recordsChanged(engine: Engine, island: Island): void {
  * new and starts without state (observed on real engines). This happens immediately for records that the master was
  * notified of.
  */
-export function scanJobRecords(engine: Engine, island: Island): void {
-  if (island.state !== "ACTIVE") return;
-  const { maps, jobs } = island;
+export function scanJobRecords(engine: Engine, subcluster: Subcluster): void {
+  if (subcluster.state !== "ACTIVE") return;
+  const { maps, jobs } = subcluster;
   for (const id of maps.untaken) {
     const record = maps.executionRecords[id];
     if (record) jobs.takeOver(record);
-    else jobs.submit({ id, protected: false, autoScaling: true, chunks: 1 }, island.members.length);
+    else jobs.submit({ id, protected: false, autoScaling: true, chunks: 1 }, subcluster.members.length);
     maps.taken(id);
   }
-  engine.startJobs(island);
+  engine.startJobs(subcluster);
 }

@@ -6,7 +6,7 @@ type JobStatus = "NOT_RUNNING" | "RUNNING" | "SUSPENDED" | "COMPLETING";
 /** Who suspended a job: the user, the operator on the user's behalf, or the engine after it lost a member. */
 export type Suspender = "person" | "operator" | "engine";
 
-/** A streaming job as one island knows it. Each side of a split has its own copy of the records. */
+/** A streaming job as one subcluster knows it. Each side of a split has its own copy of the records. */
 export interface Job {
   readonly id: string;
   protected: boolean;

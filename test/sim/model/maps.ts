@@ -30,7 +30,7 @@ interface StoredSnapshot extends Entries {
 }
 
 /**
- * The maps of one island, as the archive program reads and writes them. The entries of a running job are derived from
+ * The maps of one subcluster, as the archive program reads and writes them. The entries of a running job are derived from
  * the job. This class stores only what clients wrote and what was written directly to Jet's internal maps: records that
  * the master has not scanned, and snapshots of jobs that have not run yet.
  */

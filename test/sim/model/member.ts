@@ -1,5 +1,5 @@
 import type { SeenMember } from "../../../src/jetcluster/core/model/membership/member-facts.ts";
-import type { Island } from "./island.ts";
+import type { Subcluster } from "./subcluster.ts";
 
 type Phase =
   /** The process runs, but its REST API does not respond yet. */
@@ -24,8 +24,8 @@ export interface Member {
   phase: Phase;
   /** When the member last joined an existing cluster. */
   joinedAt?: number;
-  island: Island | undefined;
-  /** The member's own view, which lags behind its island. */
+  subcluster: Subcluster | undefined;
+  /** The member's own view, which lags behind its subcluster. */
   view: readonly SeenMember[];
   /** Whether the member itself reports its partitions as safe. This lags like the view. */
   believedSafe: boolean;
@@ -42,7 +42,7 @@ export function isAlive(member: Member): boolean {
   return member.phase !== "gone";
 }
 
-/** True if the member is a data member that counts toward its island. */
+/** True if the member is a data member that counts toward its subcluster. */
 export function isInCluster(member: Member): boolean {
   return member.phase === "joined" || member.phase === "leaving";
 }

@@ -9,13 +9,13 @@ export function splitNetwork(engine: Engine, sides: readonly (readonly string[])
   engine.network.split(sides);
   engine.timeline.after(engine.random.between(detectionMillis.low, detectionMillis.high), () => {
     if (!engine.network.divided) return;
-    for (const island of [...engine.islands]) {
+    for (const subcluster of [...engine.subclusters]) {
       const groups = new Map<string, Member[]>();
-      for (const member of island.members) {
+      for (const member of subcluster.members) {
         const key = sides.findIndex((side) => side.includes(member.address)).toString();
         groups.set(key, [...(groups.get(key) ?? []), member]);
       }
-      if (groups.size > 1) engine.divide(island, [...groups.values()]);
+      if (groups.size > 1) engine.divide(subcluster, [...groups.values()]);
     }
   });
 }

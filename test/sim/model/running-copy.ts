@@ -1,11 +1,11 @@
 import type { BackupTask } from "../../../src/archive/job/arguments.ts";
 import type { LiveCopy, StoredManifest } from "./archive-volume.ts";
 import type { Engine } from "./engine.ts";
-import type { Island } from "./island.ts";
 import type { Job } from "./jobs.ts";
 import { clientsMap, type Entries, executionRecordsMap, recordsMap, snapshotMapName } from "./maps.ts";
 import { partitionCount } from "./partitions.ts";
 import { ProgramAborted } from "./program-aborted.ts";
+import type { Subcluster } from "./subcluster.ts";
 
 /** The interval between two checks that the cluster is unchanged. */
 const checkIntervalMillis = 10_000;
@@ -15,8 +15,8 @@ const maxAttempts = 5;
 export interface CopyParts {
   readonly engine: Engine;
   readonly version: string;
-  /** Returns the island, after checking that all members share one view. */
-  readonly currentIsland: () => Island;
+  /** Returns the subcluster, after checking that all members share one view. */
+  readonly currentSubcluster: () => Subcluster;
   /** Advances time before the named item is read. */
   readonly step: (name: string) => Promise<void>;
   readonly write: (map: string, entries: Entries) => void;
@@ -30,14 +30,14 @@ export async function copyRunning(
   { clusterId, snapshots }: BackupTask,
   parts: CopyParts,
 ): Promise<Omit<StoredManifest, "digest">> {
-  const { engine, currentIsland, write } = parts;
-  const before = requireActive(currentIsland());
+  const { engine, currentSubcluster, write } = parts;
+  const before = requireActive(currentSubcluster());
   if (clusterId !== undefined && before.clusterId !== clusterId)
     throw new ProgramAborted(`OtherCluster: the cluster is ${before.clusterId}, not ${clusterId}`);
   const [since, topology] = [engine.timeline.now, topologyFingerprint(before)];
   let checkedAt = since;
   const checkTopologyUnchanged = () => {
-    if (topologyFingerprint(requireActive(currentIsland())) !== topology)
+    if (topologyFingerprint(requireActive(currentSubcluster())) !== topology)
       throw new ProgramAborted("members or entries moved while they were copied");
     checkedAt = engine.timeline.now;
   };
@@ -50,14 +50,14 @@ export async function copyRunning(
     const job = await copyJob(listed, { ...parts, step }, snapshots);
     if (job) copied.push(job);
   }
-  for (const map of currentIsland().maps.namesForJetJobs) {
-    write(map, currentIsland().maps.read(map, currentIsland().jobs));
+  for (const map of currentSubcluster().maps.namesForJetJobs) {
+    write(map, currentSubcluster().maps.read(map, currentSubcluster().jobs));
   }
   await step(`copies ${clientsMap}`);
-  write(clientsMap, currentIsland().maps.read(clientsMap, currentIsland().jobs));
+  write(clientsMap, currentSubcluster().maps.read(clientsMap, currentSubcluster().jobs));
   await step("copies records");
   // Jobs that have ended in the meantime are left out of the copy.
-  const jobs = copied.filter(({ id }) => currentIsland().jobs.get(id));
+  const jobs = copied.filter(({ id }) => currentSubcluster().jobs.get(id));
   const records = Object.fromEntries(jobs.map((job) => [job.id, { ...job, status: "SUSPENDED" }]));
   write(executionRecordsMap, { size: jobs.length, value: records });
   write(recordsMap, { size: jobs.length, value: jobs.map(({ id }) => id).sort() });
@@ -77,18 +77,18 @@ export async function copyRunning(
  */
 async function copyJob(
   { id, status, suspendedBy }: Job,
-  { currentIsland, step, write }: CopyParts,
+  { currentSubcluster, step, write }: CopyParts,
   snapshots: BackupTask["snapshots"],
 ): Promise<Job | undefined> {
   for (let tries = 1; tries <= maxAttempts; tries += 1) {
-    const known = readCurrentJob(currentIsland(), id);
+    const known = readCurrentJob(currentSubcluster(), id);
     if (!known) return undefined;
     const map = snapshotMapName(known);
     await step(`copies ${map}`);
-    const now = readCurrentJob(currentIsland(), id);
+    const now = readCurrentJob(currentSubcluster(), id);
     if (!now) return undefined;
     if (now.snapshot?.id !== known.snapshot?.id) continue;
-    const entries = currentIsland().maps.read(map, currentIsland().jobs);
+    const entries = currentSubcluster().maps.read(map, currentSubcluster().jobs);
     if (snapshots === "Whole" && known.snapshot && entries.size !== known.chunks + 1)
       throw new ProgramAborted(`SnapshotIncomplete (job ${id}): a snapshot of job ${id} is not whole`);
     if (known.snapshot) write(map, entries);
@@ -99,19 +99,20 @@ async function copyJob(
   );
 }
 
-function readCurrentJob({ jobs }: Island, id: string): Job | undefined {
+function readCurrentJob({ jobs }: Subcluster, id: string): Job | undefined {
   const job = jobs.get(id);
   if (job) jobs.takeDueSnapshots(job);
   return job && { ...job };
 }
 
-function requireActive(island: Island): Island {
-  if (island.state !== "ACTIVE") throw new ProgramAborted(`ClusterState: the cluster is ${island.state}, not ACTIVE`);
-  return island;
+function requireActive(subcluster: Subcluster): Subcluster {
+  if (subcluster.state !== "ACTIVE")
+    throw new ProgramAborted(`ClusterState: the cluster is ${subcluster.state}, not ACTIVE`);
+  return subcluster;
 }
 
 /** Returns a string that identifies the cluster, its members and the partition owners. */
-function topologyFingerprint({ clusterId, members, table }: Island): string {
+function topologyFingerprint({ clusterId, members, table }: Subcluster): string {
   const owners = Array.from({ length: partitionCount }, (_, partition) => table.replicasOf(partition)[0]);
   return [clusterId, ...members.map(({ uuid }) => uuid), ...owners].join(" ");
 }

@@ -45,7 +45,7 @@ export class FakeCluster {
   /** Compact schemas by ID. */
   readonly schemas = new Map<bigint, CompactSchema>();
   readonly added: CompactSchema[] = [];
-  sight: ClusterView;
+  view: ClusterView;
   /** The zero-based index of the first call that throws. All later calls throw too. */
   failsAt = Number.POSITIVE_INFINITY;
   calls = 0;
@@ -59,7 +59,7 @@ export class FakeCluster {
   readonly #giveUp = new AbortController();
 
   constructor(clusterId: string, state: "ACTIVE" | "PASSIVE" = "ACTIVE") {
-    this.sight = { clusterId, engineVersion: "5.7.0", state, members: ["a", "b"], owners: ["a", "b", "a", "b", "a"] };
+    this.view = { clusterId, engineVersion: "5.7.0", state, members: ["a", "b"], owners: ["a", "b", "a", "b", "a"] };
   }
 
   map(name: string): Map<string, RawEntry> {
@@ -155,9 +155,9 @@ export class FakeCluster {
       close: () => {},
       readView: async () => {
         called();
-        return this.sight;
+        return this.view;
       },
-      state: async () => this.sight.state,
+      state: async () => this.view.state,
       keys: async (name) => {
         called();
         const keys = [...this.map(name).values()].map(({ key }) => partitionForKey(key, partitionCount));
@@ -282,7 +282,7 @@ export class FakeCluster {
       },
       list: async () => {
         this.#called();
-        return { known: true, value: { clusterId: this.sight.clusterId, master: "a", jobs: jobs() } };
+        return { known: true, value: { clusterId: this.view.clusterId, master: "a", jobs: jobs() } };
       },
     };
     return some as EngineJobs;

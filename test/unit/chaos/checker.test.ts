@@ -108,10 +108,10 @@ test("an excused loss stays excused, but does not excuse a loss in the next epis
 });
 
 test("excuses missing ballast only after faults beyond the backups, and only if the loss is reported", () => {
-  const judge = (changes: Changes) =>
+  const violationsWith = (changes: Changes) =>
     findViolations(history({ ...changes, checkpoint: { missingBallast: 7 } })).map(({ property }) => property);
   const steps = [step("killInSequence", "m-0", "m-1")];
-  expect(judge({ steps: split, statuses: report() })).toEqual(["WritesKept"]);
-  expect(judge({ steps })).toEqual(["LossReported"]);
-  expect(judge({ steps, statuses: report() })).toEqual([]);
+  expect(violationsWith({ steps: split, statuses: report() })).toEqual(["WritesKept"]);
+  expect(violationsWith({ steps })).toEqual(["LossReported"]);
+  expect(violationsWith({ steps, statuses: report() })).toEqual([]);
 });

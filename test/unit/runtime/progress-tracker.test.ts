@@ -17,7 +17,7 @@ test.each<[string, TrackedStep[], string | undefined]>([
   ["an effect that is needed again after each rest", often({ kind: "Rest" }, effect("a"), effect("a")), undefined],
   ["a long operation", often(wait("x")).flatMap((step, index) => [effect(`pod ${index}`), step]), undefined],
   ["a new step after a stall", [...often(effect("a")), effect("b")], undefined],
-])("judges %s", (_, steps, cause) => {
+])("classifies %s", (_, steps, cause) => {
   let now = 0;
   const tracker = new ProgressTracker(() => now);
   for (const step of steps) {

@@ -19,7 +19,7 @@ import {
 /** Creates a cluster with one running job and one that the user has suspended. */
 function runningCluster(): FakeCluster {
   const cluster = stoppedCluster();
-  cluster.sight = { ...cluster.sight, state: "ACTIVE" };
+  cluster.view = { ...cluster.view, state: "ACTIVE" };
   cluster.jobs.set(runningJobId, "RUNNING").set(suspendedJobId, "SUSPENDED");
   return cluster;
 }
@@ -34,7 +34,7 @@ function submit(cluster: FakeCluster, status: JobStatus): void {
 /** Suspends all jobs and makes the cluster PASSIVE, as the operator does. */
 function stop(cluster: FakeCluster): void {
   for (const id of cluster.jobs.keys()) cluster.jobs.set(id, "SUSPENDED");
-  cluster.sight = { ...cluster.sight, state: "PASSIVE" };
+  cluster.view = { ...cluster.view, state: "PASSIVE" };
 }
 
 async function waitForPoll(cluster: FakeCluster): Promise<void> {

@@ -210,13 +210,13 @@ describe("exits with 1", () => {
   test("and writes a termination message for any error", async () => {
     const terminationMessagePath = join(emptyDirectory(), "termination-log");
     const print = () => {
-      throw new Error("nobody reads this");
+      throw new Error("an unexpected error");
     };
     const output = { print, printError: () => {} };
     expect(
       await runStorageCommand(["list", bucketUrl, ...storeFlags], { output, signal, terminationMessagePath }),
     ).toBe(1);
-    expect(readFileSync(terminationMessagePath, "utf8")).toBe("nobody reads this");
+    expect(readFileSync(terminationMessagePath, "utf8")).toBe("an unexpected error");
   });
 
   test("when there is nothing to transfer", async () => {

@@ -19,7 +19,7 @@ describe.each(readdirSync(archives))("an archive of engine %s in the first relea
     const { digest, manifest } = found.content;
     const archive = await openGeneration(volume, { ...found, digest });
     const cluster = new FakeCluster("new");
-    cluster.sight = { ...cluster.sight, engineVersion: version };
+    cluster.view = { ...cluster.view, engineVersion: version };
     await restoreCluster(cluster, archive);
     expect(cluster.map("orders").size).toBe(200);
     expect([...cluster.jobs.values()]).toEqual(["SUSPENDED"]);

@@ -33,7 +33,7 @@ const exportedSnapshotNames = (cluster: FakeCluster) =>
  */
 function olderCluster(): FakeCluster {
   const cluster = stoppedCluster();
-  cluster.sight = { ...cluster.sight, engineVersion: "5.5.0" };
+  cluster.view = { ...cluster.view, engineVersion: "5.5.0" };
   for (const id of [runningJobId, suspendedJobId]) {
     cluster.contents.delete(`__jet.snapshot.${id}.0`);
     cluster.put(`__jet.snapshot.${id}.0`, [...sampleEntries(20), summaryEntry(id)]);
@@ -123,7 +123,7 @@ describe("a restore into another minor version of the engine", () => {
     };
     using other = temporaryVolume();
     const older = new FakeCluster("old", "PASSIVE");
-    older.sight = { ...older.sight, engineVersion: "4.5.4" };
+    older.view = { ...older.view, engineVersion: "4.5.4" };
     older.proxies.add("days");
     older.put("days", [dateEntry("01", "4.x")]);
     older.putExpiring("days", [{ ...dateEntry("02", "4.x"), expiry: { ttlMillis: 5_000, maxIdleMillis: 0 } }]);
@@ -135,9 +135,9 @@ describe("a restore into another minor version of the engine", () => {
   });
 
   const refusals: [string, (cluster: FakeCluster) => void, RefusalReason, ...(readonly string[])][] = [
-    ["runs 4.x", (c) => (c.sight = { ...c.sight, engineVersion: "4.5.4" }), "EngineVersion", "4.5.4", "5.5.0", "5.x"],
+    ["runs 4.x", (c) => (c.view = { ...c.view, engineVersion: "4.5.4" }), "EngineVersion", "4.5.4", "5.5.0", "5.x"],
     ["has any job", (c) => c.jobs.set(runningJobId, "SUSPENDED"), "OtherJobs", runningJobId, "SUSPENDED"],
-    ["is the one that was archived", (c) => (c.sight = { ...c.sight, clusterId: "old" }), "SameCluster"],
+    ["is the one that was archived", (c) => (c.view = { ...c.view, clusterId: "old" }), "SameCluster"],
   ];
   test.each(refusals)("is refused before any write when the cluster %s", async (_, change, reason, ...facts) => {
     const cluster = new FakeCluster("new");

@@ -72,11 +72,11 @@ describe("a restore", () => {
   });
 
   const refusals: [string, (cluster: FakeCluster) => void, RefusalReason, ...(readonly string[])][] = [
-    ["is the one that was archived", (c) => (c.sight = { ...c.sight, clusterId: "old" }), "SameCluster"],
-    ["is not ACTIVE", (c) => (c.sight = { ...c.sight, state: "PASSIVE" }), "ClusterState", "PASSIVE"],
+    ["is the one that was archived", (c) => (c.view = { ...c.view, clusterId: "old" }), "SameCluster"],
+    ["is not ACTIVE", (c) => (c.view = { ...c.view, state: "PASSIVE" }), "ClusterState", "PASSIVE"],
     [
       "runs another minor version",
-      (c) => (c.sight = { ...c.sight, engineVersion: "5.6.0" }),
+      (c) => (c.view = { ...c.view, engineVersion: "5.6.0" }),
       ...(["EngineVersion", "5.6.0", "5.7.0"] as const),
     ],
     ["has a job of its own", (c) => c.jobs.set(otherJobId, "RUNNING"), "OtherJobs", otherJobId, "RUNNING"],

@@ -86,7 +86,7 @@ describe("a save", () => {
   });
 
   const refusals: [string, (cluster: FakeCluster) => void, RefusalReason][] = [
-    ["is ACTIVE", (c) => (c.sight = { ...c.sight, state: "ACTIVE" }), "ClusterState"],
+    ["is ACTIVE", (c) => (c.view = { ...c.view, state: "ACTIVE" }), "ClusterState"],
     ["has a running job", (c) => c.jobs.set(runningJobId, "NOT_RUNNING"), "JobNotSuspended"],
     ["has a job that was not recorded", (c) => c.jobs.set(otherJobId, "SUSPENDED"), "JobNotNoted"],
     ["has a job without an execution record", (c) => c.map("__jet.executionRecords").clear(), "JobRecordsIncomplete"],
@@ -119,9 +119,9 @@ describe("a save", () => {
   });
 
   test.each<[string, (cluster: FakeCluster) => void, RefusalReason]>([
-    ["a member was replaced", (c) => (c.sight = { ...c.sight, members: ["a", "c"] }), "ClusterChanged"],
+    ["a member was replaced", (c) => (c.view = { ...c.view, members: ["a", "c"] }), "ClusterChanged"],
     ["entries were added", (c) => c.put("orders", sampleEntries(1, 1_000_000)), "ContentChanged"],
-    ["it became ACTIVE", (c) => (c.sight = { ...c.sight, state: "ACTIVE" }), "ClusterState"],
+    ["it became ACTIVE", (c) => (c.view = { ...c.view, state: "ACTIVE" }), "ClusterState"],
   ])("is refused when %s during the copy", async (_, change, reason) => {
     using volume = temporaryVolume();
     const cluster = stoppedCluster();

@@ -37,7 +37,7 @@ function putCopy(cluster: FakeCluster, snapshotId: number): void {
 
 function clusterWithCopy(state: "ACTIVE" | "PASSIVE"): FakeCluster {
   const cluster = stoppedCluster();
-  cluster.sight = { ...cluster.sight, state };
+  cluster.view = { ...cluster.view, state };
   cluster.map("__jet.results").clear();
   putCopy(cluster, 3);
   cluster.put(stagingMap, sampleEntries(2));

@@ -39,7 +39,7 @@ function runningCluster(callsBetween: number): FakeCluster {
   const cluster = stoppedCluster();
   cluster.map("__jet.results").clear();
   cluster.put("__jet.results", sampleEntries(3, 1_000));
-  cluster.sight = { ...cluster.sight, state: "ACTIVE" };
+  cluster.view = { ...cluster.view, state: "ACTIVE" };
   cluster.jobs.set(runningJobId, "RUNNING");
   let number = 10;
   cluster.meanwhile = (call) => {
@@ -94,7 +94,7 @@ describe("a backup of a running cluster", () => {
         ["RUNNING", "string"],
       ]);
       expect(decodeManifest("manifest.json", encodeManifest(manifest))).toEqual(manifest);
-      expect([cluster.sight.state, ...cluster.jobs.values()]).toEqual(["ACTIVE", "RUNNING", "SUSPENDED"]);
+      expect([cluster.view.state, ...cluster.jobs.values()]).toEqual(["ACTIVE", "RUNNING", "SUSPENDED"]);
     },
   );
 
@@ -205,7 +205,7 @@ describe("a backup of a running cluster", () => {
     const { calls, meanwhile } = cluster;
     cluster.meanwhile = (call) => {
       meanwhile(call);
-      if (call > calls + 30) cluster.sight = { ...cluster.sight, ...change };
+      if (call > calls + 30) cluster.view = { ...cluster.view, ...change };
     };
     const began = performance.now();
     await expect(backUpAndRestore(cluster, { checkIntervalMillis: 10, bytesPerSecond: 100 })).rejects.toMatchObject({

@@ -18,7 +18,7 @@ import {
 async function saveWithStuckJob(duringCopy: (cluster: FakeCluster) => void) {
   using volume = temporaryVolume();
   const cluster = stoppedCluster();
-  cluster.sight = { ...cluster.sight, state: "NO_MIGRATION" };
+  cluster.view = { ...cluster.view, state: "NO_MIGRATION" };
   cluster.jobs.set(runningJobId, "COMPLETING");
   cluster.structures.hold({ kind: "list", name: "totals" }, ["1"]);
   const onProgress = ({ entries }: { entries: number }) => void (entries > 0 && duringCopy(cluster));

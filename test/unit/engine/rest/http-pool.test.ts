@@ -55,14 +55,14 @@ class KeepAliveMember implements AsyncDisposable {
 
   /** Polls the member's health and returns, for each poll, the cluster size or the cause of the failure. */
   async requests(times: number, port: number, until = signal): Promise<(number | string)[]> {
-    const heard: (number | string)[] = [];
+    const answers: (number | string)[] = [];
     for (let i = 0; i < times; i++) {
       const answer = await this.rest.health({ host: "127.0.0.1", port }, until, { totalMillis: 300 });
-      heard.push(answer.known ? answer.value.clusterSize : answer.why);
+      answers.push(answer.known ? answer.value.clusterSize : answer.why);
       // Give the client time to notice that the member has closed the connection.
       await new Promise((resolve) => setTimeout(resolve, 20));
     }
-    return heard;
+    return answers;
   }
 
   get open(): number {
@@ -127,19 +127,19 @@ const path = "/hazelcast/health";
 async function poolConnectedTo(member: KeepAliveMember) {
   const address = { host: "127.0.0.1", port: await member.start() };
   const kept = createHttpPool(podOrLoopbackAddresses(), defaultLimits, 1);
-  const heard = async (at = address) => (await kept.get(at, path))?.body.toString();
-  expect(await heard()).toBe(healthBody(member.size));
-  return { address, kept, heard };
+  const fetchBody = async (at = address) => (await kept.get(at, path))?.body.toString();
+  expect(await fetchBody()).toBe(healthBody(member.size));
+  return { address, kept, fetchBody };
 }
 
 test("concurrent requests each get their own response", async () => {
   await using member = new KeepAliveMember();
-  const { heard } = await poolConnectedTo(member);
+  const { fetchBody } = await poolConnectedTo(member);
   member.header = () => {
     member.size += 1;
     return "";
   };
-  expect(await Promise.all([heard(), heard(), heard()])).toEqual([3, 4, 5].map(healthBody));
+  expect(await Promise.all([fetchBody(), fetchBody(), fetchBody()])).toEqual([3, 4, 5].map(healthBody));
 });
 
 test.each([
@@ -155,8 +155,8 @@ test.each([
 
 test("does not reconnect for queued requests after the connection was closed", async () => {
   await using member = new KeepAliveMember();
-  const { address, kept, heard } = await poolConnectedTo(member);
-  const [first, ...queued] = [heard(), heard(), heard()];
+  const { address, kept, fetchBody } = await poolConnectedTo(member);
+  const [first, ...queued] = [fetchBody(), fetchBody(), fetchBody()];
   await first;
   kept.closeConnection(address);
   expect(await Promise.all(queued)).toEqual([undefined, undefined]);
@@ -166,43 +166,43 @@ test("does not reconnect for queued requests after the connection was closed", a
 
 test("drops the connection on unsolicited data, and reconnects once the member has responded again", async () => {
   await using member = new KeepAliveMember();
-  const { address, kept, heard } = await poolConnectedTo(member);
+  const { address, kept, fetchBody } = await poolConnectedTo(member);
   member.say("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n");
   await vi.waitUntil(() => member.open === 0);
-  expect(await heard()).toBeUndefined();
+  expect(await fetchBody()).toBeUndefined();
   kept.recordResponse(address);
-  expect(await heard()).toBe(healthBody(3));
+  expect(await fetchBody()).toBe(healthBody(3));
 });
 
 test("recognizes a response that is shorter than the previous one without waiting", { timeout: 5_000 }, async () => {
   await using member = new KeepAliveMember();
   member.size = 10;
-  const { heard } = await poolConnectedTo(member);
+  const { fetchBody } = await poolConnectedTo(member);
   member.size = 9;
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
-  expect(await heard()).toBe(healthBody(9));
+  expect(await fetchBody()).toBe(healthBody(9));
 });
 
 test("receives a response that arrived while the event loop was blocked", async () => {
   await using member = new KeepAliveMember();
-  const { heard } = await poolConnectedTo(member);
+  const { fetchBody } = await poolConnectedTo(member);
   member.header = () => {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 600);
     return "";
   };
-  expect(await heard()).toBe(healthBody(3));
+  expect(await fetchBody()).toBe(healthBody(3));
 });
 
 test("gives a member's pool slot to another only after the member is no longer polled", async () => {
   vi.useFakeTimers({ toFake: ["setInterval"] });
   await using member = new KeepAliveMember();
   await using other = new KeepAliveMember();
-  const { heard } = await poolConnectedTo(member);
+  const { fetchBody } = await poolConnectedTo(member);
   const otherAddress = { host: "127.0.0.1", port: await other.start() };
   vi.advanceTimersByTime(60_000);
-  expect([await heard(otherAddress), await heard()]).toEqual([undefined, healthBody(3)]);
+  expect([await fetchBody(otherAddress), await fetchBody()]).toEqual([undefined, healthBody(3)]);
   vi.advanceTimersByTime(120_000);
-  expect(await heard(otherAddress)).toBe(healthBody(3));
+  expect(await fetchBody(otherAddress)).toBe(healthBody(3));
 });
 
 test("does not connect to an address that the policy refuses", async () => {

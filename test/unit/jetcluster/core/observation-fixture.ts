@@ -54,7 +54,7 @@ export interface Case {
    * Groups of ordinals whose members see each other. The first ordinal of a group is its master. Defaults to one group
    * of all pods.
    */
-  readonly islands?: readonly (readonly number[])[];
+  readonly subclusters?: readonly (readonly number[])[];
   /** Overrides by ordinal: fields of the member's response, or the reason why it did not respond. */
   readonly member?: Readonly<Record<number, Partial<KnownMember> | string>>;
   readonly claims?: readonly Partial<ClaimFacts>[];
@@ -213,13 +213,13 @@ function buildPod(ordinal: number, scenario: Case): PodFacts {
 function buildMember(pod: PodFacts, all: readonly number[], scenario: Case): MemberFacts {
   const given = scenario.member?.[pod.ordinal];
   if (typeof given === "string") return { pod: pod.name, podUid: pod.uid, known: false, reason: given };
-  const island = (scenario.islands ?? [all]).find((members) => members.includes(pod.ordinal)) ?? [pod.ordinal];
+  const subcluster = (scenario.subclusters ?? [all]).find((members) => members.includes(pod.ordinal)) ?? [pod.ordinal];
   return {
     pod: pod.name,
     podUid: pod.uid,
     known: true,
     uuid: uuidAt(pod.ordinal),
-    view: viewWith(...island),
+    view: viewWith(...subcluster),
     reportsJoined: true,
     nodeState: "ACTIVE",
     clusterState: "ACTIVE",

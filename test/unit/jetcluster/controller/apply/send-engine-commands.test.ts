@@ -59,7 +59,7 @@ test("checks that every member still reports PASSIVE, skips a pod that is not a 
   const longAgo = now - 3_600_000;
   const pod = { 3: { address: undefined }, 4: { address: undefined, ready: false, createdAt: longAgo } };
   const mismatches = await createEngineCommands(rest, {} as EngineJobs).contradicting(
-    observe({ size: 5, pod, islands: [[0, 1, 2, 3]] }),
+    observe({ size: 5, pod, subclusters: [[0, 1, 2, 3]] }),
     "PASSIVE",
     signal,
   );

@@ -55,8 +55,8 @@ test.each<[string, JetCluster, boolean]>([
 
 test("lists jobs from the remaining members only if no other pod can be running", () => {
   const gone = { ready: false, address: undefined };
-  expect(expectedMemberCount(observe({ size: 3, islands: [[0]], pod: { 1: gone, 2: gone } }))).toBe(1);
-  expect(expectedMemberCount(observe({ size: 3, islands: [[0]], pod: { 1: { ready: false } } }))).toBe(3);
+  expect(expectedMemberCount(observe({ size: 3, subclusters: [[0]], pod: { 1: gone, 2: gone } }))).toBe(1);
+  expect(expectedMemberCount(observe({ size: 3, subclusters: [[0]], pod: { 1: { ready: false } } }))).toBe(3);
 });
 
 test("fails when a kind cannot be read, instead of treating its objects as absent", async () => {

@@ -36,7 +36,7 @@ function createHarness(port: number, limits = {}) {
       for (const seconds of [0, 10, 20]) expect(await this.at(seconds)).toBeUndefined();
       return this.at(30);
     },
-    nobodyAt: (seconds: number) => {
+    noPodAt: (seconds: number) => {
       now = 5 + seconds * 1_000;
       return progressSource.observe(state, undefined, signal);
     },
@@ -99,7 +99,7 @@ describe("the progress of the archive Job", () => {
     const harness = createHarness(server.port);
     await harness.at(0);
     await harness.at(1, { ...runningJob, uid: "j2" });
-    await harness.nobodyAt(2);
+    await harness.noPodAt(2);
     await harness.at(3, { ...runningJob, uid: "j2" });
     expect(server.counts.opened).toBe(3);
   });

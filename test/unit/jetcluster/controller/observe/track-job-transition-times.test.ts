@@ -30,7 +30,10 @@ test("reports how long a job has been taking its final snapshot, and how long it
   expect(transitionAt("COMPLETING", 2_000, 5)).toEqual({ forMillis: 0, idleMillis: 0 });
   expect(transitionAt("COMPLETING", 12_000, 5)).toEqual({ forMillis: 10_000, idleMillis: 10_000 });
   expect(transitionAt("COMPLETING", 22_000, 6), "it gets on").toEqual({ forMillis: 20_000, idleMillis: 0 });
-  expect(transitionAt("COMPLETING", 32_000), "nobody said how far it is").toEqual({ forMillis: 30_000, idleMillis: 0 });
+  expect(transitionAt("COMPLETING", 32_000), "no member reported its progress").toEqual({
+    forMillis: 30_000,
+    idleMillis: 0,
+  });
   expect(transitionAt("SUSPENDED", 33_000)).toBeUndefined();
   expect(transitionAt("STARTING", 40_000)).toEqual({ forMillis: 0, idleMillis: 0 });
   expect(transitionAt("STARTING", 50_000)).toEqual({ forMillis: 10_000, idleMillis: 10_000 });

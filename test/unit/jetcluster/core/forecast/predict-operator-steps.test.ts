@@ -202,12 +202,12 @@ describe("an unhealthy cluster", () => {
   test("removes unschedulable pods that never joined", () => {
     const ledger = beginLegacyScaleUp(formedLedger(3), { from: 3, to: 5 }, new Date(now - 600_000).toISOString());
     const pod = { 3: stuck, 4: stuck };
-    const { ends, steps } = forecastEdit({ size: 5, spec: { replicas: 3 }, ledger, pod, islands: [[0, 1, 2]] });
+    const { ends, steps } = forecastEdit({ size: 5, spec: { replicas: 3 }, ledger, pod, subclusters: [[0, 1, 2]] });
     expect([ends, ...steps.map(summarize)]).toEqual(["Done", "ScalingDown orders-4", "ScalingDown orders-3"]);
   });
 
   const stuck = { ready: false, address: undefined, waitingReason: "ErrImagePull: no such image", down: true };
-  const withStuckPod = { pod: { 2: stuck }, islands: [[0, 1]] };
+  const withStuckPod = { pod: { 2: stuck }, subclusters: [[0, 1]] };
 
   test("is waited for, with a remedy, before the change is applied", () => {
     const { ends, steps, waits } = forecastEdit({ spec: { replicas: 5 }, ...withStuckPod });

@@ -140,7 +140,7 @@ describe("a stop during which the cluster splits", () => {
 
   test("is aborted once one side is PASSIVE, because such sides never merge", () => {
     const member = { 2: { clusterState: "PASSIVE" as const } };
-    const scenario = { size: 3, ledger, spec, metadata, claims: claims(3), islands: [[0, 1], [2]], member };
+    const scenario = { size: 3, ledger, spec, metadata, claims: claims(3), subclusters: [[0, 1], [2]], member };
     expect(effectOrStep(plan(observe(scenario)))).toMatchObject({ ledger: { operation: { step: "Reactivating" } } });
   });
 });
@@ -168,7 +168,7 @@ describe("a change to PASSIVE that takes effect after its stop was aborted", () 
 
   test("is reverted, even if only one side of a split is PASSIVE", () => {
     const ledger = finishOperation(aborted, 3, at);
-    expect(effectOrStep(plan(observe({ ...scenario, ledger, islands: [[0], [1, 2]] })))).toEqual({
+    expect(effectOrStep(plan(observe({ ...scenario, ledger, subclusters: [[0], [1, 2]] })))).toEqual({
       kind: "ChangeClusterState",
       to: "ACTIVE",
     });
@@ -206,7 +206,7 @@ describe("a PASSIVE side of a split", () => {
   const scenario = { size: 3, spec: lossless, metadata, claims: claims(3), ledger };
 
   test("blocks until the user deletes its pods, so that they rejoin the ACTIVE side", () => {
-    const few = { ...scenario, islands: [[1, 2], [0]], member: { 0: passive } };
+    const few = { ...scenario, subclusters: [[1, 2], [0]], member: { 0: passive } };
     expect(plan(observe(few))).toMatchObject({
       kind: "blocked",
       by: [
@@ -220,7 +220,7 @@ describe("a PASSIVE side of a split", () => {
   });
 
   test("must be activated by the user if all sides are PASSIVE, unless an operation is about to do so", () => {
-    const apart = { ...scenario, islands: [[0], [1, 2]], member: { 0: passive, 1: passive, 2: passive } };
+    const apart = { ...scenario, subclusters: [[0], [1, 2]], member: { 0: passive, 1: passive, 2: passive } };
     expect(plan(observe({ ...apart, ledger: formedLedger(3) }))).toMatchObject({
       kind: "blocked",
       by: [{ check: "PassiveSide", command: naming("kubectl exec -n shop orders-1 ", "hz-cluster-admin") }],
@@ -229,7 +229,7 @@ describe("a PASSIVE side of a split", () => {
   });
 
   test("must be activated by the user if it is the larger side", () => {
-    const most = { ...scenario, islands: [[1, 2], [0]], member: { 1: passive, 2: passive } };
+    const most = { ...scenario, subclusters: [[1, 2], [0]], member: { 1: passive, 2: passive } };
     expect(plan(observe(most))).toMatchObject({
       kind: "blocked",
       by: [{ check: "PassiveSide", command: naming("kubectl exec -n shop orders-1 ", "hz-cluster-admin") }],
@@ -243,7 +243,7 @@ describe("a lossless start", () => {
   const passive = Object.fromEntries(
     [0, 1, 2].map((o): [number, Partial<KnownMember>] => [o, { clusterState: "PASSIVE" }]),
   );
-  const divided = { size: 3, spec: lossless, metadata, claims: claims(3), member: passive, islands: [[0, 1], [2]] };
+  const divided = { size: 3, spec: lossless, metadata, claims: claims(3), member: passive, subclusters: [[0, 1], [2]] };
 
   test("waits for members that started in separate views to merge", () => {
     expect(plan(observe({ ...divided, ledger: begun(4) }))).toMatchObject({

@@ -37,7 +37,7 @@ const badImage: Partial<PodFacts> = { ready: false, address: undefined, down: tr
 const noImage = { 0: badImage, 1: badImage, 2: badImage };
 const job = { id: "r", refresh: false };
 const suspended = [{ id: "r", status: "SUSPENDED" as const, suspension: "" }];
-const unknownJobs: Case["jobs"] = "nobody answers";
+const unknownJobs: Case["jobs"] = "no member responds";
 
 const unformed = openLedger({ uid: clusterUid, version: "5.7.0", size: 3, at });
 const rolling = beginLegacyRollout(formedLedger(5), { size: 5, version: "5.7.0", jobs: [] }, at);
@@ -66,7 +66,7 @@ const twoLeft: Case = {
   spec: archiveMode,
   ...withFinalizer,
   ...archive,
-  islands: [[0, 1]],
+  subclusters: [[0, 1]],
   member: { 2: "NoAnswer" },
   pod: { 2: { ready: false, nodeLost: true } },
   jobs: suspended,
@@ -75,7 +75,7 @@ const noMigration = { clusterState: "NO_MIGRATION" } as const;
 const minority = { splitBrain: { minority: "SuspendJobs" as const } };
 const split: Case = {
   size: 5,
-  islands: [
+  subclusters: [
     [0, 1, 2],
     [3, 4],
   ],
@@ -95,7 +95,7 @@ const onlyOne = {
 const triedThree = retemplateLegacyScaleUp(beginLegacyScaleUp(formedLedger(1), { from: 1, to: 3 }, at), "5.7.0");
 const unschedulable: Partial<PodFacts> = { ready: false, address: undefined, createdAt: Date.parse(longAgo) };
 const few = { ...archiveMode, backupCount: 2, suspend: true };
-const mostUnschedulable: Case = { size: 3, spec: few, ...withFinalizer, ...archive, islands: [[0]] };
+const mostUnschedulable: Case = { size: 3, spec: few, ...withFinalizer, ...archive, subclusters: [[0]] };
 
 test.each<[string, Case, string]>([
   [
@@ -184,7 +184,7 @@ test.each<[string, Case, string]>([
   ["the remaining majority resumes its jobs", { ...twoLeft, ledger: aborted("ResumingJobs") }, "ResumeJob r"],
   [
     "a remaining minority does not recover",
-    { ...twoLeft, islands: [[0]], member: { 1: "NoAnswer", 2: "NoAnswer" }, ledger: aborted("ResumingJobs") },
+    { ...twoLeft, subclusters: [[0]], member: { 1: "NoAnswer", 2: "NoAnswer" }, ledger: aborted("ResumingJobs") },
     "wait MembersUnknown",
   ],
   [
@@ -201,7 +201,7 @@ test.each<[string, Case, string]>([
     "a PASSIVE set by the user is reported even if a starting member waits for it to end",
     {
       size: 3,
-      islands: [[0, 1]],
+      subclusters: [[0, 1]],
       pod: { 2: { ready: false } },
       member: { 0: { clusterState: "PASSIVE" }, 1: { clusterState: "PASSIVE" }, 2: "NoAnswer" },
     },
@@ -212,7 +212,7 @@ test.each<[string, Case, string]>([
     {
       size: 2,
       ledger: formedLedger(3),
-      islands: [[0]],
+      subclusters: [[0]],
       statefulSet: { specHash: "other" },
       member: { 1: "NoAnswer" },
       pod: { 1: { ...badImage, createdAt: now - 300_000 } },

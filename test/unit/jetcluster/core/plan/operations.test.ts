@@ -95,15 +95,15 @@ const withoutAddress = { ready: false, address: undefined };
 /** Makes these pods unschedulable. The other members form one view. */
 const unscheduled = (...ordinals: readonly number[]) => ({
   pod: Object.fromEntries(ordinals.map((ordinal) => [ordinal, withoutAddress])),
-  islands: [[0, 1, 2, 3, 4].filter((ordinal) => !ordinals.includes(ordinal))],
+  subclusters: [[0, 1, 2, 3, 4].filter((ordinal) => !ordinals.includes(ordinal))],
 });
 const failedCreate = { object: "Pod/orders-4", message: "FailedCreate: exceeded quota" };
 /** Member 5 is the next to leave, and pods 3 and 4 are not members. */
-const pastThree = { size: 6, spec: { replicas: 3 }, islands: [[0, 1, 2, 5]] };
+const pastThree = { size: 6, spec: { replicas: 3 }, subclusters: [[0, 1, 2, 5]] };
 /** The last pod cannot start. */
 const hanging = {
   pod: { 2: { ready: false, address: undefined, waitingReason: "ImagePullBackOff" } },
-  islands: [[0, 1]],
+  subclusters: [[0, 1]],
 };
 const passive = {
   0: { clusterState: "PASSIVE" },
@@ -143,7 +143,7 @@ const cases: Record<string, [string, Case, string][]> = {
       {
         size: 5,
         spec: { replicas: 3 },
-        islands: [
+        subclusters: [
           [0, 1, 2],
           [3, 4],
         ],
@@ -246,14 +246,19 @@ const cases: Record<string, [string, Case, string][]> = {
       {
         size: 5,
         spec: { replicas: 3 },
-        islands: [[0, 1, 2, 3]],
+        subclusters: [[0, 1, 2, 3]],
         pod: { 4: { ...withoutAddress, createdAt: now - 60_000 } },
       },
       "wait PodsNotReady",
     ],
     [
       "does not begin with a pod whose node is lost, because its member may run",
-      { size: 5, spec: { replicas: 3 }, islands: [[0, 1, 2, 3]], pod: { 4: { ...withoutAddress, nodeLost: true } } },
+      {
+        size: 5,
+        spec: { replicas: 3 },
+        subclusters: [[0, 1, 2, 3]],
+        pod: { 4: { ...withoutAddress, nodeLost: true } },
+      },
       "blocked NodeUnreachable",
     ],
     [
@@ -496,7 +501,7 @@ const cases: Record<string, [string, Case, string][]> = {
     ],
     [
       "also begins while a pod has not joined: the new template may let it start",
-      { size: 3, specHash: "other", pod: { 2: withoutAddress }, islands: [[0, 1]] },
+      { size: 3, specHash: "other", pod: { 2: withoutAddress }, subclusters: [[0, 1]] },
       "WriteTemplate Roll/Replacing Q3",
     ],
     [
@@ -521,7 +526,7 @@ const cases: Record<string, [string, Case, string][]> = {
         size: 3,
         ledger: rolling,
         pod: { ...outdated(0, 1), 2: { ready: false, address: undefined, waitingReason: "ImagePullBackOff" } },
-        islands: [[0, 1]],
+        subclusters: [[0, 1]],
       },
       "wait PodsNotReady",
     ],
@@ -542,7 +547,7 @@ const cases: Record<string, [string, Case, string][]> = {
         ledger: rolling,
         specHash: "other",
         pod: { ...outdated(0, 1), 2: { ready: false, address: undefined } },
-        islands: [[0, 1]],
+        subclusters: [[0, 1]],
       },
       "WriteTemplate Roll/Replacing Q3",
     ],
@@ -552,7 +557,7 @@ const cases: Record<string, [string, Case, string][]> = {
         size: 3,
         ledger: rolling,
         pod: { 2: { ready: false, address: undefined, templateHash: "bad" } },
-        islands: [[0, 1]],
+        subclusters: [[0, 1]],
       },
       "DeletePod orders-2",
     ],
@@ -578,7 +583,7 @@ const cases: Record<string, [string, Case, string][]> = {
         size: 3,
         ledger: rollSuspending,
         pod: { ...outdated(0, 1), 2: { ready: false, address: undefined, templateHash: "bad" } },
-        islands: [[0, 1]],
+        subclusters: [[0, 1]],
         jobs: "a member is missing",
       },
       "DeletePod orders-2",
@@ -737,7 +742,7 @@ const cases: Record<string, [string, Case, string][]> = {
         ...withFinalizerAndPvcs,
         ledger: quiescing,
         member: passive,
-        islands: [[0, 1]],
+        subclusters: [[0, 1]],
         pod: { 2: { ready: false, address: undefined } },
       },
       "WriteLedger Stop/Reactivating Q3",
@@ -750,7 +755,7 @@ const cases: Record<string, [string, Case, string][]> = {
         ...withFinalizerAndPvcs,
         ledger: reactivating,
         member: passive,
-        islands: [[0, 1]],
+        subclusters: [[0, 1]],
         pod: { 2: { ready: false, address: undefined } },
       },
       "ACTIVE",
@@ -977,7 +982,7 @@ const cases: Record<string, [string, Case, string][]> = {
         spec: { ...hotRestart },
         ...withFinalizerAndPvcs,
         ledger: justStarted,
-        islands: [[0, 1], [2]],
+        subclusters: [[0, 1], [2]],
         member: passive,
       },
       "wait ViewsDiffer",
@@ -1287,12 +1292,12 @@ function scaledDownToOne(): Ledger {
  * Puts these pods behind a network partition. Their nodes are unreachable, they do not respond, and the rest of the
  * five members have formed their own view.
  */
-function behindAPartition(...ordinals: readonly number[]): Pick<Case, "pod" | "member" | "islands"> {
+function behindAPartition(...ordinals: readonly number[]): Pick<Case, "pod" | "member" | "subclusters"> {
   const each = <T>(value: T) => Object.fromEntries(ordinals.map((ordinal) => [ordinal, value]));
   return {
     pod: each({ ready: false, nodeLost: true, templateHash: "before" }),
     member: each("NoAnswer: timeout"),
-    islands: [[0, 1, 2, 3, 4].filter((ordinal) => !ordinals.includes(ordinal))],
+    subclusters: [[0, 1, 2, 3, 4].filter((ordinal) => !ordinals.includes(ordinal))],
   };
 }
 

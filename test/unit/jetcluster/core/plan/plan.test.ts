@@ -96,7 +96,7 @@ const cases: Record<string, [string, Case, string][]> = {
     ["waits for pods", { size: 3, ledger: forming(3), pods: [0, 1] }, "wait PodsNotReady"],
     [
       "waits until all members share one view",
-      { size: 3, ledger: forming(3), islands: [[0], [1, 2]] },
+      { size: 3, ledger: forming(3), subclusters: [[0], [1, 2]] },
       "wait ViewsDiffer",
     ],
     ["records the first complete view", { size: 3, ledger: forming(3) }, "WriteLedger rest Q3"],
@@ -151,7 +151,7 @@ const cases: Record<string, [string, Case, string][]> = {
     ],
     [
       "no scale-up while the cluster is split",
-      { size: 3, spec: { replicas: 5 }, islands: [[0, 1], [2]] },
+      { size: 3, spec: { replicas: 5 }, subclusters: [[0, 1], [2]] },
       "wait ViewsDiffer",
     ],
     [
@@ -172,7 +172,7 @@ const cases: Record<string, [string, Case, string][]> = {
       {
         size: 5,
         ledger: scalingUp,
-        islands: [[0, 1, 2]],
+        subclusters: [[0, 1, 2]],
         member: { 3: { reportsJoined: false }, 4: { reportsJoined: false } },
       },
       "wait MembersJoining",
@@ -186,7 +186,7 @@ const cases: Record<string, [string, Case, string][]> = {
         spec: { replicas: 5 },
         jobs: "the sides differ",
         ...neverJoined(3, 4),
-        islands: [[0, 1], [2]],
+        subclusters: [[0, 1], [2]],
       },
       "Scale 5→4 Grow Q5",
     ],
@@ -212,22 +212,22 @@ const cases: Record<string, [string, Case, string][]> = {
     ],
     [
       "a joined last member leaves as in a scale-down: Q stays until that has ended",
-      { size: 5, ledger: scalingUp, spec: { replicas: 3 }, ...neverJoined(3), islands: [[0, 1, 2, 4]] },
+      { size: 5, ledger: scalingUp, spec: { replicas: 3 }, ...neverJoined(3), subclusters: [[0, 1, 2, 4]] },
       "Scale 5→4 Shrink Q5",
     ],
     [
       "a joined last member stays while the one below it may still come",
-      { size: 5, ledger: scalingUp, spec: { replicas: 3 }, ...justCreated(3), islands: [[0, 1, 2, 4]] },
+      { size: 5, ledger: scalingUp, spec: { replicas: 3 }, ...justCreated(3), subclusters: [[0, 1, 2, 4]] },
       "wait PodsNotReady",
     ],
     [
       "a joined last member stays while the one below it is desired",
-      { size: 5, ledger: scalingUp, spec: { replicas: 5 }, ...neverJoined(3), islands: [[0, 1, 2, 4]] },
+      { size: 5, ledger: scalingUp, spec: { replicas: 5 }, ...neverJoined(3), subclusters: [[0, 1, 2, 4]] },
       "wait PodsNotReady",
     ],
     [
       "a joined last member stays while a remaining member is absent",
-      { size: 5, ledger: scalingUp, spec: { replicas: 3 }, ...neverJoined(1, 3), islands: [[0, 2, 4]] },
+      { size: 5, ledger: scalingUp, spec: { replicas: 3 }, ...neverJoined(1, 3), subclusters: [[0, 2, 4]] },
       "wait PodsNotReady",
     ],
     [
@@ -252,7 +252,7 @@ const cases: Record<string, [string, Case, string][]> = {
         size: 5,
         ledger: scalingUp,
         spec: { replicas: 3 },
-        islands: [[0, 1, 2]],
+        subclusters: [[0, 1, 2]],
         pod: { 3: { ready: false, nodeLost: true }, 4: { ready: false, nodeLost: true } },
         member: { 3: "timeout", 4: "timeout" },
       },
@@ -310,7 +310,7 @@ const cases: Record<string, [string, Case, string][]> = {
     ],
     [
       "scaled down: not while a member lingers",
-      { size: 1, ledger: formedLedger(3), spec: { replicas: 3 }, pods: [0, 1], islands: [[0, 1]] },
+      { size: 1, ledger: formedLedger(3), spec: { replicas: 3 }, pods: [0, 1], subclusters: [[0, 1]] },
       "wait PodsLeaving",
     ],
     [
@@ -389,7 +389,7 @@ for (const [name, table] of Object.entries(cases)) {
 test("a cluster that is bootstrapped again removes a surplus unschedulable pod", () => {
   const recoveredState = { size: 5, quorumBase: 5, epoch: 4, version: "5.7.0" };
   const ledger = reopenLedger(recoveredState, { uid: clusterUid, at });
-  const scenario = { size: 5, spec: { replicas: 3 }, ledger, ...neverJoined(4), islands: [[0, 1, 2, 3]] };
+  const scenario = { size: 5, spec: { replicas: 3 }, ledger, ...neverJoined(4), subclusters: [[0, 1, 2, 3]] };
   expect(summarizeBriefly(plan(observe(scenario)))).toBe("Scale 5→4 Shrink Q5");
 });
 
@@ -429,10 +429,10 @@ describe("the preconditions of an effect", () => {
   });
 });
 
-function neverJoined(...ordinals: number[]): Pick<Case, "pod" | "islands"> {
+function neverJoined(...ordinals: number[]): Pick<Case, "pod" | "subclusters"> {
   return {
     pod: Object.fromEntries(ordinals.map((ordinal) => [ordinal, { ready: false, address: undefined }])),
-    islands: [[0, 1, 2]],
+    subclusters: [[0, 1, 2]],
   };
 }
 

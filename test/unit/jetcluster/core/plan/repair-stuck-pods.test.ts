@@ -68,7 +68,7 @@ const preparing = beginArchiveStop(formedLedger(3), { size: 3, because: "Suspend
 const stopping = (step: "Preparing" | "SuspendingJobs" | "ResumingJobs" | "Reactivating"): Case => ({
   size: 3,
   pod: { 2: crashing },
-  islands: [[0, 1]],
+  subclusters: [[0, 1]],
   member: refused,
   ...corrected,
   ...withFinalizerAndPvcs,
@@ -84,7 +84,7 @@ const restored = finishStop(
 );
 const identity = { members: [0, 1, 2].map(uuidAt), clusterId: "cluster-id" };
 const releasing = beginReleasing(beginRestore(restored, 3, { archive: savedArchive }, at), identity, at);
-const newOnes = (pod: Partial<PodFacts>) => ({ pod: { 3: pod, 4: pod }, islands: [[0, 1, 2]] });
+const newOnes = (pod: Partial<PodFacts>) => ({ pod: { 3: pod, 4: pod }, subclusters: [[0, 1, 2]] });
 
 const cases: Record<string, [string, Case, string][]> = {
   "no pod can run": [
@@ -226,17 +226,17 @@ const cases: Record<string, [string, Case, string][]> = {
     ],
     [
       "before a scale-up",
-      { size: 3, pod: { 2: bad }, islands: [[0, 1]], ...corrected, spec: { replicas: 5 } },
+      { size: 3, pod: { 2: bad }, subclusters: [[0, 1]], ...corrected, spec: { replicas: 5 } },
       "WriteTemplate Roll/Replacing Q3",
     ],
     [
       "before a scale-down that keeps the pod",
-      { size: 5, pod: { 1: bad }, islands: [[0, 2, 3, 4]], ...corrected, spec: { replicas: 3 } },
+      { size: 5, pod: { 1: bad }, subclusters: [[0, 2, 3, 4]], ...corrected, spec: { replicas: 3 } },
       "WriteTemplate Roll/Replacing Q5",
     ],
     [
       "not if a scale-down removes the pod",
-      { size: 5, pod: { 4: bad }, islands: [[0, 1, 2, 3]], ...corrected, spec: { replicas: 3 } },
+      { size: 5, pod: { 4: bad }, subclusters: [[0, 1, 2, 3]], ...corrected, spec: { replicas: 3 } },
       "Scale 5→4 Shrink/Leaving Q5",
     ],
     [
@@ -244,7 +244,7 @@ const cases: Record<string, [string, Case, string][]> = {
       {
         size: 3,
         pod: { 2: { ready: false, startedAt: now - 10_000 } },
-        islands: [[0, 1]],
+        subclusters: [[0, 1]],
         member: refused,
         ...corrected,
         spec: { replicas: 5 },
@@ -256,7 +256,7 @@ const cases: Record<string, [string, Case, string][]> = {
       {
         size: 3,
         pod: { 2: bad },
-        islands: [[0, 1]],
+        subclusters: [[0, 1]],
         ...corrected,
         ...withFinalizerAndPvcs,
         spec: { replicas: 3, suspend: true, ...hotRestart },
@@ -265,7 +265,7 @@ const cases: Record<string, [string, Case, string][]> = {
     ],
     [
       "after the StatefulSet was recreated",
-      { size: 3, pod: { 2: bad }, islands: [[0, 1]], ...corrected, ledger: reopened },
+      { size: 3, pod: { 2: bad }, subclusters: [[0, 1]], ...corrected, ledger: reopened },
       "WriteTemplate Roll/Replacing Q3",
     ],
     [
@@ -273,7 +273,7 @@ const cases: Record<string, [string, Case, string][]> = {
       {
         size: 3,
         pod: { 2: bad },
-        islands: [[0, 1]],
+        subclusters: [[0, 1]],
         ...corrected,
         ...withFinalizerAndPvcs,
         ledger: recovered,
@@ -286,7 +286,7 @@ const cases: Record<string, [string, Case, string][]> = {
       {
         size: 3,
         pod: { 2: bad },
-        islands: [[0, 1]],
+        subclusters: [[0, 1]],
         ...corrected,
         ...withFinalizerAndPvcs,
         ledger: recovered,
@@ -305,7 +305,7 @@ const cases: Record<string, [string, Case, string][]> = {
       {
         size: 3,
         pod: { 2: bad },
-        islands: [[0, 1]],
+        subclusters: [[0, 1]],
         ...corrected,
         ...withFinalizerAndPvcs,
         ledger: beginStart(stopped, 3, at),
@@ -317,7 +317,7 @@ const cases: Record<string, [string, Case, string][]> = {
   "one that stays cannot run in a shrink": [
     [
       "is repaired first, and jobs stay suspended",
-      { size: 4, ledger: shrinking, pod: { 1: bad }, islands: [[0, 2, 3]], ...corrected, spec: { replicas: 3 } },
+      { size: 4, ledger: shrinking, pod: { 1: bad }, subclusters: [[0, 2, 3]], ...corrected, spec: { replicas: 3 } },
       "WriteTemplate Shrink/Leaving Q5",
     ],
     [
@@ -325,7 +325,7 @@ const cases: Record<string, [string, Case, string][]> = {
       {
         size: 3,
         pod: { 1: bad },
-        islands: [[0, 2]],
+        subclusters: [[0, 2]],
         ...corrected,
         spec: { replicas: 3 },
         ledger: enterStep(withOperationRecord(shrinking, { replicas: 3 }), "RefreshingQuorum", at),
@@ -336,7 +336,7 @@ const cases: Record<string, [string, Case, string][]> = {
   "the roll that it began is in the way of fewer members": [
     [
       "the pod that cannot run is removed",
-      { size: 5, ledger: rollingFive, spec: { replicas: 3 }, pod: { 4: bad }, islands: [[0, 1, 2, 3]] },
+      { size: 5, ledger: rollingFive, spec: { replicas: 3 }, pod: { 4: bad }, subclusters: [[0, 1, 2, 3]] },
       "Scale 5→4 Shrink/Leaving Q5",
     ],
     [
@@ -345,7 +345,7 @@ const cases: Record<string, [string, Case, string][]> = {
         size: 5,
         spec: { replicas: 3 },
         pod: { 4: bad },
-        islands: [[0, 1, 2, 3]],
+        subclusters: [[0, 1, 2, 3]],
         ledger: beginLegacyRollout(
           formedLedger(5),
           { size: 5, version: "5.7.0", jobs: [{ id: "p", refresh: false }] },
@@ -383,7 +383,7 @@ const cases: Record<string, [string, Case, string][]> = {
     ],
     [
       "a pod that is still desired is waited for",
-      { size: 5, ledger: rollingFive, spec: { replicas: 5 }, pod: { 4: bad }, islands: [[0, 1, 2, 3]] },
+      { size: 5, ledger: rollingFive, spec: { replicas: 5 }, pod: { 4: bad }, subclusters: [[0, 1, 2, 3]] },
       "wait PodsNotReady",
     ],
   ],
@@ -425,7 +425,12 @@ const cases: Record<string, [string, Case, string][]> = {
     ["are replaced", { size: 5, ledger: retemplated, ...newOnes(before) }, "DeletePod orders-4"],
     [
       "the other members keep their template",
-      { size: 5, ledger: retemplated, islands: [[0, 1, 2]], pod: { 0: { templateHash: "before" }, 3: bad, 4: bad } },
+      {
+        size: 5,
+        ledger: retemplated,
+        subclusters: [[0, 1, 2]],
+        pod: { 0: { templateHash: "before" }, 3: bad, 4: bad },
+      },
       "wait PodsNotReady",
     ],
     [
@@ -463,7 +468,7 @@ describe.each(Object.entries(cases))("a corrected spec when %s", (_, table) => {
 });
 
 test("a corrected spec reaches two of three pods that cannot run, although the remaining member is not queried for jobs", () => {
-  const scenario = { size: 3, pod: { 1: bad, 2: bad }, islands: [[0]], ...corrected, spec: { backupCount: 2 } };
+  const scenario = { size: 3, pod: { 1: bad, 2: bad }, subclusters: [[0]], ...corrected, spec: { backupCount: 2 } };
   expect(summarizeStep(plan({ ...observe(scenario), jobs: undefined }))).toBe("WriteTemplate Roll/Replacing Q3");
   expect(summarizeStep(plan(observe({ ...scenario, jobs: "asked once" })))).toBe("wait JobsUnknown");
 });
@@ -493,7 +498,7 @@ test("a rolling update that takes over from a finishing scale-down still refresh
   const atItsEnd = withOperationRecord(begun, { replicas: 3, step: "Leaving" });
   const job = { id: "p", status: "SUSPENDED" as const, protected: true, quorum: 4 };
   const three = { size: 3, jobs: [job] };
-  const step = plan(observe({ ...three, ledger: atItsEnd, pod: { 1: bad }, islands: [[0, 2]], ...corrected }));
+  const step = plan(observe({ ...three, ledger: atItsEnd, pod: { 1: bad }, subclusters: [[0, 2]], ...corrected }));
   const ledger = step.kind === "effect" && step.effect.kind === "WriteTemplate" ? step.effect.ledger : undefined;
   expect(ledger).toMatchObject({ quorumBase: 7, changing: { suspended: [refreshed] } });
   expect(stepsUntilAction({ ...three, ledger: ledger! })).toEqual(["Protection p Off"]);

@@ -144,7 +144,7 @@ describe("JobsHealthy", () => {
 });
 
 describe("on the side of a split that is queried for its jobs", () => {
-  const split: Case = { size: 3, islands: [[0, 1], [2]], spec: { backupCount: 0 } };
+  const split: Case = { size: 3, subclusters: [[0, 1], [2]], spec: { backupCount: 0 } };
   const verdicts = (scenario: Case) =>
     (statusAt({ ...split, ...scenario }).conditions ?? []).flatMap(({ type, status }) =>
       ["JobsHealthy", "JobsProtected"].includes(type) ? [`${type} ${status}`] : [],
@@ -221,7 +221,7 @@ describe("status.jobs", () => {
   });
 
   test("keeps the job names while the StatefulSet is gone, so that jobs that do not return are detected", () => {
-    const gone: Case = { status: previousStatus, jobs: "nobody to ask" };
+    const gone: Case = { status: previousStatus, jobs: "no member to ask" };
     expect(statusIn(observe(gone)).jobs).toEqual([{ id: "v", name: "payments", status: "UNKNOWN" }]);
     expect(statusIn(observe({ ...gone, spec: { suspend: true } })).jobs).toBeUndefined();
   });

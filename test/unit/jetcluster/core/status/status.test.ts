@@ -35,7 +35,7 @@ const scalingUp = beginLegacyScaleUp(formedLedger(3), { from: 3, to: 5 }, "2026-
 const forming = openLedger({ uid: clusterUid, version: "5.7.0", size: 3, at: "2026-01-01T11:00:00.000Z" });
 const split: Case = {
   size: 5,
-  islands: [
+  subclusters: [
     [0, 1],
     [2, 3, 4],
   ],
@@ -137,7 +137,7 @@ describe("conditions", () => {
     ],
     ["Ready", "False PartitionsNotSafe", "backups being made again", { size: 3, member: { 0: { safe: false } } }],
     ["Ready", "False Deleting", "a cluster being deleted", { size: 3, metadata: { deletionTimestamp: "x" } }],
-    ["Ready", "False Suspended", "nobody wanted and nobody there", { spec: { suspend: true } }],
+    ["Ready", "False Suspended", "no members desired and none running", { spec: { suspend: true } }],
     ["Ready", "False Forming", "a cluster that never ran, about to be made", {}],
     ["Ready", "False Starting", "a stopped cluster about to start", startingAgain],
     [
@@ -209,7 +209,7 @@ describe("conditions", () => {
       "SingleView",
       "Unknown Converging",
       "a member that joins",
-      { size: 3, islands: [[0, 1], [2]], member: { 2: { reportsJoined: false } } },
+      { size: 3, subclusters: [[0, 1], [2]], member: { 2: { reportsJoined: false } } },
     ],
     ["PartitionsSafe", "True AllSafe", "rest", { size: 3 }],
     ["PartitionsSafe", "False BackupsFewer", "groups that members cannot tell", { size: 5, spec: zones }],
@@ -247,7 +247,7 @@ describe("conditions", () => {
       { size: 3, member: { 2: { reportsJoined: false } } },
     ],
     ["QuorumMet", "True Quorum", "a majority of Q in one view", split],
-    ["QuorumMet", "False QuorumLost", "too few in every view", { size: 5, islands: [[0, 1], [2, 3], [4]] }],
+    ["QuorumMet", "False QuorumLost", "too few in every view", { size: 5, subclusters: [[0, 1], [2, 3], [4]] }],
     [
       "QuorumMet",
       "Unknown MembersUnknown",
@@ -296,7 +296,7 @@ describe("conditions", () => {
     ["MemorySafe", "True EnoughMemory", "three with small heaps", { ...onOneNode, spec: { jvm: { heapPercent: 30 } } }],
     ["MemorySafe", "False KilledForMemory", "a member that was killed and runs again", killedOnce],
     ["Ready", "True Ready", "members that are likely to be killed for memory", onOneNode],
-    ["Suspended", "True Suspended", "nobody there on request", { spec: { suspend: true } }],
+    ["Suspended", "True Suspended", "no members, as requested", { spec: { suspend: true } }],
     ["Suspended", "False StillRunning", "a stop not done", { size: 3, spec: { suspend: true } }],
   ])("%s is %s for %s", (type, expected, _, scenario) => {
     expect(condition(scenario, type)).toBe(expected);
@@ -421,7 +421,7 @@ describe("status", () => {
   test("reports the state of each member", () => {
     const members = statusAt({
       size: 5,
-      islands: [[0, 1, 2, 4], [3]],
+      subclusters: [[0, 1, 2, 4], [3]],
       member: { 1: "timeout", 2: { nodeState: "PASSIVE" }, 3: { reportsJoined: false } },
       pod: { 4: { terminating: true } },
     }).members;

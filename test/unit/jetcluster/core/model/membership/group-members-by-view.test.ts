@@ -23,10 +23,11 @@ describe("membership views", () => {
   });
 
   test("are sorted by size, largest first, with a stable order for equal sizes", () => {
-    const sizes = (islands: number[][]) =>
-      membershipViews(observe({ size: 5, islands })).views.map((v) => v.members.length);
+    const sizes = (subclusters: number[][]) =>
+      membershipViews(observe({ size: 5, subclusters })).views.map((v) => v.members.length);
     expect(sizes([[0], [1, 2, 3, 4]])).toEqual([4, 1]);
-    const even = (islands: number[][]) => membershipViews(observe({ size: 4, islands })).views.map((v) => v.heldBy);
+    const even = (subclusters: number[][]) =>
+      membershipViews(observe({ size: 4, subclusters })).views.map((v) => v.heldBy);
     expect(
       even([
         [0, 1],
@@ -42,7 +43,7 @@ describe("membership views", () => {
 
   test("a joining or unresponsive member does not form a view", () => {
     const views = membershipViews(
-      observe({ size: 3, islands: [[0], [1], [2]], member: { 1: { reportsJoined: false }, 2: "timeout" } }),
+      observe({ size: 3, subclusters: [[0], [1], [2]], member: { 1: { reportsJoined: false }, 2: "timeout" } }),
     );
     expect(views).toMatchObject({ joining: ["orders-1"], unknown: ["orders-2"] });
     expect(views.views).toHaveLength(1);
@@ -55,7 +56,7 @@ describe("membership views", () => {
       const scenario = {
         size: 2,
         version: "4.5.4",
-        islands: [[0], [1]],
+        subclusters: [[0], [1]],
         ledger: { ...formedLedger(2), members },
         ...young,
       };
@@ -72,7 +73,7 @@ describe("membership views", () => {
   });
 
   test("a pod is matched to a view by its address", () => {
-    const observation = observe({ size: 3, pods: [0, 1, 2], islands: [[0, 1]], member: { 2: "timeout" } });
+    const observation = observe({ size: 3, pods: [0, 1, 2], subclusters: [[0, 1]], member: { 2: "timeout" } });
     const views = membershipViews(observation);
     expect(observation.pods.map((pod) => inSomeView(pod, views))).toEqual([true, true, false]);
   });
@@ -87,16 +88,16 @@ describe("the minority side of a split", () => {
   ];
 
   test("has fewer than half of the members, all of which respond", () => {
-    expect(minorityPods({ islands: split })).toEqual(["orders-0 orders-1"]);
-    expect(minorityPods({ islands: [[0], [1, 2], [3, 4]] })).toHaveLength(3);
+    expect(minorityPods({ subclusters: split })).toEqual(["orders-0 orders-1"]);
+    expect(minorityPods({ subclusters: [[0], [1, 2], [3, 4]] })).toHaveLength(3);
   });
 
   test.each<[string, Case, number?]>([
-    ["one of its members is silent", { islands: split, member: { 1: "timeout" } }],
-    ["another side is not heard at all", { islands: split, member: { 2: "x", 3: "x", 4: "x" } }],
-    ["it is half", { islands: split }, 4],
-    ["members have not all heard of a change yet", { member: { 0: { view: viewWith(0) } } }],
-    ["one has only just left its view", { islands: split, member: { 2: { view: viewWith(0, 1, 2) } } }],
+    ["one of its members is silent", { subclusters: split, member: { 1: "timeout" } }],
+    ["another side is unreachable", { subclusters: split, member: { 2: "x", 3: "x", 4: "x" } }],
+    ["it is half", { subclusters: split }, 4],
+    ["members have not all learned of a change yet", { member: { 0: { view: viewWith(0) } } }],
+    ["one has only just left its view", { subclusters: split, member: { 2: { view: viewWith(0, 1, 2) } } }],
     ["there is one view", {}],
   ])("is not reported when %s", (_, scenario, size) => {
     expect(minorityPods(scenario, size)).toEqual([]);

@@ -15,7 +15,7 @@ const quota = { object: "Pod/orders-1", message: "FailedCreate: exceeded quota" 
 /** A cluster of three with the given pod at ordinal 2. By default, that pod is not in the view of the other members. */
 const withLastPod = (pod: Partial<PodFacts>, more: Case = {}): Case => ({
   size: 3,
-  islands: [[0, 1]],
+  subclusters: [[0, 1]],
   pod: { 2: pod },
   member: { 2: "timeout" },
   ...more,

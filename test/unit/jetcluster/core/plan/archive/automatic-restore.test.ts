@@ -73,7 +73,7 @@ describe("the policy", () => {
     ["an old member answers", withDeletedPod({ answers: true, node: "Gone" })],
     ["a node's status may be stale", withDeletedPod({ node: "Ready" }, 59)],
     ["a deleted pod is unchecked", withDeletedPod({ podUid: "other" })],
-    ["the members are split", lost({}, { islands: [[0, 1], [2]] })],
+    ["the members are split", lost({}, { subclusters: [[0, 1], [2]] })],
     ["a member is silent", lost({}, { member: { 2: "NoAnswer" } })],
     ["the jobs are unknown", lost({}, { jobs: "NoAnswer" })],
   ])("waits while %s", (_, observation) => expect(plan(observation).kind).toBe("wait"));

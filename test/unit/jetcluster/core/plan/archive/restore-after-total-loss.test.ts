@@ -84,7 +84,7 @@ const rows: [string, Case, string][] = [
     accepted({
       specHash: "new",
       templateHash: "new",
-      islands: [[0, 1]],
+      subclusters: [[0, 1]],
       ledger: { ...lostWith(saved), members: [0, 1].map(uuidAt) },
       pod: { 2: { ready: false, address: undefined, waitingReason: "ImagePullBackOff" } },
     }),

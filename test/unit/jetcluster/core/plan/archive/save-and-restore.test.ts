@@ -797,7 +797,7 @@ test("a deletion after a total loss keeps the old archive once all members confi
   const deleted = (more: Case = {}) => summarizeStep(plan(observe(stopping(lost, { metadata, jobs: [], ...more }))));
   expect(deleted()).toBe("Scale 3→0 Stop/Halting Q3");
   // The side that was queried has no jobs, but the other side may have a job that was submitted since.
-  expect(deleted({ islands: [[0, 1], [2]] })).toBe("wait ViewsDiffer");
+  expect(deleted({ subclusters: [[0, 1], [2]] })).toBe("wait ViewsDiffer");
   expect(deleted({ member: { 2: "NoAnswer" } })).toBe("wait MembersUnknown");
   expect(deleted({ jobs: [{ id: "new" }] })).toBe("WriteLedger Stop/Preparing Q3");
 });

@@ -26,7 +26,7 @@ const metadata = { finalizers: [finalizer] };
 
 const withUnschedulablePod: Case = {
   size: 3,
-  islands: [[0, 2]],
+  subclusters: [[0, 2]],
   spec: { ...archiveMode, suspend: true },
   metadata,
   pod: { 1: { ready: false, address: undefined, createdAt: now - 3_600_000 } },
@@ -34,7 +34,7 @@ const withUnschedulablePod: Case = {
 /** The member on the lost node may still be running, so only a deletion proceeds without it. */
 const onLostNode: Case = {
   size: 3,
-  islands: [[0, 2]],
+  subclusters: [[0, 2]],
   spec: archiveMode,
   metadata: { ...metadata, deletionTimestamp: new Date(now - 10_000).toISOString() },
   pod: { 1: { ready: false, nodeLost: true } },
@@ -106,7 +106,7 @@ describe.each(Object.entries(absent))("a save without a pod %s", (_, scenario) =
         ledger: saving,
         archive: withArchiveJob({}),
         ...quiesced,
-        islands: [[0]],
+        subclusters: [[0]],
         pod: { ...scenario.pod, 2: { ready: false } },
       },
       "WriteLedger Stop/Reactivating Q3",
@@ -134,7 +134,7 @@ test.each<[string, Case, string]>([
     "a member that joins counts immediately, even while partition backups are being restored",
     {
       ...withUnschedulablePod,
-      islands: [[0, 1, 2]],
+      subclusters: [[0, 1, 2]],
       pod: {},
       spec: archiveMode,
       ledger: ready,
@@ -166,7 +166,7 @@ test.each<[string, Case, string]>([
     "a pod scheduled just before PASSIVE replaced no member: the stop is aborted without a loss",
     {
       ...withUnschedulablePod,
-      islands: [[0, 1, 2]],
+      subclusters: [[0, 1, 2]],
       pod: {},
       ledger: { ...saving, archive: savedArchive },
       member: { ...passive, 1: { clusterState: "PASSIVE" } },

@@ -167,7 +167,7 @@ test.each<[string, Case]>([
   ["the Job failed", { archive: withArchiveJob(saving, { phase: "Failed" }), member: noMigration }],
   [
     "a member left",
-    { ...done, islands: [[0, 1]], pod: { 2: { ready: false } }, member: { ...noMigration, 2: "NoAnswer" } },
+    { ...done, subclusters: [[0, 1]], pod: { 2: { ready: false } }, member: { ...noMigration, 2: "NoAnswer" } },
   ],
   ["the stop is no longer requested", { ...done, spec: archiveMode }],
 ])("aborts the stop when %s", (_, more) => {

@@ -9,7 +9,7 @@ import { addressAt, type Case, formedLedger, now, observe, uuidAt, viewWith } fr
 const youngAlone: Case = {
   size: 3,
   version: "4.5.4",
-  islands: [[0, 1], [2]],
+  subclusters: [[0, 1], [2]],
   pod: { 2: { createdAt: now - 20_000 } },
   member: allMembers(3, { reportsJoined: undefined }),
   ledger: formedLedger(3, { members: [uuidAt(0), uuidAt(1), "before its container started again"] }),
@@ -26,7 +26,7 @@ describe("the steady-state and partition safety gates", () => {
   test.each<[string, Case]>([
     ["one member", { size: 1 }],
     ["three members in one view", { size: 3 }],
-    ["a master that is not ordinal 0", { size: 3, islands: [[2, 0, 1]] }],
+    ["a master that is not ordinal 0", { size: 3, subclusters: [[2, 0, 1]] }],
     [
       "stand-alone Jet without a ready endpoint",
       { size: 3, version: "4.5.4", member: allMembers(3, { reportsJoined: undefined }) },
@@ -39,40 +39,48 @@ describe("the steady-state and partition safety gates", () => {
     ["PodsNotReady", "a missing pod", { size: 3, pods: [0, 1] }],
     ["PodsNotReady", "a pod that is not ready", { size: 3, pod: { 1: { ready: false } } }],
     ["PodsNotReady", "a pod that is terminating although ready", { size: 3, pod: { 1: { terminating: true } } }],
-    ["PodsLeaving", "a pod above the size", { size: 3, pods: [0, 1, 2, 3], islands: [[0, 1, 2]] }],
+    ["PodsLeaving", "a pod above the size", { size: 3, pods: [0, 1, 2, 3], subclusters: [[0, 1, 2]] }],
     ["MembersUnknown", "a member that does not answer", { size: 3, member: { 2: "timeout" } }],
     ["MembersUnknown", "a pod without an address", { size: 3, pod: { 2: { address: undefined } } }],
-    ["MembersUnknown", "nobody who answers", { size: 3, member: { 0: "timeout", 1: "timeout", 2: "timeout" } }],
+    ["MembersUnknown", "no member that responds", { size: 3, member: { 0: "timeout", 1: "timeout", 2: "timeout" } }],
     [
       "ViewsDiffer",
-      "two islands",
+      "two subclusters",
       {
         size: 5,
-        islands: [
+        subclusters: [
           [0, 1],
           [2, 3, 4],
         ],
       },
     ],
-    ["PassiveSide", "a PASSIVE member apart from ACTIVE ones", { size: 3, islands: [[1, 2], [0]], member: onePassive }],
-    ["PassiveSide", "members apart that are all PASSIVE", { size: 3, islands: [[1, 2], [0]], member: allPassive(3) }],
+    [
+      "PassiveSide",
+      "a PASSIVE member apart from ACTIVE ones",
+      { size: 3, subclusters: [[1, 2], [0]], member: onePassive },
+    ],
+    [
+      "PassiveSide",
+      "members apart that are all PASSIVE",
+      { size: 3, subclusters: [[1, 2], [0]], member: allPassive(3) },
+    ],
     [
       "ViewsDiffer",
-      "a PASSIVE member that has not heard of the others yet",
+      "a PASSIVE member that has not discovered the others yet",
       { size: 3, member: { 0: { clusterState: "PASSIVE", view: viewWith(0) } } },
     ],
-    ["ViewsDiffer", "a member that is joined and alone", { size: 3, islands: [[0, 1], [2]] }],
+    ["ViewsDiffer", "a member that is joined and alone", { size: 3, subclusters: [[0, 1], [2]] }],
     ["ViewsDiffer", "the same members under two masters", { size: 3, member: { 2: { view: viewWith(1, 0, 2) } } }],
     ["ViewsDiffer", "a view that lacks one who sees all", { size: 3, member: { 2: { view: viewWith(0, 2) } } }],
     [
       "MembersJoining",
       "a member whose own view is itself before the join",
-      { size: 3, islands: [[0, 1], [2]], member: { 2: { reportsJoined: false } } },
+      { size: 3, subclusters: [[0, 1], [2]], member: { 2: { reportsJoined: false } } },
     ],
     ["MembersJoining", "a 4.x member that is young and alone", youngAlone],
     [
       "MembersJoining",
-      "a pod that nobody sees",
+      "a pod that no member sees",
       {
         size: 3,
         member: {
@@ -212,7 +220,7 @@ describe("the steady-state and partition safety gates", () => {
       'secret "tls"',
       /KEY=VALUE/,
     ],
-    ["an unknown cause", pending("SchedulerError: unheard of"), "unheard of", /kubectl describe pod/],
+    ["an unknown cause", pending("SchedulerError: unexpected error"), "unexpected error", /kubectl describe pod/],
   ])("report the cause and a remedy for a pod that is blocked by %s", (_, scenario, given, remedy) => {
     const blocker = firstBlocker(clusterContext(observe(scenario)), steadyStateGates);
     expect(blocker?.check).toBe("PodsNotReady");

@@ -63,7 +63,7 @@ describe("a request for the lock", () => {
   test.each<[string, Case]>([
     ["JetJobs are not allowed", { spec: { jobs: { allowJetJobs: false } } }],
     ["a member is not ready", { pod: { 2: { ready: false } } }],
-    ["the cluster is split", { islands: [[0, 1], [2]] }],
+    ["the cluster is split", { subclusters: [[0, 1], [2]] }],
     ["the jobs are unknown", { jobs: "timed out" }],
     ["a partial loss is unresolved", { ledger: formedLedger(3, { partLost }) }],
     ["a total loss is unresolved", { ledger: formedLedger(3, { stateLost: { at, jobs: [] } }) }],
@@ -135,7 +135,7 @@ describe("while the lock is held", () => {
 
   const unschedulable = { ready: false, address: undefined, startedAt: undefined, waitingReason: "Unschedulable" };
   test.each<[string, Case]>([
-    ["a template that repairs a pod", { specHash: "new", pod: { 2: unschedulable }, islands: [[0, 1]] }],
+    ["a template that repairs a pod", { specHash: "new", pod: { 2: unschedulable }, subclusters: [[0, 1]] }],
     ["the deletion of the cluster", { ...archived, metadata: deleted }],
     [
       "a scale-up that a job needs for its quorum",

@@ -207,7 +207,7 @@ describe("a waiting job", () => {
     ["if resuming is manual", { ledger: waiting(), spec: { jobs: { resume: "Manual" } } }, "done"],
     ["while a member is unsafe", { ledger: waiting(), member: { 1: { safe: false } } }, "wait PartitionsNotSafe"],
     ["while a member does not respond", { ledger: waiting(), member: { 1: "timeout" } }, "wait MembersUnknown"],
-    ["while a pod is missing", { ledger: waiting(), pods: [0, 1], islands: [[0, 1, 2]] }, "wait PodsNotReady"],
+    ["while a pod is missing", { ledger: waiting(), pods: [0, 1], subclusters: [[0, 1, 2]] }, "wait PodsNotReady"],
     ["while the jobs are unknown", { ledger: waiting(), jobs: "asked once" }, "done"],
     [
       "while its suspension is in progress",
@@ -266,7 +266,7 @@ describe("a waiting job", () => {
   });
 
   test("restarts its wait after a split, even if the same members form one view again", () => {
-    const records = planned({ size: 3, ledger: waiting(3_600), islands: [[0], [1, 2]] });
+    const records = planned({ size: 3, ledger: waiting(3_600), subclusters: [[0], [1, 2]] });
     expect(records).toEqual({ waiting: [loss], vanished: [] });
   });
 
@@ -366,7 +366,7 @@ describe("the minority side of a split", () => {
   const minorityWith = (job: Partial<JobFacts>, ledger = formedLedger(5)): Case => ({
     size: 5,
     spec,
-    islands: split,
+    subclusters: split,
     ledger,
     sides: [{ of: [0, 1], jobs: [job] }],
   });
@@ -386,7 +386,13 @@ describe("the minority side of a split", () => {
   test("is fewer than half of the members that remain in a scale-down", () => {
     const begun = beginLegacyScaleDown(formedLedger(5), { from: 5, to: 3 }, [], at);
     const ledger = withOperationRecord(begun, { replicas: 3 });
-    const scenario = { size: 3, spec, islands: [[0], [1, 2]], ledger, sides: [{ of: [0], jobs: [unprotectedJob] }] };
+    const scenario = {
+      size: 3,
+      spec,
+      subclusters: [[0], [1, 2]],
+      ledger,
+      sides: [{ of: [0], jobs: [unprotectedJob] }],
+    };
     expect(planned(scenario)).toEqual({ waiting: [{ ...minority, size: 3 }], vanished: [] });
   });
 

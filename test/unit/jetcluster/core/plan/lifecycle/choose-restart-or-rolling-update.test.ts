@@ -41,7 +41,7 @@ describe("outside all maintenance windows", () => {
     ],
     [
       "a pod that cannot run gets its template",
-      { ...rollout, spec: closed, pod: { 2: unschedulable }, islands: [[0, 1]] },
+      { ...rollout, spec: closed, pod: { 2: unschedulable }, subclusters: [[0, 1]] },
       "WriteTemplate Roll/Replacing Q3",
     ],
     [
@@ -51,7 +51,7 @@ describe("outside all maintenance windows", () => {
         spec: closed,
         pod: { 2: { ready: false, createdAt: now - 5_000, startedAt: now - 4_000 } },
         member: { 2: "timeout" },
-        islands: [[0, 1]],
+        subclusters: [[0, 1]],
       },
       "wait PodsNotReady",
     ],

@@ -261,9 +261,9 @@ describe("a cluster that has lost its ledger keeps its archive", () => {
     );
     const passive = { clusterState: "PASSIVE" as const };
     const member = { 0: passive, 1: passive, 2: passive };
-    expect(summarizeStep(plan(observe({ ...archiveCluster, size: 3, ledger, member, islands: [[0], [1, 2]] })))).toBe(
-      "ACTIVE",
-    );
+    expect(
+      summarizeStep(plan(observe({ ...archiveCluster, size: 3, ledger, member, subclusters: [[0], [1, 2]] }))),
+    ).toBe("ACTIVE");
   });
 });
 

@@ -278,7 +278,11 @@ test("consumes an acceptance of the loss, then begins the stop", () => {
 describe("members that are missing at the same time", () => {
   const down = { ready: false };
   const onlyJobs = { known: true, bytes: 1, users: false, lacking: [] } as const;
-  const gone: Case = { islands: [[2]], pod: { 0: down, 1: down }, member: { 0: "ECONNREFUSED", 1: "ECONNREFUSED" } };
+  const gone: Case = {
+    subclusters: [[2]],
+    pod: { 0: down, 1: down },
+    member: { 0: "ECONNREFUSED", 1: "ECONNREFUSED" },
+  };
   const recordedLoss = (scenario: Case) => {
     const step = plan(observe(scenario));
     return step.kind === "effect" && step.effect.kind === "WriteLedger" ? step.effect.ledger.partLost : undefined;
@@ -304,10 +308,10 @@ describe("members that are missing at the same time", () => {
       { size: 5, version: "5.7.0", jobs: [] },
       since,
     );
-    const two = { size: 5, islands: [[2, 3, 4]], ledger: rolling };
+    const two = { size: 5, subclusters: [[2, 3, 4]], ledger: rolling };
     expect(recordedLoss(withLoss({}, { ...gone, ...two }))).toBeUndefined();
     const member = { ...gone.member, 2: "ECONNREFUSED" };
-    const three = { ...two, islands: [[3, 4]], pod: { ...gone.pod, 2: down }, member };
+    const three = { ...two, subclusters: [[3, 4]], pod: { ...gone.pod, 2: down }, member };
     expect(recordedLoss(withLoss({}, three))).toMatchObject({ certain: false });
   });
 
@@ -315,7 +319,7 @@ describe("members that are missing at the same time", () => {
     const identity = { members: [0, 1, 2, 3, 4].map(uuidAt), clusterId: "cluster-id" };
     const five = beginRestore(formedLedger(3, { archive: savedArchive }), 5, { archive: savedArchive }, since);
     const ledger = beginReleasing(enterLoading(five, identity, since), identity, since);
-    const scenario = { ...gone, size: 5, islands: [[2, 3, 4]], spec: { ...archiveMode, replicas: 5 }, ledger };
+    const scenario = { ...gone, size: 5, subclusters: [[2, 3, 4]], spec: { ...archiveMode, replicas: 5 }, ledger };
     expect(recordedLoss(withLoss({}, scenario))).toMatchObject({ says: naming(/\b2\b.*\b5\b/) });
   });
 
@@ -345,8 +349,8 @@ describe("members that are missing at the same time", () => {
       const ledger = formedLedger(5, { archive: savedArchive, groups: [0, 0, 1, 1, 1] });
       const silent = Object.fromEntries(gone.map((ordinal) => [ordinal, "ECONNREFUSED"]));
       const pod = Object.fromEntries(gone.map((ordinal) => [ordinal, down]));
-      const islands = [[0, 1, 2, 3, 4].filter((ordinal) => !gone.includes(ordinal))];
-      return { size: 5, spec, ledger, islands, pod, member: silent, stateSize: onlyJobs };
+      const subclusters = [[0, 1, 2, 3, 4].filter((ordinal) => !gone.includes(ordinal))];
+      return { size: 5, spec, ledger, subclusters, pod, member: silent, stateSize: onlyJobs };
     };
 
     test("are recorded if they span more groups than there are effective backups, even within the configured count", () => {
@@ -397,7 +401,7 @@ describe("members that are missing at the same time", () => {
   test("are not recorded if one member is missing and the user configured a map without backups", () => {
     const users = { known: true, bytes: 1, users: true, lacking: [] } as const;
     const config = { hazelcast: { map: { cache: { "backup-count": 0 } } } };
-    const one: Case = { islands: [[1, 2]], pod: { 0: down }, member: { 0: "ECONNREFUSED" } };
+    const one: Case = { subclusters: [[1, 2]], pod: { 0: down }, member: { 0: "ECONNREFUSED" } };
     expect(recordedLoss(withLoss({}, { ...one, spec: { ...archiveMode, config }, stateSize: users }))).toBeUndefined();
   });
 
@@ -406,12 +410,12 @@ describe("members that are missing at the same time", () => {
       "with enough partition backups",
       withLoss({}, { ...gone, spec: { ...archiveMode, backupCount: 2 }, stateSize: onlyJobs }),
     ],
-    ["with only one missing", withLoss({}, { islands: [[1, 2]], pod: { 0: down }, member: { 0: "ECONNREFUSED" } })],
+    ["with only one missing", withLoss({}, { subclusters: [[1, 2]], pod: { 0: down }, member: { 0: "ECONNREFUSED" } })],
     ["with a pod that is ready but unresponsive", withLoss({}, { ...gone, pod: { 0: down } })],
     ["when all are new", withLoss({ members: ["a", "b", "c"] }, gone)],
     ["if each has its own volume", withLoss({}, { ...gone, spec: { losslessRestart: { mode: "HotRestart" } } })],
   ];
-  const seenByOthers: Case = { islands: [[1, 2]], pod: { 0: down }, member: { 0: "ECONNREFUSED", 1: "no answer" } };
+  const seenByOthers: Case = { subclusters: [[1, 2]], pod: { 0: down }, member: { 0: "ECONNREFUSED", 1: "no answer" } };
   const disabled: Case = { spec: { losslessRestart: { mode: "Disabled" } }, metadata: { generation: 7 } };
   const unarchived: [string, Case][] = [
     ["before the first archive", withLoss({ archive: undefined }, gone)],

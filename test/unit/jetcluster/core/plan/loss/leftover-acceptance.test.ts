@@ -45,7 +45,12 @@ test.each<[string, Case, (ledger: Ledger) => unknown]>([
   ],
   [
     "of some data",
-    { ledger: formedLedger(3, { archive: savedArchive }), islands: [[2]], pod: { 0: down, 1: down }, member: silent },
+    {
+      ledger: formedLedger(3, { archive: savedArchive }),
+      subclusters: [[2]],
+      pod: { 0: down, 1: down },
+      member: silent,
+    },
     (ledger) => ledger.partLost,
   ],
   ["of a job", { ledger: started, jobs: [] }, (ledger) => ledger.jobs?.vanished[0]],

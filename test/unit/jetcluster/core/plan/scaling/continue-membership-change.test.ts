@@ -43,7 +43,7 @@ function simulateSteps(scenario: Case, unscheduled: readonly number[] = []): str
   for (let i = 0; i < 30; i += 1) {
     const scheduled = Array.from({ length: size }, (_, ordinal) => ordinal).filter((o) => !unscheduled.includes(o));
     const pod = Object.fromEntries(unscheduled.filter((o) => o < size).map((o) => [o, unschedulable]));
-    const step = plan(observe({ ...scenario, size, ledger, ...(jobs && { jobs }), islands: [scheduled], pod }));
+    const step = plan(observe({ ...scenario, size, ledger, ...(jobs && { jobs }), subclusters: [scheduled], pod }));
     if (step.kind !== "effect") {
       const why = step.kind === "wait" ? step.for.check : step.kind === "blocked" ? step.by[0]?.check : "";
       return [...steps, `${step.kind} ${why}`.trim()];
@@ -150,7 +150,7 @@ test("removes a pod that becomes unschedulable during a scale-down, and keeps th
 test("replaces a hung member that has the previous template", () => {
   const ledger = inOperation({ kind: "Roll", from: 3, to: 3, replicas: 3, step: "Replacing" });
   const hangs = { 2: { ready: false, templateHash: "before", createdAt: now - 400_000 } };
-  const scenario = { size: 3, ledger, pod: hangs, member: { 2: "no answer" }, islands: [[0, 1]] };
+  const scenario = { size: 3, ledger, pod: hangs, member: { 2: "no answer" }, subclusters: [[0, 1]] };
   expect(plan(observe(scenario))).toMatchObject({ effect: { kind: "DeletePod", name: "orders-2" } });
 });
 
@@ -165,7 +165,7 @@ test("re-enables the protection of a job before it resumes the job", () => {
   const ledger = inOperation({ kind: "Shrink", from: 7, to: 5, replicas: 5, step: "RefreshingQuorum", jobs });
   const off = { jobs: [{ status: "SUSPENDED" as const, protected: false, quorum: 0 }] };
   const fewer = plan(
-    observe({ size: 5, ledger, spec: { replicas: 3 }, ...off, pod: { 4: unschedulable }, islands: [[0, 1, 2, 3]] }),
+    observe({ size: 5, ledger, spec: { replicas: 3 }, ...off, pod: { 4: unschedulable }, subclusters: [[0, 1, 2, 3]] }),
   );
   const next = fewer.kind === "effect" && fewer.effect.kind === "Scale" ? fewer.effect.ledger : undefined;
   expect(next?.changing).toMatchObject({ replicas: 4, suspended: jobs });
@@ -176,7 +176,7 @@ test("re-enables the protection of a job before it resumes the job", () => {
 test("does not write a new template outside maintenance windows for a pod that has only just become unschedulable", () => {
   const maintenanceWindows = [{ name: "sunday", schedule: "0 3 * * 0", durationSeconds: 3_600 }];
   const young = { 2: { ...unschedulable, createdAt: now - 5_000 } };
-  const scenario = { size: 3, spec: { maintenanceWindows }, specHash: "other", pod: young, islands: [[0, 1]] };
+  const scenario = { size: 3, spec: { maintenanceWindows }, specHash: "other", pod: young, subclusters: [[0, 1]] };
   expect(plan(observe(scenario)).kind).toBe("wait");
 });
 

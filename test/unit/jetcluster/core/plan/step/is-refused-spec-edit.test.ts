@@ -130,7 +130,7 @@ test("a pod that mounts a missing ConfigMap gets a corrected template at once, a
     size: 3,
     spec: { maintenanceWindows: [{ name: "night", schedule: "0 2 * * *", durationSeconds: 3_600 }] },
     specHash: "other",
-    islands: [[0, 1]],
+    subclusters: [[0, 1]],
     pod: { 2: { address: undefined, ready: false, createdAt: observe().now - 15_000, startedAt: undefined } },
   };
   expect(next(pending)).toBe("wait PodsNotReady");

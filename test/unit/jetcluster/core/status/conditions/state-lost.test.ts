@@ -19,7 +19,7 @@ describe("StateLost is Unknown", () => {
       "while more members are apart than there are backups",
       {
         size: 5,
-        islands: [
+        subclusters: [
           [0, 1, 2],
           [3, 4],
         ],
@@ -32,7 +32,7 @@ describe("StateLost is Unknown", () => {
         size: 3,
         ledger: formedLedger(3, { members: ["a", "b", "c"] }),
         member: { 2: "ECONNREFUSED" },
-        islands: [[0, 1]],
+        subclusters: [[0, 1]],
       },
       "MembersReplaced",
     ],
@@ -42,17 +42,17 @@ describe("StateLost is Unknown", () => {
   });
 
   test("but not if the partition backups cover the separated members", () => {
-    expect(stateLost({ size: 3, islands: [[0, 1], [2]] })).toMatchObject({ status: "False" });
+    expect(stateLost({ size: 3, subclusters: [[0, 1], [2]] })).toMatchObject({ status: "False" });
   });
 
   test("while an unresponsive member may be separated and there are no partition backups", () => {
-    const scenario: Case = { size: 3, spec: { backupCount: 0 }, islands: [[0, 1]], member: { 2: "ETIMEDOUT" } };
+    const scenario: Case = { size: 3, spec: { backupCount: 0 }, subclusters: [[0, 1]], member: { 2: "ETIMEDOUT" } };
     expect(stateLost(scenario)).toMatchObject({ status: "Unknown", reason: "ViewsDiffer" });
   });
 
   test("but not while one member restarts and the data of a long-unschedulable pod is already on the others", () => {
     const ledger = formedLedger(5, { members: [0, 1, 2, 3].map(uuidAt) });
-    const scenario: Case = { size: 5, ledger, pod: { 3: notStarted, 4: notStarted }, islands: [[0, 1, 2]] };
+    const scenario: Case = { size: 5, ledger, pod: { 3: notStarted, 4: notStarted }, subclusters: [[0, 1, 2]] };
     expect(stateLost(scenario)).toMatchObject({ status: "False" });
   });
 
@@ -67,7 +67,7 @@ describe("StateLost is Unknown", () => {
       spec: { config },
       ledger,
       pod: { 2: notStarted, 3: notStarted },
-      islands: [[0, 1]],
+      subclusters: [[0, 1]],
     };
     expect(stateLost(scenario)).toMatchObject({ status: "False" });
   });
@@ -75,12 +75,12 @@ describe("StateLost is Unknown", () => {
   test("until all members have rejoined, once too many were separated", () => {
     const previous = stateLost({
       size: 5,
-      islands: [
+      subclusters: [
         [0, 1, 2],
         [3, 4],
       ],
     });
-    const next = (islands: number[][]) => stateLost({ size: 5, islands, status: { conditions: [previous!] } });
+    const next = (subclusters: number[][]) => stateLost({ size: 5, subclusters, status: { conditions: [previous!] } });
     expect(next([[0, 1, 2, 3], [4]])).toMatchObject({ status: "Unknown", reason: "ViewsDiffer" });
     expect(next([[0, 1, 2, 3, 4]])).toMatchObject({ status: "False" });
   });
@@ -102,7 +102,7 @@ describe("members that were replaced before the operator saw them missing", () =
   test("also cause one if one of them has become unschedulable", () => {
     const scenario = replaced([now - 60_000, now - 52_000]);
     const pending = { ...notStarted, createdAt: now - 58_000 };
-    const step = plan(observe({ ...scenario, pod: { ...scenario.pod, 0: pending }, islands: [[1, 2, 3, 4]] }));
+    const step = plan(observe({ ...scenario, pod: { ...scenario.pod, 0: pending }, subclusters: [[1, 2, 3, 4]] }));
     expect(step).toMatchObject({ effect: { kind: "WriteLedger", ledger: { partLost: { certain: false } } } });
   });
 
@@ -116,7 +116,7 @@ describe("members that were replaced before the operator saw them missing", () =
     const at = new Date(now - 900_000).toISOString();
     const ledger = { ...formedLedger(5), ...scenario.ledger, changing: { since: at, at, replicas: 8, to: 8 } };
     const pod = { ...scenario.pod, 5: notStarted, 6: notStarted, 7: notStarted };
-    const step = plan(observe({ size: 8, ledger, pod, islands: [[0, 1, 2, 3, 4]] }));
+    const step = plan(observe({ size: 8, ledger, pod, subclusters: [[0, 1, 2, 3, 4]] }));
     expect(step).not.toMatchObject({ effect: { ledger: { partLost: expect.anything() } } });
   });
 });
