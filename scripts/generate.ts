@@ -10,6 +10,7 @@ import { manifestOutputs } from "./generate/manifests.ts";
 import { memberClassesOutputs } from "./generate/member-classes.ts";
 import { metricsDocsOutputs } from "./generate/metrics-docs.ts";
 import type { Output } from "./generate/output.ts";
+import { troubleshootingOutputs } from "./generate/troubleshooting-docs.ts";
 
 /**
  * All generated files in the repository. The manifests come last because they are rendered from other generated files.
@@ -21,6 +22,7 @@ const outputs: readonly Output[] = [
   ...apiDocsOutputs,
   ...engineKeysOutputs,
   ...metricsDocsOutputs,
+  ...troubleshootingOutputs,
   ...dashboardOutputs,
   ...manifestOutputs,
 ];

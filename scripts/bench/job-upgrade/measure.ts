@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { JetJob } from "../../../src/api/jetjob/jet-job.ts";
-import { type JobBlockReason, jobBlockReasons } from "../../../src/jetjob/core/plan/step/block-reasons.ts";
+import { type JobBlockReason, jobBlockReasons } from "../../../src/api/reasons/job-reasons.ts";
 import { PermanentFailure } from "../../../test/cluster/run.ts";
 import type { EngineClient } from "../../../test/e2e/support/clients/clients.ts";
 import type { TestedJob } from "../../../test/e2e/support/jobs/jet-jobs.ts";
@@ -103,7 +103,7 @@ async function rollOut(measured: MeasuredJob, revision: number, oldJobId: string
 function requireProgress({ status }: JetJob): void {
   for (const { check, observed, remedy, since } of status?.blockedBy ?? []) {
     const isLongUnchecked = check === "SnapshotUnchecked" && Date.now() - Date.parse(since) > maxUncheckedMillis;
-    if (isLongUnchecked || jobBlockReasons[check as JobBlockReason] === "NeedsUser") {
+    if (isLongUnchecked || jobBlockReasons[check as JobBlockReason]?.resolution === "NeedsUser") {
       throw new PermanentFailure(`the benchmark stops, because the JetJob reports ${check}: ${observed}; ${remedy}`);
     }
   }

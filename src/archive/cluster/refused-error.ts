@@ -1,3 +1,4 @@
+import type { RefusalReason } from "../../api/reasons/archive-errors.ts";
 import type { JobId } from "../../engine/jobs/job-id.ts";
 
 /**
@@ -19,25 +20,3 @@ export class ArchiveRefusedError extends Error {
     this.job = job;
   }
 }
-
-export type RefusalReason =
-  | "ClusterState"
-  | "ClusterChanged"
-  | "ContentChanged"
-  | "ClientsConnected"
-  | "JobNotSuspended"
-  | "JobNotNoted"
-  | "JobRecordsIncomplete"
-  | "SnapshotIncomplete"
-  | "SameCluster"
-  | "OtherCluster"
-  | "NoMembers"
-  | "EngineVersion"
-  | "MapStoreAdded"
-  | "OtherJobs"
-  | "JobWentOn"
-  | "NotTakenOver"
-  | "NotAllWritten"
-  | "TooSmall"
-  | "DataNotRestorable"
-  | "UnwrittenEntries";

@@ -1,4 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
+import type { RefusalReason } from "../../api/reasons/archive-errors.ts";
 import type { Job } from "../../engine/jobs/client.ts";
 import {
   type ExecutionRecord,
@@ -9,7 +10,7 @@ import { formatJobId, type JobId, parseJobId } from "../../engine/jobs/job-id.ts
 import type { ClusterMaps, RawEntry } from "../../engine/maps/client.ts";
 import { partitionForKey, readLong, serializeLong } from "../../engine/protocol/hazelcast-serialization.ts";
 import { withWatchdog } from "../async/run-with-periodic-check.ts";
-import { ArchiveRefusedError, type RefusalReason } from "../cluster/refused-error.ts";
+import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 import { executionRecordsMap, type OmittedItem } from "../cluster/select-archive-contents.ts";
 import type { ArchivedJob, ArchivedMap } from "../format/manifest.ts";
 import type { Copier } from "./map-and-structure-copier.ts";

@@ -3,12 +3,12 @@
  * nothing, so every delay between two polls adds to an operation and often to the pause in the jobs' output.
  */
 
+import type { BlockReason } from "../../api/reasons/cluster-block-reasons.ts";
 import { isChangingFormedCluster, isLedgerIdle } from "../core/ledger/ledger.ts";
 import { unfinishedJobs } from "../core/model/jobs/job-status-queries.ts";
 import type { Millis } from "../core/model/millis.ts";
 import type { Observation } from "../core/model/observation.ts";
 import { observedLedger } from "../core/model/observed-ledger.ts";
-import type { BlockReason } from "../core/plan/step/block-reasons.ts";
 import { type Blocker, type Effect, targetJobIds } from "../core/plan/step/step.ts";
 
 /** The requeue delay while an operation is in progress and nothing calls for a shorter one. */

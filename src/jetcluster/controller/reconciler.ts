@@ -1,8 +1,8 @@
 import type { JetCluster, JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
+import { blockReasons } from "../../api/reasons/cluster-block-reasons.ts";
 import { livePriority } from "../../kube/queue/workqueue.ts";
 import { withProgress } from "../../runtime/report-no-progress.ts";
 import { plan } from "../core/plan/plan.ts";
-import { blockReasons } from "../core/plan/step/block-reasons.ts";
 import type { Step } from "../core/plan/step/step.ts";
 import { assess } from "../core/status/condition-inputs.ts";
 import { buildStatus } from "../core/status/status.ts";
@@ -137,5 +137,5 @@ function isRemovingFinalizer({ observation }: ReconcileContext, step: Step): boo
 }
 
 function isStatusOnly(step: Step): boolean {
-  return step.kind === "blocked" && step.by.some(({ check }) => blockReasons[check] === "StatusOnly");
+  return step.kind === "blocked" && step.by.some(({ check }) => blockReasons[check].resolution === "StatusOnly");
 }

@@ -1,8 +1,8 @@
 /** Decides when the next reconcile of a JetJob runs, and how deeply it observes. */
 
+import { type JobBlockReason, jobBlockReasons } from "../../api/reasons/job-reasons.ts";
 import type { Rollout } from "../core/ledger/ledger.ts";
 import type { JobObservation } from "../core/model/observation.ts";
-import { type JobBlockReason, jobBlockReasons } from "../core/plan/step/block-reasons.ts";
 import type { JobEffect, JobStep } from "../core/plan/step/step.ts";
 
 /** A change of the cluster's status also triggers a reconcile, so most changes of a job are noticed sooner. */
@@ -44,7 +44,7 @@ export function requeueMillis(observation: JobObservation, step: JobStep, activi
   if (step.kind === "done") return idleMillis;
   if (step.kind === "effect") return millisAfterEffect(observation, step.effect);
   const { check } = step.for;
-  if (jobBlockReasons[check] === "NeedsUser" || slowWaits.includes(check)) return idleMillis;
+  if (jobBlockReasons[check].resolution === "NeedsUser" || slowWaits.includes(check)) return idleMillis;
   const rollout = rolloutOf(observation);
   const polling = rollout && pollingFor(observation, step, activity);
   if (!rollout || !polling) return waitingMillis;

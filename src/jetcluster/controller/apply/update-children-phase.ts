@@ -3,6 +3,7 @@
  * decides whether the effect, which is the one action that the planner chose, may run.
  */
 import { finalizer } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { EventReason } from "../../../api/reasons/cluster-events.ts";
 import { waitsForChildren } from "../../core/plan/step/block-on-rejected-writes.ts";
 import type { Step } from "../../core/plan/step/step.ts";
 import { rejectionFacts } from "../observe/observe-from-informer-caches.ts";
@@ -44,7 +45,7 @@ export async function ensureChildren(
     deps.events.record({
       involved: reconcile.observation.cluster,
       type: "Warning",
-      reason: "StatefulSetMended",
+      reason: "StatefulSetMended" satisfies EventReason,
       message: `Reverted manual changes to the StatefulSet: ${done.reverted.join(", ")}. Change the JetCluster instead.`,
     });
   }

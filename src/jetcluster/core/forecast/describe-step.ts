@@ -1,5 +1,6 @@
 /** Describes a simulated step for the user: which members, jobs and clients it affects. */
 
+import type { EventReason } from "../../../api/reasons/cluster-events.ts";
 import type { JobFacts } from "../model/jobs/engine-job-facts.ts";
 import { unfinishedJobs } from "../model/jobs/job-status-queries.ts";
 import { clientAccess } from "../model/membership/when-clients-may-connect.ts";
@@ -8,7 +9,7 @@ import { observedLedger } from "../model/observed-ledger.ts";
 import type { PodFacts } from "../model/pods/pod-facts.ts";
 import type { NextWindow } from "../model/spec/maintenance-windows.ts";
 import { type Effect, type Step, targetJobIds, type Warning } from "../plan/step/step.ts";
-import { type EventReason, eventForEffect } from "../status/events-for-effects.ts";
+import { eventForEffect } from "../status/events-for-effects.ts";
 
 export type OpenWindow = Extract<NextWindow, { readonly name: string }>;
 

@@ -2,6 +2,7 @@
 
 import type { BlockedBy } from "../../../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { BlockReason } from "../../../api/reasons/cluster-block-reasons.ts";
 import { editCommand } from "../messages/kubectl-commands.ts";
 import { acceptCommand, ineffectiveAcceptance } from "../model/spec/risk-acceptance-annotation.ts";
 import type { Blocker } from "../plan/step/step.ts";
@@ -24,7 +25,7 @@ export function blockedByStatus(assessment: Assessment): BlockedBy[] {
 }
 
 /** The checks that fail because the spec cannot be fulfilled. Their remedy is to edit the spec again. */
-const checksResolvedByEdit: readonly string[] = [
+const checksResolvedByEdit: readonly BlockReason[] = [
   "ArchiveOfOtherVersion",
   "BelowProtectionMinimum",
   "ConfigurationLosesState",

@@ -4,11 +4,11 @@
 
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
+import type { ConditionReason, ConditionType } from "../../../api/reasons/cluster-conditions.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import type { JobFacts, SnapshotCompleteness } from "../model/jobs/engine-job-facts.ts";
 import { isLongUnchecked } from "../model/jobs/snapshot-completeness.ts";
 import type { Observation } from "../model/observation.ts";
-
 import type { ConditionResult } from "./condition-result.ts";
 
 /**
@@ -30,10 +30,12 @@ function jobListKey(jobs: readonly { readonly id: string; readonly status?: stri
   return lines.slice(0, statusLimit.jobs).join("\n");
 }
 
-/** Returns the condition of this type from the previous status, if any. */
-export function previousCondition({ status }: JetCluster, type: string): ConditionResult | undefined {
+/** Returns the condition of this type from the previous status, if any. Its reason is passed on unchecked. */
+export function previousCondition({ status }: JetCluster, type: ConditionType): ConditionResult | undefined {
   const previous = status?.conditions?.find((condition) => condition.type === type);
-  return previous && { type, status: previous.status, reason: previous.reason, message: previous.message };
+  return (
+    previous && { type, status: previous.status, reason: previous.reason as ConditionReason, message: previous.message }
+  );
 }
 
 /**

@@ -6,7 +6,6 @@
 import type { BlockedBy, Condition } from "../../../api/common/shared-status-schemas.ts";
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { Millis } from "../model/millis.ts";
-import type { ConditionResult } from "./condition-result.ts";
 import { toApiTimestamp, truncateText } from "./truncate-text-and-format-time.ts";
 
 /** An object with the status that was last written for it. */
@@ -21,7 +20,7 @@ interface FailedCheck extends Omit<BlockedBy, "command" | "since"> {
 
 export function conditionEntry(
   { metadata, status }: ObjectWithStatus,
-  result: ConditionResult,
+  result: Pick<Condition, "type" | "status" | "reason" | "message">,
   now: Millis,
 ): Condition {
   const previous = status?.conditions?.find(({ type }) => type === result.type);

@@ -1,4 +1,5 @@
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
+import type { ConditionType } from "../../../api/reasons/cluster-conditions.ts";
 import { currentOperation } from "../ledger/convert-legacy-operation.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import type { OperationRecord } from "../ledger/operation.ts";
@@ -62,7 +63,7 @@ function currentQuorum(context: ClusterContext): Assessment["quorum"] {
 }
 
 /** Returns an Unknown condition if the cluster is stopped, because conditions about members do not apply then. */
-export function unknownIfStopped(assessment: Assessment, type: string): ConditionResult | undefined {
+export function unknownIfStopped(assessment: Assessment, type: ConditionType): ConditionResult | undefined {
   if (!assessment.ledger?.stopped) return undefined;
   return { type, status: "Unknown", reason: "Stopped", message: "The cluster is stopped: there are no members." };
 }

@@ -1,7 +1,9 @@
+import type { ConditionReason, ConditionType } from "../../../api/reasons/cluster-conditions.ts";
+
 /** A status condition as it is computed, before `observedGeneration` and `lastTransitionTime` are added. */
 export interface ConditionResult {
-  readonly type: string;
+  readonly type: ConditionType;
   readonly status: "True" | "False" | "Unknown";
-  readonly reason: string;
+  readonly reason: ConditionReason;
   readonly message: string;
 }

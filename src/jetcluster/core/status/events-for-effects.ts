@@ -1,33 +1,7 @@
+import type { EventReason } from "../../../api/reasons/cluster-events.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import type { OperationKind } from "../ledger/operation.ts";
-import type { Effect, Step, Warning } from "../plan/step/step.ts";
-
-/**
- * The reasons of the Kubernetes events that report the operator's actions. docs/troubleshooting.md describes each one.
- */
-export const eventReasons = [
-  "BackupCompleted",
-  "BackupFailed",
-  "BackupStarted",
-  "ChangeClusterState",
-  "CreateStatefulSet",
-  "DeleteClaim",
-  "MemberReplaced",
-  "RestoreCompleted",
-  "RestoreStarted",
-  "ResumeJob",
-  "RolledOut",
-  "ScaledDown",
-  "ScaledUp",
-  "ScalingDown",
-  "ScalingUp",
-  "SetJobProtection",
-  "Starting",
-  "Stopping",
-  "SuspendJob",
-  "WriteTemplate",
-] as const;
-export type EventReason = (typeof eventReasons)[number];
+import type { Effect, Step } from "../plan/step/step.ts";
 
 type EffectOfKind<Kind extends Effect["kind"]> = Extract<Effect, { readonly kind: Kind }>;
 
@@ -84,7 +58,7 @@ function completionReason(before: Ledger | undefined, after: Ledger): EventReaso
 /** The fields of the Kubernetes event that reports an effect. */
 export interface EffectEvent {
   readonly type: "Normal" | "Warning";
-  readonly reason: EventReason | Warning;
+  readonly reason: EventReason;
   readonly action: Effect["kind"];
 }
 

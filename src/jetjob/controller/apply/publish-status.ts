@@ -1,13 +1,13 @@
 import { statusFieldManager } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
 import { jetJobResource } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import type { JobBlockReason } from "../../../api/reasons/job-reasons.ts";
 import { NotFoundError } from "../../../kube/errors.ts";
 import { keyOf } from "../../../kube/resource-types.ts";
 import { sameJson } from "../../../lib/same-json.ts";
 import { withProgress } from "../../../runtime/report-no-progress.ts";
 import { writeStatus } from "../../../runtime/status-writer.ts";
 import type { JobObservation } from "../../core/model/observation.ts";
-import type { JobBlockReason } from "../../core/plan/step/block-reasons.ts";
 import type { JobStep } from "../../core/plan/step/step.ts";
 import { buildJobStatus } from "../../core/status/status.ts";
 import { rememberPatch } from "../per-job-state.ts";

@@ -2,10 +2,10 @@
 
 import type { BlockedBy, Condition } from "../../../api/common/shared-status-schemas.ts";
 import type { JobPhase } from "../../../api/jetjob/status.ts";
+import { type JobConditionReason, jobBlockReasons } from "../../../api/reasons/job-reasons.ts";
 import { conditionEntry } from "../../../jetcluster/core/status/condition-and-blocker-entries.ts";
 import { waitDeadlineMillis } from "../../../jetcluster/core/status/conditions/stalled.ts";
 import { describeRestore } from "../plan/record-restore.ts";
-import { jobBlockReasons } from "../plan/step/block-reasons.ts";
 import type { JobStep } from "../plan/step/step.ts";
 import type { PhaseInputs } from "./phase.ts";
 
@@ -15,7 +15,7 @@ interface ConditionInputs extends PhaseInputs {
   readonly blocker: BlockedBy | undefined;
 }
 
-type Result = Pick<Condition, "status" | "reason" | "message">;
+type Result = Pick<Condition, "status" | "message"> & { readonly reason: JobConditionReason };
 
 export function jobConditions(inputs: ConditionInputs): Condition[] {
   const { jetJob, now } = inputs.observation;
@@ -57,7 +57,7 @@ function reconciling(inputs: ConditionInputs, { status }: Result): Result {
 
 function stalled(inputs: ConditionInputs): Result {
   const { blockedBy, blocker, phase, observation, ledger } = inputs;
-  const needsUser = blockedBy !== undefined && jobBlockReasons[blockedBy] === "NeedsUser";
+  const needsUser = blockedBy !== undefined && jobBlockReasons[blockedBy].resolution === "NeedsUser";
   // The verification of a rollout has its own deadline.
   const hasWaitedLong =
     blocker !== undefined &&
@@ -68,10 +68,10 @@ function stalled(inputs: ConditionInputs): Result {
   return { status: "False", reason: "Progressing", message: "Nothing is blocking progress." };
 }
 
-function explain({ step, blocker, phase }: ConditionInputs): Omit<Result, "status"> {
-  if (blocker) {
+function explain({ step, blocker, blockedBy, phase }: ConditionInputs): Omit<Result, "status"> {
+  if (blocker && blockedBy) {
     const remedy = blocker.remedy === "wait" ? "" : ` ${sentence(blocker.remedy)}`;
-    return { reason: blocker.check, message: `${sentence(blocker.observed)}${remedy}` };
+    return { reason: blockedBy, message: `${sentence(blocker.observed)}${remedy}` };
   }
   const reason = phase === "Stable" ? "Reconciling" : phase;
   return { reason, message: sentence(step.kind === "effect" ? step.message : "the job has not taken a snapshot yet") };

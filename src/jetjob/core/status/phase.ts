@@ -1,7 +1,7 @@
 import type { JobPhase } from "../../../api/jetjob/status.ts";
+import type { JobBlockReason } from "../../../api/reasons/job-reasons.ts";
 import type { JobLedger } from "../ledger/ledger.ts";
 import { type EngineJob, hasEnded, type JobObservation } from "../model/observation.ts";
-import type { JobBlockReason } from "../plan/step/block-reasons.ts";
 
 export interface PhaseInputs {
   readonly observation: JobObservation;

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { RefusalReason } from "../../../../src/archive/cluster/refused-error.ts";
+import type { RefusalReason } from "../../../../src/api/reasons/archive-errors.ts";
 import type { VerifiedGeneration } from "../../../../src/archive/volume/verified-generations.ts";
 import { readExecutionRecord, recordToRestore } from "../../../../src/engine/jobs/job-config-and-record-codec.ts";
 import { naming } from "../../../naming.ts";

@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import type { RefusalReason } from "../../../../src/api/reasons/archive-errors.ts";
 import type { Progress } from "../../../../src/archive/cluster/progress-meter.ts";
-import type { RefusalReason } from "../../../../src/archive/cluster/refused-error.ts";
 import { copyFrom } from "../../../../src/archive/save/copy-quiesced-cluster.ts";
 import { createGeneration, listGenerations } from "../../../../src/archive/volume/generation-directories.ts";
 import { verifyGeneration } from "../../../../src/archive/volume/verify-generation-files.ts";

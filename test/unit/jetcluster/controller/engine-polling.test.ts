@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import type { BlockReason } from "../../../../src/api/reasons/cluster-block-reasons.ts";
 import {
   type EnginePollingState,
   pollDelayForHeldCommand,
@@ -10,7 +11,6 @@ import {
 import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import { beginStop } from "../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { joiningOperation } from "../../../../src/jetcluster/core/ledger/transition-helpers.ts";
-import type { BlockReason } from "../../../../src/jetcluster/core/plan/step/block-reasons.ts";
 import { formedLedger, now, observe } from "../core/observation-fixture.ts";
 
 const stopping = beginStop(formedLedger(3), 3, "Suspend", new Date(now).toISOString());

@@ -1,5 +1,5 @@
+import type { JobBlockReason } from "../../../../src/api/reasons/job-reasons.ts";
 import type { JobObservation } from "../../../../src/jetjob/core/model/observation.ts";
-import type { JobBlockReason } from "../../../../src/jetjob/core/plan/step/block-reasons.ts";
 import { canceled, created, edit, failed, runningJob, sql, unavailable } from "./job-fixture.ts";
 import { runUntil, settle } from "./run-planner.ts";
 import {

@@ -1,10 +1,10 @@
 /** Runs the planner in surroundings in which every effect works and everything that it waits for succeeds. */
 
 import { jobFinalizer } from "../../../../src/api/jetjob/labels-annotations-and-names.ts";
+import type { JobBlockReason } from "../../../../src/api/reasons/job-reasons.ts";
 import { readJobLedger } from "../../../../src/jetjob/core/ledger/ledger.ts";
 import type { JobObservation } from "../../../../src/jetjob/core/model/observation.ts";
 import { planJob } from "../../../../src/jetjob/core/plan/plan.ts";
-import type { JobBlockReason } from "../../../../src/jetjob/core/plan/step/block-reasons.ts";
 import type { JobEffect } from "../../../../src/jetjob/core/plan/step/step.ts";
 import { type Change, canceled, edit, ledgerOf, nextStep, runningJob, snapshot } from "./job-fixture.ts";
 

@@ -1,11 +1,11 @@
 /** The result types of the planner. A step is an effect (one write or engine call), a wait, a block, or done. */
 
+import { type BlockReason, blockReasons } from "../../../../api/reasons/cluster-block-reasons.ts";
 import type { ArchiveTask } from "../../desired/archive/archive-job.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import type { ClusterState } from "../../model/membership/member-facts.ts";
 import type { NextWindow } from "../../model/spec/maintenance-windows.ts";
 import type { AcceptedAction } from "../../model/spec/risk-acceptance-annotation.ts";
-import { type BlockReason, blockReasons } from "./block-reasons.ts";
 
 /**
  * The observed facts that justified an effect. The controller compares them with a fresh observation right before it
@@ -130,5 +130,5 @@ export function waitFor(blocker: Blocker): Step {
 
 /** Returns a wait step for a transient reason, and a blocked step otherwise. */
 export function waitOrBlocked(blocker: Blocker): Step {
-  return blockReasons[blocker.check] === "Transient" ? waitFor(blocker) : blocked(blocker);
+  return blockReasons[blocker.check].resolution === "Transient" ? waitFor(blocker) : blocked(blocker);
 }

@@ -13,6 +13,7 @@ import type { UnsavedItem } from "../../model/archive/state-size-types.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import type { Observation } from "../../model/observation.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
+import { previousCondition } from "../carry-over-previous-status.ts";
 import type { Assessment } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 import { truncateText } from "../truncate-text-and-format-time.ts";
@@ -24,7 +25,7 @@ const type = "AllStateKept";
  * stop is possible at all.
  */
 export function allStateKept(assessment: Assessment): ConditionResult {
-  const previous = assessment.cluster.status?.conditions?.find((condition) => condition.type === type);
+  const previous = previousCondition(assessment.cluster, type);
   // Keep the condition from before the stop, because it describes what the stop has lost. It is recomputed if lossless
   // restart has been enabled or disabled since.
   if (
@@ -32,7 +33,7 @@ export function allStateKept(assessment: Assessment): ConditionResult {
     previous &&
     (previous.reason === "Disabled") !== keepsStateWhenStopped(assessment)
   ) {
-    return { type, status: previous.status, reason: previous.reason, message: previous.message };
+    return previous;
   }
   if (!keepsStateWhenStopped(assessment)) {
     const message =
@@ -43,7 +44,7 @@ export function allStateKept(assessment: Assessment): ConditionResult {
   if (lost.length > 0) return { type, status: "False", reason: "StateNotKept", message: lossMessage(lost) };
   // Keep the previous condition, because it is currently unknown which jobs may have no snapshot.
   if (!assessment.context.jobs?.known && previous?.status === "Unknown") {
-    return { type, status: previous.status, reason: previous.reason, message: previous.message };
+    return previous;
   }
   if (unknown !== undefined) return { type, status: "Unknown", reason: "LossUnknown", message: unknown };
   // Jobs cannot be queried during a stop, so the earlier findings apply then.

@@ -9,6 +9,7 @@ import type { StateSize } from "../../model/archive/state-size-types.ts";
 import { findWarningEvent } from "../../model/pods/find-warning-event.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
 import { archiveImageKnown, noForeignArchive } from "../../plan/checks/archive/archive-volume-usable.ts";
+import { previousCondition } from "../carry-over-previous-status.ts";
 import type { Assessment } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 import { lossAtStop } from "./all-state-kept.ts";
@@ -118,7 +119,7 @@ function previousSizeCondition({ cluster }: Assessment): ConditionResult | undef
     !sizeBasedReasons.includes(previous.reason)
   )
     return undefined;
-  return { type, status: previous.status, reason: previous.reason, message: previous.message };
+  return previousCondition(cluster, type);
 }
 
 function describeStateSize({ context: { stateSize } }: Assessment): string {

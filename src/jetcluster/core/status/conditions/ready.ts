@@ -1,3 +1,4 @@
+import type { ConditionReason } from "../../../../api/reasons/cluster-conditions.ts";
 import { isLedgerIdle } from "../../ledger/ledger.ts";
 import type { OperationKind } from "../../ledger/operation.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
@@ -136,7 +137,7 @@ function describeOperationProgress(assessment: Assessment): string | undefined {
   return step.kind === "effect" ? `${capitalizeSentence(step.message)}.` : undefined;
 }
 
-const reasonByOperationKind: Record<OperationKind, string> = {
+const reasonByOperationKind: Record<OperationKind, ConditionReason> = {
   Form: "Forming",
   Grow: "Growing",
   Shrink: "Shrinking",
@@ -145,6 +146,6 @@ const reasonByOperationKind: Record<OperationKind, string> = {
   Start: "Starting",
 };
 
-function operationReason(assessment: Assessment): string {
+function operationReason(assessment: Assessment): ConditionReason {
   return reasonByOperationKind[assessment.currentOperation?.kind ?? "Form"];
 }

@@ -38,7 +38,7 @@ function previousAttemptFailure({
   context,
   ledger,
   cluster,
-}: Assessment): { reason: string; message: string } | undefined {
+}: Assessment): Pick<ConditionResult, "reason" | "message"> | undefined {
   const last = ledger?.lastOperation;
   const isStopPending = usesArchive(context) && (isStopRequested(context) || needsFullRestart(context));
   if (isStopPending && last?.kind === "Stop" && last.result === "Abandoned" && last.message !== undefined) {
@@ -47,7 +47,7 @@ function previousAttemptFailure({
   const previous = cluster.status?.conditions?.find(({ type }) => type === "Stalled");
   const tried = ledger?.operation?.step === "Loading" || isArchiveBeingChecked(context);
   const isStillFailing = tried && previous?.status === "True" && previous.reason === "RestoreFailed";
-  return isStillFailing ? { reason: previous.reason, message: previous.message } : undefined;
+  return isStillFailing ? { reason: "RestoreFailed", message: previous.message } : undefined;
 }
 
 /**

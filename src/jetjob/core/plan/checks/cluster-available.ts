@@ -1,10 +1,10 @@
 /** The gates on the JetJob's cluster. Nothing is submitted, resumed, copied or canceled while one of them fails. */
 
 import { statusLimit } from "../../../../api/common/validation-limits.ts";
+import type { JobBlockReason } from "../../../../api/reasons/job-reasons.ts";
 import { patchCommand } from "../../../../jetcluster/core/messages/kubectl-commands.ts";
 import type { ClusterUnavailable } from "../../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
 import type { JobObservation } from "../../model/observation.ts";
-import type { JobBlockReason } from "../step/block-reasons.ts";
 import { explainClusterCommand } from "../step/kubectl-commands.ts";
 import { type JobBlocker, type JobStep, waitFor } from "../step/step.ts";
 

@@ -18,7 +18,8 @@ const stableRunMillis: Millis = 60_000;
 export function verify(context: RolloutContext, job: EngineJob): JobStep {
   const { rollout, jetJob } = context;
   if (hasProvenItself(context, job, rollout.stepStartedAt)) {
-    const [reason, verb] = rollout.kind === "Rollback" ? ["RolledBack", "runs again"] : ["Stable", "is stable"];
+    const [reason, verb] =
+      rollout.kind === "Rollback" ? (["RolledBack", "runs again"] as const) : (["Stable", "is stable"] as const);
     const change = { ...verified(context), ...finished(context) };
     return record(context, change, `revision ${rollout.revision.number} ${verb} as job ${job.id}`, normal(reason));
   }

@@ -1,9 +1,9 @@
 /** The result types of the JetJob planner, and the functions that build them. */
 
+import type { JobBlockReason, JobEventReason } from "../../../../api/reasons/job-reasons.ts";
 import type { CopyTask, PrepareTask } from "../../desired/helper-inputs.ts";
 import { type JobLedger, nextLedger, type Submission } from "../../ledger/ledger.ts";
 import type { Preparation } from "../../model/observation.ts";
-import type { JobBlockReason } from "./block-reasons.ts";
 
 export type JobEffect =
   | { readonly kind: "AddFinalizer" }
@@ -44,7 +44,7 @@ export interface JobBlocker {
 
 export interface JobEvent {
   readonly type: "Normal" | "Warning";
-  readonly reason: string;
+  readonly reason: JobEventReason;
 }
 
 export interface EffectStep {
@@ -81,5 +81,5 @@ export function record(
   return act({ kind: "WriteLedger", ledger: nextLedger(ledger, change) }, message, event);
 }
 
-export const normal = (reason: string): JobEvent => ({ type: "Normal", reason });
-export const warning = (reason: string): JobEvent => ({ type: "Warning", reason });
+export const normal = (reason: JobEventReason): JobEvent => ({ type: "Normal", reason });
+export const warning = (reason: JobEventReason): JobEvent => ({ type: "Warning", reason });

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { status as statusSchema } from "../../../../../src/api/jetjob/status.ts";
+import { type JobBlockReason, jobBlockReasons } from "../../../../../src/api/reasons/job-reasons.ts";
 import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
 import { planJob } from "../../../../../src/jetjob/core/plan/plan.ts";
-import { type JobBlockReason, jobBlockReasons } from "../../../../../src/jetjob/core/plan/step/block-reasons.ts";
 import { buildJobStatus } from "../../../../../src/jetjob/core/status/status.ts";
 import { naming } from "../../../../naming.ts";
 import { blockedSituations } from "../blocked-situations.ts";
@@ -34,7 +34,9 @@ test.each(Object.entries(blockedSituations))("explains %s", (check, [observation
   const { blockedBy = [] } = statusOf(observation);
   expect(blockedBy).toMatchObject([{ check }]);
   expect(Object.values(blockedBy[0] ?? {}).join("\n")).toEqual(naming(...names));
-  expect(summarize(observation).includes("Stalled")).toBe(jobBlockReasons[check as JobBlockReason] === "NeedsUser");
+  expect(summarize(observation).includes("Stalled")).toBe(
+    jobBlockReasons[check as JobBlockReason]?.resolution === "NeedsUser",
+  );
   expect(summarize(observation)).not.toContain("Ready");
 });
 

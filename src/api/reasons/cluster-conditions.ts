@@ -1,0 +1,244 @@
+import type { BlockReason } from "./cluster-block-reasons.ts";
+import type { Explanation, Problem } from "./reason-types.ts";
+
+/** The conditions of a JetCluster, with what True means. */
+export const conditionTypes = {
+  Ready: {
+    meaning:
+      "All members are connected, all partition backups are in place, and no change is in progress or blocked. Its " +
+      "reason is `StatePartlyLost` while a loss is unacknowledged.",
+  },
+  Reconciling: { meaning: "The operator is working toward the spec." },
+  Stalled: {
+    meaning:
+      "The operator needs your action, has waited for more than ten minutes, or [makes no progress](#no-progress). " +
+      "A save or restore that is making progress does not count.",
+  },
+  Suspended: { meaning: "The cluster is stopped at your request." },
+  StateLost: { meaning: "Jobs or data have been lost. Unknown means that they may have been." },
+  SingleView: { meaning: "All members report the same member list." },
+  QuorumMet: {
+    meaning:
+      "More than half of the members are connected, and as many as every protected job and data structure needs.",
+  },
+  PartitionsSafe: { meaning: "All partition backups are in place, and no partition is migrating." },
+  MinorityLossSafe: {
+    meaning:
+      "Job state would survive the loss of any minority of the members, and no data structure has fewer partition backups than jobs have.",
+  },
+  ZoneLossSafe: { meaning: "The cluster would survive the loss of any one zone." },
+  MemorySafe: {
+    meaning:
+      "The data would fit in the heaps after the loss of a member, no member has run out of memory, and the heaps fit on their nodes.",
+  },
+  JobsHealthy: { meaning: "Every active job is running or was suspended on request." },
+  JobsProtected: { meaning: "Every active job has split-brain protection." },
+  JobsKeepingUp: { meaning: "No job is [falling behind](load-signals.md#when-a-job-is-falling-behind) its input." },
+  LosslessReady: { meaning: "A stop could save the state." },
+  AllStateKept: { meaning: "The cluster holds nothing that a stop would drop." },
+  BackedUp: { meaning: "A good backup or archive exists, and the last backup did not fail." },
+  SecretsCurrent: { meaning: "The members use the current values of `spec.config.secrets`." },
+  ExternalAccessReady: { meaning: "Every member advertises its public address." },
+} satisfies Record<string, Explanation>;
+
+/** The reasons that report a risk or a problem without blocking the operator. */
+export const warningReasons = {
+  AddressChanged: {
+    meaning: "A member's external Service has a different address than the member advertises.",
+    advice: "Run `kubectl jet restart NAME`, unless a rolling update is in progress.",
+  },
+  AddressNotInUse: {
+    meaning: "Some members have not been started with their public address yet.",
+    advice: "Wait for the rolling update or its maintenance window.",
+  },
+  ArchiveVolumeTooSmall: {
+    meaning:
+      "The archives would not fit on the PVC, by the operator's estimate. A stop is still attempted, and checks the real free space first.",
+    advice: "[Enlarge the volume](sizing.md#the-archives-volume), or keep fewer archives.",
+  },
+  ArchiveVolumeUnavailable: {
+    meaning: "The archive PVC cannot get a volume, often because there is no default StorageClass.",
+    advice: "Mark a StorageClass as the default, or fix the provisioner.",
+  },
+  BackPressured: {
+    meaning: "A job's queues are full, but it has no watermark that shows whether it is catching up.",
+    advice:
+      "Nothing, if it is a batch job or has a backlog. Otherwise, see [Load signals](load-signals.md#what-to-do).",
+  },
+  BackupsFewer: {
+    meaning:
+      "Hazelcast keeps fewer partition backups than `spec.backupCount`, because there are too few partition groups or zones.",
+    advice: "Add groups or zones, or change `partition-group` as the message says.",
+  },
+  BackupsMissing: {
+    meaning: "Partition backups are being rebuilt, or partitions are migrating.",
+    advice: "Wait, and do not remove members in the meantime.",
+  },
+  Blocked: {
+    meaning: "The operator cannot continue without you.",
+    advice: "Read the `Stalled` condition and `status.blockedBy`.",
+  },
+  Converging: {
+    meaning: "Not all members have connected yet.",
+    advice: "Wait. If it persists, check the pods that are not ready.",
+  },
+  DataHasFewerBackups: {
+    meaning: "Some data structures have fewer partition backups than `spec.backupCount`.",
+    advice: "Set the [`backup-count`](sizing.md#how-many-members) that the message names.",
+  },
+  Disabled: {
+    meaning: "The mode is `Disabled`, so a stop would save nothing.",
+    advice: "Set `spec.losslessRestart.mode` to `Archive` if you need the state.",
+  },
+  FallingBehind: {
+    meaning: "A job's queues are full, and its watermark lag is not falling. The message names the slow stage.",
+    advice: "Speed up that stage, or add members. See [Load signals](load-signals.md#what-to-do).",
+  },
+  HeapsExceedNode: {
+    meaning: "Members without a memory limit share a node, and their heaps together exceed its memory.",
+    advice: "Set a [memory limit](sizing.md#memory-and-cpu-of-a-member), or add nodes.",
+  },
+  JobsNotRunning: {
+    meaning: "A job is not running, was suspended after an error, or has stored no snapshot for half an hour.",
+    advice: "Run `kubectl jet jobs NAME`. See [JobsNotRunning](#jobsnotrunning).",
+  },
+  JobsToSubmit: {
+    meaning: "After an engine upgrade, jobs are waiting to be resubmitted.",
+    advice: "Run the commands in `status.jobsToSubmit`. For jobs that you no longer need, accept `acknowledge-loss`.",
+  },
+  JobsUnprotected: {
+    meaning: "Some jobs lack split-brain protection and would run on both sides of a split.",
+    advice: "[Enable it](jobs-and-clients.md#recommended-jobconfig), and submit them again.",
+  },
+  JobsVanished: {
+    meaning: "A job disappeared without being cancelled, usually with failed members.",
+    advice: "Submit it again if you need it, then accept `acknowledge-loss`.",
+  },
+  JobsWaiting: {
+    meaning: "Jobs that a failure suspended have not been resumed yet.",
+    advice:
+      "Read in the message what they are waiting for. See [Which jobs are resumed](split-brain.md#which-jobs-are-resumed).",
+  },
+  KilledForMemory: {
+    meaning:
+      "A member was OOM-killed, or restarted after an `OutOfMemoryError`. The warning stays until its pod is replaced.",
+    advice: "Raise the memory limit. After an OOM kill, lowering `spec.jvm.heapPercent` also helps.",
+  },
+  LastBackupFailed: {
+    meaning:
+      "A backup failed or could not start, and none has succeeded since. The message gives the time of the newest good one.",
+    advice: "Fix the cause, then [make a backup now](backup-and-recovery.md#making-a-backup-now).",
+  },
+  LossUnknown: {
+    meaning: "The operator could not determine what a stop would lose.",
+    advice: "Wait until the members respond, and check again before you stop the cluster.",
+  },
+  MapsNotArchived: {
+    meaning: "Some maps have a `map-store`, so a stop does not archive them.",
+    advice: "Exclude or include them. See [Maps with a store](lossless-restart.md#maps-with-a-store).",
+  },
+  MembersReplaced: {
+    meaning:
+      "None of the previous members is left. The `StateLost` condition is Unknown until all new members have connected.",
+    advice:
+      "If the condition becomes True, [restore a backup or acknowledge the loss](backup-and-recovery.md#all-members-were-lost).",
+  },
+  MembersShareNode: {
+    meaning: "One node runs more members than there are partition backups.",
+    advice:
+      "Add nodes and restart the members. To prevent it, use anti-affinity as in [production.yaml](../examples/production.yaml).",
+  },
+  NoBackupYet: {
+    meaning: "Backups are configured, but none has been made.",
+    advice: "Wait for the schedule, or [make a backup now](backup-and-recovery.md#making-a-backup-now).",
+  },
+  NoRangeAdmitted: {
+    meaning: "`spec.externalAccess` is set, but the NetworkPolicy admits no external addresses.",
+    advice: "Add an `ipBlock` entry to `spec.network.clients`.",
+  },
+  OneZone: {
+    meaning: "All members run in the same zone.",
+    advice: "Add nodes in other zones, then restart the members.",
+  },
+  QuorumLost: {
+    meaning: "Too few members are connected for a protected job or data structure.",
+    advice: "Check the pods that are not ready, and the network between them. See [Job quorum](scaling.md#job-quorum).",
+  },
+  SaverNotTrusted: {
+    meaning:
+      "On Jet 4.5, `management-center.trusted-interfaces` keeps the archive Job from reading the members' version.",
+    advice:
+      "Remove that key. If the cluster has only one member, also scale it to three in the same edit, so that the " +
+      "change needs no stop. You can scale back afterwards.",
+  },
+  SecretChanged: {
+    meaning: "A value in `spec.config.secrets` changed after the members started.",
+    advice: "Run `kubectl jet restart NAME`.",
+  },
+  SnapshotDamaged: {
+    meaning: "The engine suspended a job because its snapshot is incomplete. It cannot be resumed.",
+    advice: "Cancel the job and submit it again, from an exported snapshot if you have one.",
+  },
+  StateNotKept: {
+    meaning: "A stop would lose what `status.notKept` lists.",
+    advice: "Protect that data, or declare it expendable. See [StateNotKept](#statenotkept).",
+  },
+  TooFewBackups: {
+    meaning: "`spec.backupCount` is too low to survive a split or the loss of a zone.",
+    advice: "[Raise it](sizing.md#how-many-members). This causes a full restart.",
+  },
+  TooFewSamples: {
+    meaning: "A job has only just started, keeps restarting, or its metrics cannot be read.",
+    advice: "Wait for five minutes. If it persists, check the [limits of load signals](load-signals.md#limits).",
+  },
+  ZoneHasMajority: {
+    meaning: "If the largest zone fails, the data survives, but protected jobs lose their quorum.",
+    advice: "Spread the members over at least three [zones](members.md#zones).",
+  },
+  ZonesNotInUse: {
+    meaning: "The members do not run with the zone settings of the spec yet.",
+    advice: "Wait for the full restart, and check `status.pendingTemplate`.",
+  },
+} satisfies Record<string, Problem>;
+
+/** The reasons that need no action. */
+export const normalReasons = {
+  Acting: { meaning: "The operator is carrying out a step." },
+  AddressesInUse: { meaning: "Every member advertises its public address." },
+  AllProtected: { meaning: "Every active job has split-brain protection." },
+  AllSafe: { meaning: "All partition backups are in place." },
+  ArchiveVolume: { meaning: "The archive PVC is available for the next stop." },
+  BackupKept: { meaning: "A good backup or archive exists." },
+  CatchingUp: { meaning: "A job's queues are full, but its watermark lag is falling." },
+  Deleting: { meaning: "The JetCluster is being deleted." },
+  EnoughBackups: { meaning: "`spec.backupCount` covers the loss of any minority of the members." },
+  EnoughMemory: { meaning: "No memory problem has been detected." },
+  Forming: { meaning: "The members are starting for the first time." },
+  Growing: { meaning: "The cluster is scaling up." },
+  JobsRunning: { meaning: "Every active job is running or was suspended on request." },
+  KeepingUp: { meaning: "No job is falling behind its input." },
+  NotFormed: { meaning: "The cluster has not formed yet, so it has no quorum." },
+  NothingLost: { meaning: "A stop would keep everything that the operator can detect." },
+  OneView: { meaning: "All members report the same member list." },
+  Progressing: { meaning: "The operator is not stalled." },
+  Quorum: { meaning: "Enough members are connected." },
+  Ready: { meaning: "The cluster is healthy, and no change is in progress." },
+  Reconciling: { meaning: "The operator is about to take a step." },
+  Rolling: { meaning: "A rolling update is in progress." },
+  Running: { meaning: "No stop has been requested." },
+  SecretsUnchanged: { meaning: "No value in `spec.config.secrets` has changed." },
+  Settled: { meaning: "The cluster matches its spec." },
+  Shrinking: { meaning: "The cluster is scaling down." },
+  SpreadOverZones: { meaning: "The cluster can lose any one zone." },
+  Starting: { meaning: "A stopped cluster is starting." },
+  StateKept: { meaning: "No loss of jobs or data is known." },
+  StillRunning: { meaning: "A stop was requested, and members are still running." },
+  Stopped: { meaning: "The condition does not apply, because the cluster is stopped." },
+  Stopping: { meaning: "The cluster is saving its state and stopping." },
+  Suspended: { meaning: "The cluster is stopped at your request." },
+  VolumesBound: { meaning: "In `HotRestart` mode, every member has its volume." },
+  WaitingForWindow: { meaning: "A change is waiting for a maintenance window." },
+} satisfies Record<string, Explanation>;
+
+export type ConditionType = keyof typeof conditionTypes;
+export type ConditionReason = BlockReason | keyof typeof warningReasons | keyof typeof normalReasons;

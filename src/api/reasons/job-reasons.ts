@@ -1,0 +1,256 @@
+import type { JobPhase } from "../jetjob/status.ts";
+import type { BlockingProblem, Explanation } from "./reason-types.ts";
+
+/** Every reason that can appear in a JetJob's `status.blockedBy`. With a `NeedsUser` reason, the JetJob is Stalled. */
+export const jobBlockReasons = {
+  Canceling: {
+    resolution: "Transient",
+    meaning: "The old job is ending, or the JetJob was deleted less than five seconds ago.",
+    advice: "See [A job stays COMPLETING](#a-job-stays-completing).",
+  },
+  ClusterBusy: {
+    resolution: "Transient",
+    meaning: "The cluster is stopping, starting, being restored, scaling or replacing members.",
+    advice: "Run `kubectl jet why` for the cluster.",
+  },
+  ClusterNotFound: {
+    resolution: "NeedsUser",
+    meaning: "The JetCluster in `spec.cluster` does not exist or is being deleted.",
+    advice: "Create it, or create the JetJob again with another cluster.",
+  },
+  ClusterStateLost: {
+    resolution: "NeedsUser",
+    meaning: "The cluster has lost state, and a restore would discard what is deployed now.",
+    advice: "[Restore the cluster](backup-and-recovery.md), or acknowledge the loss on the JetCluster.",
+  },
+  ClusterStopped: {
+    resolution: "Transient",
+    meaning: "The cluster is stopped. A deletion also waits, because the archive would bring the job back.",
+    advice: "Start the cluster. To delete only the JetJob, set `spec.deletionPolicy` to `Orphan`.",
+  },
+  ClusterUnavailable: {
+    resolution: "Transient",
+    meaning:
+      "The cluster is forming or paused, a member or a partition backup is missing, or the jobs cannot be listed.",
+    advice: "Run `kubectl jet why` for the cluster.",
+  },
+  CopyFailed: {
+    resolution: "NeedsUser",
+    meaning: "The snapshot could not be copied. The old job is resumed, and the operator tries again later.",
+    advice: "Remove the cause that the status names. The failed pod is deleted at once, and the status has its error.",
+  },
+  Copying: {
+    resolution: "Transient",
+    meaning: "A pod is starting, copying the job's snapshot, or terminating.",
+    advice: "Run `kubectl jet logs jetjob/NAME`.",
+  },
+  EngineUpgradePending: {
+    resolution: "Transient",
+    meaning: "The new revision waits until the cluster runs its new Hazelcast version.",
+    advice: "If the cluster's upgrade waits for this job, set the cluster's `spec.version` back first.",
+  },
+  HeldByCluster: {
+    resolution: "Transient",
+    meaning: "A loss of members or a split suspended the job, and the cluster decides when it resumes.",
+    advice: "See [Split brain](split-brain.md).",
+  },
+  JetJobsNotAllowed: {
+    resolution: "NeedsUser",
+    meaning: "The cluster does not set `spec.jobs.allowJetJobs`.",
+    advice: "Read [Who may create JetJobs](security.md#who-may-create-jetjobs), then set it.",
+  },
+  JobFailed: {
+    resolution: "Transient",
+    meaning: "The job failed. It is resumed after 10 seconds, and the delay doubles up to 10 minutes.",
+    advice: "Read `status.lastError`. Remove the cause, or deploy a corrected program.",
+  },
+  JobNotRunning: {
+    resolution: "Transient",
+    meaning: "The job is starting or stopping.",
+    advice: "Check the members' logs, and see [A job stays COMPLETING](#a-job-stays-completing).",
+  },
+  LedgerNameTaken: {
+    resolution: "NeedsUser",
+    meaning: "The ConfigMap `NAME-job-ledger` belongs to something else.",
+    advice: "Wait if a JetJob of this name was just deleted. Otherwise, use another name.",
+  },
+  LedgerTooNew: {
+    resolution: "NeedsUser",
+    meaning: "A newer operator has written the JetJob's ledger. The job keeps running.",
+    advice: "Upgrade the operator again.",
+  },
+  NameInUse: {
+    resolution: "NeedsUser",
+    meaning: "A job has its name, and nothing shows that a JetJob submitted it.",
+    advice: "Set `spec.adopt` to keep its state. If it is unrelated, use another name.",
+  },
+  NoGuarantee: {
+    resolution: "NeedsUser",
+    meaning: "The state cannot be kept, because the old or the new revision takes no snapshots.",
+    advice:
+      "Set `spec.config.processingGuarantee`. If the old revision has none, also set `spec.upgrade.mode` to `FromScratch` for this upgrade.",
+  },
+  OperatorImageUnknown: {
+    resolution: "NeedsUser",
+    meaning: "The operator does not know the image of the pod that copies snapshots.",
+    advice: "Install it with the chart, or pass `--archive-image`.",
+  },
+  PreparationFailed: {
+    resolution: "NeedsUser",
+    meaning:
+      "The JAR cannot be fetched or does not fit in the members' heaps, `main` fails or does not define exactly one job, or the SQL is invalid.",
+    advice:
+      "Correct the spec or the program, or set the memory limit that the status names. The operator also tries again by itself.",
+  },
+  Preparing: {
+    resolution: "Transient",
+    meaning: "A pod is running `main` or checking the SQL. The running job is not affected.",
+    advice: "Run `kubectl jet logs jetjob/NAME`.",
+  },
+  RequestRejected: {
+    resolution: "NeedsUser",
+    meaning: "Kubernetes or Hazelcast rejected the operator's next step.",
+    advice: "Remove the cause, such as a quota or an admission policy.",
+  },
+  RolledBack: {
+    resolution: "NeedsUser",
+    meaning: "The new revision failed before its first snapshot, and the previous one runs again.",
+    advice: "Read `status.lastError`, then correct the spec or set it back.",
+  },
+  SnapshotDamaged: {
+    resolution: "NeedsUser",
+    meaning: "The job cannot start from its snapshot, so it is not resumed.",
+    advice: "Restore a backup, or set `spec.startFrom`.",
+  },
+  SnapshotIncomplete: {
+    resolution: "NeedsUser",
+    meaning: "The job's snapshots are missing entries, so suspending it would lose state.",
+    advice: "See [SnapshotIncomplete](troubleshooting.md#snapshotincomplete).",
+  },
+  SnapshotNotFound: {
+    resolution: "NeedsUser",
+    meaning: "The cluster has no exported snapshot with the name in `spec.startFrom`.",
+    advice: "Use a name from `status.snapshotCopies`.",
+  },
+  SnapshotUnchecked: {
+    resolution: "Transient",
+    meaning: "The job's state is large, and its snapshots have not been checked for lost entries yet.",
+    advice: "Wait for a few snapshots, or accept the risk with the command in the status.",
+  },
+  SqlNotSupported: {
+    resolution: "NeedsUser",
+    meaning: "SQL JetJobs need Hazelcast 5.4 or later.",
+    advice: "Upgrade the cluster, or use `spec.jar`.",
+  },
+  SqlStateUnverified: {
+    resolution: "NeedsUser",
+    meaning: "The statement has changed and has window or join state, or it has a window without a grouping key.",
+    advice: "Accept the risk with the command in the status, or set `spec.startFrom`.",
+  },
+  StagesAmbiguous: {
+    resolution: "NeedsUser",
+    meaning: "An added stage has the same generated name as one with state, which could go to the wrong stage.",
+    advice: "Name the added stage with `setName`.",
+  },
+  StateLost: {
+    resolution: "NeedsUser",
+    meaning: "The job was canceled outside the operator, or has disappeared. It does not restart by itself.",
+    advice: "Restore a backup, or set `spec.startFrom` with a new token.",
+  },
+  StateWouldBeDropped: {
+    resolution: "NeedsUser",
+    meaning:
+      "A stage that has state was renamed or removed, or a [recreated JetJob](jet-jobs.md#creating-a-jetjob-again) " +
+      "has a `spec.startFrom` that may be old.",
+    advice:
+      "Give the stage its previous name, or list it in `spec.upgrade.dropStateOf`. Remove `spec.startFrom`, or change its token.",
+  },
+  SubmissionFailed: {
+    resolution: "NeedsUser",
+    meaning: "Hazelcast rejected the job, could not load it or never listed it, and the operator did not roll back.",
+    advice: "Correct the program. The operator also tries again by itself.",
+  },
+  Submitting: {
+    resolution: "Transient",
+    meaning:
+      "The job was submitted and is not listed yet. After 20 seconds, or at once if its name was still taken, it is prepared and submitted again.",
+    advice: "Check the operator's log.",
+  },
+  Suspending: {
+    resolution: "Transient",
+    meaning: "The job is taking its final snapshot.",
+    advice: "See [A job stays COMPLETING](#a-job-stays-completing).",
+  },
+  TooManyJetJobs: {
+    resolution: "NeedsUser",
+    meaning: "The cluster already has 100 JetJobs.",
+    advice: "Delete some, or use another cluster.",
+  },
+  Verifying: {
+    resolution: "Transient",
+    meaning: "The new job has not taken its first snapshot or, without a guarantee, has not run for a minute.",
+    advice: "Look for a blocked source or sink.",
+  },
+  ViewSettling: {
+    resolution: "Transient",
+    meaning:
+      "The job is resumed once the members have been the same for the cluster's `spec.splitBrain.settleSeconds`.",
+    advice: "Find out why members leave.",
+  },
+  WaitingForLock: {
+    resolution: "Transient",
+    meaning: "The cluster is not healthy, or is busy with a backup, a change or another JetJob.",
+    advice: "Run `kubectl jet why` for the cluster.",
+  },
+} satisfies Record<string, BlockingProblem<"Transient" | "NeedsUser">>;
+
+/** The reasons of conditions, other than block reasons and phases. */
+export const jobConditionReasons = {
+  Progressing: { meaning: "The JetJob is not stalled." },
+  Reconciling: { meaning: "The operator is about to take a step." },
+  Running: { meaning: "The requested revision is running." },
+  Stalled: { meaning: "The operator cannot continue. The `Stalled` condition says why." },
+  UpToDate: { meaning: "The job matches its spec." },
+} satisfies Record<string, Explanation>;
+
+/** The reasons of events, other than block reasons. */
+export const jobEventReasons = {
+  Adopted: {
+    meaning:
+      "The JetJob took over a job, or the state that an earlier JetJob or an engine upgrade left under its name.",
+  },
+  Completed: {
+    meaning:
+      "The job has processed all its input. It does not run again until its program or `spec.startFrom` changes.",
+  },
+  JobRestored: {
+    meaning: "A restore set the job back to an earlier copy. It is upgraded if the spec differs.",
+    advice: "Expect the output since the backup to be repeated.",
+  },
+  NotStable: {
+    meaning: "The new job failed or missed its deadline, and there is no revision to roll back to.",
+    advice: "Read the event's message, and correct the program.",
+  },
+  Restarting: { meaning: "The operator resumed the job after a failure.", advice: "Read `status.lastError`." },
+  Resubmitting: { meaning: "The cluster runs a new Hazelcast version, so the job is submitted again." },
+  Resuming: {
+    meaning: "The operator resumed a suspended job.",
+    advice: "To keep a job suspended, set `spec.suspend`.",
+  },
+  RollbackCanceled: {
+    meaning: "The failing revision took a snapshot after all, so a rollback would repeat its output.",
+    advice: "If it keeps failing, set the spec back.",
+  },
+  RollingBack: {
+    meaning: "The new revision failed, and the previous one is being submitted again.",
+    advice: "Read `status.lastError`.",
+  },
+  SnapshotCopied: { meaning: "The old job's state is in an exported snapshot." },
+  Stable: { meaning: "The revision has taken its first snapshot or, without a guarantee, has run for a minute." },
+  StateReplaced: { meaning: "The job's state was lost, and `spec.startFrom` now applies." },
+  Submitted: { meaning: "Hazelcast lists the new job." },
+} satisfies Record<string, Explanation>;
+
+export type JobBlockReason = keyof typeof jobBlockReasons;
+export type JobConditionReason = JobBlockReason | JobPhase | keyof typeof jobConditionReasons;
+export type JobEventReason = JobBlockReason | keyof typeof jobEventReasons;
