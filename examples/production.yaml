@@ -20,6 +20,7 @@ spec:
         # any queues or other data structures that you use.
         default: {backup-count: 2}
   jobs:
+    allowJetJobs: true # Whoever can write a JetJob in this namespace can run code in the members.
     quorumRefresh: Automatic # Lowers the quorum of protected jobs when the cluster scales down.
   resources:
     # Equal requests and limits give the pods the Guaranteed QoS class.
@@ -53,3 +54,17 @@ spec:
           matchLabels: {kubernetes.io/metadata.name: checkout}
         podSelector:
           matchLabels: {app: checkout}
+---
+apiVersion: jet-operator.io/v1beta1
+kind: JetJob
+metadata:
+  name: settlement
+spec:
+  cluster: payments
+  deletionPolicy: Retain # If the JetJob is deleted by mistake, applying it again continues the job with its state.
+  jar:
+    image: registry.example.com/team/settlement:1
+    path: /jobs/job.jar
+  config:
+    processingGuarantee: ExactlyOnce
+    splitBrainProtection: true

@@ -57,7 +57,7 @@ export interface Command<O extends Options = Options> {
   readonly accepts: {
     readonly allNamespaces?: true;
     readonly json?: true;
-    readonly jetJobs?: true;
+    readonly jetJobs?: true | "Only";
     readonly target?: false;
   };
   /** @returns the exit code */

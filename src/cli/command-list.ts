@@ -9,10 +9,12 @@ import { jobs } from "./commands/jobs.ts";
 import { logs } from "./commands/logs.ts";
 import { plan } from "./commands/plan.ts";
 import { report } from "./commands/report.ts";
-import { restart } from "./commands/restart-cluster.ts";
-import { start } from "./commands/start-cluster.ts";
+import { restart } from "./commands/restart.ts";
+import { retainedDelete, retainedList } from "./commands/retained.ts";
+import { snapshot } from "./commands/snapshot.ts";
+import { start } from "./commands/start.ts";
 import { status } from "./commands/status.ts";
-import { stop } from "./commands/stop-cluster.ts";
+import { stop } from "./commands/stop.ts";
 import { why } from "./commands/why.ts";
 
 /** All commands, in the order in which the help lists them. */
@@ -27,6 +29,9 @@ export const commands = [
   backupCreate,
   backupList,
   backupRestore,
+  snapshot,
+  retainedList,
+  retainedDelete,
   jobs,
   logs,
   dashboard,

@@ -138,7 +138,7 @@ async function completePositional(
 ): Promise<Completion> {
   const positional = wanted[positionals.length] ?? (wanted.at(-1)?.many ? wanted.at(-1) : undefined);
   // Listing backups requires starting a pod, which is too slow for completion.
-  if (!positional || positional.name === "ID") return { choices: [] };
+  if (!positional || ["ID", "LABEL", "JETJOB"].includes(positional.name)) return { choices: [] };
   if (positional.name === "FILE") return { choices: [], files: true };
   if (positional.name === "ACTION") {
     const { type = "" } = splitTypeAndName(positionals[0] ?? "");
@@ -164,6 +164,7 @@ async function completeName(session: Session, typed: string, accepts: Command["a
   };
   const jobs = accepts.jetJobs ? await listNames(jetJobResource).catch(() => []) : [];
   if (type !== undefined && refersToKind(type, jetJobKind)) return { choices: jobs.map((job) => `${type}/${job}`) };
+  if (accepts.jetJobs === "Only") return { choices: jobs };
   const prefix = type !== undefined && refersToKind(type, jetClusterKind) ? `${type}/` : "";
   const clusters = await listNames(jetClusterResource);
   // The name of a job is offered without its type only after the user has begun to type it.

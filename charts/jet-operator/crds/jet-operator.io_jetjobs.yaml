@@ -379,10 +379,11 @@ spec:
                   default: false
                 deletionPolicy:
                   type: string
-                  description: What deleting the JetJob does. Cancel cancels the job and deletes its state. Orphan leaves the job and its snapshot copies in the cluster.
+                  description: What deleting the JetJob does. Cancel cancels the job and deletes its state. Retain suspends the job and keeps its state for the next JetJob of this name. Orphan leaves the job running.
                   default: Cancel
                   enum:
                     - Cancel
+                    - Retain
                     - Orphan
             status:
               type: object
@@ -543,6 +544,26 @@ spec:
                   items:
                     type: string
                     maxLength: 1024
+                snapshotRequest:
+                  type: object
+                  description: The last request to create or delete a named snapshot, as `kubectl jet snapshot` makes it.
+                  required:
+                    - request
+                    - result
+                    - message
+                  properties:
+                    request:
+                      type: string
+                      description: The value of the annotation.
+                      maxLength: 1024
+                    result:
+                      type: string
+                      description: InProgress, Succeeded or Failed.
+                      maxLength: 128
+                    message:
+                      type: string
+                      description: What was done, or why the request failed.
+                      maxLength: 4096
                 lockRequest:
                   type: object
                   description: Set while the JetJob needs the cluster's lock, which holds back scaling, restarts and backups.

@@ -46,14 +46,15 @@ spec:
   children: {
     title: "Objects of a job",
     introduction:
-      "The operator creates these objects. The Kubernetes objects are deleted with the JetJob. The job and its snapshot copies in Hazelcast are deleted too, unless `deletionPolicy` is `Orphan`.",
+      "The operator creates these objects. The Kubernetes objects are deleted with the JetJob. The job and its snapshot copies in Hazelcast are deleted too, if `deletionPolicy` is `Cancel`. With `Retain`, the ConfigMap with the operator's record stays too.",
     objects: [
       ["ConfigMap with the operator's record of revisions and of the rollout in progress", names.ledger],
       ["ConfigMap with the classes that run `main` in the preparation pod", names.launcher],
       ["Job that prepares a revision", names.helperJob("prepare", "<attempt>")],
-      ["Job that copies the last snapshot during an upgrade", names.helperJob("copy", "<attempt>")],
+      ["Job that copies the last snapshot", names.helperJob("copy", "<attempt>")],
       ["Job in Hazelcast", "<name>"],
       ["Exported snapshot from which a revision starts", snapshotCopyName("<name>", 0).replace("0", "<revision>")],
+      ["Exported snapshot that `kubectl jet snapshot` makes", "<name>.<label>"],
     ],
   },
 };

@@ -77,10 +77,10 @@ export const spec = z
         "Whether to take over a job of the same name that was submitted in another way. The job is upgraded to this spec from its last snapshot, and cannot be rolled back.",
       ),
     deletionPolicy: z
-      .enum(["Cancel", "Orphan"])
+      .enum(["Cancel", "Retain", "Orphan"])
       .default("Cancel")
       .describe(
-        "What deleting the JetJob does. Cancel cancels the job and deletes its state. Orphan leaves the job and its snapshot copies in the cluster.",
+        "What deleting the JetJob does. Cancel cancels the job and deletes its state. Retain suspends the job and keeps its state for the next JetJob of this name. Orphan leaves the job running.",
       ),
   })
   .meta({

@@ -90,6 +90,14 @@ export const status = z
       .max(statusLimit.jobs)
       .meta({ ...atomic, description: "Exported snapshots of this job that `spec.startFrom` can name." })
       .exactOptional(),
+    snapshotRequest: z
+      .object({
+        request: name().describe("The value of the annotation."),
+        result: shortText().describe("InProgress, Succeeded or Failed."),
+        message: longText().describe("What was done, or why the request failed."),
+      })
+      .describe("The last request to create or delete a named snapshot, as `kubectl jet snapshot` makes it.")
+      .exactOptional(),
     lockRequest: z
       .object({
         token: shortText().describe("Identifies the request. The JetJob never uses a token twice."),

@@ -71,8 +71,9 @@ export const jobBlockReasons = {
   },
   LedgerNameTaken: {
     resolution: "NeedsUser",
-    meaning: "The ConfigMap `NAME-job-ledger` belongs to something else.",
-    advice: "Wait if a JetJob of this name was just deleted. Otherwise, use another name.",
+    meaning: "The ConfigMap `NAME-job-ledger` belongs to something else, such as a retained job in another cluster.",
+    advice:
+      "Wait if a JetJob of this name was just deleted. Otherwise, use another name, or [delete the retained state](jet-jobs.md#retained-state).",
   },
   LedgerTooNew: {
     resolution: "NeedsUser",
@@ -115,7 +116,7 @@ export const jobBlockReasons = {
   RolledBack: {
     resolution: "NeedsUser",
     meaning: "The new revision failed before its first snapshot, and the previous one runs again.",
-    advice: "Read `status.lastError`, then correct the spec or set it back.",
+    advice: "Read `status.lastError`, then correct the spec or set it back. `kubectl jet restart` tries it again.",
   },
   SnapshotDamaged: {
     resolution: "NeedsUser",
@@ -226,6 +227,12 @@ export const jobEventReasons = {
   JobRestored: {
     meaning: "A restore set the job back to an earlier copy. It is upgraded if the spec differs.",
     advice: "Expect the output since the backup to be repeated.",
+  },
+  RestartRequested: { meaning: "The restart annotation has a new value, so the job is deployed again." },
+  Retained: { meaning: "The JetJob was deleted, and [its state is kept](jet-jobs.md#retained-state)." },
+  SnapshotRequestFailed: {
+    meaning: "A named snapshot was not created or not deleted. The job is not affected.",
+    advice: "Read `status.snapshotRequest`, remove the cause, and repeat the command.",
   },
   NotStable: {
     meaning: "The new job failed or missed its deadline, and there is no revision to roll back to.",

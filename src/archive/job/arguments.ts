@@ -253,6 +253,7 @@ const jobCommands: CommandTable<Task> = {
         "job-id": matchingFlag(/^[0-9a-f]{4}(-[0-9a-f]{4}){3}$/, "must be four groups of four hexadecimal digits"),
         snapshot: textFlag,
         "report-key": textFlag,
+        from: z.literal("Latest", "must be Latest").exactOptional(),
       },
       toTask(values) {
         requireMembers("copy-snapshot", values);

@@ -18,6 +18,7 @@ import { exportedSnapshotMap } from "../cluster/select-archive-contents.ts";
 import { lastSnapshotMap } from "../save/read-jobs-and-verify-copies.ts";
 import { requireFreeHeap } from "./check-free-heap.ts";
 import { copySnapshotMap, verifySnapshotCopy } from "./copy-and-verify-entries.ts";
+import { copyLatestSnapshot } from "./copy-latest-snapshot.ts";
 import { waitForPartitionBackups } from "./wait-for-partition-backups.ts";
 import { readLiveJob, requireStillSuspended, type SuspendedJob, waitForSuspension } from "./watch-suspended-job.ts";
 
@@ -29,6 +30,8 @@ export interface SnapshotCopyRequest {
   readonly reportKey: string;
   /** The number of partition backups that the cluster keeps of job state. */
   readonly backupCount: number;
+  /** With `Latest`, the job may keep running, and its latest snapshot is copied. */
+  readonly from?: "Latest";
 }
 
 export interface SnapshotCopyContext {
@@ -55,9 +58,15 @@ export async function copySnapshot(request: SnapshotCopyRequest, context: Snapsh
     const earlier = await readReport(cluster.maps, request);
     if (earlier?.kind === "Copied") return earlier;
     await prepare(cluster, request, context);
+    if (request.from === "Latest") {
+      const copied = await orCleanUp(copyLatestSnapshot(cluster, request, context.rest), cluster, request, context);
+      await writeReport(cluster.maps, request, copied);
+      return copied;
+    }
+    context.log(`waiting until job ${request.jobId} is suspended with a snapshot`);
     const job = await waitForSuspension(cluster, request.jobId);
     const startedAt = performance.now();
-    const report = await copyOrCleanUp(cluster, job, request, context);
+    const report = await orCleanUp(copyFinalSnapshot(cluster, job, request, context), cluster, request, context);
     // The copy stays even if this write fails. The report may have arrived, and the operator then cancels the job.
     await writeReport(cluster.maps, request, report);
     const millis = Math.round(performance.now() - startedAt);
@@ -84,28 +93,36 @@ async function prepare({ maps }: OpenCluster, request: SnapshotCopyRequest, { lo
   const snapshotBytes = record?.snapshot?.stats?.bytes ?? 0;
   requireFreeHeap(heaps, { jobId, snapshot, snapshotBytes, backupCount, members: members.length });
   await writeReport(maps, request, { kind: "Connected" });
-  log(`waiting until job ${jobId} is suspended with a snapshot`);
 }
 
-async function copyOrCleanUp(
+async function copyFinalSnapshot(
   cluster: OpenCluster,
   job: SuspendedJob,
   request: SnapshotCopyRequest,
   context: SnapshotCopyContext,
 ): Promise<CopyReport> {
   const { maps } = cluster;
+  const target = exportedSnapshotMap(request.snapshot);
+  const copy = await copySnapshotMap(cluster, job.map, target);
+  // A job that was resumed or canceled also causes wrong counts, so this check gives the better message.
+  await requireStillSuspended(maps, job);
+  const { summary, bytes } = verifySnapshotCopy(job, copy);
+  await registerExportedSnapshot(maps, request.snapshot, summary);
+  await waitForPartitionBackups(cluster, context.rest);
+  // The wait can be long, and the operator cancels the job as soon as it sees the report.
+  const [entries] = await Promise.all([maps.size(target), requireStillSuspended(maps, job)]);
+  verifySnapshotCopy(job, { entries, summary });
+  return { kind: "Copied", snapshotId: job.snapshotId, bytes };
+}
+
+async function orCleanUp(
+  copy: Promise<CopyReport>,
+  { maps }: OpenCluster,
+  request: SnapshotCopyRequest,
+  context: SnapshotCopyContext,
+): Promise<CopyReport> {
   try {
-    const target = exportedSnapshotMap(request.snapshot);
-    const copy = await copySnapshotMap(cluster, job.map, target);
-    // A job that was resumed or canceled also causes wrong counts, so this check gives the better message.
-    await requireStillSuspended(maps, job);
-    const { summary, bytes } = verifySnapshotCopy(job, copy);
-    await registerExportedSnapshot(maps, request.snapshot, summary);
-    await waitForPartitionBackups(cluster, context.rest);
-    // The wait can be long, and the operator cancels the job as soon as it sees the report.
-    const [entries] = await Promise.all([maps.size(target), requireStillSuspended(maps, job)]);
-    verifySnapshotCopy(job, { entries, summary });
-    return { kind: "Copied", snapshotId: job.snapshotId, bytes };
+    return await copy;
   } catch (error) {
     // Stop the writes that are still queued, because they would create the map again.
     maps.close();

@@ -32,6 +32,15 @@ export async function readJetJob({ client, namespace }: Session, name: string): 
   throw new Refused(`JetJob "${name}" not found in namespace ${namespace}${available}`);
 }
 
+/** @throws UsageError unless the argument is `NAME` or `jetjob/NAME` */
+export function parseJetJobName(word: string): string {
+  const { type, name } = splitTypeAndName(word);
+  if (type !== undefined && !refersToKind(type, jetJobKind))
+    throw new UsageError(`"${word}" is not a JetJob: use NAME or jetjob/NAME`);
+  checkName(jetJobKind, name);
+  return name;
+}
+
 /** @returns undefined if the job's cluster does not exist */
 export function readClusterOf({ client }: Session, { metadata, spec }: JetJob): Promise<JetCluster | undefined> {
   const ref = { resource: jetClusterResource, namespace: metadata.namespace, name: spec.cluster };

@@ -151,9 +151,9 @@ function create(
   objects: ApiServer["objects"],
   collection: string,
   namespace = "",
-  given: { metadata: { generateName: string } },
+  given: { metadata: { name?: string; generateName?: string } },
 ): StoredObject {
-  const name = `${given.metadata.generateName}x`;
+  const name = given.metadata.name ?? `${given.metadata.generateName}x`;
   const created = {
     ...given,
     metadata: { ...given.metadata, name, namespace, uid: `uid-${name}`, resourceVersion: "1" },
@@ -176,7 +176,8 @@ export function sendError(response: ServerResponse, code: number, reason: string
 
 function matchesSelector(selector: string | null) {
   const [key = "", value] = (selector ?? "").split("=");
-  return ({ metadata }: StoredObject) => key === "" || metadata.labels?.[key] === value;
+  return ({ metadata }: StoredObject) =>
+    key === "" || (value === undefined ? key in (metadata.labels ?? {}) : metadata.labels?.[key] === value);
 }
 
 /** Applies the subset of RFC 6902 that the plugin may use. Patches are atomic, so a failed `test` changes nothing. */

@@ -31,7 +31,8 @@ export interface EffectContext extends Observed {
 export async function writeLedger(context: EffectContext, ledger: JobLedger): Promise<void> {
   const { deps, state, ledgerConfigMap, observation } = context;
   const { jetJob } = observation;
-  const metadata = jobChildMetadata(jetJob, jobChildNames(jetJob.metadata.name).ledger);
+  const owned = jobChildMetadata(jetJob, jobChildNames(jetJob.metadata.name).ledger);
+  const metadata = ledger.retainedIn === undefined ? owned : { ...owned, ownerReferences: [] };
   const desired = { apiVersion: "v1", kind: "ConfigMap", metadata, data: { [ledgerKey]: JSON.stringify(ledger) } };
   const configMap = await putConfigMap(context, desired, ledgerConfigMap);
   state.written = { configMap, epoch: ledger.epoch, at: deps.clock.monotonic() };

@@ -50,12 +50,15 @@ export async function readLedgerObject(
   return cached;
 }
 
-/** A ledger without an owner is taken over, so that a JetJob that a backup tool has restored still knows its job. */
-function interpret({ metadata }: JetJob, configMap: V1ConfigMap | undefined): LedgerObject {
+/** A ledger without an owner is taken over, because it was retained or a backup tool has restored it. */
+function interpret({ metadata, spec }: JetJob, configMap: V1ConfigMap | undefined): LedgerObject {
   if (!configMap) return { configMap, reading: { kind: "absent" } };
   const owner = configMap.metadata?.ownerReferences?.find(({ controller }) => controller === true);
   const isOwn = owner ? owner.uid === metadata.uid : configMap.metadata?.labels?.[jobLabel.job] === metadata.name;
-  return { configMap, reading: isOwn ? readJobLedger(configMap.data?.[ledgerKey]) : { kind: "foreign" } };
+  if (!isOwn) return { configMap, reading: { kind: "foreign" } };
+  const reading = readJobLedger(configMap.data?.[ledgerKey]);
+  const { retainedIn = spec.cluster } = reading.kind === "ledger" ? reading.ledger : {};
+  return { configMap, reading: retainedIn === spec.cluster ? reading : { kind: "foreign", retainedIn } };
 }
 
 export function isUnownedChild(jetJob: JetJob, configMap: V1ConfigMap | undefined): boolean {
@@ -65,7 +68,7 @@ export function isUnownedChild(jetJob: JetJob, configMap: V1ConfigMap | undefine
 
 export function findUnownedConfigMap({ caches }: JobControllerDependencies, jetJob: JetJob): string | undefined {
   const { ledger, launcher } = jobChildNames(jetJob.metadata.name);
-  return [ledger, launcher].find((name) =>
+  return (jetJob.spec.deletionPolicy === "Retain" ? [launcher] : [ledger, launcher]).find((name) =>
     isUnownedChild(jetJob, caches.configMaps.get(jetJob.metadata.namespace, name)),
   );
 }

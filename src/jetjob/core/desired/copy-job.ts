@@ -23,6 +23,7 @@ export function copyJob(context: HelperContext, task: CopyTask): V1Job {
     `--job-id=${task.jobId}`,
     `--snapshot=${task.snapshot}`,
     `--report-key=${stagingKey(job, task.attempt)}`,
+    ...(task.from ? [`--from=${task.from}`] : []),
   ];
   const container = archiveProgramContainer(cluster, { name: helperContainerName, args });
   return helperJob(context, task.task, task.attempt, { container });

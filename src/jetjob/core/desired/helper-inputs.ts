@@ -34,6 +34,8 @@ export interface CopyTask {
   readonly jobId: string;
   /** The name of the exported snapshot. */
   readonly snapshot: string;
+  /** With `Latest`, the pod does not wait for a suspension. */
+  readonly from?: "Latest";
 }
 
 /** The key under which a helper reports in the staging map. The UID separates JetJobs that had the same name. */

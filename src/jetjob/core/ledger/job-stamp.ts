@@ -12,7 +12,14 @@ import { type JobLedger, ledgerSchema, ownedJobSchema, revisionSchema, submissio
 const revision = revisionSchema.omit({ pinnedImage: true });
 
 const stampSchema = ledgerSchema
-  .pick({ lastRevision: true, rejected: true, usedStartFrom: true, doubtfulStartFrom: true, copies: true })
+  .pick({
+    lastRevision: true,
+    rejected: true,
+    usedStartFrom: true,
+    doubtfulStartFrom: true,
+    copies: true,
+    namedSnapshots: true,
+  })
   .extend({
     job: ownedJobSchema.omit({ restarts: true, failure: true, restored: true }).extend({ revision }).optional(),
     saved: ledgerSchema.shape.saved.unwrap().extend({ revision: revision.optional() }).optional(),

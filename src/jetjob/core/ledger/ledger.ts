@@ -1,6 +1,6 @@
 /**
- * The ledger of a JetJob holds what the operator must remember about it. It is stored in a ConfigMap that the JetJob
- * owns, and it is written before the step that it describes. All times are in ISO 8601.
+ * The ledger of a JetJob holds what the operator must remember about it. It is stored in a ConfigMap,
+ * and it is written before the step that it describes. All times are in ISO 8601.
  */
 
 import * as z from "zod";
@@ -8,6 +8,12 @@ import { isPlainObject } from "../../../jetcluster/core/desired/hash.ts";
 import type { Program } from "../model/program.ts";
 
 export const jobLedgerVersion = 1;
+
+/**
+ * The version of a ledger with `retainedIn`. Operators that do not know `deletionPolicy: Retain` would cancel the job
+ * on deletion, so they must refuse this ledger.
+ */
+const retainedLedgerVersion = 2;
 
 /** The key of the ConfigMap that holds the ledger as JSON. */
 export const ledgerKey = "ledger";
@@ -120,10 +126,26 @@ const historyEntrySchema = z.object({
 });
 
 export const ledgerSchema = z.object({
-  v: z.literal(jobLedgerVersion),
+  v: z.literal([jobLedgerVersion, retainedLedgerVersion]),
   /** Incremented with each write. */
   epoch: z.int().min(1),
   lastRevision: z.int().min(0),
+  /** Set with `deletionPolicy: Retain` to the cluster's name. The ConfigMap then has no owner, and outlives the JetJob. */
+  retainedIn: z.string().optional(),
+  /** The hash of the restart annotation, and the last revision that had begun when the annotation got that value. */
+  restart: z.object({ seen: z.string().optional(), afterRevision: z.int().optional() }).optional(),
+  /** The exported snapshots that the user has named. Unlike `copies`, they never expire. */
+  namedSnapshots: z.array(z.string()).optional(),
+  /** The last value of the snapshot annotation, and what became of it. */
+  snapshotRequest: z
+    .object({
+      request: z.string(),
+      result: z.enum(["InProgress", "Succeeded", "Failed"]),
+      message: z.string(),
+      /** The helper that is making the copy. */
+      copy: z.object({ attempt: z.int(), jobId: z.string(), snapshot: z.string() }).optional(),
+    })
+    .optional(),
   /** The programs that the other fields refer to, by hash. */
   programs: z.record(z.string(), z.custom<Program>(isPlainObject)),
   job: ownedJobSchema.optional(),
@@ -168,8 +190,8 @@ export type JobLedgerReading =
   | { readonly kind: "absent" }
   /** The ledger was written by a newer operator, so no decision may be based on it. */
   | { readonly kind: "tooNew"; readonly version: number }
-  /** The ConfigMap of that name belongs to another owner, such as an earlier JetJob. */
-  | { readonly kind: "foreign" };
+  /** The ConfigMap of that name belongs to another owner, such as an earlier JetJob or a job in another cluster. */
+  | { readonly kind: "foreign"; readonly retainedIn?: string };
 
 const anyLedgerSchema = z.object({ v: z.int() });
 
@@ -181,7 +203,7 @@ export function readJobLedger(text: string | undefined): JobLedgerReading {
     return { kind: "absent" };
   }
   const version = anyLedgerSchema.safeParse(json).data?.v;
-  if (version !== undefined && version > jobLedgerVersion) return { kind: "tooNew", version };
+  if (version !== undefined && version > retainedLedgerVersion) return { kind: "tooNew", version };
   const { data } = ledgerSchema.safeParse(json);
   return data ? { kind: "ledger", ledger: data } : { kind: "absent" };
 }
@@ -192,7 +214,8 @@ export function nextLedger(ledger: JobLedger, change: Partial<JobLedger>): JobLe
   const { job, saved, stable, rollout, sent = [] } = next;
   const revisions = [job?.revision, saved?.revision, stable, rollout?.revision, ...sent.map((one) => one.revision)];
   const used = new Set(revisions.map((revision) => revision?.hash));
-  return { ...next, programs: Object.fromEntries(Object.entries(next.programs).filter(([hash]) => used.has(hash))) };
+  const v = next.retainedIn === undefined ? jobLedgerVersion : retainedLedgerVersion;
+  return { ...next, v, programs: Object.fromEntries(Object.entries(next.programs).filter(([hash]) => used.has(hash))) };
 }
 
 type RecordedJobs = Pick<JobLedger, "job" | "saved" | "sent" | "history">;

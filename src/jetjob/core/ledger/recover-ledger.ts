@@ -1,8 +1,10 @@
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import { snapshotCopyName } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import { labelOfSnapshot } from "../../../api/jetjob/snapshot-request.ts";
 import { contentHash } from "../../../jetcluster/core/desired/hash.ts";
 import type { Millis } from "../../../jetcluster/core/model/millis.ts";
 import { programHash, programOf } from "../model/program.ts";
+import { restartHash } from "../model/requested-revision.ts";
 import { type JobLedger, jobLedgerVersion, unknownProgram } from "./ledger.ts";
 
 /**
@@ -15,7 +17,8 @@ export function recoverLedger(jetJob: JetJob, now: Millis): JobLedger {
   // The attempts of the lost ledger must not be used again, and its epoch was far below the time in seconds.
   const epoch = id === undefined && !rollout ? 1 : Math.floor(now / 1_000);
   const lastRevision = Math.max(number, rollout?.revision ?? 0, ...revisions.map(({ revision }) => revision));
-  const empty: JobLedger = { v: jobLedgerVersion, epoch, lastRevision, programs: {} };
+  const restart = { seen: restartHash(jetJob) };
+  const empty: JobLedger = { v: jobLedgerVersion, epoch, lastRevision, restart, programs: {} };
   if (id === undefined) return empty;
   const program = programOf(spec);
   const revision = { number, hash: status.programHash ?? unknownProgram };
@@ -27,6 +30,7 @@ export function recoverLedger(jetJob: JetJob, now: Millis): JobLedger {
     // Applying `startFrom` a second time would discard state, whereas a new token is easy to set.
     usedStartFrom: spec.startFrom && [contentHash(spec.startFrom)],
     copies: recoverCopies(jetJob, now),
+    namedSnapshots: status.snapshotCopies?.filter((name) => labelOfSnapshot(jetJob.metadata.name, name)),
     history: revisions.map((entry) => ({
       id: entry.jobId,
       revision: entry.jobId === id ? revision : { number: entry.revision, hash: unknownProgram },
@@ -43,7 +47,9 @@ export function recoverLedger(jetJob: JetJob, now: Millis): JobLedger {
  */
 function recoverCopies({ metadata, status = {} }: JetJob, now: Millis): JobLedger["copies"] {
   const { snapshotCopies = [], rollout } = status;
-  const listed = snapshotCopies.map((name) => ({ name, at: new Date(now).toISOString() }));
+  const listed = snapshotCopies
+    .filter((name) => !labelOfSnapshot(metadata.name, name))
+    .map((name) => ({ name, at: new Date(now).toISOString() }));
   if (rollout?.step !== "Copying" || rollout.kind === "Rollback") return listed;
   const name = snapshotCopyName(metadata.name, rollout.revision);
   return snapshotCopies.includes(name) ? listed : [...listed, { name, at: rollout.stepStartedAt }];

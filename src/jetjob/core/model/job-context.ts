@@ -37,6 +37,10 @@ export function jobContext(observation: JobObservation, ledger: JobLedger): JobC
   };
 }
 
+export function isBeingRetained({ metadata, spec }: JobObservation["jetJob"]): boolean {
+  return metadata.deletionTimestamp !== undefined && spec.deletionPolicy === "Retain";
+}
+
 export function timeOf({ now }: Pick<JobObservation, "now">): string {
   return new Date(now).toISOString();
 }

@@ -26,8 +26,11 @@ export function requestedRevision({ spec, metadata }: JetJob, ledger: JobLedger)
   const given = spec.startFrom && contentHash(spec.startFrom);
   const startFrom = given !== undefined && !ledger.usedStartFrom?.includes(given) ? given : undefined;
   const request = contentHash([hash, startFrom, spec.upgrade, metadata.annotations?.[annotation.accept]]);
-  const isSameProgram = hash === (ledger.job ?? ledger.saved)?.revision?.hash;
-  const keepsState = isSameProgram || spec.upgrade.mode === "KeepState";
+  const current = (ledger.job ?? ledger.saved)?.revision;
+  const isSameProgram = hash === current?.hash;
+  const restarts = current !== undefined && predatesRestart(ledger, current.number);
+  const restartsWithoutState = restarts && current.takesSnapshots === false;
+  const keepsState = isSameProgram ? !restartsWithoutState : spec.upgrade.mode === "KeepState";
   const snapshot = startFrom === undefined ? undefined : spec.startFrom?.snapshot;
   const withoutSnapshot: Start = startFrom === undefined && keepsState ? { kind: "Current" } : { kind: "Empty" };
   return {
@@ -36,9 +39,19 @@ export function requestedRevision({ spec, metadata }: JetJob, ledger: JobLedger)
     start: snapshot === undefined ? withoutSnapshot : { kind: "Snapshot", name: snapshot },
     startFrom,
     request,
-    isRejected: ledger.rejected?.request === request,
-    differs: !isSameProgram || startFrom !== undefined,
+    isRejected: ledger.rejected?.request === request && !predatesRestart(ledger, ledger.rejected.revision),
+    differs: !isSameProgram || startFrom !== undefined || restarts,
   };
+}
+
+export function restartHash({ metadata }: JetJob): string | undefined {
+  const value = metadata.annotations?.[annotation.restartAt];
+  return value ? contentHash(value) : undefined;
+}
+
+/** Whether a restart was requested after this revision had begun, so that it may have read outdated Secrets. */
+export function predatesRestart({ restart }: JobLedger, revision: number): boolean {
+  return restart?.afterRevision !== undefined && revision <= restart.afterRevision;
 }
 
 const acceptableActions = ["exceed-memory", "keep-sql-state", "lose-snapshot-entries"] as const;

@@ -4,7 +4,7 @@ import type { Millis } from "../../../jetcluster/core/model/millis.ts";
 import { type JobLedger, nextLedger } from "../ledger/ledger.ts";
 import type { JobContext } from "../model/job-context.ts";
 import type { JobObservation } from "../model/observation.ts";
-import { requestedRevision } from "../model/requested-revision.ts";
+import { predatesRestart, requestedRevision } from "../model/requested-revision.ts";
 import { act, type JobStep, record } from "./step/step.ts";
 
 /** The newest copy is kept for this long, so that the user can return to it with `startFrom`. */
@@ -16,9 +16,9 @@ const copyRetentionMillis: Millis = 24 * 3_600_000;
  */
 export function deleteUnusedHelper(
   { helpers }: Pick<JobObservation, "helpers">,
-  rollout: JobLedger["rollout"],
+  { rollout, snapshotRequest }: Pick<JobLedger, "rollout" | "snapshotRequest">,
 ): JobStep | undefined {
-  const used: readonly (number | undefined)[] = [rollout?.preparation, rollout?.copy];
+  const used: readonly (number | undefined)[] = [rollout?.preparation, rollout?.copy, snapshotRequest?.copy?.attempt];
   const unused = helpers.find(
     ({ attempt, deleting }) => !deleting && (attempt === undefined || !used.includes(attempt)),
   );
@@ -54,5 +54,11 @@ function hasExpired({ ledger, active, now }: JobContext, copy: NonNullable<JobLe
 export function clearRejection(context: JobContext): JobStep | undefined {
   const { ledger, jetJob } = context;
   if (!ledger.rejected || requestedRevision(jetJob, ledger).isRejected) return undefined;
-  return record(context, { rejected: undefined }, `revision ${ledger.rejected.revision} is no longer requested`);
+  // The rollback has read the current Secrets, so it has fulfilled an earlier request for a restart.
+  const restart = predatesRestart(ledger, ledger.rejected.revision) ? ledger.restart : { seen: ledger.restart?.seen };
+  return record(
+    context,
+    { rejected: undefined, restart },
+    `revision ${ledger.rejected.revision} is no longer requested`,
+  );
 }

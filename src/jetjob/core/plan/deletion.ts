@@ -5,26 +5,31 @@ import { type JobContext, jobContext } from "../model/job-context.ts";
 import type { JobObservation } from "../model/observation.ts";
 import { clusterAcceptsJobs, clusterAvailable } from "./checks/cluster-available.ts";
 import { deleteUnusedHelper } from "./clean-up.ts";
+import { recordDeletionPolicy, retainState } from "./retention.ts";
 import { awaitCopyPodTermination } from "./rollout/prepare.ts";
 import { awaitArrival, pendingSubmission } from "./rollout/submit.ts";
 import { act, done, inProgress, type JobStep, normal, waitFor } from "./step/step.ts";
 
 /**
- * Cancels the job and deletes its snapshot copies, and then removes the finalizer. It never writes the ledger, because
- * the garbage collector may already have deleted it.
+ * Cancels the job and deletes its snapshot copies, or retains them, and then removes the finalizer. A cancellation
+ * records no progress in the ledger, because the garbage collector may already have deleted it.
  */
 export function planDeletion(observation: JobObservation, ledger: JobLedger): JobStep {
   const { metadata, spec } = observation.jetJob;
   if (!metadata.finalizers?.includes(jobFinalizer)) return done;
+  const isForcedOut = spec.deletionPolicy === "Orphan" && observation.rejectedRequests.length > 0;
+  const policy = observation.ledger.kind === "ledger" && recordDeletionPolicy({ ...observation, ledger });
+  if (policy && !isForcedOut) return policy;
   const release = act({ kind: "RemoveFinalizer" }, "removing the finalizer");
   if (spec.deletionPolicy === "Orphan" || !hasUsedCluster(ledger) || clusterAcceptsJobs(observation)) return release;
   const blocker = clusterAvailable(observation);
   const context = jobContext(observation, ledger);
   if (blocker || !context) return blocker ? waitFor(blocker) : done;
+  if (spec.deletionPolicy === "Retain") return observation.ledger.kind === "foreign" ? release : retainState(context);
   return (
     awaitClusterDeletion(context) ??
     cancelOwnJob(context) ??
-    deleteUnusedHelper(context, undefined) ??
+    deleteUnusedHelper(context, {}) ??
     deleteCopy(context) ??
     act({ kind: "RemoveFinalizer", removesStamp: true }, "removing the stamp and the finalizer")
   );
@@ -55,6 +60,8 @@ function deleteCopy({ ledger, engine, helpers, cluster, jetJob }: JobContext): J
   const copying = helpers.find(({ task, succeeded }) => task === "copy" && !succeeded);
   if (copying) return awaitCopyPodTermination(copying);
   const carriedOver = cluster.awaitingResubmission.filter(({ name }) => name === jetJob.metadata.name);
-  const name = [...(ledger.copies ?? []), ...carriedOver].find((copy) => engine.snapshots?.includes(copy.name))?.name;
+  const copies = [...(ledger.copies ?? []), ...carriedOver].map((copy) => copy.name);
+  const own = [...copies, ...(ledger.namedSnapshots ?? []), ledger.snapshotRequest?.copy?.snapshot];
+  const name = engine.snapshots?.find((snapshot) => own.includes(snapshot));
   return name === undefined ? undefined : act({ kind: "DeleteSnapshot", name }, `deleting the snapshot copy ${name}`);
 }

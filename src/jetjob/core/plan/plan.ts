@@ -9,9 +9,11 @@ import { clearRejection, deleteUnusedCopy, deleteUnusedHelper } from "./clean-up
 import { planDeletion } from "./deletion.ts";
 import { findLoss, handleMissingJob, hasNewStartFrom } from "./handle-missing-job.ts";
 import { identifyOtherJob, recordSubmittedJob } from "./identify-job.ts";
+import { handleSnapshotRequest } from "./named-snapshots.ts";
 import { recognizeStampedJob } from "./recognize-job.ts";
 import { recordRestore } from "./record-restore.ts";
-import { beginRollout } from "./rollout/begin.ts";
+import { recordDeletionPolicy } from "./retention.ts";
+import { beginRollout, recordRestartRequest } from "./rollout/begin.ts";
 import { continueRollout } from "./rollout/continue-rollout.ts";
 import { releaseLock } from "./rollout/lock.ts";
 import { recordAppliedStartFrom } from "./rollout/verify.ts";
@@ -34,10 +36,12 @@ export function planJob(observation: JobObservation): JobStep {
   if (unusable) return waitFor(unusable);
   if (!finalizers?.includes(jobFinalizer)) return act({ kind: "AddFinalizer" }, "adding the finalizer");
   if (reading.kind === "absent") return act({ kind: "WriteLedger", ledger }, "creating the ledger");
+  const request = recordDeletionPolicy({ jetJob, ledger }) ?? recordRestartRequest({ jetJob, ledger });
+  if (request) return request;
   const name = observation.unownedConfigMap;
   if (name !== undefined) return act({ kind: "AdoptConfigMap", name }, `adopting the ConfigMap ${name}`);
   const refused = clusterAcceptsJobs(observation);
-  const first = deleteUnusedHelper(observation, ledger.rollout) ?? (refused && waitFor(refused));
+  const first = deleteUnusedHelper(observation, ledger) ?? (refused && waitFor(refused));
   if (first) return first;
   const blocker = clusterAvailable(observation);
   const context = jobContext(observation, ledger);
@@ -53,6 +57,7 @@ function planWithCluster(context: JobContext): JobStep {
     recognizeStampedJob(context) ??
     identifyOtherJob(context) ??
     recordRestore(context) ??
+    handleSnapshotRequest(context) ??
     handleMissingJob(context) ??
     recordAppliedStartFrom(context) ??
     recordStartFromDecision(context);
@@ -109,7 +114,8 @@ function reportRollback({ jetJob, ledger }: JobContext): JobStep | undefined {
     check: "RolledBack",
     observed: `revision ${rejected.revision} was rolled back to revision ${job?.revision.number}: ${rejected.message}`,
     needed: "a revision that completes its first snapshot",
-    remedy: "correct the program or the spec, or set the spec back; the same spec is not tried again",
+    remedy:
+      "correct the program or the spec, or set the spec back; the same spec is tried again only after kubectl jet restart",
     command: jobLogsCommand(jetJob),
   });
 }
@@ -128,7 +134,7 @@ function ledgerUsable({ ledger, jetJob }: JobObservation): JobBlocker | undefine
   if (ledger.kind !== "foreign") return undefined;
   return {
     check: "LedgerNameTaken",
-    observed: `the ConfigMap ${configMap} exists and belongs to something else`,
+    observed: `the ConfigMap ${configMap} exists and belongs to ${ledger.retainedIn ? `a retained job in the cluster ${ledger.retainedIn}` : "something else"}`,
     needed: `the name ${configMap} for the JetJob's ledger`,
     remedy:
       "wait if an earlier JetJob of this name was just deleted; otherwise delete the ConfigMap or use another name",

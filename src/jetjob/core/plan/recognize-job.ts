@@ -1,6 +1,7 @@
 /** Continues from the stamp in the cluster when it knows more than the ledger, as it does for a recreated JetJob. */
 
 import { isSnapshotCopyOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import { labelOfSnapshot } from "../../../api/jetjob/snapshot-request.ts";
 import type { JobStamp } from "../ledger/job-stamp.ts";
 import { hasUsedCluster, type JobLedger, knowsJob } from "../ledger/ledger.ts";
 import type { JobContext } from "../model/job-context.ts";
@@ -51,6 +52,7 @@ function withStamp(context: JobContext, stamp: JobStamp): JobLedger {
     lastRevision: Math.max(ledger.lastRevision, stamp.lastRevision),
     usedStartFrom: [...new Set([...applied, ...(stamp.usedStartFrom ?? []), ...(ledger.usedStartFrom ?? [])])],
     copies: mergedCopies(context, stamp),
+    namedSnapshots: stamp.namedSnapshots?.filter((name) => labelOfSnapshot(jetJob.metadata.name, name)),
   };
 }
 

@@ -4,7 +4,7 @@ import type { Millis } from "../../../jetcluster/core/model/millis.ts";
 import { toApiTimestamp } from "../../../jetcluster/core/status/truncate-text-and-format-time.ts";
 import { exponentialDelay } from "../../../lib/backoff.ts";
 import { nextLedger, type OwnedJob } from "../ledger/ledger.ts";
-import { type JobContext, timeOf } from "../model/job-context.ts";
+import { isBeingRetained, type JobContext, timeOf } from "../model/job-context.ts";
 import type { EngineJob } from "../model/observation.ts";
 import { heldByCluster } from "./checks/cluster-available.ts";
 import { awaitTransition } from "./checks/job-in-transition.ts";
@@ -22,7 +22,7 @@ export function suspendOrResume(context: JobContext): JobStep | undefined {
   const { active, ledger, jetJob } = context;
   if (!active || !ledger.job) return undefined;
   // A change of `suspend` waits until a new revision has been verified, but the verification needs a running job.
-  const suspends = jetJob.spec.suspend && ledger.rollout?.step !== "Verifying";
+  const suspends = isBeingRetained(jetJob) || (jetJob.spec.suspend && ledger.rollout?.step !== "Verifying");
   if (active.status === "SUSPENDED") return suspends ? undefined : resume(context, active, ledger.job);
   if (active.status !== "RUNNING") return awaitTransition(context, active, suspends ? "Suspending" : "JobNotRunning");
   if (!suspends) return undefined;

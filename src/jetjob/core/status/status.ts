@@ -24,14 +24,15 @@ export function buildJobStatus(observation: JobObservation, step: JobStep): JetJ
   const inputs = { observation, ledger, owned, blockedBy: waitingFor?.check };
   const phase = jobPhase(inputs);
   const lastSnapshot = describeSnapshot(observation, ledger, owned);
-  const isCanceling = jetJob.metadata.deletionTimestamp !== undefined && jetJob.spec.deletionPolicy === "Cancel";
-  const lock = isCanceling ? undefined : ledger.rollout?.lock;
+  const isEnding = jetJob.metadata.deletionTimestamp !== undefined && jetJob.spec.deletionPolicy !== "Orphan";
+  const lock = isEnding ? undefined : ledger.rollout?.lock;
   const jobStatus = owned?.status ?? (ledger.job?.completed ? "COMPLETED" : ledger.job && "UNKNOWN");
   return {
     observedGeneration: jetJob.metadata.generation ?? 0,
     phase,
     ...(jobStatus && { jobStatus }),
     ...describeLedger(ledger),
+    ...describeSnapshotRequest(ledger),
     ...(lastSnapshot && { lastSnapshot }),
     ...describeRollout(ledger, blocker),
     ...(lock && { lockRequest: { token: lock.token, since: apiTime(lock.since) } }),
@@ -51,10 +52,20 @@ function rejectedRequest({ rejectedRequests: [rejected] }: JobObservation, step:
   };
 }
 
-function describeLedger({ job, history = [], copies = [], lastError, rollout }: JobLedger): JetJobStatus {
+function describeLedger({
+  job,
+  history = [],
+  copies = [],
+  namedSnapshots = [],
+  lastError,
+  rollout,
+}: JobLedger): JetJobStatus {
   const current = job ?? history[0];
   const unfinished = rollout?.step === "Copying" && rollout.copy !== undefined ? copies.at(-1) : undefined;
-  const snapshotCopies = copies.filter((copy) => !copy.discarded && copy !== unfinished).map(({ name }) => name);
+  const snapshotCopies = [
+    ...namedSnapshots,
+    ...copies.filter((copy) => !copy.discarded && copy !== unfinished).map(({ name }) => name),
+  ];
   const revisions = history.map(({ id, revision, source, startedFrom, submittedAt }) => ({
     revision: revision.number,
     jobId: id,
@@ -75,6 +86,12 @@ function describeLedger({ job, history = [], copies = [], lastError, rollout }: 
     ...(revisions.length > 0 && { revisions }),
     ...(snapshotCopies.length > 0 && { snapshotCopies: snapshotCopies.slice(-statusLimit.jobs) }),
   };
+}
+
+function describeSnapshotRequest({ snapshotRequest }: JobLedger): JetJobStatus {
+  if (!snapshotRequest) return {};
+  const { request, result, message } = snapshotRequest;
+  return { snapshotRequest: { request, result, message: truncateText(message, statusLimit.text) } };
 }
 
 function describeRollout({ rollout }: JobLedger, blocker: BlockedBy | undefined): JetJobStatus {

@@ -1,6 +1,10 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { describe, expect, test, vi } from "vitest";
-import { copySnapshot, type SnapshotCopyContext } from "../../../../src/archive/snapshot/copy-snapshot.ts";
+import {
+  copySnapshot,
+  type SnapshotCopyContext,
+  type SnapshotCopyRequest,
+} from "../../../../src/archive/snapshot/copy-snapshot.ts";
 import { stagingMap } from "../../../../src/engine/deploy/staging-reports.ts";
 import { exportedSnapshotsList } from "../../../../src/engine/jobs/client.ts";
 import { suspendedRecord } from "../../../../src/engine/jobs/job-config-and-record-codec.ts";
@@ -29,8 +33,8 @@ function suspendedCluster(): FakeCluster {
   return cluster;
 }
 
-function copy(cluster: FakeCluster, overrides: Partial<SnapshotCopyContext> = {}) {
-  return copySnapshot(request, {
+function copy(cluster: FakeCluster, overrides: Partial<SnapshotCopyContext> = {}, task: SnapshotCopyRequest = request) {
+  return copySnapshot(task, {
     connect: async (signal) => ({ ...cluster.open(), signal }),
     rest: { health: async () => known({ ...healthy, clusterSafe: true }) },
     log: () => {},
@@ -184,3 +188,32 @@ describe("copying a job's snapshot", () => {
 function removeEntry(cluster: FakeCluster, map: string): void {
   cluster.map(map).delete(sampleEntries(1)[0]!.key.toString("hex"));
 }
+
+describe("copying the latest snapshot of a running job", () => {
+  /** The job completes another snapshot during each of the first `overtaken` attempts. */
+  function copyWhileRunning(cluster: FakeCluster, overtaken: number) {
+    let attempts = 0;
+    cluster.jobs.set(jobId, "RUNNING");
+    vi.spyOn(cluster.proxies, "add").mockImplementation((name) => {
+      if (name === target && ++attempts <= overtaken) {
+        cluster.put("__jet.executionRecords", [executionRecord(jobId, 5 + attempts, chunks)]);
+        cluster.put(source, [snapshotSummary(jobId, 5 + attempts, chunks)]);
+      }
+      return cluster.proxies;
+    });
+    return copy(cluster, {}, { ...request, from: "Latest" });
+  }
+
+  test("starts over when the job replaces the snapshot", async () => {
+    const cluster = suspendedCluster();
+    expect(await copyWhileRunning(cluster, 2)).toEqual({ ...copied, snapshotId: 7 });
+    expect(cluster.text()[target]).toEqual(cluster.text()[source]);
+    expect(cluster.map(exportedSnapshotsList).size).toBe(1);
+  });
+
+  test("gives up with advice if that keeps happening, and leaves nothing", async () => {
+    const cluster = suspendedCluster();
+    await expect(copyWhileRunning(cluster, 100)).rejects.toThrow("suspend the job");
+    expect(leftovers(cluster)).toBe(0);
+  });
+});

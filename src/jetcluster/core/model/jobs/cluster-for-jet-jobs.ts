@@ -57,6 +57,8 @@ export interface ClusterForJobs extends RestoreForJobs {
   /** `spec.version`, if it is another minor version than the one that the members run. */
   readonly pendingVersion: string | undefined;
   readonly lock: JobLock | undefined;
+  /** Whether a loss from before the last stop is still unacknowledged. */
+  readonly hasEarlierLoss?: boolean;
   /**
    * The IDs of the jobs that a JetJob must not resume. The cluster's planner resumes them itself, or they wait for the
    * user because `jobs.resume` is Manual or a majority of their former cluster size is missing.
@@ -83,6 +85,7 @@ export function describeClusterForJobs(cluster: JetCluster, statefulSet: V1State
     unavailable: whyUnavailable(cluster, ledger),
     pendingVersion: changesMinorVersion ? version : undefined,
     lock: ledger?.jobLock,
+    ...(ledger?.earlierLoss && { hasEarlierLoss: true }),
     heldJobs: ledger ? heldJobs(cluster, ledger) : [],
     awaitingResubmission: (ledger?.toSubmit ?? []).map((name) => ({
       name,

@@ -27,7 +27,7 @@ export function jetJobFacts({ metadata, spec, status }: JetJob): JetJobFacts {
   return {
     name: metadata.name,
     uid: metadata.uid,
-    suspend: spec.suspend,
+    suspend: spec.suspend || (metadata.deletionTimestamp !== undefined && spec.deletionPolicy === "Retain"),
     deleting: metadata.deletionTimestamp !== undefined,
     jobId: status?.jobId,
     revisionJobIds: (status?.revisions ?? []).map(({ jobId }) => jobId),

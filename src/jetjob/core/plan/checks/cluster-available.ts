@@ -79,3 +79,20 @@ export function clusterHasRoom({ jetJob, cluster }: Observed): JobBlocker | unde
     remedy: "delete JetJobs that are no longer needed, or use another cluster",
   };
 }
+
+/**
+ * Applies only to a JetJob that has found no job. Its job and its stamp may have been lost before the cluster was saved,
+ * so it cannot tell whether it is new.
+ */
+export function noEarlierLoss({ jetJob, cluster }: Observed): JobBlocker | undefined {
+  if (!cluster?.hasEarlierLoss) return undefined;
+  return {
+    check: "ClusterStateLost",
+    observed:
+      "the cluster was saved after a loss that has not been acknowledged, which may have included a job of this name",
+    needed: "your decision whether the job starts without an earlier job's state",
+    remedy:
+      "restore an older copy of the cluster, or acknowledge the loss on the JetCluster, which deploys the job as a new one",
+    command: explainClusterCommand(jetJob),
+  };
+}

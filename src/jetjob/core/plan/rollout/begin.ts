@@ -3,12 +3,30 @@ import { sameJson } from "../../../../lib/same-json.ts";
 import type { Rollout } from "../../ledger/ledger.ts";
 import type { JobContext, RolloutContext } from "../../model/job-context.ts";
 import { describeSource } from "../../model/program.ts";
-import { type RequestedRevision, requestedRevision } from "../../model/requested-revision.ts";
-import { clusterHasRoom } from "../checks/cluster-available.ts";
+import {
+  predatesRestart,
+  type RequestedRevision,
+  requestedRevision,
+  restartHash,
+} from "../../model/requested-revision.ts";
+import { clusterHasRoom, noEarlierLoss } from "../checks/cluster-available.ts";
 import { startFromIsNew } from "../checks/start-from-is-new.ts";
 import { explainClusterCommand } from "../step/kubectl-commands.ts";
 import { type JobBlocker, type JobStep, normal, record, waitFor } from "../step/step.ts";
 import { newRollout } from "./transitions.ts";
+
+/**
+ * Records a new value of the restart annotation. Removing the annotation withdraws the request. A value that is already
+ * there when the ledger gets this field is no request, so that an upgrade of the operator restarts no job.
+ */
+export function recordRestartRequest(context: Pick<JobContext, "jetJob" | "ledger">): JobStep | undefined {
+  const { restart, lastRevision } = context.ledger;
+  const seen = restartHash(context.jetJob);
+  if (restart && restart.seen === seen) return undefined;
+  if (!restart || seen === undefined) return record(context, { restart: { seen } }, "no restart is requested");
+  const change = { restart: { seen, afterRevision: lastRevision } };
+  return record(context, change, "a restart was requested", normal("RestartRequested"));
+}
 
 /** Begins a rollout if the spec asks for another revision, or if no job holds the state. */
 export function beginRollout(context: JobContext): JobStep | undefined {
@@ -33,7 +51,9 @@ function startRequested(context: JobContext, requested: RequestedRevision): JobS
   const { hash, program, start, startFrom } = requested;
   const isFirst = !ledger.job && !ledger.saved;
   const blocker =
-    waitsForEngineUpgrade(context) ?? supportsSql(context) ?? (isFirst ? clusterHasRoom(context) : undefined);
+    waitsForEngineUpgrade(context) ??
+    supportsSql(context) ??
+    (isFirst ? (clusterHasRoom(context) ?? noEarlierLoss(context)) : undefined);
   if (blocker) return waitFor(blocker);
   const unchanged = requested.differs ? undefined : ledger.saved?.revision;
   const revision = unchanged ?? { number: nextRevisionNumber(context), hash };
@@ -94,9 +114,16 @@ export function dropOutdatedRollout(context: RolloutContext): JobStep | undefine
   const { jetJob, ledger, rollout } = context;
   const requested = requestedRevision(jetJob, ledger);
   const { hash, start, startFrom } = requested;
+  const restarts = predatesRestart(ledger, rollout.revision.number);
+  const wasWithdrawn = context.active !== undefined && !requested.differs;
   const isRequested =
-    hash === rollout.revision.hash && startFrom === rollout.startFrom && sameJson(start, rollout.start);
-  const hasOtherRequest = !requested.isRejected && (hash !== rollout.revision.hash || startFrom !== undefined);
+    !restarts &&
+    !wasWithdrawn &&
+    hash === rollout.revision.hash &&
+    startFrom === rollout.startFrom &&
+    sameJson(start, rollout.start);
+  const hasOtherRequest =
+    !requested.isRejected && (hash !== rollout.revision.hash || startFrom !== undefined || restarts);
   const isOutdated =
     rollout.kind === "Rollback"
       ? hasOtherRequest && (rollout.failure !== undefined || startFrom !== undefined)

@@ -176,7 +176,7 @@ function oldJobCanBeCopied(context: RolloutContext, job: EngineJob): JobStep | u
 }
 
 export function awaitCopyPodTermination({ name }: HelperFacts): JobStep {
-  const observed = `the pod of the Job ${name} is still terminating`;
+  const observed = `the pod of the Job ${name} has not ended yet`;
   return inProgress("Copying", observed, "the termination of the previous snapshot copy pod");
 }
 

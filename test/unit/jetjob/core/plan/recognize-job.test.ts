@@ -22,7 +22,7 @@ function recreated(before: JobObservation, ...changes: readonly Change[]): JobOb
   const stamp = readJobStamp(formatJobStamp(ledgerOf(before)));
   const engine = { stamp, clusterId: "c2", preparation: undefined, copy: undefined };
   // The epoch keeps the fixture's job IDs apart from those of the earlier JetJob.
-  const ledger = { kind: "ledger", ledger: { v: 1, epoch: 100, lastRevision: 0, programs: {} } } as const;
+  const ledger = { kind: "ledger", ledger: { v: 1, epoch: 100, lastRevision: 0, restart: {}, programs: {} } } as const;
   return edit(before, { engine, observation: { ledger, helpers: [] } }, ...changes);
 }
 

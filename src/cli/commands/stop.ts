@@ -2,20 +2,24 @@ import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { findCondition } from "../../views/health-and-job-summaries.ts";
 import type { Session } from "../api-server-session.ts";
 import { defineCommand } from "../command-definition.ts";
+import { stopJetJob } from "../jetjob/edit-jet-job.ts";
+import { readClusterOrJetJob } from "../jetjob/fetch-jet-jobs.ts";
 import { editCluster, pausedNotice } from "../patch-cluster.ts";
 import { printEditResult } from "../print-patch-result.ts";
 
 export const stop = defineCommand({
   name: "stop",
-  description: "saves the state of jobs and maps, then stops all members",
+  description: "saves a JetCluster's state and stops its members, or suspends a JetJob",
   details: `Sets spec.suspend to true. If the state cannot be saved, no member is stopped, and kubectl jet why shows the reason.
 kubectl jet start reverses the stop, even while it is in progress.`,
   positionals: [{ name: "NAME", required: true }],
   options: {},
-  examples: ["kubectl jet stop orders"],
-  accepts: { json: true },
+  examples: ["kubectl jet stop orders", "kubectl jet stop jetjob/fraud"],
+  accepts: { json: true, jetJobs: true },
   async run(call) {
     const session = call.connect();
+    const { job } = await readClusterOrJetJob(session, call.positionals[0] ?? "");
+    if (job) return printEditResult(call, await stopJetJob(session, job));
     const { cluster, changed } = await editCluster(session, call.positionals[0] ?? "", ({ spec }) =>
       spec.suspend ? [] : [{ op: "add", path: "/spec/suspend", value: true }],
     );

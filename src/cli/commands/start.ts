@@ -4,16 +4,18 @@ import type { JsonPatchOperation } from "../../kube/client/client.ts";
 import type { Session } from "../api-server-session.ts";
 import { parseIntegerFlag } from "../arguments.ts";
 import { defineCommand } from "../command-definition.ts";
-import { Refused } from "../errors.ts";
+import { Refused, UsageError } from "../errors.ts";
 import { namespacedName } from "../fetch-clusters.ts";
+import { startJetJob } from "../jetjob/edit-jet-job.ts";
+import { readClusterOrJetJob } from "../jetjob/fetch-jet-jobs.ts";
 import { editCluster, pausedNotice } from "../patch-cluster.ts";
 import { printEditResult } from "../print-patch-result.ts";
-import { waitNote } from "./stop-cluster.ts";
+import { waitNote } from "./stop.ts";
 
 export const start = defineCommand({
   name: "start",
-  description: "starts a stopped JetCluster from its saved state",
-  details: "Sets spec.suspend to false. Use --replicas to start with a different size.",
+  description: "starts a stopped JetCluster or JetJob from its saved state",
+  details: "Sets spec.suspend to false. Use --replicas to start a JetCluster with a different size.",
   positionals: [{ name: "NAME", required: true }],
   options: {
     replicas: {
@@ -22,12 +24,15 @@ export const start = defineCommand({
       description: `number of members, which must be odd; default: the previous size`,
     },
   },
-  examples: ["kubectl jet start orders", "kubectl jet start orders --replicas=5"],
-  accepts: { json: true },
+  examples: ["kubectl jet start orders", "kubectl jet start orders --replicas=5", "kubectl jet start jetjob/fraud"],
+  accepts: { json: true, jetJobs: true },
   async run(call) {
     const { replicas: given } = call.optionValues;
     const replicas = given === undefined ? undefined : parseIntegerFlag("replicas", given, 1, maxReplicas);
     const session = call.connect();
+    const { job } = await readClusterOrJetJob(session, call.positionals[0] ?? "");
+    if (job && given !== undefined) throw new UsageError(`--replicas=${given} applies only to a JetCluster`);
+    if (job) return printEditResult(call, await startJetJob(session, job));
     const { cluster, changed } = await editCluster(session, call.positionals[0] ?? "", (current) =>
       startPatch(session, current, replicas),
     );

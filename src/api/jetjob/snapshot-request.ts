@@ -1,0 +1,33 @@
+/** The annotation with which a user creates or deletes a named copy of a JetJob's state. */
+
+import { group } from "../common/api-group-and-kind-names.ts";
+
+export const snapshotAnnotation = `${group}/snapshot`;
+
+export const maxNamedSnapshots = 20;
+
+export const snapshotLabelRule =
+  'a label has 1 to 63 characters (a-z, 0-9 and "-"), and is not "r" followed by a number, which names the copy of an upgrade';
+
+export function isSnapshotLabel(label: string): boolean {
+  return /^(?!r\d+$)[-a-z0-9]{1,63}$/.test(label);
+}
+
+export const namedSnapshot = (jetJob: string, label: string) => `${jetJob}.${label}`;
+
+/** Returns the label in a snapshot's name, or undefined if it is not a named snapshot of this JetJob. */
+export function labelOfSnapshot(jetJob: string, snapshot: string): string | undefined {
+  const label = snapshot.slice(jetJob.length + 1);
+  return snapshot === namedSnapshot(jetJob, label) && isSnapshotLabel(label) ? label : undefined;
+}
+
+export interface SnapshotRequest {
+  readonly action: "create" | "delete";
+  readonly label: string;
+}
+
+/** Parses `ACTION:LABEL`. Any text may follow a second colon, so that the same request can be made again. */
+export function parseSnapshotRequest(value: string): SnapshotRequest | undefined {
+  const [action, label = ""] = value.split(":");
+  return (action === "create" || action === "delete") && isSnapshotLabel(label) ? { action, label } : undefined;
+}

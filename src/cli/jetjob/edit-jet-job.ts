@@ -1,0 +1,52 @@
+/** What `stop`, `start` and `restart` do to a JetJob. */
+
+import { annotation } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import type { JetJob } from "../../api/jetjob/jet-job.ts";
+import { jetJobResource } from "../../api/jetjob/labels-annotations-and-names.ts";
+import type { JsonPatchOperation } from "../../kube/client/client.ts";
+import type { Session } from "../api-server-session.ts";
+import { Refused } from "../errors.ts";
+import { objectTitle } from "../fetch-clusters.ts";
+import { annotationPatch, editObject } from "../patch-cluster.ts";
+import type { EditResult } from "../print-patch-result.ts";
+import { readJetJob } from "./fetch-jet-jobs.ts";
+
+export function editJetJob(session: Session, name: string, change: (job: JetJob) => readonly JsonPatchOperation[]) {
+  return editObject(session, jetJobResource, () => readJetJob(session, name), change);
+}
+
+export async function stopJetJob(session: Session, job: JetJob): Promise<EditResult> {
+  const edit = await editJetJob(session, job.metadata.name, ({ spec }) =>
+    spec.suspend ? [] : [{ op: "add", path: "/spec/suspend", value: true }],
+  );
+  const loss = job.status?.lastSnapshot
+    ? []
+    : ["The job has reported no snapshot. Without a processing guarantee, it loses its state."];
+  const notes = [...loss, waitNote(session, job, "jsonpath={.status.phase}=Suspended")];
+  return { ...edit, message: edit.changed ? "stop requested" : "stop already requested", notes };
+}
+
+export async function startJetJob(session: Session, job: JetJob): Promise<EditResult> {
+  const edit = await editJetJob(session, job.metadata.name, ({ spec }) =>
+    spec.suspend ? [{ op: "add", path: "/spec/suspend", value: false }] : [],
+  );
+  const message = edit.changed ? "start requested" : "unchanged, because no stop is requested";
+  return { ...edit, message, notes: [waitNote(session, job, "condition=Ready")] };
+}
+
+export async function restartJetJob(session: Session, { metadata }: JetJob, at: string): Promise<EditResult> {
+  const target = `jetjob/${metadata.name} -n ${metadata.namespace}`;
+  const edit = await editJetJob(session, metadata.name, (job) => {
+    if (job.spec.suspend) throw new Refused(`${objectTitle(job)} is stopped: ${session.plugin(`start ${target}`)}`);
+    return annotationPatch(job, annotation.restartAt, at);
+  });
+  return {
+    ...edit,
+    message: "restart requested",
+    notes: [`To follow the progress: ${session.plugin(`status ${target}`)}`],
+  };
+}
+
+function waitNote(session: Session, { metadata: { namespace, name } }: JetJob, goal: string): string {
+  return `To wait for it: ${session.kubectl(`kubectl wait jetjob ${name} -n ${namespace} --for='${goal}' --timeout=1h`)}`;
+}

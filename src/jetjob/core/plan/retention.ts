@@ -1,0 +1,64 @@
+/**
+ * With `deletionPolicy: Retain`, the suspended job and the ledger outlive the JetJob. The next JetJob of this name reads
+ * that ledger, and continues as it would after a restart of the operator.
+ */
+
+import { hasUsedCluster, knowsJob } from "../ledger/ledger.ts";
+import type { JobContext, RolloutContext } from "../model/job-context.ts";
+import { heldByCluster } from "./checks/cluster-available.ts";
+import { deleteUnusedHelper } from "./clean-up.ts";
+import { handleMissingJob } from "./handle-missing-job.ts";
+import { identifyOtherJob, recordSubmittedJob } from "./identify-job.ts";
+import { cancel } from "./rollout/cancel.ts";
+import { awaitCopyPodTermination } from "./rollout/prepare.ts";
+import { pendingSubmission, submit } from "./rollout/submit.ts";
+import { backToPreparing } from "./rollout/transitions.ts";
+import { stopFailedRevision } from "./rollout/verify.ts";
+import { act, type JobStep, normal, record } from "./step/step.ts";
+import { suspendOrResume } from "./suspend-and-resume.ts";
+
+/** The ledger loses its owner as soon as the policy is set, because a foreground deletion removes owned objects first. */
+export function recordDeletionPolicy(context: Pick<JobContext, "jetJob" | "ledger">): JobStep | undefined {
+  const { metadata, spec } = context.jetJob;
+  const leavesNothing = metadata.deletionTimestamp !== undefined && !hasUsedCluster(context.ledger);
+  const retainedIn = spec.deletionPolicy === "Retain" && !leavesNothing ? spec.cluster : undefined;
+  if (retainedIn === context.ledger.retainedIn) return undefined;
+  return record(context, { retainedIn }, `the ledger ${retainedIn ? "outlives" : "is deleted with"} the JetJob`);
+}
+
+/** Brings the job to rest without starting a helper, which the garbage collector might delete at once. */
+export function retainState(context: JobContext): JobStep {
+  const { ledger, active, helpers } = context;
+  const copying = helpers.find(({ task, succeeded }) => task === "copy" && !succeeded);
+  const message = "the job's state is kept for the next JetJob of this name";
+  return (
+    recordDeletionPolicy(context) ??
+    (active && !knowsJob(ledger, active) ? undefined : stopOwnJob(context)) ??
+    deleteUnusedHelper(context, {}) ??
+    (copying && awaitCopyPodTermination(copying)) ??
+    act({ kind: "RemoveFinalizer" }, message, normal("Retained"))
+  );
+}
+
+function stopOwnJob(context: JobContext): JobStep | undefined {
+  const {
+    active,
+    cluster,
+    ledger: { rollout },
+  } = context;
+  const found = recordSubmittedJob(context) ?? identifyOtherJob(context) ?? handleMissingJob(context);
+  // A loss does not hold up the deletion. The next JetJob reports it.
+  if (found) return found.kind === "effect" ? found : undefined;
+  // The cluster's planner would resume such a job once the JetJob is gone.
+  if (active && cluster.heldJobs.includes(active.id)) return heldByCluster(context);
+  return (rollout && interruptRollout({ ...context, rollout })) ?? suspendOrResume(context);
+}
+
+function interruptRollout(context: RolloutContext): JobStep | undefined {
+  const { rollout, active } = context;
+  if (rollout.step === "Copying") return record(context, backToPreparing(context), "the copy is given up");
+  if (rollout.step === "Canceling" && !active) return cancel(context);
+  if (rollout.step === "Submitting" && pendingSubmission(context)) return submit(context);
+  const replacesFailedJob = rollout.kind === "Rollback" && rollout.step !== "Verifying";
+  return active && replacesFailedJob ? stopFailedRevision(context, active) : undefined;
+}

@@ -1,0 +1,103 @@
+import { describe, expect, test } from "vitest";
+import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
+import {
+  type Change,
+  canceled,
+  created,
+  deleted,
+  edit,
+  failed,
+  jar,
+  ledgerOf,
+  nextStep,
+  unavailable,
+} from "../job-fixture.ts";
+import { commands, run, runUntil, settle } from "../run-planner.ts";
+import { edited, engineUpgrade, failing, stable, upgraded } from "../situations.ts";
+
+const retain = { spec: { deletionPolicy: "Retain" } } as const;
+const prune = { ...retain, metadata: deleted };
+const kept = settle(stable, prune);
+
+/** The new JetJob finds the ledger, but neither the helpers, their reports nor the lock of the old one. */
+function appliedAgain(before: JobObservation, ...changes: Change[]): JobObservation {
+  const observation = { jetJob: { ...created.jetJob, spec: before.jetJob.spec }, helpers: [] };
+  return edit(
+    before,
+    { observation, cluster: { lock: undefined }, engine: { preparation: undefined, copy: undefined } },
+    ...changes,
+  );
+}
+
+describe("a deletion with Retain", () => {
+  test("suspends the job, and deletes nothing", () => {
+    expect(commands(upgraded, prune)).toEqual(["Suspend", "done"]);
+  });
+
+  test("leaves no job running, starts no helper and loses no state at any step of an upgrade or a rollback", () => {
+    for (const before of [...run(edited), ...run(failing)]) {
+      expect(run(edit(before, prune)).map(nextStep).join()).not.toMatch(/CreateHelper|Cancel |DeleteSnapshot/);
+      const after = settle(before, prune);
+      expect(after.jetJob.metadata.finalizers).toEqual([]);
+      expect(after.engine.known && after.engine.jobs.filter(({ status }) => status === "RUNNING")).toEqual([]);
+      const continued = commands(appliedAgain(after, { seconds: 86_400 }));
+      expect(continued.join()).not.toContain("from nothing");
+      expect(continued.at(-1)).toMatch(/^done|RolledBack/);
+    }
+  });
+
+  test.each<[string, Change, string]>([
+    ["waits for a stopped cluster", { cluster: unavailable("Stopped") }, "wait ClusterStopped"],
+    ["leaves the job to a cluster that is being deleted", { cluster: unavailable("Deleting") }, "done"],
+    ["does not wait for a lost job", { job: canceled }, "done"],
+    ["does not touch another job of the name", { job: { id: "other", marker: undefined } }, "done"],
+    [
+      "waits while the cluster would resume the job",
+      { cluster: { heldJobs: [ledgerOf(stable).job!.id] } },
+      "wait HeldByCluster",
+    ],
+  ])("%s", (_, change, last) => {
+    expect(commands(stable, prune, change)).toEqual([last]);
+    expect(ledgerOf(settle(stable, prune, change)).retainedIn).toBe("orders");
+  });
+
+  test("keeps no ledger if no job was ever submitted", () => {
+    expect(ledgerOf(settle(runUntil("wait Preparing", created, retain), prune)).retainedIn).toBeUndefined();
+  });
+});
+
+describe("a JetJob that finds retained state", () => {
+  test("resumes the same job", () => expect(commands(appliedAgain(kept))).toEqual(["Resume", "done"]));
+
+  test("upgrades to a changed spec with the state, and can roll back", () => {
+    const changed = appliedAgain(kept, { spec: { jar: jar(2) } });
+    expect(commands(changed)).toContain("Submit 2 from fraud.r2");
+    expect(commands(runUntil("wait Verifying", changed), { job: failed("boom") })).toContain("Submit 1 from fraud.r2");
+  });
+
+  test("continues after an engine upgrade", () => {
+    expect(commands(appliedAgain(kept, engineUpgrade))).toEqual(["Submit 1 from fraud", "done"]);
+  });
+
+  test("asks if the job was lost in the meantime", () => {
+    expect(commands(appliedAgain(kept, { engine: { jobs: [] } }))).toEqual(["wait StateLost"]);
+  });
+
+  test("removes the state and the ledger when it is deleted with Cancel", () => {
+    const removing = appliedAgain(settle(upgraded, prune), { metadata: deleted, spec: { deletionPolicy: "Cancel" } });
+    expect(commands(removing)).toEqual(["Cancel", "Delete fraud.r2", "done"]);
+    expect(ledgerOf(settle(removing)).retainedIn).toBeUndefined();
+  });
+});
+
+test("the ledger has a version that earlier operators refuse only while the policy is Retain", () => {
+  const retaining = settle(stable, retain);
+  const orphaning = settle(retaining, { spec: { deletionPolicy: "Orphan" } });
+  expect([stable, retaining, kept, orphaning].map((each) => ledgerOf(each).v)).toEqual([1, 2, 2, 1]);
+});
+
+test("an unacknowledged loss from before the cluster's last stop holds back only a first deployment", () => {
+  const loss = { cluster: { hasEarlierLoss: true } };
+  expect(commands(created, loss)).toEqual(["wait ClusterStateLost"]);
+  expect(commands(edited, loss)).toContain("Submit 2 from fraud.r2");
+});
