@@ -105,6 +105,18 @@ const stopBucket: StepRunner = async ({ environment: { bucket }, step }) => {
   return { outcome: "Done", detail: "the bucket responds again" };
 };
 
+/** Freezes the Kafka broker, so that the jobs' sinks wait for it instead of failing at once. */
+const freezeSink: StepRunner = async ({ environment: { cluster }, step }) => {
+  const { status } = (await cluster.api.request("GET", cluster.at("pods", "kafka"))) as Pod;
+  // `signalMembers` selects a pod's container by this name.
+  const containerStatuses = (status.containerStatuses ?? []).map((each) => ({ ...each, name: "engine" }));
+  const broker = [{ status: { containerStatuses } }];
+  if (!signalMembers(broker, "SIGSTOP")) throw new Error("the Kafka broker is not running");
+  await sleep(step.seconds * 1_000);
+  signalMembers(broker, "SIGCONT");
+  return { outcome: "Done", detail: "the Kafka broker responds again" };
+};
+
 export const faults: Record<FaultKind, StepRunner> = {
   killMember: killMembers(1),
   exceedBackups: killMembers(backupCount + 1),
@@ -113,4 +125,5 @@ export const faults: Record<FaultKind, StepRunner> = {
   killOperator,
   stopApiServer,
   stopBucket,
+  freezeSink,
 };

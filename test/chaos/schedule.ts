@@ -9,10 +9,10 @@ const otherFaultKinds = ["killOperator", "stopApiServer", "stopBucket"] as const
 export const faultKinds = [...memberFaultKinds, ...otherFaultKinds] as const;
 /** Each of these takes more members away than the partition backups cover. */
 export const finalKinds = ["exceedBackups", "killInSequence"] as const;
-const stepKinds = [...actionKinds, ...faultKinds, ...finalKinds, "scaleDownTooFar"] as const;
+const stepKinds = [...actionKinds, ...faultKinds, ...finalKinds, "scaleDownTooFar", "freezeSink"] as const;
 
 export type ActionKind = (typeof actionKinds)[number];
-export type FaultKind = (typeof faultKinds)[number] | "exceedBackups";
+export type FaultKind = (typeof faultKinds)[number] | "exceedBackups" | "freezeSink";
 
 export interface Step {
   readonly kind: (typeof stepKinds)[number];
@@ -51,6 +51,8 @@ const durationSeconds: Partial<Record<Step["kind"], readonly [low: number, high:
   splitNetwork: [30, 60],
   stopApiServer: [5, 25],
   stopBucket: [20, 45],
+  // Long enough for a job to count as blocked, and shorter than the two minutes for which the input is retried.
+  freezeSink: [95, 105],
 };
 
 /** The episodes depend only on the seed, so a shorter run repeats the beginning of a longer one. */
@@ -61,14 +63,19 @@ export function createSchedule({ seed, minutes }: Pick<Schedule, "seed" | "minut
   if (minutes < longRunMinutes) return { seed, minutes, jobCount: 1, episodes, requiredEpisodes: 1 };
   const extra = createRandom(seed);
   const finalEpisode = [createStep(extra.pick(finalKinds), extra)];
-  episodes.splice(actionKinds.length, 0, [createStep("scaleDownTooFar", extra)]);
+  episodes.splice(
+    actionKinds.length,
+    0,
+    [createStep("scaleDownTooFar", extra)],
+    [createStep("freezeSink", extra), createStep("upgradeJob", extra)],
+  );
   return {
     seed,
     minutes,
     jobCount: 2,
     weighted: true,
     episodes,
-    requiredEpisodes: actionKinds.length + 1,
+    requiredEpisodes: actionKinds.length + 2,
     finalEpisode,
   };
 }
@@ -112,7 +119,7 @@ const isMemberFault = (kind: FaultKind) => memberFaultKinds.some((each) => each 
 
 /** Faults tend to begin later than actions, so that most of them hit an operation in progress. */
 function createStep(kind: Step["kind"], random: Random): Step {
-  const beginsEarly = kind === "stopBucket" || actionKinds.some((each) => each === kind);
+  const beginsEarly = kind === "stopBucket" || kind === "freezeSink" || actionKinds.some((each) => each === kind);
   return {
     kind,
     afterSeconds: random.between(0, beginsEarly ? 10 : 25),

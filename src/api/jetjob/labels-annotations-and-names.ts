@@ -18,7 +18,7 @@ export const jobLabel = {
   job: `${group}/job`,
   /** On helper pods: the name of the cluster whose NetworkPolicy admits them. */
   helperOf: `${group}/job-helper-of`,
-  /** On helper Jobs and their pods: `prepare` or `copy`. */
+  /** On helper Jobs and their pods: one of `helperTasks`. */
   task: `${group}/task`,
 } as const;
 
@@ -29,7 +29,8 @@ export const helperContainerName = "main";
 /** The init container of a preparation pod that copies the jar from its image, or downloads it. */
 export const jarContainerName = "jar";
 
-export type HelperTask = "prepare" | "copy";
+export const helperTasks = ["prepare", "copy", "force"] as const;
+export type HelperTask = (typeof helperTasks)[number];
 
 /** Names of the objects that the operator creates for the JetJob `name`. */
 export const jobChildNames = (name: string) => ({
@@ -39,7 +40,7 @@ export const jobChildNames = (name: string) => ({
   helperJob: (task: HelperTask, attempt: number | string) => `${name}-${task}-${attempt}`,
 });
 
-/** The short-lived job with which a preparation pod validates an SQL statement. */
+/** The short-lived job with which a helper pod validates an SQL statement or forces a suspension. */
 export const dryRunJobName = (name: string) => `${name}.check`;
 
 /** The exported snapshot that holds the state from which the revision started. */

@@ -37,7 +37,7 @@ export const eventReasons = {
     advice: "Write that data again. To silence a loss that you expect, use [`mayLose`](#statenotkept).",
   },
   JobLeftBehind: {
-    meaning: "Warning: a stop gave up waiting for a job, and saved its last periodic snapshot.",
+    meaning: "Warning: an operation gave up waiting for a job, and kept its last periodic snapshot.",
     advice: "Expect the job to repeat some work. See [JobMoving](#jobmoving).",
   },
   StateNotSaved: {

@@ -179,7 +179,7 @@ export const jobBlockReasons = {
   },
   Suspending: {
     resolution: "Transient",
-    meaning: "The job is taking its final snapshot.",
+    meaning: "The job is taking its final snapshot, or a late one before that.",
     advice: "See [A job stays COMPLETING](#a-job-stays-completing).",
   },
   TooManyJetJobs: {
@@ -256,6 +256,10 @@ export const jobEventReasons = {
   Stable: { meaning: "The revision has taken its first snapshot or, without a guarantee, has run for a minute." },
   StateReplaced: { meaning: "The job's state was lost, and `spec.startFrom` now applies." },
   Submitted: { meaning: "Hazelcast lists the new job." },
+  SuspendingForcefully: {
+    meaning: "The job is blocked, so it is suspended without a final snapshot.",
+    advice: "Expect [repeated work](jet-jobs.md#when-a-job-is-blocked) since the time in the message.",
+  },
 } satisfies Record<string, Explanation>;
 
 export type JobBlockReason = keyof typeof jobBlockReasons;

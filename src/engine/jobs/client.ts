@@ -89,9 +89,9 @@ export interface EngineJobs {
   exportedSnapshots(target: MemberTarget, signal: AbortSignal): Promise<Answer<readonly string[]>>;
   /**
    * Requests that a RUNNING job take a terminal snapshot and suspend. The engine rejects the request in any other
-   * status.
+   * status. With `SuspendForcefully`, the job takes no terminal snapshot.
    */
-  suspend(target: MemberTarget, id: JobId, signal: AbortSignal): Promise<Answer<"Asked">>;
+  suspend(target: MemberTarget, id: JobId, signal: AbortSignal, mode?: "SuspendForcefully"): Promise<Answer<"Asked">>;
   /**
    * Requests that a SUSPENDED job resume. In any other status, the engine accepts the request and does nothing. A
    * resume that is sent while the suspension is still in progress is therefore lost, so wait for SUSPENDED first.
@@ -166,9 +166,9 @@ export function createEngineJobs(options: EngineJobsOptions = {}): EngineJobs {
       ask(target, signal, async (session) =>
         (await session.request(mapKeys(exportedSnapshotsList))).flatMap((key) => objectReader(key).textObject() ?? []),
       ),
-    suspend: (target, id, signal) =>
+    suspend: (target, id, signal, mode) =>
       ask(target, signal, async (session) => {
-        await session.request(terminateJob(parseJobId(id), "Suspend", isPlatform(session.peer.serverVersion)));
+        await session.request(terminateJob(parseJobId(id), mode ?? "Suspend", isPlatform(session.peer.serverVersion)));
         return "Asked" as const;
       }),
     resume: (target, id, signal) =>

@@ -13,7 +13,7 @@ import type { JobCaches } from "./informer-caches.ts";
 
 export interface JobEngineClients {
   readonly rest: Pick<EngineRest, "health">;
-  readonly jobs: Pick<EngineJobs, "exportedSnapshots" | "suspend" | "resume">;
+  readonly jobs: Pick<EngineJobs, "exportedSnapshots" | "storedEntries" | "suspend" | "resume">;
   /** It must not be shared with another controller, because a pooled connection serves one caller at a time. */
   readonly pooledJobs: Pick<PooledJobsClient, "list" | "details">;
   readonly deployer: JobDeployer;

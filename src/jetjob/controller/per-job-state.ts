@@ -1,5 +1,6 @@
 import type { V1ConfigMap } from "@kubernetes/client-node";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
+import type { BlockedJobWatches } from "../../engine/jobs/detect-blocked-jobs.ts";
 import { keyOf } from "../../kube/resource-types.ts";
 import { ProgressTracker } from "../../runtime/progress-tracker.ts";
 import { createRejectedWrites, type RejectedWrites } from "../../runtime/rejected-write-backoff.ts";
@@ -18,6 +19,7 @@ export interface JobState {
   written?: { readonly configMap: V1ConfigMap; readonly epoch: number; readonly at: number } | undefined;
   /** The JetJob as this process last patched it, and the resource versions that the cache may still show instead. */
   patched?: { readonly jetJob: JetJob; readonly replaces: readonly string[] } | undefined;
+  blockedJobWatches?: BlockedJobWatches;
   refusal?: JobObservation["refusal"];
   /** Identifies the stamp that this process last wrote, and the members that received it. */
   stampHash?: string | undefined;

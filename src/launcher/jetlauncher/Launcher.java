@@ -20,7 +20,8 @@ public final class Launcher {
     try {
       termination.reportUnexpectedExits();
       failAfterDeadline(termination);
-      if (options.has("statement")) prepareSql(options);
+      if (options.has("force-job")) forceSuspension(options);
+      else if (options.has("statement")) prepareSql(options);
       else prepareJar(options);
       termination.succeed();
     } catch (Throwable error) {
@@ -39,6 +40,11 @@ public final class Launcher {
   private static void prepareSql(Options options) throws InterruptedException {
     SqlPreparation preparation = new SqlPreparation(options);
     preparation.stage(ClusterConnection.open(options));
+  }
+
+  private static void forceSuspension(Options options) throws InterruptedException {
+    long snapshotId = Long.parseLong(options.text("force-snapshot"));
+    ForcedSuspension.run(ClusterConnection.open(options), options.text("force-as"), options.text("force-job"), snapshotId);
   }
 
   private static void failAfterDeadline(Termination termination) {

@@ -5,7 +5,7 @@ import type { MemberTarget } from "../../../src/engine/jobs/client.ts";
 import { type Answer, known, unknown } from "../../../src/engine/known-or-unknown.ts";
 import type { JobEngineClients } from "../../../src/jetjob/controller/dependencies.ts";
 import { OperatorCrash, type WriteOutcome } from "../model/client.ts";
-import { createSimJobs } from "../model/engine-jobs.ts";
+import { beginForcedSuspension, createSimJobs } from "../model/engine-jobs.ts";
 import type { Job } from "../model/jobs.ts";
 import { completeState, exportedSnapshotMapName, snapshotMapName } from "../model/maps.ts";
 import { isClosedToNewMembers, type Subcluster } from "../model/subcluster.ts";
@@ -40,6 +40,7 @@ export function createJobEngineClients(parts: ClientParts): JobEngineClients {
     pooledJobs: createIdleJobPoller(jobs, process.rest),
     jobs: {
       exportedSnapshots: jobs.exportedSnapshots,
+      storedEntries: jobs.storedEntries,
       suspend: (target, jobId, signal) =>
         send(parts, { kind: "Suspend", jobId }, () => jobs.suspend(target, jobId, signal)),
       resume: (target, jobId, signal) =>
@@ -123,12 +124,15 @@ function createTerminators(parts: ClientParts): Pick<JobDeployer, "suspendForcef
           const job = subcluster.jobs.get(jobId);
           if (!job) return "JobNotFoundException";
           if (kind !== "Cancel" && job.status !== "RUNNING") return "IllegalStateException";
+          if (job.sinkOutage && job.status === "COMPLETING") return "IllegalStateException";
           execute(job, subcluster);
           return undefined;
         }),
       );
   return {
-    suspendForcefully: terminate("SuspendForcefully", (job, subcluster) => runner.suspendForcefully(job, subcluster)),
+    suspendForcefully: terminate("SuspendForcefully", (job, subcluster) =>
+      beginForcedSuspension(world.engine, subcluster, job),
+    ),
     cancel: terminate("Cancel", (job, subcluster) => runner.cancel(job, subcluster)),
     deleteSnapshot: (target, name) =>
       send(parts, { kind: "DeleteSnapshot", name }, () =>

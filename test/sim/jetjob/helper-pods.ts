@@ -9,6 +9,7 @@ import {
 import { type CopySnapshotTask, parseTask } from "../../../src/archive/job/arguments.ts";
 import { resources } from "../../../src/kube/resource-types.ts";
 import type { StoredObject } from "../model/api-server.ts";
+import { beginForcedSuspension } from "../model/engine-jobs.ts";
 import { type Job, snapshotInterval } from "../model/jobs.ts";
 import { completeState, exportedSnapshotMapName, snapshotMapName } from "../model/maps.ts";
 import { isInCluster, type Member } from "../model/member.ts";
@@ -63,6 +64,7 @@ class HelperPod {
     const [command, ...argv] = this.#args;
     try {
       if (command === "copy-snapshot") await this.#copy(parseTask(command, argv) as CopySnapshotTask);
+      else if (this.#option("force-job")) await this.#force();
       else await this.#prepare(program);
       await timeline.sleep(random.between(50, 2_000));
       this.#exit("Succeeded", { exitCode: 0 });
@@ -84,6 +86,14 @@ class HelperPod {
       guarantee: "EXACTLY_ONCE",
       snapshotIntervalMillis: snapshotInterval,
     });
+  }
+
+  async #force(): Promise<void> {
+    const subcluster = await this.#step(1_000, 8_000);
+    const job = subcluster.jobs.get(this.#option("force-job") ?? "");
+    if (job?.status === "COMPLETING" && String(job.snapshot?.id ?? -1) === this.#option("force-snapshot")) {
+      beginForcedSuspension(this.#world.engine, subcluster, job);
+    }
   }
 
   /** Follows the order of src/archive/snapshot/copy-snapshot.ts. */

@@ -94,17 +94,6 @@ export class JobRunner {
     job.cause = cause;
   }
 
-  /** A snapshot that is in progress can still complete. */
-  suspendForcefully(job: Job, subcluster: Subcluster): void {
-    const { timeline, random } = this.#engine;
-    job.status = "COMPLETING";
-    timeline.after(random.between(20, 1_500), () => {
-      if (job.status !== "COMPLETING") return;
-      if (random.chance(0.25)) subcluster.jobs.takeLastSnapshot(job);
-      subcluster.jobs.suspend(job, "operator", subcluster.members.length);
-    });
-  }
-
   cancel(job: Job, subcluster: Subcluster): void {
     const { timeline, random } = this.#engine;
     if (job.status === "RUNNING") job.status = "COMPLETING";

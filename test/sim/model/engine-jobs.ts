@@ -62,15 +62,16 @@ export function createSimJobs(
     storedEntries: (target, ids) =>
       request(target, (subcluster) => ({
         known: true,
-        value: new Map(ids.map((id) => [id, subcluster.jobs.get(id)?.blocked ? 1 : engine.timeline.now])),
+        value: new Map(ids.map((id) => [id, storesNothing(subcluster.jobs.get(id)) ? 1 : engine.timeline.now])),
       })),
     exportedSnapshots: (target) => request(target, ({ maps }) => ({ known: true, value: maps.exportedSnapshots })),
-    suspend: (target, id) =>
+    suspend: (target, id, _, mode) =>
       command(target, id, (job, subcluster) => {
         if (job.status === "COMPLETING")
           return "IllegalStateException: Cannot SUSPEND_GRACEFUL: Job is already terminating in mode: SUSPEND_GRACEFUL";
         if (job.status !== "RUNNING") return `Cannot SUSPEND_GRACEFUL, job status is ${job.status}, should be RUNNING`;
-        beginSuspension(engine, subcluster, job, "operator", snapshotTime());
+        if (mode) beginForcedSuspension(engine, subcluster, job);
+        else beginSuspension(engine, subcluster, job, "operator", snapshotTime());
         return undefined;
       }),
     resume: (target, id) =>
@@ -168,9 +169,23 @@ export function beginSuspension(
   job.status = "COMPLETING";
   if (by === "person") job.suspensionAskedAt = engine.timeline.now;
   engine.timeline.after(snapshotMillis, () => {
-    if (job.status !== "COMPLETING" || job.blocked) return;
+    if (job.status !== "COMPLETING" || storesNothing(job)) return;
     subcluster.jobs.takeLastSnapshot(job, snapshotMillis);
     subcluster.jobs.suspend(job, by, subcluster.members.length);
+  });
+}
+
+function storesNothing(job: Job | undefined): boolean {
+  return job !== undefined && (job.blocked || job.sinkOutage !== undefined);
+}
+
+/** A snapshot that is in progress can still complete. A stage that never returns keeps the execution from ending. */
+export function beginForcedSuspension({ timeline, random }: Engine, subcluster: Subcluster, job: Job): void {
+  job.status = "COMPLETING";
+  timeline.after(random.between(20, 1_500), () => {
+    if (job.status !== "COMPLETING" || job.blocked || job.sinkOutage === "Unstoppable") return;
+    if (random.chance(0.25)) subcluster.jobs.takeLastSnapshot(job);
+    subcluster.jobs.suspend(job, "operator", subcluster.members.length);
   });
 }
 

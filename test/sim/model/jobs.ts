@@ -46,6 +46,11 @@ export interface Job {
    * leaves.
    */
   blocked: boolean;
+  /**
+   * Set while the job's sink is away. No snapshot completes, even after a restart. A forceful termination ends the
+   * execution only if the sink is `Retrying`.
+   */
+  sinkOutage?: "Retrying" | "Unstoppable" | undefined;
   /** True if the job was restored from an archive and has not started yet. Its maps contain what the restore wrote. */
   restored: boolean;
   snapshot: { readonly id: number; readonly startedAt: number; readonly endedAt: number } | undefined;
@@ -134,7 +139,7 @@ export class Jobs {
   takeOver(record: Job): void {
     const status = record.status === "SUSPENDED" ? "SUSPENDED" : "NOT_RUNNING";
     const fresh = { sizeAtSuspension: undefined, orphaned: false, blocked: false, restored: true };
-    this.#jobs.set(record.id, { ...record, status, ...fresh });
+    this.#jobs.set(record.id, { ...record, status, ...fresh, sinkOutage: undefined });
     this.vanished.delete(record.id);
   }
 
@@ -162,6 +167,7 @@ export class Jobs {
    */
   interrupted(why: "joined" | "left" | "lost", members: number): void {
     for (const job of this.#jobs.values()) {
+      if (job.sinkOutage) interruptDuringOutage(job, why);
       if (why !== "joined") this.#unblocked(job, members);
       if (job.status !== "RUNNING") continue;
       if (why === "joined" && !job.autoScaling) continue;
@@ -216,9 +222,17 @@ export class Jobs {
     job.recordedAt = Math.max(this.#now(), (job.snapshot?.endedAt ?? 0) + suspensionDelayMillis);
   }
 
+  /** Brings all sinks back, which lets pending terminations finish. */
+  endSinkOutages(members: number): void {
+    for (const job of this.all().filter(({ sinkOutage }) => sinkOutage)) {
+      Object.assign(job, { sinkOutage: undefined, runsSince: this.#now() });
+      if (job.status === "COMPLETING") this.suspend(job, "operator", members);
+    }
+  }
+
   /** Takes the periodic snapshots that have become due since the job started. */
   takeDueSnapshots(job: Job): void {
-    if (job.status !== "RUNNING" || job.blocked || !job.guaranteed) return;
+    if (job.status !== "RUNNING" || job.blocked || job.sinkOutage || !job.guaranteed) return;
     for (;;) {
       const begins = Math.max(job.snapshot?.endedAt ?? 0, job.runsSince) + snapshotInterval;
       if (begins + snapshotDurationMillis > this.#now()) return;
@@ -236,7 +250,7 @@ export class Jobs {
   }
 
   #take(job: Job, startedAt: number, takes: number): void {
-    if (!job.guaranteed) return;
+    if (!job.guaranteed || job.sinkOutage) return;
     job.snapshot = { id: (job.snapshot?.id ?? -1) + 1, startedAt, endedAt: startedAt + takes };
     job.recordedAt = startedAt + takes;
   }
@@ -278,6 +292,12 @@ export class Jobs {
       else if (!job.restored && job.guaranteed) job.damaged = true;
     }
   }
+}
+
+/** The graceful restart for a new member hangs. A departure ends the execution, and drops any pending request. */
+function interruptDuringOutage(job: Job, why: "joined" | "left" | "lost"): void {
+  if (job.status === "RUNNING" || job.status === "COMPLETING")
+    job.status = why === "joined" ? "COMPLETING" : "NOT_RUNNING";
 }
 
 export function quorumForMembers(members: number): number {

@@ -23,7 +23,11 @@ export interface EngineCommands {
    * @param which.through the UUID of the member that receives the command. When the cluster is split, this selects the
    * side on which the job is suspended.
    */
-  suspendJob(observation: Observation, which: { job: string; through?: string }, signal: AbortSignal): Promise<void>;
+  suspendJob(
+    observation: Observation,
+    which: { job: string; through?: string; mode?: "SuspendForcefully" },
+    signal: AbortSignal,
+  ): Promise<void>;
   resumeJob(observation: Observation, job: string, signal: AbortSignal): Promise<void>;
   setProtection(observation: Observation, job: string, to: "On" | "Off", signal: AbortSignal): Promise<void>;
   /**
@@ -71,8 +75,11 @@ export function createEngineCommands(rest: EngineRest, jobs: EngineJobs): Engine
       if (!response.known && isRejectionReason(response.reason))
         throw new CommandRejectedError(`cluster state ${to}`, response.reason);
     },
-    async suspendJob(observation, { job, through }, signal) {
-      requireAccepted(`suspend job ${job}`, await jobs.suspend(selectCommandTarget(observation, through), job, signal));
+    async suspendJob(observation, { job, through, mode }, signal) {
+      requireAccepted(
+        `suspend job ${job}`,
+        await jobs.suspend(selectCommandTarget(observation, through), job, signal, mode),
+      );
     },
     async resumeJob(observation, job, signal) {
       requireAccepted(`resume job ${job}`, await jobs.resume(selectCommandTarget(observation), job, signal));

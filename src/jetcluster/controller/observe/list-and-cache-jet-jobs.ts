@@ -6,9 +6,11 @@ import {
   type JobListHistory,
   repeatsJobList,
 } from "../../../engine/jobs/confirm-job-list-is-complete.ts";
+import { type BlockedJobWatches, detectBlockedJobs } from "../../../engine/jobs/detect-blocked-jobs.ts";
 import type { JobId } from "../../../engine/jobs/job-id.ts";
 import { known } from "../../../engine/known-or-unknown.ts";
 import type { JobsFacts } from "../../core/model/jobs/engine-job-facts.ts";
+import { unfinishedJobs } from "../../core/model/jobs/job-status-queries.ts";
 import type { KnownMember } from "../../core/model/membership/member-facts.ts";
 import type { SnapshotCluster, SnapshotSource, SnapshotState } from "./check-snapshot-completeness.ts";
 import { areJobsEquivalent } from "./compare-job-lists.ts";
@@ -46,6 +48,7 @@ export interface JobState extends SnapshotState {
   hasJobListFailed?: boolean;
   lastActiveSnapshots?: LastActive;
   jobTransitions?: JobTransitions;
+  blockedJobWatches?: BlockedJobWatches;
 }
 
 export interface JobListRequest {
@@ -98,7 +101,8 @@ export function createJobSource(
       if (!before || now() - before.at < refreshAfterMillis) return true;
       const refreshed = pooledJobs && (await refreshJobFacts({ jobs: pooledJobs, snapshots, state }, before, signal));
       state.lastActiveSnapshots ??= new Map();
-      const facts = refreshed && withLastActive(refreshed, state.lastActiveSnapshots);
+      const watched = refreshed && (await withSnapshotDelays(deps, state, before.cluster.target, refreshed, signal));
+      const facts = watched && withLastActive(watched, state.lastActiveSnapshots);
       const isSame = facts !== undefined && areJobsEquivalent(before.facts, facts);
       state.jobList = isSame ? { ...before, at: now(), facts } : { ...before, at: invalidatedAt };
       return isSame;
@@ -163,9 +167,31 @@ async function readConfirmedJobs(
   state.lastActiveSnapshots ??= new Map();
   state.jobTransitions ??= new Map();
   const listed = await readJobFacts({ jobs, snapshots, state }, cluster, list, signal);
-  const facts = withLastActive(listed, state.lastActiveSnapshots);
+  const watched = await withSnapshotDelays({ jobs, now }, state, cluster.target, listed, signal);
+  const facts = withLastActive(watched, state.lastActiveSnapshots);
   const storedEntries = await readStoredEntryCounts(jobs, cluster.target, list, signal);
   return withTransitionTimes(facts, state.jobTransitions, storedEntries, now());
+}
+
+async function withSnapshotDelays(
+  { jobs, now }: Pick<JobSourceDependencies, "jobs" | "now">,
+  state: JobState,
+  target: MemberTarget,
+  facts: JobsFacts,
+  signal: AbortSignal,
+): Promise<JobsFacts> {
+  if (!facts.known) return facts;
+  const watched = unfinishedJobs({ jobs: facts }).map(({ id, status, recordedAt, snapshot, ...job }) => {
+    const intervalMillis = job.keepsState ? job.snapshotInterval : undefined;
+    return { id, status, recordedAt, snapshot, intervalMillis, isOverdue: job.snapshotsOverdueSince !== undefined };
+  });
+  state.blockedJobWatches ??= new Map();
+  const delays = await detectBlockedJobs(state.blockedJobWatches, watched, {
+    now: now(),
+    readStoredEntries: (ids) => jobs.storedEntries(target, ids, signal),
+  });
+  if (delays.size === 0) return facts;
+  return { ...facts, jobs: facts.jobs.map((job) => ({ ...job, snapshotDelay: delays.get(job.id) })) };
 }
 
 /**

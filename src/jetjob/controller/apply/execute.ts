@@ -33,6 +33,7 @@ export async function execute(context: EffectContext, effect: JobEffect): Promis
     case "WriteLedger":
       return writeLedger(context, effect.ledger);
     case "CreateHelper":
+      if (effect.ledger) await writeLedger(context, effect.ledger);
       return createHelper(context, effect.task);
     case "DeleteHelper":
       await deleteHelper(context, effect.name, effect.uid);
@@ -40,6 +41,7 @@ export async function execute(context: EffectContext, effect: JobEffect): Promis
     case "Suspend":
       return requireConfirmation(await jobs.suspend(commandTarget(context), effect.jobId, signal));
     case "SuspendForcefully":
+      if (effect.ledger) await writeLedger(context, effect.ledger);
       return requireConfirmation(await deployer.suspendForcefully(commandTarget(context), effect.jobId, signal));
     case "Cancel":
       return requireConfirmation(await deployer.cancel(commandTarget(context), effect.jobId, signal));

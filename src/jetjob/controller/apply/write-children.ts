@@ -11,10 +11,10 @@ import { sameJson } from "../../../lib/same-json.ts";
 import { getUncached } from "../../../runtime/ensure-child.ts";
 import { WriteRejectedError } from "../../../runtime/rejected-write-backoff.ts";
 import { copyJob } from "../../core/desired/copy-job.ts";
-import type { CopyTask, HelperContext, PrepareTask } from "../../core/desired/helper-inputs.ts";
+import type { CopyTask, ForceTask, HelperContext, PrepareTask } from "../../core/desired/helper-inputs.ts";
 import { jobChildMetadata } from "../../core/desired/helper-pod.ts";
 import { launcherConfigMap } from "../../core/desired/launcher-config-map.ts";
-import { prepareJob } from "../../core/desired/prepare-job.ts";
+import { forceJob, prepareJob } from "../../core/desired/prepare-job.ts";
 import { type JobLedger, ledgerKey } from "../../core/ledger/ledger.ts";
 import type { JobControllerDependencies } from "../dependencies.ts";
 import type { Observed } from "../observe/observer.ts";
@@ -67,14 +67,14 @@ export async function adoptConfigMap({ deps, observation: { jetJob }, signal }: 
   await deps.client.jsonPatch(ref, patch, { fieldManager }, { signal });
 }
 
-export async function createHelper(context: EffectContext, task: PrepareTask | CopyTask): Promise<void> {
+export async function createHelper(context: EffectContext, task: PrepareTask | CopyTask | ForceTask): Promise<void> {
   const { deps, jetCluster, observation, signal } = context;
   const { jetJob: job, cluster } = observation;
   if (!jetCluster || cluster?.version === undefined) throw new RangeError("a helper was planned without a cluster");
   const { clusterName } = cluster;
   const helper = { job, clusterName, cluster: helperPodContext(jetCluster, cluster.version, deps.settings) };
-  if (task.task === "prepare") await ensureLauncher(context, helper);
-  const body = task.task === "prepare" ? prepareJob(helper, task) : copyJob(helper, task);
+  if (task.task !== "copy") await ensureLauncher(context, helper);
+  const body = buildHelper(helper, task);
   const ref = { resource: resources.jobs, namespace: job.metadata.namespace, name: body.metadata?.name ?? "" };
   try {
     await deps.client.create(ref, body, { fieldManager }, { signal });
@@ -82,6 +82,17 @@ export async function createHelper(context: EffectContext, task: PrepareTask | C
     if (!(error instanceof AlreadyExistsError)) throw error;
     // Usually the cache has not seen the Job yet. A Job without the JetJob's label would never appear in it.
     requireOwnChild(context, await getUncached(deps.client, ref, signal));
+  }
+}
+
+function buildHelper(helper: HelperContext, task: PrepareTask | CopyTask | ForceTask) {
+  switch (task.task) {
+    case "prepare":
+      return prepareJob(helper, task);
+    case "copy":
+      return copyJob(helper, task);
+    case "force":
+      return forceJob(helper, task);
   }
 }
 

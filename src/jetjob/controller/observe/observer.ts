@@ -17,6 +17,7 @@ import type { JobState } from "../per-job-state.ts";
 import type { ClusterJobLister, NamedJobs } from "./list-cluster-jobs.ts";
 import { findUnownedConfigMap, readHelpers, readLedgerObject } from "./read-children.ts";
 import { type Depth, readEngineFacts } from "./read-engine-facts.ts";
+import { withSnapshotDelay } from "./watch-snapshot-delay.ts";
 
 /** The observation, with the objects that an effect needs. */
 export interface Observed {
@@ -53,7 +54,9 @@ export async function observe(
   const engine: EngineFacts =
     typeof listed === "string" || !cluster
       ? { known: false, reason: String(listed) }
-      : await readEngineFacts(deps.engine, { ...request, ledger, cluster, targets, listed });
+      : await readEngineFacts(deps.engine, { ...request, ledger, cluster, targets, listed }).then((facts) =>
+          withSnapshotDelay(deps, { state, target: listed.target, signal }, facts),
+        );
   const children = { ledger: reading, helpers, unownedConfigMap: findUnownedConfigMap(deps, jetJob) };
   const { refusal } = state;
   const rejectedRequests = state.rejectedWrites.current();
@@ -124,6 +127,7 @@ function clusterFacts(
   return {
     ...describeClusterForJobs(jetCluster, statefulSet),
     allowsJetJobs: spec.jobs.allowJetJobs === true,
+    refusesUploads: !spec.resourceUpload,
     settleMillis: spec.splitBrain.settleSeconds * 1_000,
     hasOperatorImage: settings.archiveImage !== undefined,
     olderJetJobs: others.filter((other) => age(other) < age(jetJob)).length,

@@ -38,6 +38,13 @@ export interface CopyTask {
   readonly from?: "Latest";
 }
 
+/** Suspends a job that hangs in its termination, provided that its last snapshot is still this one. */
+export interface ForceTask {
+  readonly task: "force";
+  readonly jobId: string;
+  readonly snapshotId: number | undefined;
+}
+
 /** The key under which a helper reports in the staging map. The UID separates JetJobs that had the same name. */
 export function stagingKey({ metadata }: JetJob, attempt: number): string {
   return `${metadata.uid}/${attempt}`;

@@ -1,12 +1,17 @@
 import type { V1Container, V1EnvVar, V1Job } from "@kubernetes/client-node";
 import { operatorNamePrefix } from "../../../api/jetcluster/labels-annotations-and-names.ts";
-import { helperContainerName, jarContainerName } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import {
+  dryRunJobName,
+  type HelperTask,
+  helperContainerName,
+  jarContainerName,
+} from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { engineImageReference, resourceRequirements } from "../../../jetcluster/core/desired/pod/engine-container.ts";
 import { defaultMemberId, passwdPart } from "../../../jetcluster/core/desired/pod/mount-etc-passwd.ts";
 import { classPathParts, downloadContainer } from "../../../jetcluster/core/desired/pod/mount-user-class-path.ts";
 import { type PodPart, partsDirectory } from "../../../jetcluster/core/desired/pod/pod-template-fragment.ts";
 import type { Program } from "../model/program.ts";
-import type { HelperContext, PrepareTask } from "./helper-inputs.ts";
+import type { ForceTask, HelperContext, PrepareTask } from "./helper-inputs.ts";
 import { helperJob, withoutExpansion } from "./helper-pod.ts";
 import { jarDirectory, jarFileName, launcherArguments, launcherCommand } from "./launcher-command.ts";
 import { launcherVolumeSource } from "./launcher-config-map.ts";
@@ -22,6 +27,23 @@ const classPathVariables = ["CLASSPATH", "JET_MODULES"];
  * sees the classes that its job will see.
  */
 export function prepareJob(context: HelperContext, task: PrepareTask): V1Job {
+  return launcherJob(context, task, launcherArguments(context, task));
+}
+
+/** The Job has a fixed name, because a JetJob that is being deleted cannot record an attempt in its ledger. */
+export function forceJob(context: HelperContext, { task, jobId, snapshotId = -1 }: ForceTask): V1Job {
+  const withoutProgram = { attempt: 0, program: {} };
+  return launcherJob(context, { task, ...withoutProgram }, [
+    ...launcherArguments(context, { task: "prepare", ...withoutProgram }),
+    `--force-job=${jobId}`,
+    `--force-snapshot=${snapshotId}`,
+    `--force-as=${dryRunJobName(context.job.metadata.name)}`,
+  ]);
+}
+
+type LauncherTask = Omit<PrepareTask, "task"> & { readonly task: HelperTask };
+
+function launcherJob(context: HelperContext, task: LauncherTask, args: string[]): V1Job {
   const { job, cluster } = context;
   const { resources = defaultResources, imagePullSecrets = [] } = job.spec.pod ?? {};
   const engineImage = {
@@ -40,7 +62,7 @@ export function prepareJob(context: HelperContext, task: PrepareTask): V1Job {
       name: helperContainerName,
       ...engineImage,
       command: launcherCommand(context, classPath),
-      args: launcherArguments(context, task),
+      args,
       env: environment(context, task.program),
       resources: resourceRequirements(resources),
       volumeMounts: parts.flatMap((part) => part.mounts ?? []),

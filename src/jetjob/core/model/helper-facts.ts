@@ -2,7 +2,12 @@
 
 import type { V1ContainerStatus, V1Job, V1Pod } from "@kubernetes/client-node";
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
-import { helperContainerName, jarContainerName, jobLabel } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import {
+  helperContainerName,
+  helperTasks,
+  jarContainerName,
+  jobLabel,
+} from "../../../api/jetjob/labels-annotations-and-names.ts";
 import type { Millis } from "../../../jetcluster/core/model/millis.ts";
 import { withoutSecrets } from "../../../lib/mask-secrets.ts";
 import { withoutColorCodes } from "../../../lib/strip-ansi-colors.ts";
@@ -34,7 +39,7 @@ export function helperFacts(jetJob: JetJob, objects: HelperObjects, now: Millis)
   return {
     name,
     uid,
-    task: metadata.labels?.[jobLabel.task] === "copy" ? "copy" : "prepare",
+    task: helperTasks.find((task) => task === metadata.labels?.[jobLabel.task]) ?? "prepare",
     attempt: isOwn ? Number(name.slice(name.lastIndexOf("-") + 1)) : undefined,
     deleting: metadata.deletionTimestamp !== undefined,
     createdAt,

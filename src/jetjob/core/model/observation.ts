@@ -1,5 +1,6 @@
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import type { HelperTask } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import type { SnapshotDelay } from "../../../hazelcast/blocked-jobs.ts";
 import type { ClusterForJobs } from "../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
 import type { Millis } from "../../../jetcluster/core/model/millis.ts";
 import type { JobStamp } from "../ledger/job-stamp.ts";
@@ -32,6 +33,7 @@ interface Refusal {
 
 export interface ClusterFacts extends ClusterForJobs {
   readonly allowsJetJobs: boolean;
+  readonly refusesUploads?: boolean;
   /** How long the member list must be unchanged before a job is resumed. */
   readonly settleMillis: Millis;
   /** Whether the operator knows its own image, which the pod that copies a snapshot runs. */
@@ -91,6 +93,7 @@ export interface EngineJob {
   readonly submittedAt: Millis;
   readonly endedAt: Millis | undefined;
   readonly wasCanceled: boolean;
+  readonly snapshotDelay?: SnapshotDelay | undefined;
   /** The error with which the job ended, or after which the engine suspended it. */
   readonly error: string | undefined;
   /** Undefined for a job that has ended. */
@@ -125,7 +128,7 @@ export interface Preparation {
 
 type CopyProgress = { readonly kind: "Connected" } | { readonly kind: "Copied"; readonly snapshotId: number };
 
-/** A Kubernetes Job that prepares a revision or copies a snapshot. */
+/** A Kubernetes Job that prepares a revision, copies a snapshot or forces a suspension. */
 export interface HelperFacts {
   readonly name: string;
   readonly uid: string;

@@ -15,12 +15,14 @@ const copyRetentionMillis: Millis = 24 * 3_600_000;
  * pod may still be writing.
  */
 export function deleteUnusedHelper(
-  { helpers }: Pick<JobObservation, "helpers">,
+  { helpers, engine }: Pick<JobObservation, "helpers" | "engine">,
   { rollout, snapshotRequest }: Pick<JobLedger, "rollout" | "snapshotRequest">,
 ): JobStep | undefined {
   const used: readonly (number | undefined)[] = [rollout?.preparation, rollout?.copy, snapshotRequest?.copy?.attempt];
+  const mayBeHanging = !engine.known || engine.jobs.some(({ status }) => status === "COMPLETING");
   const unused = helpers.find(
-    ({ attempt, deleting }) => !deleting && (attempt === undefined || !used.includes(attempt)),
+    ({ task, attempt, deleting }) =>
+      !deleting && (attempt === undefined || !(task === "force" ? mayBeHanging : used.includes(attempt))),
   );
   if (!unused) return undefined;
   const { name, uid, attempt } = unused;

@@ -8,7 +8,8 @@ import { deleteUnusedHelper } from "./clean-up.ts";
 import { recordDeletionPolicy, retainState } from "./retention.ts";
 import { awaitCopyPodTermination } from "./rollout/prepare.ts";
 import { awaitArrival, pendingSubmission } from "./rollout/submit.ts";
-import { act, done, inProgress, type JobStep, normal, waitFor } from "./step/step.ts";
+import { act, done, inProgress, type JobStep, waitFor } from "./step/step.ts";
+import { cancelJob } from "./stop-job.ts";
 
 /**
  * Cancels the job and deletes its snapshot copies, or retains them, and then removes the finalizer. A cancellation
@@ -49,9 +50,7 @@ function awaitClusterDeletion({ jetJob, now }: JobContext): JobStep | undefined 
 
 function cancelOwnJob(context: JobContext): JobStep | undefined {
   const { active, ledger, engine } = context;
-  if (active && knowsJob(ledger, active)) {
-    return act({ kind: "Cancel", jobId: active.id }, `canceling job ${active.id}`, normal("Canceling"));
-  }
+  if (active && knowsJob(ledger, active)) return cancelJob(context, active);
   const pending = pendingSubmission(context);
   return pending && !engine.jobs.some((job) => isJobOf(pending, job)) ? awaitArrival(context, pending) : undefined;
 }

@@ -69,12 +69,18 @@ function planWithCluster(context: JobContext): JobStep {
   // A rollout that waits in its first step may do so for days, so the job that is running is looked after meanwhile.
   const isJobInUse =
     !rollout || rollout.step === "Verifying" || (rollout.step === "Preparing" && rollout.kind !== "Rollback");
-  if (change && !isJobInUse) return change;
+  if (change && (!isJobInUse || awaitsReplacement(context, change))) return change;
   const upkeep = suspendOrResume(context);
   if (upkeep?.kind === "effect") return upkeep;
   return (
     deleteUnusedCopy(context) ?? change ?? upkeep ?? reportRollback(context) ?? awaitLateVerification(context) ?? done
   );
+}
+
+/** A job that was blocked is not resumed just before its replacement, because it would have to be forced again. */
+function awaitsReplacement({ active }: JobContext, step: JobStep): boolean {
+  const isNext = step.kind === "wait" && (step.for.check === "WaitingForLock" || step.for.check === "Copying");
+  return isNext && active?.snapshotDelay !== undefined;
 }
 
 /**

@@ -12,6 +12,7 @@ import { snapshotsComplete, snapshotUndamaged } from "./checks/snapshots-complet
 import { awaitProof, hasProvenItself, verified } from "./rollout/verify.ts";
 import { jobLogsCommand } from "./step/kubectl-commands.ts";
 import { act, inProgress, type JobStep, normal, record, waitFor, warning } from "./step/step.ts";
+import { suspendJob } from "./stop-job.ts";
 
 const firstRestartMillis: Millis = 10_000;
 const maxRestartMillis: Millis = 600_000;
@@ -24,11 +25,10 @@ export function suspendOrResume(context: JobContext): JobStep | undefined {
   // A change of `suspend` waits until a new revision has been verified, but the verification needs a running job.
   const suspends = isBeingRetained(jetJob) || (jetJob.spec.suspend && ledger.rollout?.step !== "Verifying");
   if (active.status === "SUSPENDED") return suspends ? undefined : resume(context, active, ledger.job);
-  if (active.status !== "RUNNING") return awaitTransition(context, active, suspends ? "Suspending" : "JobNotRunning");
-  if (!suspends) return undefined;
+  if (!suspends) return active.status === "RUNNING" ? undefined : awaitTransition(active, "JobNotRunning");
   const blocker = snapshotsComplete(context, active);
   if (blocker) return waitFor(blocker);
-  return act({ kind: "Suspend", jobId: active.id }, `suspending job ${active.id}`, normal("Suspending"));
+  return suspendJob(context, active, `suspending job ${active.id}`);
 }
 
 function resume(context: JobContext, job: EngineJob, owned: OwnedJob): JobStep {

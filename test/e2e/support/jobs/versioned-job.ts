@@ -18,9 +18,18 @@ export interface Switches {
   readonly stage?: string;
   /**
    * `FailAtStart` fails before its first snapshot. `FailOnRequest` fails while the map `failures` has the value `fail`
-   * under the job's name. `Batch` writes three results and completes. The others describe what `main` does.
+   * under the job's name. `Batch` writes three results and completes. `UnreliableSink` writes through the class of that
+   * name. The others describe what `main` does.
    */
-  readonly behavior?: "FailAtStart" | "FailOnRequest" | "Batch" | "MainThrows" | "MainHangs" | "NoJob" | "TwoJobs";
+  readonly behavior?:
+    | "FailAtStart"
+    | "FailOnRequest"
+    | "UnreliableSink"
+    | "Batch"
+    | "MainThrows"
+    | "MainHangs"
+    | "NoJob"
+    | "TwoJobs";
   /** Numbers per second. Defaults to 10. */
   readonly rate?: number;
   /**

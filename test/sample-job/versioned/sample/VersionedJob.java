@@ -26,7 +26,7 @@ import static com.hazelcast.jet.Util.entry;
 public final class VersionedJob {
 
     private enum Behavior {
-        Count, FailAtStart, FailOnRequest, Batch, MainThrows, MainHangs, NoJob, TwoJobs
+        Count, FailAtStart, FailOnRequest, UnreliableSink, Batch, MainThrows, MainHangs, NoJob, TwoJobs
     }
 
     private static final long NO_LOOKUP = -1;
@@ -91,7 +91,9 @@ public final class VersionedJob {
                         () -> new KeyState(stateBytes),
                         (state, key, number) -> result(state.update(key, number.f0(), keys) + ":" + number.f1(), version))
                 .setName(stage)
-                .writeTo(Sinks.map(arguments.map));
+                .writeTo(behavior == Behavior.UnreliableSink
+                        ? UnreliableSink.of(arguments.map, version)
+                        : Sinks.<String, String>map(arguments.map));
         return pipeline;
     }
 

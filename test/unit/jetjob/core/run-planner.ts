@@ -38,7 +38,7 @@ function applyEffect({ engine, helpers, now }: JobObservation, effect: JobEffect
     case "AdoptConfigMap":
       return { observation: { unownedConfigMap: undefined } };
     case "CreateHelper": {
-      const { task, attempt } = effect.task;
+      const { task, attempt } = { attempt: 0, ...effect.task };
       const name = `fraud-${task}-${attempt}`;
       const state = { deleting: false, createdAt: now, succeeded: false, failure: undefined, pinnedImage: undefined };
       return { observation: { helpers: [...helpers, { name, uid: name, task, attempt, ...state }] } };

@@ -1,5 +1,6 @@
 /** What an observation contains about the jobs in the engine. The facts about JetJobs are in jet-job-facts.ts. */
 
+import type { SnapshotDelay } from "../../../../hazelcast/blocked-jobs.ts";
 import type { Millis } from "../millis.ts";
 
 type JobStatus =
@@ -60,6 +61,7 @@ export interface JobFacts {
   /** Milliseconds between two snapshots. */
   readonly snapshotInterval: Millis | undefined;
   readonly snapshot: SnapshotFacts | undefined;
+  readonly snapshotDelay?: SnapshotDelay | undefined;
   /** The submission time, by the clock of the member that received the job. */
   readonly submittedAt: Millis;
   /**

@@ -122,10 +122,13 @@ export function withRemedy(context: ClusterContext, step: Step): Step {
 }
 
 /**
- * Records the jobs whose suspension is still in progress when the stop is aborted. They are resumed once they are
- * suspended, whatever operation is in progress by then.
+ * Records the jobs whose suspension is still in progress when a stop is aborted or a membership change ends. They are
+ * resumed once they are suspended, whatever operation is in progress by then.
  */
-export function recordPendingSuspensions(context: LedgerContext, { jobs = [], from }: StopOperation): Ledger {
+export function recordPendingSuspensions(
+  context: LedgerContext,
+  { jobs = [], from }: Pick<StopOperation, "jobs" | "from">,
+): Ledger {
   const { ledger } = context;
   const before = ledger.jobs ?? { waiting: [], vanished: [] };
   const asked = jobs.flatMap(({ id }): WaitingJob[] => {

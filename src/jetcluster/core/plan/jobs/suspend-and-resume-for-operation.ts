@@ -27,11 +27,13 @@ import { jobsKnown, quorumUnknown } from "../checks/job-status-and-quorum.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 import { holdForSnapshots } from "./block-or-accept-snapshot-loss.ts";
+import { isBlocked, isHanging, suspendDelayedJob } from "./handle-blocked-jobs.ts";
 
 /**
  * Returns the jobs that a membership change suspends first and resumes afterward:
  * - all jobs that keep state, if `jobs.duringDisruption` is Suspend;
  * - jobs whose quorum is refreshed, which the engine allows only while they are suspended;
+ * - blocked jobs, which would otherwise hang in the restart that a leaving or joining member requests;
  * - jobs without auto-scaling, which the engine would suspend when the master leaves and never resume.
  * The result includes jobs that are already suspended for this change, but never a job that the user suspended.
  * @param target the number of members after the change, or undefined if the size stays and no quorum needs a refresh
@@ -44,15 +46,22 @@ export function jobsToSuspend(context: ClusterContext, target: number | undefine
   const strict = refreshable && target !== undefined ? jobsNeedingMoreThanMajority(context, target) : [];
   const refreshed = new Set(strict.map((job) => job.id));
   const others = unfinishedJobs(context)
-    .filter((job) => job.status === "RUNNING" && !listed.some(({ id }) => id === job.id))
+    .filter((job) => !listed.some(({ id }) => id === job.id))
     .filter((job) => {
+      // A hanging job runs again after the first member has left, and can then be suspended.
+      if (job.status !== "RUNNING") return refreshed.has(job.id) && survivesHanging(context, job);
       const isRequestedBySpec = jobs.duringDisruption === "Suspend" && job.keepsState !== false;
-      return refreshed.has(job.id) || isRequestedBySpec || job.autoScaling === false;
+      return refreshed.has(job.id) || isRequestedBySpec || job.autoScaling === false || isBlocked(context, job);
     });
   return [
     ...listed.map(({ id, refresh }) => ({ id, refresh: refresh || refreshed.has(id) })),
     ...others.map(({ id }) => ({ id, refresh: refreshed.has(id) })),
   ];
+}
+
+/** Whether the job is hanging, and has its quorum for a restart after a scale-down by one member. */
+function survivesHanging(context: ClusterContext, job: JobFacts): boolean {
+  return isHanging(context, job) && (job.quorum ?? 0) < context.replicas;
 }
 
 /**
@@ -73,7 +82,8 @@ export function suspendBeforeMemberLeaves(
   if (jobs.every((job) => listed.some(({ id, refresh }) => id === job.id && refresh === job.refresh))) {
     return suspendListedJobs(context, size, {
       gates: [],
-      isSkipped: ({ status }) => status === "NOT_RUNNING",
+      isSkipped: (job) =>
+        job.status === "NOT_RUNNING" || (size < context.replicas ? survivesHanging : isHanging)(context, job),
     });
   }
   const next = recordMembershipChange(
@@ -122,8 +132,8 @@ function suspendJob(
   if (isSuspensionUnrecorded(context, job)) return waitFor(suspensionUnrecorded(job));
   if (job.status !== "RUNNING") return undefined;
   const held = holdForSnapshots(context, { size, snapshots: "OneByOne" });
-  const running = candidates.filter(({ status }) => status === "RUNNING");
-  return held ?? planBatch(context, "SuspendJob", job, running);
+  const running = candidates.filter(({ status, snapshotDelay }) => status === "RUNNING" && !snapshotDelay);
+  return held ?? suspendDelayedJob(context, job) ?? planBatch(context, "SuspendJob", job, running);
 }
 
 function planBatch(
@@ -149,7 +159,7 @@ export function refreshNextQuorum(context: LedgerContext, size: number): Step | 
   const blocker = firstBlocker(context, [healthy, jobsKnown]);
   if (blocker) return waitOrBlocked(blocker);
   for (const { job, facts } of listed(context)) {
-    if (!job.refresh || !facts) continue;
+    if (!job.refresh || !facts || (facts.protected && isHanging(context, facts))) continue;
     const isPending =
       facts.protected === false || (facts.status !== "NOT_RUNNING" && (facts.quorum ?? 0) > majorityOf(size));
     const suspension = isPending ? suspendJob(context, facts, size, []) : undefined;
@@ -248,6 +258,9 @@ function jobInTransition(job: JobFacts, to: string): Blocker {
     check: "JobMoving",
     observed: `job ${nameAndId(job)} is ${job.status}`,
     needed: `the job ${to}`,
-    remedy: "wait: it takes as long as the job's snapshot; a job that failed or was cancelled meanwhile is left alone",
+    remedy:
+      job.snapshotDelay === "Blocked"
+        ? "repair the system that the job's blocked stage is waiting for; or, if other members hold backups of its data, delete a member's pod, which restarts the job from its last snapshot"
+        : "wait: it takes as long as the job's snapshot; a job that failed or was cancelled meanwhile is left alone",
   };
 }

@@ -4,8 +4,10 @@ import { finishOperation } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { observationTime } from "../../model/observation.ts";
 import { nextWindow } from "../../model/spec/maintenance-windows.ts";
+import { recordPendingSuspensions } from "../archive/skip-stuck-jobs-in-save.ts";
 import { healthy, isHealthy } from "../checks/cluster-health.ts";
 import { markersCounted } from "../checks/unacknowledged-data-loss.ts";
+import { isHanging } from "../jobs/handle-blocked-jobs.ts";
 import { refreshNextQuorum, resumeNextJob } from "../jobs/suspend-and-resume-for-operation.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
@@ -45,11 +47,16 @@ function finishMembershipChange(context: LedgerContext, { suspended, rollout, lo
   const blocker = healthy(context) ?? markersCounted(context);
   if (blocker) return waitOrBlocked(blocker);
   const size = context.replicas;
-  const jobs = suspended && (refreshNextQuorum(context, size) ?? resumeNextJob(context));
+  const jobs =
+    suspended && (refreshNextQuorum(context, size) ?? resumeNextJob(context, (job) => isHanging(context, job)));
   if (jobs) return jobs;
   // `quorumBase` decreases only now, at the end of the change, when one safe view of exactly these members has been
   // observed.
-  const next = finishOperation(ledger, size, observationTime(context));
+  const next = finishOperation(
+    recordPendingSuspensions(context, { jobs: suspended ?? [], from: size }),
+    size,
+    observationTime(context),
+  );
   if (loss !== undefined) {
     const message = `the change ends at ${formatCount(size, "member")}, because ${loss}`;
     return planEffect(context, { kind: "WriteLedger", ledger: next }, message);

@@ -17,9 +17,11 @@ import type { Step } from "../step/step.ts";
  */
 export function refreshQuorums(context: LedgerContext): Step | undefined {
   const size = context.replicas;
-  const suspended = jobsToSuspend(context, size).filter(
-    ({ id, refresh }) => refresh && jobById(context, id)?.keepsState === true,
-  );
+  const suspended = jobsToSuspend(context, size).filter(({ id, refresh }) => {
+    const job = jobById(context, id);
+    // Nothing waits for this refresh, so it does not justify a forceful suspension.
+    return refresh && job?.keepsState === true && !job.snapshotDelay;
+  });
   if (suspended.length === 0 || nextWindow(context)) return undefined;
   if (firstBlocker(context, [healthy, snapshotsComplete])) return undefined;
   const next = recordMembershipChange(context.ledger, { suspended }, observationTime(context));

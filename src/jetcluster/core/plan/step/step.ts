@@ -55,6 +55,7 @@ export type Effect =
       readonly job: string;
       readonly others?: readonly string[];
       readonly through?: string;
+      readonly mode?: "SuspendForcefully";
     }
   /** Resumes `job` and, once the engine has accepted that, all `others` at the same time. */
   | { readonly kind: "ResumeJob"; readonly job: string; readonly others?: readonly string[] }

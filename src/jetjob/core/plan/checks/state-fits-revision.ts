@@ -60,6 +60,7 @@ function missingGuarantee(context: RolloutContext, { guarantee }: Preparation): 
   const hasState = snapshotToCheck(ledger, active) !== undefined;
   // An adopted job may have started from an exported snapshot that the ledger does not know.
   if (old?.status === "SUSPENDED" && !hasState && ledger.job?.verified) return "the suspended job has no snapshot";
+  if (old?.snapshotDelay === "Blocked" && !hasState && ledger.job?.verified) return "the blocked job has no snapshot";
   return guarantee === "NONE" && (hasState || old) ? "the new revision has no processing guarantee" : undefined;
 }
 

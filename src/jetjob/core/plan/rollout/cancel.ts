@@ -1,8 +1,9 @@
 import type { JobLedger } from "../../ledger/ledger.ts";
-import { availableMillisSince, type RolloutContext } from "../../model/job-context.ts";
+import type { RolloutContext } from "../../model/job-context.ts";
 import { awaitTransition } from "../checks/job-in-transition.ts";
-import { act, type JobStep, normal, record } from "../step/step.ts";
-import { atStep, backToPreparing, helperDeadlineMillis } from "./transitions.ts";
+import { type JobStep, record } from "../step/step.ts";
+import { cancelJob } from "../stop-job.ts";
+import { atStep, backToPreparing } from "./transitions.ts";
 
 /**
  * Cancels the old job, which frees its name. The cluster is safe, so the copy has its backups. The job must still be
@@ -20,17 +21,12 @@ export function cancel(context: RolloutContext): JobStep {
   const isUnchanged = active.status === "SUSPENDED" && active.details?.snapshot?.id === snapshotId;
   const hasCopy = snapshot === undefined || (engine.snapshots?.includes(snapshot) ?? true);
   const needsState = rollout.start.kind === "Current";
-  // A forced suspension can still complete a snapshot, after which the job must not be rolled back.
-  const isStopping = rollout.kind === "Rollback" && active.status === "COMPLETING";
-  const isOverdue = availableMillisSince(context, rollout.stepStartedAt) > helperDeadlineMillis(context);
-  if (needsState ? isUnchanged && hasCopy : !isStopping || isOverdue) {
-    return act({ kind: "Cancel", jobId: active.id }, `canceling job ${active.id}`, normal("Canceling"));
-  }
+  if (!needsState || (isUnchanged && hasCopy)) return cancelJob(context, active);
   // These statuses follow a cancellation, but also a resume. The copy may be all that is left of the state,
   // so it is given up only when another status or a newer snapshot shows that the job was resumed.
   const hasNewerSnapshot = (active.details?.snapshot?.id ?? snapshotId) !== snapshotId;
   if (!hasNewerSnapshot && (active.status === "COMPLETING" || active.status === "NOT_RUNNING")) {
-    return awaitTransition(context, active, "Canceling");
+    return awaitTransition(active, "Canceling");
   }
   return record(context, backToPreparing(context), "the copy no longer holds the job's latest state");
 }

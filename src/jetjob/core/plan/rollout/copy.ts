@@ -3,9 +3,9 @@
 import { snapshotCopyName } from "../../../../api/jetjob/labels-annotations-and-names.ts";
 import { availableMillisSince, findHelper, type RolloutContext } from "../../model/job-context.ts";
 import type { EngineJob } from "../../model/observation.ts";
-import { awaitTransition } from "../checks/job-in-transition.ts";
 import { stateFitsRevision } from "../checks/state-fits-revision.ts";
 import { act, type EffectStep, inProgress, type JobStep, normal, record, warning } from "../step/step.ts";
+import { suspendJob } from "../stop-job.ts";
 import { unusedPreparation } from "./prepare.ts";
 import { atStep, backToPreparing, helperDeadlineMillis, newFailure, withoutUnfinishedCopy } from "./transitions.ts";
 import { verified } from "./verify.ts";
@@ -36,10 +36,7 @@ export function copy(context: RolloutContext, job: EngineJob): JobStep {
   if (!engine.copy) {
     return inProgress("Copying", `the pod of the Job ${helper.name} is starting`, "the start of the snapshot copy pod");
   }
-  if (job.status === "RUNNING") {
-    return act({ kind: "Suspend", jobId: job.id }, `suspending job ${job.id} to copy its state`, normal("Suspending"));
-  }
-  if (job.status !== "SUSPENDED") return awaitTransition(context, job, "Suspending");
+  if (job.status !== "SUSPENDED") return suspendJob(context, job, `suspending job ${job.id} to copy its state`);
   return inProgress("Copying", `the snapshot is being copied to ${name}`, "a complete copy of the job's snapshot");
 }
 

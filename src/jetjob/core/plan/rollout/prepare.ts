@@ -13,6 +13,7 @@ import { stateFitsRevision } from "../checks/state-fits-revision.ts";
 import { refusedUploadBytes, uploadFits, uploadLimit } from "../checks/upload-fits.ts";
 import { jobLogsCommand } from "../step/kubectl-commands.ts";
 import { act, inProgress, type JobBlocker, type JobStep, record, waitFor, warning } from "../step/step.ts";
+import { awaitLateSnapshot, endHangingJob, isHanging } from "../stop-job.ts";
 import { dropOutdatedRollout } from "./begin.ts";
 import { acquireLock, releaseLock } from "./lock.ts";
 import { atStep, helperDeadlineMillis, newFailure, nextAttempt, retryTime, rollBackIfIdle } from "./transitions.ts";
@@ -159,6 +160,7 @@ function needsCopy({ rollout, cluster }: RolloutContext, { details, status }: En
 
 /** These conditions are awaited without the lock, because the job may need a change of the cluster in order to run. */
 function oldJobCanBeCopied(context: RolloutContext, job: EngineJob): JobStep | undefined {
+  if (isHanging(job)) return endHangingJob(context, job, "Suspending");
   if (!needsCopy(context, job)) return undefined;
   if (!context.cluster.hasOperatorImage) {
     return waitFor({
@@ -169,10 +171,10 @@ function oldJobCanBeCopied(context: RolloutContext, job: EngineJob): JobStep | u
     });
   }
   if (context.cluster.heldJobs.includes(job.id)) return heldByCluster(context);
-  if (job.status !== "RUNNING" && job.status !== "SUSPENDED") return awaitTransition(context, job, "JobNotRunning");
+  if (job.status !== "RUNNING" && job.status !== "SUSPENDED") return awaitTransition(job, "JobNotRunning");
   // Two pods must never write to the same exported snapshot.
   const earlier = context.helpers.find(({ task }) => task === "copy");
-  return earlier && awaitCopyPodTermination(earlier);
+  return earlier ? awaitCopyPodTermination(earlier) : awaitLateSnapshot(job);
 }
 
 export function awaitCopyPodTermination({ name }: HelperFacts): JobStep {

@@ -1,7 +1,7 @@
 /** The result types of the JetJob planner, and the functions that build them. */
 
 import type { JobBlockReason, JobEventReason } from "../../../../api/reasons/job-reasons.ts";
-import type { CopyTask, PrepareTask } from "../../desired/helper-inputs.ts";
+import type { CopyTask, ForceTask, PrepareTask } from "../../desired/helper-inputs.ts";
 import { type JobLedger, nextLedger, type Submission } from "../../ledger/ledger.ts";
 import type { Preparation } from "../../model/observation.ts";
 
@@ -12,10 +12,11 @@ export type JobEffect =
   | { readonly kind: "AdoptConfigMap"; readonly name: string }
   /** Every write of the ledger is conditional on the version that was observed. */
   | { readonly kind: "WriteLedger"; readonly ledger: JobLedger }
-  | { readonly kind: "CreateHelper"; readonly task: PrepareTask | CopyTask }
   | { readonly kind: "DeleteHelper"; readonly name: string; readonly uid: string; readonly attempt: number | undefined }
-  | { readonly kind: "Suspend" | "SuspendForcefully" | "Cancel"; readonly jobId: string }
-  /** The ledger is written first. */
+  | { readonly kind: "Suspend" | "Cancel"; readonly jobId: string }
+  /** The next three effects write their ledger first. */
+  | { readonly kind: "CreateHelper"; readonly task: PrepareTask | CopyTask | ForceTask; readonly ledger?: JobLedger }
+  | { readonly kind: "SuspendForcefully"; readonly jobId: string; readonly ledger?: JobLedger }
   | { readonly kind: "Resume"; readonly jobId: string; readonly ledger?: JobLedger }
   /**
    * Writes the ledger, which records the submission, and then sends it. No later step sends it again, even if this

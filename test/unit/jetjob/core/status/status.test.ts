@@ -53,17 +53,6 @@ test("suggests the log of a failed preparation, but not that of a failed copy, w
   expect(statusOf(blocked("CopyFailed")).blockedBy?.[0]).not.toHaveProperty("command");
 });
 
-test.each([
-  ["Suspending", blocked("Suspending")],
-  ["Canceling", blocked("Canceling")],
-  ["JobNotRunning", edit(prepared, { job: { status: "COMPLETING" } })],
-  ["Suspending", edit(stable, { spec: { suspend: true }, job: { status: "COMPLETING" } })],
-])("explains how to unblock a job that has been COMPLETING for a minute: %s (%#)", (check, observation) => {
-  const after = (seconds: number) => statusOf(edit(published(settle(observation)), { seconds })).blockedBy?.[0];
-  expect(after(59)).toMatchObject({ check, remedy: "wait" });
-  expect(after(61)).toMatchObject({ check, remedy: naming("delete the pod"), command: naming("logs") });
-});
-
 describe("the phase and the conditions", () => {
   const deploying = runUntil("wait Verifying", created);
   test.each<readonly [string, JobObservation, string]>([
