@@ -1,7 +1,7 @@
+import { findCondition } from "../api/common/condition-and-blocker-entries.ts";
 import type { BlockedBy, Condition, JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../api/jetjob/jet-job.ts";
 import { acceptanceCommand, offeredAcceptances } from "./acceptance-prompts.ts";
-import { findCondition } from "./health-and-job-summaries.ts";
 
 /** A problem that keeps a JetCluster or a JetJob from matching its spec, or keeps jobs from running. */
 export interface Obstacle {

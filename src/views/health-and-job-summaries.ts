@@ -3,13 +3,9 @@
  * users, so the caller must escape them for its medium.
  */
 
-import type { Condition, JetCluster } from "../api/jetcluster/jet-cluster.ts";
-import type { JetJob } from "../api/jetjob/jet-job.ts";
+import { findCondition } from "../api/common/condition-and-blocker-entries.ts";
+import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import { formatCount } from "../lib/format-numbers.ts";
-
-export function findCondition({ status }: JetCluster | JetJob, type: string): Condition | undefined {
-  return status?.conditions?.find((condition) => condition.type === type);
-}
 
 export interface Health {
   /** The word that `kubectl get` shows for the state. */

@@ -3,9 +3,10 @@
  * its medium.
  */
 
+import { findCondition } from "../api/common/condition-and-blocker-entries.ts";
 import type { JetJob } from "../api/jetjob/jet-job.ts";
 import { type Obstacle, stalledWithoutBlocker, unobservedSpecObstacles } from "./blockers-and-risks.ts";
-import { findCondition, type Health } from "./health-and-job-summaries.ts";
+import type { Health } from "./health-and-job-summaries.ts";
 
 /** The reason is the phase. A suspended or completed job is healthy, because it does what its spec asks for. */
 export function summarizeJetJobHealth(job: JetJob): Health {

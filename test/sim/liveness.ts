@@ -1,4 +1,4 @@
-import { majorityOf } from "../../src/jetcluster/core/model/membership/majority-arithmetic.ts";
+import { majorityOf } from "../../src/hazelcast/majority-arithmetic.ts";
 import { desiredReplicas } from "../../src/jetcluster/core/model/spec/desired-and-current-replicas.ts";
 import { resources } from "../../src/kube/resource-types.ts";
 import { archiveProblem } from "./archive-liveness.ts";

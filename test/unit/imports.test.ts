@@ -34,6 +34,7 @@ const allowed: Record<string, readonly string[]> = {
     "api",
     "config",
     "engine",
+    "hazelcast",
     "jetcluster/controller",
     "jetcluster/core",
     "jetjob/core",
@@ -73,7 +74,7 @@ test("only one file compares the lossless restart mode; all others use its deriv
 });
 
 const pureFiles = files.filter((file) =>
-  ["jetcluster/core", "jetjob/core", "lib", "views"].includes(partForFile(file)),
+  ["jetcluster/core", "jetjob/core", "hazelcast", "lib", "views"].includes(partForFile(file)),
 );
 
 test("every listed part exists", () => {
@@ -90,6 +91,24 @@ test.each(["kube", "runtime"])("%s knows none of the operator's own kinds", (par
   const specific = /jet-?cluster|jet-operator\.io|ordinal/i;
   expect(inside).not.toEqual([]);
   expect(inside.filter((file) => specific.test(readFileSync(join(source, file), "utf8")))).toEqual([]);
+});
+
+/** Whatever else both kinds need belongs in `runtime/`, `api/common/`, `hazelcast/` or `lib/`. */
+const clusterModulesForJetJobs = [
+  "jetcluster/controller/operator-settings.ts",
+  "jetcluster/controller/watch-jet-jobs.ts",
+  "jetcluster/core/desired/desired-state-inputs.ts",
+  "jetcluster/core/desired/helper-pod-settings.ts",
+  "jetcluster/core/messages/kubectl-commands.ts",
+  "jetcluster/core/model/jobs/cluster-for-jet-jobs.ts",
+];
+
+test("jetjob/ imports only the listed modules of jetcluster/", () => {
+  const imported = files
+    .filter((file) => file.startsWith("jetjob/"))
+    .flatMap((file) => readImports(file).map(({ specifier }) => join(dirname(file), specifier)))
+    .filter((target) => target.startsWith("jetcluster/"));
+  expect([...new Set(imported)].sort()).toEqual(clusterModulesForJetJobs);
 });
 
 describe.each(["status", "plan/checks"])("core/%s", (folder) => {

@@ -2,10 +2,10 @@
 
 import { label, port } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { createPooledJobsClient, type Job, type MemberTarget } from "../../../src/engine/jobs/client.ts";
-import { hasEnded } from "../../../src/engine/jobs/confirm-job-list-is-complete.ts";
 import type { ExecutionRecord } from "../../../src/engine/jobs/job-config-and-record-codec.ts";
 import type { JobId } from "../../../src/engine/jobs/job-id.ts";
 import { createPooledRestClient, type MemberAddress, type MemberHealth } from "../../../src/engine/rest/client.ts";
+import { hasEnded } from "../../../src/hazelcast/job-status.ts";
 import { poll, unwrap } from "../job-upgrade/engine-control.ts";
 import type { MeasuredCluster, Pod } from "./measured-cluster.ts";
 

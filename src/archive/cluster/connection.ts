@@ -3,6 +3,7 @@ import { createEngineJobs, type EngineJobs, type Job } from "../../engine/jobs/c
 import type { Answer } from "../../engine/known-or-unknown.ts";
 import { type ClusterMaps, openClusterMaps } from "../../engine/maps/client.ts";
 import type { CopyLimits } from "../../engine/maps/copy-limits.ts";
+import { hasEnded } from "../../hazelcast/job-status.ts";
 
 /** Describes how to reach the cluster that is saved or restored. */
 export interface ClusterAccess {
@@ -46,10 +47,6 @@ export async function allJobs({ access, jobs, signal }: OpenCluster): Promise<re
     "list of jobs",
   );
   return listed;
-}
-
-export function hasEnded({ status }: Pick<Job, "status">): boolean {
-  return status === "FAILED" || status === "COMPLETED";
 }
 
 /**

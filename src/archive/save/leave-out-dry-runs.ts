@@ -9,7 +9,8 @@ import type { Job } from "../../engine/jobs/client.ts";
 import { formatJobId, type JobId } from "../../engine/jobs/job-id.ts";
 import type { RawEntries } from "../../engine/maps/client.ts";
 import { readLong } from "../../engine/protocol/hazelcast-serialization.ts";
-import { allJobs, hasEnded, type OpenCluster } from "../cluster/connection.ts";
+import { hasEnded } from "../../hazelcast/job-status.ts";
+import { allJobs, type OpenCluster } from "../cluster/connection.ts";
 import { executionRecordsMap, recordsMap } from "../cluster/select-archive-contents.ts";
 
 /** A dry run starts from a nonexistent snapshot with this prefix. See src/launcher/jetlauncher/SqlDryRun.java. */

@@ -1,13 +1,13 @@
 /** Reads the backup CronJob, and creates and inspects the Kubernetes Jobs that the backup commands derive from it. */
 
 import type { V1ContainerState, V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
+import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { childNames } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import { belongsTo } from "../../jetcluster/core/model/pods/belongs-to-jetcluster.ts";
 import type { LogQuery } from "../../kube/client/pod-logs.ts";
 import { NotFoundError } from "../../kube/errors.ts";
 import { resources } from "../../kube/resource-types.ts";
-import { findCondition } from "../../views/health-and-job-summaries.ts";
 import type { Session } from "../api-server-session.ts";
 import { Refused } from "../errors.ts";
 import { namespacedName } from "../fetch-clusters.ts";

@@ -1,5 +1,5 @@
+import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import { findCondition } from "../../views/health-and-job-summaries.ts";
 import type { Session } from "../api-server-session.ts";
 import { defineCommand } from "../command-definition.ts";
 import { stopJetJob } from "../jetjob/edit-jet-job.ts";

@@ -1,10 +1,11 @@
+import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster, JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { dryRunJobName } from "../../api/jetjob/labels-annotations-and-names.ts";
 import { desiredReplicas } from "../../jetcluster/core/model/spec/desired-and-current-replicas.ts";
-import { truncateText } from "../../jetcluster/core/status/truncate-text-and-format-time.ts";
+import { truncateText } from "../../lib/truncate-text-and-format-time.ts";
 import { findObstacles, findRisks, unobservedSpecObstacles } from "../../views/blockers-and-risks.ts";
-import { findCondition, summarizeHealth } from "../../views/health-and-job-summaries.ts";
+import { summarizeHealth } from "../../views/health-and-job-summaries.ts";
 import { currentJobError, findJetJobObstacles, summarizeJetJobHealth } from "../../views/jet-job-summaries.ts";
 import { findJobLoad } from "../../views/job-load-summaries.ts";
 import type { ClusterRow, JobRow, Severity } from "../api-types.ts";

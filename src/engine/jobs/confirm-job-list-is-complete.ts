@@ -2,7 +2,9 @@
  * Decides when a job list can be trusted. A new master can return an incomplete list without an error, so a list is
  * trusted only after a second one confirms it. Every controller that acts on the absence of a job needs this rule.
  */
-import type { Job, JobList } from "./client.ts";
+
+import { hasEnded } from "../../hazelcast/job-status.ts";
+import type { JobList } from "./client.ts";
 import type { JobId } from "./job-id.ts";
 
 /**
@@ -55,10 +57,6 @@ export function confirmJobList(
 export function repeatsJobList({ last }: JobListHistory, list: JobList): boolean {
   const next = summarizeJobList(list);
   return continuesPreviousList(last, next) && !hasAdditionalJobs(last, next);
-}
-
-export function hasEnded({ status }: Job): boolean {
-  return status === "COMPLETED" || status === "FAILED";
 }
 
 /** Summarizes a job list. Light jobs (queries) are ignored. */

@@ -1,3 +1,4 @@
+import { hasEnded } from "../../hazelcast/job-status.ts";
 import { failureExcerpt } from "../known-or-unknown.ts";
 import type { ProtocolSession } from "../protocol/authenticated-session.ts";
 import { EngineError } from "../protocol/errors.ts";
@@ -158,7 +159,6 @@ async function listIndividually(session: ProtocolSession): Promise<Job[]> {
 }
 
 async function withEndTimes(session: ProtocolSession, jobs: Job[]): Promise<Job[]> {
-  const hasEnded = ({ status }: Job) => status === "FAILED" || status === "COMPLETED";
   if (isPlatform(session.peer.serverVersion) || !jobs.some(hasEnded)) return jobs;
   const endTimes = readEndTimes(await session.request(serializedJobSummaries));
   return jobs.map((job) => {

@@ -4,9 +4,9 @@
  */
 
 import type { BlockReason } from "../../api/reasons/cluster-block-reasons.ts";
+import type { Millis } from "../../lib/millis.ts";
 import { isChangingFormedCluster, isLedgerIdle } from "../core/ledger/ledger.ts";
 import { unfinishedJobs } from "../core/model/jobs/job-status-queries.ts";
-import type { Millis } from "../core/model/millis.ts";
 import type { Observation } from "../core/model/observation.ts";
 import { observedLedger } from "../core/model/observed-ledger.ts";
 import { type Blocker, type Effect, targetJobIds } from "../core/plan/step/step.ts";

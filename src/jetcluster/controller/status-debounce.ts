@@ -1,6 +1,6 @@
 import type { JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
+import type { Millis } from "../../lib/millis.ts";
 import { sameJson } from "../../lib/same-json.ts";
-import type { Millis } from "../core/model/millis.ts";
 import type { Observation } from "../core/model/observation.ts";
 import { observedLedger } from "../core/model/observed-ledger.ts";
 import { withRejectedWrites } from "../core/plan/step/block-on-rejected-writes.ts";

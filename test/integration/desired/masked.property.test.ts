@@ -5,7 +5,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { maskFunctionScript } from "../../../src/jetcluster/core/desired/engine-config/inject-config-secrets.ts";
-import { partsDirectory } from "../../../src/jetcluster/core/desired/pod/pod-template-fragment.ts";
+import { partsDirectory } from "../../../src/lib/pod-template-fragment.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "jet-masked-"));
 afterAll(() => rmSync(directory, { recursive: true }));

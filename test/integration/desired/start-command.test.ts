@@ -6,8 +6,9 @@ import { join } from "node:path";
 import process from "node:process";
 import { text } from "node:stream/consumers";
 import { afterAll, expect, test } from "vitest";
-import { startCommand, terminationLog } from "../../../src/jetcluster/core/desired/pod/member-start-script.ts";
+import { startCommand } from "../../../src/jetcluster/core/desired/pod/member-start-script.ts";
 import { extractTerminationCause } from "../../../src/jetcluster/core/messages/extract-termination-cause.ts";
+import { terminationLog } from "../../../src/lib/pod-template-fragment.ts";
 import { desiredContext, hotRestart } from "../../unit/jetcluster/core/desired/desired-fixture.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "jet-start-"));

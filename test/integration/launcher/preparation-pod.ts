@@ -10,11 +10,10 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import type { V1Container, V1PodSpec } from "@kubernetes/client-node";
 import { discoveryDnsName } from "../../../src/jetcluster/core/desired/engine-config/member-discovery-config.ts";
-import { terminationLog } from "../../../src/jetcluster/core/desired/pod/member-start-script.ts";
-import { partsDirectory } from "../../../src/jetcluster/core/desired/pod/pod-template-fragment.ts";
 import type { HelperContext, PrepareTask } from "../../../src/jetjob/core/desired/helper-inputs.ts";
 import { launcherConfigMap } from "../../../src/jetjob/core/desired/launcher-config-map.ts";
 import { prepareJob } from "../../../src/jetjob/core/desired/prepare-job.ts";
+import { partsDirectory, terminationLog } from "../../../src/lib/pod-template-fragment.ts";
 import { mavenArtifact } from "../../images/maven.ts";
 import { expandLikeKubelet } from "../../unit/jetjob/core/desired/preparation-fixture.ts";
 

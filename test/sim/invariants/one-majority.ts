@@ -1,4 +1,4 @@
-import { majorityOf } from "../../../src/jetcluster/core/model/membership/majority-arithmetic.ts";
+import { majorityOf } from "../../../src/hazelcast/majority-arithmetic.ts";
 import { isInCluster } from "../model/member.ts";
 import type { Invariant } from "./invariant.ts";
 

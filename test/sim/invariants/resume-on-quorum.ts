@@ -1,4 +1,4 @@
-import { majorityOf } from "../../../src/jetcluster/core/model/membership/majority-arithmetic.ts";
+import { majorityOf } from "../../../src/hazelcast/majority-arithmetic.ts";
 import type { Job } from "../model/jobs.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";
 import type { World } from "../world.ts";

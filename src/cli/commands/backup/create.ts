@@ -1,18 +1,17 @@
 import type { V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
+import { findCondition } from "../../../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import {
   archiveContainerName,
   progressLinePrefix,
   uploadContainerName,
 } from "../../../api/jetcluster/labels-annotations-and-names.ts";
-
 import type { ArchiveJobFacts } from "../../../jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import type { ArchiveResult } from "../../../jetcluster/core/model/archive/parse-archive-job-result.ts";
 import { backupFacts } from "../../../jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
 import { fullBackupId } from "../../../jetcluster/core/model/archive/restore-request-annotation.ts";
 import { formatCount, formatSize } from "../../../lib/format-numbers.ts";
 import { printableText } from "../../../terminal/escape-control-characters.ts";
-import { findCondition } from "../../../views/health-and-job-summaries.ts";
 import type { Session } from "../../api-server-session.ts";
 import {
   containerState,

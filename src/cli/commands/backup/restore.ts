@@ -1,3 +1,4 @@
+import { findCondition } from "../../../api/common/condition-and-blocker-entries.ts";
 import type { Condition, JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { annotation, childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { Ledger } from "../../../jetcluster/core/ledger/ledger.ts";
@@ -12,7 +13,6 @@ import {
 } from "../../../jetcluster/core/model/archive/restore-request-annotation.ts";
 import { annotationPath } from "../../../kube/client/annotation-json-pointer.ts";
 import { type KubeObject, resources } from "../../../kube/resource-types.ts";
-import { findCondition } from "../../../views/health-and-job-summaries.ts";
 import type { Session } from "../../api-server-session.ts";
 import {
   buildCatalog,

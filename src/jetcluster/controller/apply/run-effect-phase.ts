@@ -5,8 +5,8 @@
 import { childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { AlreadyExistsError } from "../../../kube/errors.ts";
 import { resources } from "../../../kube/resource-types.ts";
+import type { Millis } from "../../../lib/millis.ts";
 import { archiveJob } from "../../core/desired/archive/archive-job.ts";
-import type { Millis } from "../../core/model/millis.ts";
 import { observedLedger } from "../../core/model/observed-ledger.ts";
 import { effectTarget } from "../../core/plan/step/block-on-rejected-writes.ts";
 import type { Step } from "../../core/plan/step/step.ts";

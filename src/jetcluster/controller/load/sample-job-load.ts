@@ -9,8 +9,8 @@ import type { JobSample } from "../../../hazelcast/job-sample.ts";
 import { type Clock, sleep } from "../../../kube/clock.ts";
 import { withoutSecrets } from "../../../lib/mask-secrets.ts";
 import { sameJson } from "../../../lib/same-json.ts";
+import { truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import { type LoadFacts, type LoadPoint, loadSampleIntervalMillis } from "../../core/model/load/load-history.ts";
-import { truncateText } from "../../core/status/truncate-text-and-format-time.ts";
 import { type BackgroundWork, beginBackgroundWork, type WorkOwner } from "../observe/background-work-abort-signal.ts";
 
 export interface LoadSource {

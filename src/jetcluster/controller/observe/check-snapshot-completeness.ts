@@ -3,6 +3,7 @@ import { comparedSnapshotCount } from "../../../engine/jobs/detect-lost-snapshot
 import type { ExecutionRecord } from "../../../engine/jobs/job-config-and-record-codec.ts";
 import type { JobId } from "../../../engine/jobs/job-id.ts";
 import type { Answer } from "../../../engine/known-or-unknown.ts";
+import type { Millis } from "../../../lib/millis.ts";
 import type { SnapshotCompleteness } from "../../core/model/jobs/engine-job-facts.ts";
 import {
   addComparison,
@@ -14,7 +15,6 @@ import {
   type SnapshotTally,
   tallyApplies,
 } from "../../core/model/jobs/snapshot-completeness.ts";
-import type { Millis } from "../../core/model/millis.ts";
 import { type BackgroundWork, beginBackgroundWork, type WorkOwner } from "./background-work-abort-signal.ts";
 
 /**

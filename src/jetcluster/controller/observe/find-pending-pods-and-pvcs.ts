@@ -1,7 +1,7 @@
 import { maxReplicas } from "../../../api/common/validation-limits.ts";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
+import type { Millis } from "../../../lib/millis.ts";
 import { wasKilledBySignal } from "../../core/messages/explain-container-termination.ts";
-import type { Millis } from "../../core/model/millis.ts";
 import type { Observation } from "../../core/model/observation.ts";
 
 /** The names of a cluster's objects that are missing or not ready. Kubernetes reports the reason only in events. */

@@ -5,9 +5,9 @@
 
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { Millis } from "../../../lib/millis.ts";
 import type { RejectedWrite } from "../../../runtime/rejected-write-backoff.ts";
 import type { StatefulSetFacts } from "../../core/model/child-object-facts.ts";
-import type { Millis } from "../../core/model/millis.ts";
 import type { Observation, RejectedRequest } from "../../core/model/observation.ts";
 import { serviceFamilies } from "../../core/model/pods/ip-families.ts";
 import {

@@ -1,9 +1,9 @@
 /** Turns the engine's job list, job configurations and execution records into the job facts of an observation. */
 
 import type { EngineJobs, Job, JobDetails, JobList } from "../../../engine/jobs/client.ts";
-import { hasEnded } from "../../../engine/jobs/confirm-job-list-is-complete.ts";
 import type { ExecutionRecord } from "../../../engine/jobs/job-config-and-record-codec.ts";
 import { unknown } from "../../../engine/known-or-unknown.ts";
+import { hasEnded } from "../../../hazelcast/job-status.ts";
 import type {
   JobFacts,
   JobsFacts,

@@ -1,6 +1,6 @@
 import type { JobId } from "../../../engine/jobs/job-id.ts";
+import type { Millis } from "../../../lib/millis.ts";
 import type { JobFacts, JobsFacts } from "../../core/model/jobs/engine-job-facts.ts";
-import type { Millis } from "../../core/model/millis.ts";
 
 /** A job that is starting or stopping, and the progress of its snapshot at the last poll. */
 interface JobTransition {

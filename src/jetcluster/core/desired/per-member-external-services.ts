@@ -1,7 +1,7 @@
 import type { V1Service } from "@kubernetes/client-node";
 import { annotation, memberServiceName } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { contentHash } from "../../../lib/hash.ts";
 import type { DesiredContext } from "./desired-state-inputs.ts";
-import { contentHash } from "./hash.ts";
 import { childMetadata } from "./labels-annotations-and-owner.ts";
 import { clientService } from "./services.ts";
 

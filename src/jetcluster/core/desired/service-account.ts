@@ -1,9 +1,9 @@
 import type { V1ServiceAccount } from "@kubernetes/client-node";
 import { annotation, childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { contentHash } from "../../../lib/hash.ts";
+import type { PodPart } from "../../../lib/pod-template-fragment.ts";
 import type { DesiredContext } from "./desired-state-inputs.ts";
-import { contentHash } from "./hash.ts";
 import { childMetadata } from "./labels-annotations-and-owner.ts";
-import type { PodPart } from "./pod/pod-template-fragment.ts";
 
 /**
  * Builds the members' ServiceAccount. It has no permissions, because members discover each other through DNS and never

@@ -1,8 +1,8 @@
 import type { V1Service, V1ServiceSpec } from "@kubernetes/client-node";
 import { group } from "../../../api/common/api-group-and-kind-names.ts";
 import { annotation, childNames, port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { contentHash } from "../../../lib/hash.ts";
 import type { DesiredContext } from "./desired-state-inputs.ts";
-import { contentHash } from "./hash.ts";
 import { childMetadata, selectorLabels } from "./labels-annotations-and-owner.ts";
 
 /** No pod can have this label, because `podMetadata` cannot set labels in the operator's API group. */

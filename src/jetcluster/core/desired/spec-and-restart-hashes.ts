@@ -1,9 +1,9 @@
 import type { JetClusterSpec } from "../../../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { keepsStateOnMemberVolumes } from "../../../api/jetcluster/spec/lossless-restart.ts";
+import { contentHash } from "../../../lib/hash.ts";
 import type { DesiredContext } from "./desired-state-inputs.ts";
 import { usesIpv6 } from "./engine-config/ip-family-settings.ts";
-import { contentHash } from "./hash.ts";
 import { addressSource } from "./pod/wait-for-zone-and-address.ts";
 
 /**

@@ -3,6 +3,7 @@ import type { JetCluster, JetClusterStatus } from "../../../api/jetcluster/jet-c
 import { childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { keepsStateWhenStopped, usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
+import type { Millis } from "../../../lib/millis.ts";
 import type { OperatorSettings } from "../desired/desired-state-inputs.ts";
 import { desiredHashes } from "../desired/hashes-and-config-changes.ts";
 import type { Ledger } from "../ledger/ledger.ts";
@@ -12,7 +13,6 @@ import type { JobFacts, JobsFacts } from "../model/jobs/engine-job-facts.ts";
 import { type JetJobsFacts, jetJobFacts } from "../model/jobs/jet-job-facts.ts";
 import { vanishedStatus } from "../model/loss/detect-vanished-jobs.ts";
 import type { ClusterState, MemberFacts } from "../model/membership/member-facts.ts";
-import type { Millis } from "../model/millis.ts";
 import type { Observation } from "../model/observation.ts";
 import { observedLedger } from "../model/observed-ledger.ts";
 import { claimFacts, podFacts, statefulSetFacts } from "../model/pods/kubernetes-objects-to-facts.ts";

@@ -1,6 +1,6 @@
 import type { BlockedBy } from "../../../api/jetcluster/jet-cluster.ts";
+import type { Millis } from "../../../lib/millis.ts";
 import { clientAccess } from "../model/membership/when-clients-may-connect.ts";
-import type { Millis } from "../model/millis.ts";
 import type { Observation } from "../model/observation.ts";
 import { observedLedger } from "../model/observed-ledger.ts";
 import { plan } from "../plan/plan.ts";

@@ -1,8 +1,8 @@
 /** Simulates the state changes of Jet jobs for the forecast. */
 
+import { majorityOf } from "../../../hazelcast/majority-arithmetic.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import type { JobFacts } from "../model/jobs/engine-job-facts.ts";
-import { majorityOf } from "../model/membership/majority-arithmetic.ts";
 import type { Observation } from "../model/observation.ts";
 
 /**

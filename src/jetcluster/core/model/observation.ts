@@ -1,5 +1,6 @@
 import type { SerializationSettings } from "../../../api/jetcluster/engine-keys/saved-state-compatibility.ts";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
+import type { Millis } from "../../../lib/millis.ts";
 import type { ProgressFacts } from "./archive/archive-job-progress.ts";
 import type { ArchiveFacts } from "./archive/archive-pvc-and-job-types.ts";
 import type { StateSizeFacts } from "./archive/state-size-types.ts";
@@ -11,7 +12,6 @@ import type { MarkerFacts } from "./loss/partition-marker-facts.ts";
 import type { DeletedMemberFacts } from "./membership/deleted-member-facts.ts";
 import type { MemberFacts } from "./membership/member-facts.ts";
 import type { MemoryFacts } from "./memory/memory-facts.ts";
-import type { Millis } from "./millis.ts";
 import type { PodFacts, PreviousPod } from "./pods/pod-facts.ts";
 import type { ConfigFacts, SharedSettingChange } from "./spec/config-facts.ts";
 import type { Engine } from "./spec/engine-capabilities.ts";

@@ -1,15 +1,15 @@
 /** Builds `status.blockedBy`. */
 
+import { blockedByEntry } from "../../../api/common/condition-and-blocker-entries.ts";
 import type { BlockedBy } from "../../../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { BlockReason } from "../../../api/reasons/cluster-block-reasons.ts";
+import { truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import { editCommand } from "../messages/kubectl-commands.ts";
 import { acceptCommand, ineffectiveAcceptance } from "../model/spec/risk-acceptance-annotation.ts";
 import type { Blocker } from "../plan/step/step.ts";
-import { blockedByEntry } from "./condition-and-blocker-entries.ts";
 import type { Assessment } from "./condition-inputs.ts";
 import { observedWithOperation } from "./describe-blocked-operation.ts";
-import { truncateText } from "./truncate-text-and-format-time.ts";
 
 export function blockedByStatus(assessment: Assessment): BlockedBy[] {
   return assessment.blockers.map((blocker) => {

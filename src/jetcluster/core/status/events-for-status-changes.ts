@@ -1,4 +1,5 @@
-import type { Condition, JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
+import { findCondition } from "../../../api/common/condition-and-blocker-entries.ts";
+import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 
 /** A Kubernetes event that reports a change of the status. */
 export interface StatusEvent {
@@ -22,7 +23,7 @@ export function eventsForStatusChange(before: JetClusterStatus | undefined, afte
 
 /** Emits a warning as soon as a partial loss is recorded, and again if the loss becomes certain. */
 function partialLossEvent(before: JetClusterStatus | undefined, after: JetClusterStatus): StatusEvent | undefined {
-  const [then, now] = [before, after].map((status) => findCondition(status, "StateLost"));
+  const [then, now] = [before, after].map((status) => findCondition({ status: status }, "StateLost"));
   if (now?.reason !== "StatePartlyLost" || (then?.reason === now.reason && then.status === now.status))
     return undefined;
   return { type: "Warning", reason: now.reason, message: now.message };
@@ -33,8 +34,8 @@ function partialLossEvent(before: JetClusterStatus | undefined, after: JetCluste
  * gets no event, because it only announces an effect, and the effect has its own event.
  */
 function readyEvent(before: JetClusterStatus | undefined, after: JetClusterStatus): StatusEvent | undefined {
-  const now = findCondition(after, "Ready");
-  const then = findCondition(before, "Ready");
+  const now = findCondition({ status: after }, "Ready");
+  const then = findCondition({ status: before }, "Ready");
   if (!now || now.reason === "Reconciling" || (now.status === then?.status && now.reason === then.reason)) return;
   // The CreateStatefulSet event already reports that a new cluster is forming.
   if (!then && now.reason === "Forming") return undefined;
@@ -48,9 +49,9 @@ function readyEvent(before: JetClusterStatus | undefined, after: JetClusterStatu
 
 /** Reports a stall whose reason differs from that of Ready. During an operation, Ready names only the operation. */
 function stalledEvent(before: JetClusterStatus | undefined, after: JetClusterStatus): StatusEvent | undefined {
-  const now = findCondition(after, "Stalled");
-  const then = findCondition(before, "Stalled");
-  if (now?.status !== "True" || now.reason === findCondition(after, "Ready")?.reason) return undefined;
+  const now = findCondition({ status: after }, "Stalled");
+  const then = findCondition({ status: before }, "Stalled");
+  if (now?.status !== "True" || now.reason === findCondition({ status: after }, "Ready")?.reason) return undefined;
   if (then?.status === "True" && then.reason === now.reason) return undefined;
   return { type: "Warning", reason: now.reason, message: now.message };
 }
@@ -61,12 +62,8 @@ function riskEvent(
   before: JetClusterStatus | undefined,
   after: JetClusterStatus,
 ): StatusEvent | undefined {
-  const now = findCondition(after, type);
-  if (now?.status !== "False" || findCondition(before, type)?.reason === now.reason) return undefined;
-  if (now.reason === findCondition(after, "Ready")?.reason) return undefined;
+  const now = findCondition({ status: after }, type);
+  if (now?.status !== "False" || findCondition({ status: before }, type)?.reason === now.reason) return undefined;
+  if (now.reason === findCondition({ status: after }, "Ready")?.reason) return undefined;
   return { type: "Warning", reason: now.reason, message: now.message };
-}
-
-function findCondition(status: JetClusterStatus | undefined, type: string): Condition | undefined {
-  return status?.conditions?.find((condition) => condition.type === type);
 }

@@ -1,15 +1,15 @@
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { withoutSecrets } from "../../../lib/mask-secrets.ts";
+import type { Millis } from "../../../lib/millis.ts";
+import { toApiTimestamp, truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import type { JobFacts } from "../model/jobs/engine-job-facts.ts";
 import { jobById } from "../model/jobs/job-status-queries.ts";
 import { jobsWithoutDryRuns } from "../model/jobs/managed-jobs.ts";
 import { type MissingJob, missingJobs, vanishedStatus } from "../model/loss/detect-vanished-jobs.ts";
 import { findLoss } from "../model/loss/list-unresolved-losses.ts";
-import type { Millis } from "../model/millis.ts";
 import { isStopRequested } from "../model/spec/stop-or-restart-needed.ts";
 import type { Assessment } from "./condition-inputs.ts";
-import { toApiTimestamp, truncateText } from "./truncate-text-and-format-time.ts";
 
 /**
  * Returns the status fields for the active jobs that the engine lists. While the engine cannot be queried, or a

@@ -4,12 +4,12 @@
  */
 
 import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
+import type { Millis } from "../../../lib/millis.ts";
+import { toApiTimestamp } from "../../../lib/truncate-text-and-format-time.ts";
 import { jobsWithoutDryRuns } from "../model/jobs/managed-jobs.ts";
 import { assessJobLoad } from "../model/load/assess-job-load.ts";
 import { currentLoad, jobsToSample, type LoadPoint } from "../model/load/load-history.ts";
-import type { Millis } from "../model/millis.ts";
 import type { Assessment } from "./condition-inputs.ts";
-import { toApiTimestamp } from "./truncate-text-and-format-time.ts";
 
 type JobLoadStatus = NonNullable<JetClusterStatus["load"]>["jobs"][number];
 type Measurements = NonNullable<JobLoadStatus["measurements"]>;

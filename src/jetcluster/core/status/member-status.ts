@@ -2,11 +2,11 @@
 
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { JetClusterStatus, MemberStatus } from "../../../api/jetcluster/jet-cluster.ts";
+import { truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import { isJoining } from "../model/membership/group-members-by-view.ts";
 import type { MemberFacts } from "../model/membership/member-facts.ts";
 import { placementInUse } from "../model/pods/pod-zone-and-public-address.ts";
 import { type Assessment, largestView } from "./condition-inputs.ts";
-import { truncateText } from "./truncate-text-and-format-time.ts";
 
 export function memberStatuses(assessment: Assessment): MemberStatus[] {
   const master = largestView(assessment.views)?.master;

@@ -2,11 +2,11 @@
 
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
+import { truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import { operationStartTime } from "../ledger/transition-helpers.ts";
 import { secondsLeft } from "../model/archive/archive-job-progress.ts";
 import type { Assessment } from "./condition-inputs.ts";
-import { truncateText } from "./truncate-text-and-format-time.ts";
 
 export function operationStatus(assessment: Assessment): Pick<JetClusterStatus, "operation" | "lastOperation"> {
   const running = assessment.currentOperation;

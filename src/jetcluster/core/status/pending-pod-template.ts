@@ -2,10 +2,10 @@ import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { formatLocalTime } from "../../../lib/time-zone.ts";
+import { truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import { outdatedPods } from "../plan/checks/choose-next-outdated-pod.ts";
 import type { Postponed } from "../plan/step/step.ts";
 import type { Assessment } from "./condition-inputs.ts";
-import { truncateText } from "./truncate-text-and-format-time.ts";
 
 type Pending = Pick<JetClusterStatus, "pendingTemplate">;
 

@@ -1,7 +1,7 @@
+import { majorityOf } from "../../../hazelcast/majority-arithmetic.ts";
 import type { ClusterContext } from "../model/cluster-context.ts";
 import { nameAndId, unfinishedJobs } from "../model/jobs/job-status-queries.ts";
 import { vanishedStatus } from "../model/loss/detect-vanished-jobs.ts";
-import { majorityOf } from "../model/membership/majority-arithmetic.ts";
 
 export interface Quorum {
   readonly base: number;

@@ -1,10 +1,11 @@
+import { conditionEntry } from "../../../api/common/condition-and-blocker-entries.ts";
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { Condition, JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { label } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import { currentClusterSize } from "../model/spec/desired-and-current-replicas.ts";
 import { archiveStatus } from "./archive-status.ts";
 import { blockedByStatus, withIneffectiveAcceptanceNote } from "./blocked-by-status.ts";
-import { conditionEntry } from "./condition-and-blocker-entries.ts";
 import type { Assessment } from "./condition-inputs.ts";
 import type { ConditionResult } from "./condition-result.ts";
 import { allStateKept, notKeptStatus } from "./conditions/all-state-kept.ts";
@@ -33,7 +34,6 @@ import { countUpdatedMembers, memberStatuses, reportedClusterStates, viewStatuse
 import { acceptancesStatus } from "./offered-acceptances.ts";
 import { operationStatus } from "./operation-status.ts";
 import { pendingTemplateStatus } from "./pending-pod-template.ts";
-import { truncateText } from "./truncate-text-and-format-time.ts";
 
 const conditions = [
   ready,

@@ -1,7 +1,7 @@
-import { contentHash } from "../../../jetcluster/core/desired/hash.ts";
+import { hasEnded } from "../../../hazelcast/job-status.ts";
+import { contentHash } from "../../../lib/hash.ts";
 import { formatJobStamp } from "../../core/ledger/job-stamp.ts";
 import { hasUsedCluster, knowsJob } from "../../core/ledger/ledger.ts";
-import { hasEnded } from "../../core/model/observation.ts";
 import { clusterAvailable } from "../../core/plan/checks/cluster-available.ts";
 import type { JobStep } from "../../core/plan/step/step.ts";
 import type { EffectContext } from "./write-children.ts";

@@ -4,10 +4,11 @@
  */
 
 import type { MemberTarget, JobDetails as RawDetails } from "../../../engine/jobs/client.ts";
-import { confirmJobList, hasEnded, type JobListHistory } from "../../../engine/jobs/confirm-job-list-is-complete.ts";
+import { confirmJobList, type JobListHistory } from "../../../engine/jobs/confirm-job-list-is-complete.ts";
 import type { Job, JobsAndMembers } from "../../../engine/jobs/list-jobs.ts";
 import { type Answer, known, unknown } from "../../../engine/known-or-unknown.ts";
-import { majorityOf } from "../../../jetcluster/core/model/membership/majority-arithmetic.ts";
+import { hasEnded } from "../../../hazelcast/job-status.ts";
+import { majorityOf } from "../../../hazelcast/majority-arithmetic.ts";
 import { createSemaphore, type Semaphore } from "../../../lib/semaphore.ts";
 import type { JobControllerDependencies } from "../dependencies.ts";
 

@@ -6,9 +6,11 @@ import { childNames, port } from "../../../api/jetcluster/labels-annotations-and
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import type { MemberTarget } from "../../../engine/jobs/client.ts";
 import { jetJobsOfCluster } from "../../../jetcluster/controller/watch-jet-jobs.ts";
-import { describeClusterForJobs } from "../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
-import { belongsTo } from "../../../jetcluster/core/model/pods/belongs-to-jetcluster.ts";
-import { podFacts } from "../../../jetcluster/core/model/pods/kubernetes-objects-to-facts.ts";
+import {
+  describeClusterForJobs,
+  memberAddresses,
+  ownStatefulSet,
+} from "../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
 import { resources } from "../../../kube/resource-types.ts";
 import { getUncached } from "../../../runtime/ensure-child.ts";
 import type { ClusterFacts, EngineFacts, JobObservation } from "../../core/model/observation.ts";
@@ -84,9 +86,7 @@ async function observeCluster(
   if (!jetCluster) return { cluster: undefined, targets: [], listed: "the cluster does not exist" };
   const { namespace, resourceVersion } = jetCluster.metadata;
   const ref = { resource: resources.statefulSets, namespace, name: childNames(jetCluster.metadata.name).statefulSet };
-  const owned = (found: V1StatefulSet | undefined) =>
-    found && belongsTo(jetCluster.metadata, found) ? found : undefined;
-  const statefulSet = owned(deps.caches.statefulSets.get(namespace, ref.name));
+  const statefulSet = ownStatefulSet(jetCluster, deps.caches.statefulSets.get(namespace, ref.name));
   const cached = clusterFacts(deps, jetJob, jetCluster, statefulSet);
   if (!cached.allowsJetJobs) return { cluster: cached, targets: [], listed: "the cluster does not allow JetJobs" };
   const targets = memberTargets(deps, jetCluster, statefulSet, cached.clusterName);
@@ -108,7 +108,10 @@ async function observeCluster(
   if (depth === "Routine") return { cluster: cached, targets, listed };
   // The cluster's planner records an operation before it suspends a job. Reading its ledger after the list therefore
   // shows the operation that is behind any suspension in that list.
-  const current = owned((await getUncached(deps.client, ref, signal)) as V1StatefulSet | undefined);
+  const current = ownStatefulSet(
+    jetCluster,
+    (await getUncached(deps.client, ref, signal)) as V1StatefulSet | undefined,
+  );
   return { cluster: clusterFacts(deps, jetJob, jetCluster, current), targets, listed };
 }
 
@@ -146,8 +149,6 @@ function memberTargets(
   statefulSet: V1StatefulSet | undefined,
   clusterName: string,
 ): MemberTarget[] {
-  const pods = podFacts(jetCluster, caches.pods.ownedBy(statefulSet?.metadata?.uid ?? ""));
-  return pods.flatMap(({ address: host, terminating }) =>
-    host === undefined || terminating ? [] : [{ address: { host, port: port.member }, clusterName }],
-  );
+  const pods = caches.pods.ownedBy(statefulSet?.metadata?.uid ?? "");
+  return memberAddresses(jetCluster, pods).map((host) => ({ address: { host, port: port.member }, clusterName }));
 }

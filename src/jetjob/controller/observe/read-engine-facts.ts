@@ -4,11 +4,12 @@ import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import type { MemberTarget, JobDetails as RawDetails } from "../../../engine/jobs/client.ts";
 import type { Job } from "../../../engine/jobs/list-jobs.ts";
 import { type Answer, known } from "../../../engine/known-or-unknown.ts";
+import { hasEnded } from "../../../hazelcast/job-status.ts";
 import { stagingKey } from "../../core/desired/helper-inputs.ts";
 import { readJobStamp } from "../../core/ledger/job-stamp.ts";
 import { hasUsedCluster, type JobLedger, knowsJob } from "../../core/ledger/ledger.ts";
 import { snapshotToCheck } from "../../core/model/job-context.ts";
-import { type ClusterFacts, type EngineFacts, type EngineJob, hasEnded } from "../../core/model/observation.ts";
+import type { ClusterFacts, EngineFacts, EngineJob } from "../../core/model/observation.ts";
 import type { JobEngineClients } from "../dependencies.ts";
 import type { NamedJobs } from "./list-cluster-jobs.ts";
 

@@ -1,6 +1,7 @@
 import type { MemberTarget } from "../../../engine/jobs/client.ts";
 import { detectBlockedJobs } from "../../../engine/jobs/detect-blocked-jobs.ts";
-import { type EngineFacts, hasEnded } from "../../core/model/observation.ts";
+import { hasEnded } from "../../../hazelcast/job-status.ts";
+import type { EngineFacts } from "../../core/model/observation.ts";
 import type { JobControllerDependencies } from "../dependencies.ts";
 import type { JobState } from "../per-job-state.ts";
 

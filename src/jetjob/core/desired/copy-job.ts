@@ -1,8 +1,7 @@
 import type { V1Job } from "@kubernetes/client-node";
 import { port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { helperContainerName } from "../../../api/jetjob/labels-annotations-and-names.ts";
-import { archiveProgramContainer } from "../../../jetcluster/core/desired/archive/archive-pod.ts";
-import { discoveryDnsName } from "../../../jetcluster/core/desired/engine-config/member-discovery-config.ts";
+import { helperPodSettings } from "../../../jetcluster/core/desired/helper-pod-settings.ts";
 import { type CopyTask, type HelperContext, stagingKey } from "./helper-inputs.ts";
 import { helperJob } from "./helper-pod.ts";
 
@@ -15,16 +14,17 @@ import { helperJob } from "./helper-pod.ts";
  */
 export function copyJob(context: HelperContext, task: CopyTask): V1Job {
   const { job, cluster, clusterName } = context;
+  const { membersHost, archiveContainer } = helperPodSettings(cluster);
   const args = [
     "copy-snapshot",
     `--cluster-name=${clusterName}`,
-    `--members-of=${discoveryDnsName(cluster)}:${port.member}`,
+    `--members-of=${membersHost}:${port.member}`,
     `--backup-count=${cluster.cluster.spec.backupCount}`,
     `--job-id=${task.jobId}`,
     `--snapshot=${task.snapshot}`,
     `--report-key=${stagingKey(job, task.attempt)}`,
     ...(task.from ? [`--from=${task.from}`] : []),
   ];
-  const container = archiveProgramContainer(cluster, { name: helperContainerName, args });
+  const container = archiveContainer(helperContainerName, args);
   return helperJob(context, task.task, task.attempt, { container });
 }

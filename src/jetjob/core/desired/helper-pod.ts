@@ -9,8 +9,7 @@ import {
   jobChildNames,
   jobLabel,
 } from "../../../api/jetjob/labels-annotations-and-names.ts";
-import { shortLivedPodAnnotations } from "../../../jetcluster/core/desired/archive/archive-pod.ts";
-import { podAdmission } from "../../../jetcluster/core/desired/pod/shared-scheduling-and-security.ts";
+import { helperPodSettings } from "../../../jetcluster/core/desired/helper-pod-settings.ts";
 import type { HelperContext } from "./helper-inputs.ts";
 
 type Strings = Readonly<Record<string, string>>;
@@ -52,16 +51,17 @@ export function jobChildMetadata({ metadata }: JetJob, name: string, extraLabels
 /** Builds the Job of one attempt. Kubernetes does not retry it, because the planner decides what follows a failure. */
 export function helperJob(context: HelperContext, task: HelperTask, attempt: number, parts: HelperPodParts): V1Job {
   const { job } = context;
-  const { spec, metadata: cluster } = context.cluster.cluster;
+  const { metadata: cluster } = context.cluster.cluster;
+  const inherited = helperPodSettings(context.cluster);
   // The Job has the user's pod labels too, because a Job queueing system selects its Jobs by label.
   const metadata = jobChildMetadata(job, jobChildNames(job.metadata.name).helperJob(task, attempt), {
-    ...podAdmission(spec).labels,
+    ...inherited.labels,
     [label.name]: "hazelcast-jet",
     [label.component]: "job-helper",
     [jobLabel.task]: task,
     [jobLabel.helperOf]: cluster.name,
   });
-  const annotations = { ...shortLivedPodAnnotations(spec), ...parts.annotations };
+  const annotations = { ...inherited.annotations, ...parts.annotations };
   return {
     apiVersion: "batch/v1",
     kind: "Job",
@@ -82,7 +82,7 @@ export function withoutExpansion(text: string): string {
 }
 
 function podSpec(context: HelperContext, parts: HelperPodParts): V1PodSpec {
-  const { podSpec: shared, identity } = podAdmission(context.cluster.cluster.spec);
+  const { podSpec: shared, identity } = helperPodSettings(context.cluster);
   const { userId = operatorImageUserId, initContainers = [] } = parts;
   const pullSecrets = [...(shared.imagePullSecrets ?? []), ...(parts.imagePullSecrets ?? [])].flatMap(
     ({ name }) => name ?? [],

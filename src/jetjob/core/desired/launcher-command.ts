@@ -1,12 +1,10 @@
 /** Builds the command that runs the launcher in the engine's image. `Options.java` reads its arguments. */
 
 import { port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
-import { at } from "../../../jetcluster/core/desired/config-tree.ts";
+import { at } from "../../../hazelcast/config-tree.ts";
 import type { DesiredContext } from "../../../jetcluster/core/desired/desired-state-inputs.ts";
-import { ipFamilyJvmOptions } from "../../../jetcluster/core/desired/engine-config/ip-family-settings.ts";
-import { discoveryDnsName } from "../../../jetcluster/core/desired/engine-config/member-discovery-config.ts";
-import { terminationLog } from "../../../jetcluster/core/desired/pod/member-start-script.ts";
-import { partsDirectory } from "../../../jetcluster/core/desired/pod/pod-template-fragment.ts";
+import { helperPodSettings, memberEnvironment } from "../../../jetcluster/core/desired/helper-pod-settings.ts";
+import { partsDirectory, terminationLog } from "../../../lib/pod-template-fragment.ts";
 import type { Program } from "../model/program.ts";
 import { type HelperContext, type PrepareTask, stagingKey } from "./helper-inputs.ts";
 import { withoutExpansion } from "./helper-pod.ts";
@@ -58,7 +56,7 @@ const javaOptions = [
 
 export function launcherCommand({ cluster }: HelperContext, classPath: readonly string[]): string[] {
   const script = `${engineClassPath[cluster.engine.line]}${runJava}`.trim();
-  const options = [...javaOptions, ...ipFamilyJvmOptions(cluster)];
+  const options = [...javaOptions, ...memberEnvironment(cluster).jvmOptions];
   return ["bash", "-c", script, classPath.join(":"), ...options, "jetlauncher.Launcher"];
 }
 
@@ -68,7 +66,7 @@ export function launcherArguments(context: HelperContext, { attempt, program, up
   const variables = program.env ?? [];
   const options: Options = {
     "termination-log": terminationLog,
-    "members-of": discoveryDnsName(cluster),
+    "members-of": helperPodSettings(cluster).membersHost,
     port: port.member,
     "cluster-name": clusterName,
     ...serializationOptions(cluster),

@@ -2,11 +2,10 @@
 
 import type { V1ConfigMap, V1Volume } from "@kubernetes/client-node";
 import { jobChildNames } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import { configMapKey } from "../../../lib/pod-template-fragment.ts";
 import type { HelperContext } from "./helper-inputs.ts";
 import { jobChildMetadata } from "./helper-pod.ts";
 import classFiles from "./launcher-classes.json" with { type: "json" };
-
-const configMapKey = (path: string) => path.replaceAll(/[/$]/g, "_");
 
 export function launcherConfigMap({ job }: HelperContext): V1ConfigMap {
   return {

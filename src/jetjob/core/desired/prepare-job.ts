@@ -6,10 +6,8 @@ import {
   helperContainerName,
   jarContainerName,
 } from "../../../api/jetjob/labels-annotations-and-names.ts";
-import { engineImageReference, resourceRequirements } from "../../../jetcluster/core/desired/pod/engine-container.ts";
-import { defaultMemberId, passwdPart } from "../../../jetcluster/core/desired/pod/mount-etc-passwd.ts";
-import { classPathParts, downloadContainer } from "../../../jetcluster/core/desired/pod/mount-user-class-path.ts";
-import { type PodPart, partsDirectory } from "../../../jetcluster/core/desired/pod/pod-template-fragment.ts";
+import { memberEnvironment } from "../../../jetcluster/core/desired/helper-pod-settings.ts";
+import { type PodPart, partsDirectory, resourceRequirements } from "../../../lib/pod-template-fragment.ts";
 import type { Program } from "../model/program.ts";
 import type { ForceTask, HelperContext, PrepareTask } from "./helper-inputs.ts";
 import { helperJob, withoutExpansion } from "./helper-pod.ts";
@@ -46,16 +44,10 @@ type LauncherTask = Omit<PrepareTask, "task"> & { readonly task: HelperTask };
 function launcherJob(context: HelperContext, task: LauncherTask, args: string[]): V1Job {
   const { job, cluster } = context;
   const { resources = defaultResources, imagePullSecrets = [] } = job.spec.pod ?? {};
-  const engineImage = {
-    image: engineImageReference(cluster),
-    imagePullPolicy: cluster.cluster.spec.image?.pullPolicy ?? "IfNotPresent",
-  };
-  const parts = [
-    launcherPart(context),
-    task.program.jar && jarPart(context, task.program.jar),
-    ...classPathParts(cluster),
-    passwdPart(cluster),
-  ].filter((part) => part !== undefined);
+  const { engineImage, userId, parts: memberParts } = memberEnvironment(cluster);
+  const parts = [launcherPart(context), task.program.jar && jarPart(context, task.program.jar), ...memberParts].filter(
+    (part) => part !== undefined,
+  );
   const classPath = parts.flatMap((part) => part.classPath ?? []);
   return helperJob(context, task.task, task.attempt, {
     container: {
@@ -73,7 +65,7 @@ function launcherJob(context: HelperContext, task: LauncherTask, args: string[])
     volumes: parts.flatMap((part) => part.volumes ?? []),
     annotations: Object.assign({}, ...parts.map((part) => part.annotations)),
     imagePullSecrets,
-    userId: defaultMemberId,
+    userId,
   });
 }
 
@@ -102,7 +94,7 @@ function jarPart({ cluster }: HelperContext, jar: NonNullable<Program["jar"]>): 
   const file = `${jarDirectory}/${jarFileName}`;
   const fetch: Partial<V1Container> =
     image === undefined
-      ? downloadContainer({ url, sha256, file }, cluster.cluster.spec)
+      ? memberEnvironment(cluster).downloadContainer({ url, sha256, file })
       : { image, command: ["cp", "-L", path, file] };
   return {
     volumes: [{ name: mount.name, emptyDir: {} }],

@@ -8,7 +8,7 @@ import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import { jobFinalizer } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { describeClusterForJobs } from "../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
-import type { Millis } from "../../../jetcluster/core/model/millis.ts";
+import type { Millis } from "../../../lib/millis.ts";
 import type { JobLedger, JobLedgerReading } from "../ledger/ledger.ts";
 import { recoverLedger } from "../ledger/recover-ledger.ts";
 import type { ClusterFacts, EngineJob, JobObservation, KnownEngine } from "../model/observation.ts";

@@ -4,7 +4,7 @@
  */
 
 import * as z from "zod";
-import { isPlainObject } from "../../../jetcluster/core/desired/hash.ts";
+import { isPlainObject } from "../../../lib/hash.ts";
 import type { Program } from "../model/program.ts";
 
 export const jobLedgerVersion = 1;

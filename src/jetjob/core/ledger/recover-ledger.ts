@@ -1,8 +1,8 @@
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import { snapshotCopyName } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { labelOfSnapshot } from "../../../api/jetjob/snapshot-request.ts";
-import { contentHash } from "../../../jetcluster/core/desired/hash.ts";
-import type { Millis } from "../../../jetcluster/core/model/millis.ts";
+import { contentHash } from "../../../lib/hash.ts";
+import type { Millis } from "../../../lib/millis.ts";
 import { programHash, programOf } from "../model/program.ts";
 import { restartHash } from "../model/requested-revision.ts";
 import { type JobLedger, jobLedgerVersion, unknownProgram } from "./ledger.ts";

@@ -8,8 +8,8 @@ import {
   jarContainerName,
   jobLabel,
 } from "../../../api/jetjob/labels-annotations-and-names.ts";
-import type { Millis } from "../../../jetcluster/core/model/millis.ts";
 import { withoutSecrets } from "../../../lib/mask-secrets.ts";
+import type { Millis } from "../../../lib/millis.ts";
 import { withoutColorCodes } from "../../../lib/strip-ansi-colors.ts";
 import type { HelperFacts } from "./observation.ts";
 

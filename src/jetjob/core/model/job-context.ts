@@ -1,12 +1,6 @@
+import { hasEnded } from "../../../hazelcast/job-status.ts";
 import type { JobLedger, Rollout } from "../ledger/ledger.ts";
-import {
-  type ClusterFacts,
-  type EngineJob,
-  type HelperFacts,
-  hasEnded,
-  type JobObservation,
-  type KnownEngine,
-} from "./observation.ts";
+import type { ClusterFacts, EngineJob, HelperFacts, JobObservation, KnownEngine } from "./observation.ts";
 
 /** The observation of a JetJob whose ledger and cluster exist, and whose jobs could be listed. */
 export interface JobContext extends Omit<JobObservation, "ledger" | "cluster" | "engine"> {

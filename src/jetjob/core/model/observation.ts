@@ -2,7 +2,7 @@ import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import type { HelperTask } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import type { SnapshotDelay } from "../../../hazelcast/blocked-jobs.ts";
 import type { ClusterForJobs } from "../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
-import type { Millis } from "../../../jetcluster/core/model/millis.ts";
+import type { Millis } from "../../../lib/millis.ts";
 import type { JobStamp } from "../ledger/job-stamp.ts";
 import type { JobLedgerReading } from "../ledger/ledger.ts";
 
@@ -142,8 +142,4 @@ export interface HelperFacts {
   readonly failure: string | undefined;
   /** The jar's image with the digest that the node pulled. */
   readonly pinnedImage: string | undefined;
-}
-
-export function hasEnded({ status }: Pick<EngineJob, "status">): boolean {
-  return status === "COMPLETED" || status === "FAILED";
 }

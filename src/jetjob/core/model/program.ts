@@ -1,5 +1,5 @@
 import type { JetJobSpec } from "../../../api/jetjob/jet-job.ts";
-import { contentHash } from "../../../jetcluster/core/desired/hash.ts";
+import { contentHash } from "../../../lib/hash.ts";
 
 /** The part of the spec that defines what a revision runs. */
 export interface Program {

@@ -2,7 +2,7 @@
 
 import { annotation } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
-import { contentHash } from "../../../jetcluster/core/desired/hash.ts";
+import { contentHash } from "../../../lib/hash.ts";
 import type { JobLedger, Start } from "../ledger/ledger.ts";
 import { type Program, programHash, programOf } from "./program.ts";
 

@@ -1,6 +1,6 @@
 /** Deletes the helpers and snapshot copies that are no longer needed. */
 
-import type { Millis } from "../../../jetcluster/core/model/millis.ts";
+import type { Millis } from "../../../lib/millis.ts";
 import { type JobLedger, nextLedger } from "../ledger/ledger.ts";
 import type { JobContext } from "../model/job-context.ts";
 import type { JobObservation } from "../model/observation.ts";

@@ -1,5 +1,5 @@
 import { jobFinalizer } from "../../../api/jetjob/labels-annotations-and-names.ts";
-import type { Millis } from "../../../jetcluster/core/model/millis.ts";
+import type { Millis } from "../../../lib/millis.ts";
 import { hasUsedCluster, isJobOf, type JobLedger, knowsJob } from "../ledger/ledger.ts";
 import { type JobContext, jobContext } from "../model/job-context.ts";
 import type { JobObservation } from "../model/observation.ts";

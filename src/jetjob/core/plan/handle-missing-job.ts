@@ -3,7 +3,7 @@
  * brings the job back.
  */
 
-import { isDamagedSnapshotMessage } from "../../../jetcluster/core/model/jobs/job-status-queries.ts";
+import { isDamagedSnapshotMessage } from "../../../hazelcast/job-status.ts";
 import type { JobLedger } from "../ledger/ledger.ts";
 import { type JobContext, timeOf } from "../model/job-context.ts";
 import { requestedRevision } from "../model/requested-revision.ts";

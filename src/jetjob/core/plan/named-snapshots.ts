@@ -11,7 +11,7 @@ import {
   snapshotAnnotation,
   snapshotLabelRule,
 } from "../../../api/jetjob/snapshot-request.ts";
-import { truncateText } from "../../../jetcluster/core/status/truncate-text-and-format-time.ts";
+import { truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import { type JobLedger, nextLedger } from "../ledger/ledger.ts";
 import { findHelper, type JobContext, timeOf } from "../model/job-context.ts";
 import { requestedRevision } from "../model/requested-revision.ts";

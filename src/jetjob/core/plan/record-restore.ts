@@ -1,4 +1,4 @@
-import { toApiTimestamp } from "../../../jetcluster/core/status/truncate-text-and-format-time.ts";
+import { toApiTimestamp } from "../../../lib/truncate-text-and-format-time.ts";
 import type { OwnedJob } from "../ledger/ledger.ts";
 import type { JobContext } from "../model/job-context.ts";
 import { type JobStep, record, warning } from "./step/step.ts";

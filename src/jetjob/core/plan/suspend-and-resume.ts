@@ -1,8 +1,8 @@
 /** Keeps the job running or suspended, as the spec says, and resumes it after a failure. */
 
-import type { Millis } from "../../../jetcluster/core/model/millis.ts";
-import { toApiTimestamp } from "../../../jetcluster/core/status/truncate-text-and-format-time.ts";
 import { exponentialDelay } from "../../../lib/backoff.ts";
+import type { Millis } from "../../../lib/millis.ts";
+import { toApiTimestamp } from "../../../lib/truncate-text-and-format-time.ts";
 import { nextLedger, type OwnedJob } from "../ledger/ledger.ts";
 import { isBeingRetained, type JobContext, timeOf } from "../model/job-context.ts";
 import type { EngineJob } from "../model/observation.ts";

@@ -1,10 +1,9 @@
 /** The conditions of a JetJob. Reconciling and Stalled follow the kstatus convention that True is the abnormal state. */
 
+import { conditionEntry, waitDeadlineMillis } from "../../../api/common/condition-and-blocker-entries.ts";
 import type { BlockedBy, Condition } from "../../../api/common/shared-status-schemas.ts";
 import type { JobPhase } from "../../../api/jetjob/status.ts";
 import { type JobConditionReason, jobBlockReasons } from "../../../api/reasons/job-reasons.ts";
-import { conditionEntry } from "../../../jetcluster/core/status/condition-and-blocker-entries.ts";
-import { waitDeadlineMillis } from "../../../jetcluster/core/status/conditions/stalled.ts";
 import { describeRestore } from "../plan/record-restore.ts";
 import type { JobStep } from "../plan/step/step.ts";
 import type { PhaseInputs } from "./phase.ts";

@@ -1,9 +1,9 @@
+import { blockedByEntry } from "../../../api/common/condition-and-blocker-entries.ts";
 import type { BlockedBy } from "../../../api/common/shared-status-schemas.ts";
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
-import type { Millis } from "../../../jetcluster/core/model/millis.ts";
-import { blockedByEntry } from "../../../jetcluster/core/status/condition-and-blocker-entries.ts";
-import { toApiTimestamp, truncateText } from "../../../jetcluster/core/status/truncate-text-and-format-time.ts";
+import type { Millis } from "../../../lib/millis.ts";
+import { toApiTimestamp, truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import type { JobLedger } from "../ledger/ledger.ts";
 import { recoverLedger } from "../ledger/recover-ledger.ts";
 import type { EngineJob, JobObservation } from "../model/observation.ts";

@@ -7,10 +7,10 @@ import {
   uploadContainerName,
 } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { kubernetesSchedule } from "../../../../lib/cron.ts";
+import { contentHash } from "../../../../lib/hash.ts";
 import { parseQuantity } from "../../../../lib/quantity.ts";
 import type { BackupSource, DesiredContext } from "../desired-state-inputs.ts";
 import { discoveryDnsName } from "../engine-config/member-discovery-config.ts";
-import { contentHash } from "../hash.ts";
 import { childMetadata } from "../labels-annotations-and-owner.ts";
 import { podAdmission } from "../pod/shared-scheduling-and-security.ts";
 import { type ArchiveStep, archiveDirectory, archivePod, backupDirectory } from "./archive-pod.ts";

@@ -11,9 +11,9 @@ import {
   keepsStateReadable,
   type SerializationSettings,
 } from "../../../../api/jetcluster/engine-keys/saved-state-compatibility.ts";
+import { leaves } from "../../../../hazelcast/config-tree.ts";
+import { canonicalJson } from "../../../../lib/hash.ts";
 import type { SharedSettingChange } from "../../model/spec/config-facts.ts";
-import { leaves } from "../config-tree.ts";
-import { canonicalJson } from "../hash.ts";
 import { withoutSecretReplacer } from "./inject-config-secrets.ts";
 import { readYaml } from "./read-write-yaml.ts";
 import type { EngineFiles } from "./render-config-files.ts";

@@ -5,10 +5,10 @@
 
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import { secretsContainerName } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
-import { at, type Tree } from "../config-tree.ts";
+import { at, type Tree } from "../../../../hazelcast/config-tree.ts";
+import { isPlainObject } from "../../../../lib/hash.ts";
+import { type PodPart, partsDirectory, shellCommand } from "../../../../lib/pod-template-fragment.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
-import { isPlainObject } from "../hash.ts";
-import { type PodPart, partsDirectory, shellCommand } from "../pod/pod-template-fragment.ts";
 
 const directory = `${partsDirectory}/secrets`;
 const secretReplacerClass = "jetoperator.SecretReplacer";

@@ -1,7 +1,7 @@
 /** The member settings that implement `spec.network.ipFamily`. Nothing is added if the field is absent. */
 
 import { annotation } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
-import type { Tree } from "../config-tree.ts";
+import type { Tree } from "../../../../hazelcast/config-tree.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
 
 export const usesIpv6 = ({ cluster }: DesiredContext) => cluster.spec.network.ipFamily === "IPv6";

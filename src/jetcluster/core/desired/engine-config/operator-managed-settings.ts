@@ -14,9 +14,7 @@ import {
   ownedJvmOptions,
   ownedProperties,
 } from "../../../../api/jetcluster/operator-managed-settings.ts";
-
-/** The path of a key, starting at the root of a configuration file. An owned path includes everything below it. */
-export type Path = readonly string[];
+import type { Path } from "../../../../hazelcast/config-tree.ts";
 
 /**
  * The keys that the operator manages. The schema rejects them by name, but the builders also override them, because a

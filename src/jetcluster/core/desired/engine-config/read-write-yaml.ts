@@ -1,5 +1,5 @@
 import { parse, stringify } from "yaml";
-import type { Tree } from "../config-tree.ts";
+import type { Tree } from "../../../../hazelcast/config-tree.ts";
 
 type YamlDocument = Readonly<Record<string, Tree | undefined>> | null;
 

@@ -1,8 +1,16 @@
 import { port } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import { at, isAtOrBelow, leaves, mergeTrees, omitPaths, type Tree } from "../config-tree.ts";
+import {
+  at,
+  isAtOrBelow,
+  leaves,
+  mergeTrees,
+  omitPaths,
+  type Path,
+  type Tree,
+} from "../../../../hazelcast/config-tree.ts";
+import { canonicalJson, isPlainObject } from "../../../../lib/hash.ts";
 import { type DesiredContext, desiredClusterName } from "../desired-state-inputs.ts";
-import { canonicalJson, isPlainObject } from "../hash.ts";
 import { gracefulShutdownSeconds, memberTimeouts } from "../member-timeouts.ts";
 import { recoveryDirectory } from "../pod/volumes.ts";
 import { requiredPlacements } from "../pod/wait-for-zone-and-address.ts";
@@ -14,7 +22,6 @@ import {
   isOwnedProperty,
   ownedHazelcastJetPaths,
   ownedHazelcastPaths,
-  type Path,
 } from "./operator-managed-settings.ts";
 import { readYaml, writeYaml } from "./read-write-yaml.ts";
 

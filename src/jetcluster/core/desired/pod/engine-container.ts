@@ -1,6 +1,8 @@
-import type { V1Container, V1EnvVar, V1Probe, V1ResourceRequirements } from "@kubernetes/client-node";
+import type { V1Container, V1EnvVar, V1Probe } from "@kubernetes/client-node";
 import { engineContainerName, port } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import type { PodPart } from "../../../../lib/pod-template-fragment.ts";
+import { resourceRequirements } from "../../../../lib/pod-template-fragment.ts";
 import { parseQuantity } from "../../../../lib/quantity.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
 import { ipFamilyJvmOptions } from "../engine-config/ip-family-settings.ts";
@@ -8,7 +10,6 @@ import { isOwnedEnv, isOwnedJvmOption } from "../engine-config/operator-managed-
 import { memberTimeouts } from "../member-timeouts.ts";
 import { heapPercentOption, memoryLimitVariable } from "./jvm-heap-size.ts";
 import { startCommand } from "./member-start-script.ts";
-import type { PodPart } from "./pod-template-fragment.ts";
 import { configDirectory, volumeMounts } from "./volumes.ts";
 import { podAddressesVariable } from "./wait-for-own-address.ts";
 
@@ -147,21 +148,4 @@ function probes(context: DesiredContext): Record<"startupProbe" | "livenessProbe
       failureThreshold: 3,
     },
   };
-}
-
-type Quantities = Readonly<Record<string, string | number>>;
-
-export function resourceRequirements(given: {
-  requests?: Quantities | undefined;
-  limits?: Quantities | undefined;
-}): V1ResourceRequirements {
-  return {
-    ...(given.requests && { requests: stringifyQuantities(given.requests) }),
-    ...(given.limits && { limits: stringifyQuantities(given.limits) }),
-  };
-}
-
-/** Converts quantities to strings. Kubernetes treats `1` and `"1"` as equal, but their hashes differ. */
-function stringifyQuantities(quantities: Quantities): Record<string, string> {
-  return Object.fromEntries(Object.entries(quantities).map(([name, quantity]) => [name, String(quantity)]));
 }

@@ -2,15 +2,13 @@
 
 import { port } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { terminationLog } from "../../../../lib/pod-template-fragment.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
 import { maskFunctionScript } from "../engine-config/inject-config-secrets.ts";
 import { discoveryDnsName } from "../engine-config/member-discovery-config.ts";
 import { setMaxHeap } from "./jvm-heap-size.ts";
 import { engineOverrides } from "./user-pod-template-overrides.ts";
 import { waitForOwnAddress } from "./wait-for-own-address.ts";
-
-/** The default path from which Kubernetes reads a container's termination message. */
-export const terminationLog = "/dev/termination-log";
 
 /**
  * The images' start scripts, which end by running Java. They are called directly, because SIGTERM can get lost in the

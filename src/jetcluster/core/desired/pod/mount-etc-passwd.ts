@@ -7,8 +7,8 @@
 
 import { group } from "../../../../api/common/api-group-and-kind-names.ts";
 import { operatorNamePrefix } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { PodPart } from "../../../../lib/pod-template-fragment.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
-import type { PodPart } from "./pod-template-fragment.ts";
 import { engineOverrides, podOverrides } from "./user-pod-template-overrides.ts";
 
 /** The user and group ID of a member, unless the spec sets others. */

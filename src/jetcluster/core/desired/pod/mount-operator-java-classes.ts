@@ -2,10 +2,10 @@
 
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import { annotation, childNames, operatorNamePrefix } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { contentHash } from "../../../../lib/hash.ts";
+import { configMapKey, type PodPart, partsDirectory } from "../../../../lib/pod-template-fragment.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
-import { contentHash } from "../hash.ts";
 import compiled from "./member-classes.json" with { type: "json" };
-import { type PodPart, partsDirectory } from "./pod-template-fragment.ts";
 import { requiredPlacements } from "./wait-for-zone-and-address.ts";
 
 /** The Java classes that the operator injects into members (src/member), Base64-encoded and keyed by path. */
@@ -13,8 +13,6 @@ const classFiles: Readonly<Record<string, string>> = {
   ...compiled,
   "META-INF/services/com.hazelcast.spi.discovery.DiscoveryStrategyFactory": btoa("jetoperator.PodDiscovery$Factory\n"),
 };
-
-const configMapKey = (path: string) => path.replaceAll(/[/$]/g, "_");
 
 const needsMemberClasses = (spec: JetClusterSpec) =>
   requiredPlacements(spec).length > 0 || Boolean(spec.config?.secrets?.length);

@@ -6,9 +6,9 @@
 import type { V1Container, V1EnvVar, V1Volume } from "@kubernetes/client-node";
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import { classesPrefix } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { type PodPart, partsDirectory, shellCommand } from "../../../../lib/pod-template-fragment.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
 import downloader from "./downloader-class.json" with { type: "json" };
-import { type PodPart, partsDirectory, shellCommand } from "./pod-template-fragment.ts";
 
 type Source = NonNullable<JetClusterSpec["classPath"]>[number];
 

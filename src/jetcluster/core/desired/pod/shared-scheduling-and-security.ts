@@ -1,6 +1,6 @@
 import type { V1PodSecurityContext, V1PodSpec, V1SecurityContext } from "@kubernetes/client-node";
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
-import { contentHash } from "../hash.ts";
+import { contentHash } from "../../../../lib/hash.ts";
 import { withoutOperatorKeys } from "../labels-annotations-and-owner.ts";
 import { engineOverrides, podOverrides } from "./user-pod-template-overrides.ts";
 

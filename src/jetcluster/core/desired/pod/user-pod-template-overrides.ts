@@ -1,7 +1,7 @@
 import type { V1Container, V1PodSpec } from "@kubernetes/client-node";
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import { engineContainerName } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
-import { mergeTrees, type Tree } from "../config-tree.ts";
+import { mergeTrees, type Tree } from "../../../../hazelcast/config-tree.ts";
 
 /**
  * Returns `spec.podTemplate.spec`. The schema has already rejected the fields that the operator manages, and the API

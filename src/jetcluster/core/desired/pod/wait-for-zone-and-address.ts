@@ -5,9 +5,9 @@
 
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import { annotation, label, operatorNamePrefix } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { type PodPart, partsDirectory, shellCommand } from "../../../../lib/pod-template-fragment.ts";
 import type { Placement } from "../../model/pods/pod-facts.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
-import { type PodPart, partsDirectory, shellCommand } from "./pod-template-fragment.ts";
 
 /** Returns the placement details (zone, public address) that a member needs before it starts (docs/decisions/0050). */
 export function requiredPlacements({ zoneAware, externalAccess }: JetClusterSpec): Placement[] {

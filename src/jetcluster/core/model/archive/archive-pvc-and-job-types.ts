@@ -1,5 +1,5 @@
+import type { Millis } from "../../../../lib/millis.ts";
 import type { ClaimRecord } from "../../ledger/pvc-recovery-annotation.ts";
-import type { Millis } from "../millis.ts";
 import type { ArchiveResult } from "./parse-archive-job-result.ts";
 
 /**

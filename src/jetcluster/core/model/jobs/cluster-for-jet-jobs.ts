@@ -1,18 +1,19 @@
 /**
  * What the JetJob planner may know about a cluster. It is computed from the spec and the ledger, and never from the
- * status, which can lag behind. To build helper pods, use `helperPodContext` in desired/desired-state-inputs.ts.
+ * status, which can lag behind. What helper pods inherit is in desired/helper-pod-settings.ts.
  */
 
-import type { V1StatefulSet } from "@kubernetes/client-node";
+import type { V1Pod, V1StatefulSet } from "@kubernetes/client-node";
 import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
 import { archiveName } from "../../ledger/archive-record-schema.ts";
 import { type JobLock, type Ledger, suspendedJobs } from "../../ledger/ledger.ts";
 import { expectsAutomaticRestore } from "../archive/automatic-restore.ts";
-import { majorityOf } from "../membership/majority-arithmetic.ts";
 import { observedLedger } from "../observed-ledger.ts";
-import { statefulSetFacts } from "../pods/kubernetes-objects-to-facts.ts";
+import { belongsTo } from "../pods/belongs-to-jetcluster.ts";
+import { podFacts, statefulSetFacts } from "../pods/kubernetes-objects-to-facts.ts";
 import { minorVersion } from "../spec/compare-minor-versions.ts";
 import { acceptanceValue } from "../spec/risk-acceptance-annotation.ts";
 import { runningClusterName } from "../spec/stop-or-restart-needed.ts";
@@ -66,6 +67,18 @@ export interface ClusterForJobs extends RestoreForJobs {
   readonly heldJobs: readonly string[];
   /** The jobs that were not carried over to another minor version. Their state is in a snapshot of the same name. */
   readonly awaitingResubmission: readonly { readonly name: string; readonly hasState: boolean }[];
+}
+
+/** Returns undefined for the StatefulSet of another owner, such as an earlier cluster of the same name. */
+export function ownStatefulSet({ metadata }: JetCluster, found: V1StatefulSet | undefined): V1StatefulSet | undefined {
+  return found && belongsTo(metadata, found) ? found : undefined;
+}
+
+/** Returns the addresses of the members that are not shutting down. */
+export function memberAddresses(cluster: JetCluster, pods: readonly V1Pod[]): string[] {
+  return podFacts(cluster, pods).flatMap(({ address, terminating }) =>
+    address === undefined || terminating ? [] : [address],
+  );
 }
 
 /** @param statefulSet The StatefulSet that this JetCluster owns, and not one of an earlier cluster of the same name. */

@@ -3,9 +3,9 @@
  * beyond a timeout. src/jetcluster/core/plan/archive/skip-stuck-jobs-in-save.ts explains why a stop skips them.
  */
 
+import type { Millis } from "../../../../lib/millis.ts";
 import type { StopOperation } from "../../ledger/operation.ts";
 import type { ClusterContext } from "../cluster-context.ts";
-import type { Millis } from "../millis.ts";
 import { stopPolicy } from "../spec/deletion-waivers.ts";
 import type { JobFacts } from "./engine-job-facts.ts";
 import { unfinishedJobs } from "./job-status-queries.ts";

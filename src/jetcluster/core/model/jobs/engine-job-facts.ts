@@ -1,7 +1,7 @@
 /** What an observation contains about the jobs in the engine. The facts about JetJobs are in jet-job-facts.ts. */
 
 import type { SnapshotDelay } from "../../../../hazelcast/blocked-jobs.ts";
-import type { Millis } from "../millis.ts";
+import type { Millis } from "../../../../lib/millis.ts";
 
 type JobStatus =
   | "NOT_RUNNING"

@@ -1,7 +1,7 @@
 /** Infers from a job's snapshots whether a member loss, a stop or a user suspended it. */
 
+import type { Millis } from "../../../../lib/millis.ts";
 import type { WaitingJob } from "../../ledger/job-record-schemas.ts";
-import type { Millis } from "../millis.ts";
 import type { JobFacts } from "./engine-job-facts.ts";
 
 /**

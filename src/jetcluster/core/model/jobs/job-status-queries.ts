@@ -1,8 +1,9 @@
 /** Selects and classifies the observed Jet jobs by their status, snapshots and quorum. */
 
+import { hasEnded, isDamagedSnapshotMessage } from "../../../../hazelcast/job-status.ts";
+import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
+import type { Millis } from "../../../../lib/millis.ts";
 import type { ClusterContext } from "../cluster-context.ts";
-import { majorityOf } from "../membership/majority-arithmetic.ts";
-import type { Millis } from "../millis.ts";
 import type { Observation } from "../observation.ts";
 import type { JobFacts } from "./engine-job-facts.ts";
 
@@ -12,7 +13,7 @@ import type { JobFacts } from "./engine-job-facts.ts";
  */
 export function unfinishedJobs({ jobs }: Pick<Observation, "jobs">): JobFacts[] {
   if (!jobs?.known) return [];
-  return jobs.jobs.filter((job) => job.status !== "COMPLETED" && job.status !== "FAILED");
+  return jobs.jobs.filter((job) => !hasEnded(job));
 }
 
 /**
@@ -66,22 +67,6 @@ export function snapshotsStalledSince(job: JobFacts, now: Millis): Millis | unde
   return now - last > Math.max(snapshotStallLimit.leastMillis, snapshotStallLimit.intervals * snapshotInterval)
     ? last
     : undefined;
-}
-
-/**
- * The messages of the engine's `SnapshotValidator`. The operator keeps only an excerpt of an error, and a long job or
- * snapshot name can push the words "is corrupted" or "is damaged" out of it. The patterns therefore match the
- * beginning of each message.
- */
-const damagedSnapshotMessages = [
-  // Entries are missing from the snapshot.
-  /State for job '/,
-  // The snapshot's validation record is missing. Jet 4.5 uses the second wording.
-  /snapshot (".*"|with ID -?\d+) (in IMap |doesn't exist or is damaged)/,
-];
-
-export function isDamagedSnapshotMessage(message: string): boolean {
-  return damagedSnapshotMessages.some((pattern) => pattern.test(message));
 }
 
 /** Returns whether the engine found the job's snapshot incomplete when starting from it. */

@@ -3,7 +3,7 @@
  * were stored.
  */
 
-import type { Millis } from "../millis.ts";
+import type { Millis } from "../../../../lib/millis.ts";
 import type { SnapshotCompleteness } from "./engine-job-facts.ts";
 
 /**

@@ -1,7 +1,7 @@
 /** Decides from a window of samples whether a job keeps up with its input. */
 
 import { groupBy } from "../../../../lib/group-by.ts";
-import type { Millis } from "../millis.ts";
+import type { Millis } from "../../../../lib/millis.ts";
 import {
   currentLoad,
   type LoadHistory,

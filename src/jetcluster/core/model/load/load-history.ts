@@ -1,7 +1,7 @@
 /** The recent load of a cluster's jobs. It exists only in the operator's memory. */
 
 import { statusLimit } from "../../../../api/common/validation-limits.ts";
-import type { Millis } from "../millis.ts";
+import type { Millis } from "../../../../lib/millis.ts";
 
 export const loadSampleIntervalMillis: Millis = 15_000;
 

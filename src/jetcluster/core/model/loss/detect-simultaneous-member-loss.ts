@@ -3,13 +3,13 @@
  */
 
 import { minMapBackupCount } from "../../../../api/jetcluster/maps/min-partition-backup-count.ts";
+import type { Millis } from "../../../../lib/millis.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import type { LedgerContext } from "../cluster-context.ts";
 import { replicasInGroups } from "../membership/custom-partition-groups.ts";
 import { effectiveBackupCount, formatFewBackups } from "../membership/effective-backup-count.ts";
 import { memberIp, membersMissingFrom, undividedView } from "../membership/group-members-by-view.ts";
 import { memberOfPod } from "../membership/member-of-pod.ts";
-import type { Millis } from "../millis.ts";
 import { observationTime } from "../observation.ts";
 
 /**

@@ -1,8 +1,9 @@
+import { hasEnded } from "../../../../hazelcast/job-status.ts";
+import type { Millis } from "../../../../lib/millis.ts";
 import type { LedgerJobRecords } from "../../ledger/job-record-schemas.ts";
 import { type ClusterContext, hasLedger, type LedgerContext } from "../cluster-context.ts";
 import { hasDamagedSnapshot, jobById, nameAndId } from "../jobs/job-status-queries.ts";
 import { jobsWithoutDryRuns } from "../jobs/managed-jobs.ts";
-import type { Millis } from "../millis.ts";
 import { observationTime } from "../observation.ts";
 import { findLoss } from "./list-unresolved-losses.ts";
 
@@ -106,7 +107,7 @@ export function isJobListFromRecordedCluster({ jobs, ledger }: LedgerContext): b
  */
 function retainsJobResults({ jobs, cluster }: ClusterContext): boolean {
   const listed = jobs?.known ? jobs.jobs : [];
-  const ended = listed.filter(({ status }) => status === "COMPLETED" || status === "FAILED").length;
+  const ended = listed.filter(hasEnded).length;
   const properties = Object.keys(cluster.spec.config?.properties ?? {});
   return ended < maxRetainedResults && !properties.some((name) => name.includes("job.results"));
 }

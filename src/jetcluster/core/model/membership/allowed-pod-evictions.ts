@@ -1,9 +1,9 @@
+import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
 import type { ClusterContext } from "../cluster-context.ts";
 import { isRunningOrStarting, startingJobs, unfinishedJobs } from "../jobs/job-status-queries.ts";
 import { isLongUnchecked } from "../jobs/snapshot-completeness.ts";
 import { afterMemberLoss, fitsInHeap } from "../memory/predict-heap-use.ts";
 import { userAccepted } from "../spec/risk-acceptance-annotation.ts";
-import { majorityOf } from "./majority-arithmetic.ts";
 
 /**
  * Returns how many members may be evicted now. One may be evicted if the cluster is in steady state, a partition backup

@@ -1,8 +1,8 @@
 /** Determines whether the operator itself caused a cluster state other than ACTIVE. */
 
+import type { Millis } from "../../../../lib/millis.ts";
 import type { LedgerOperation, StopOperation } from "../../ledger/operation.ts";
 import type { ClusterContext } from "../cluster-context.ts";
-import type { Millis } from "../millis.ts";
 import type { MemberFacts } from "./member-facts.ts";
 
 /**

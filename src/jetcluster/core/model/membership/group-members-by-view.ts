@@ -5,7 +5,7 @@
 
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { formatCount } from "../../../../lib/format-numbers.ts";
-import type { Millis } from "../millis.ts";
+import type { Millis } from "../../../../lib/millis.ts";
 import type { Observation } from "../observation.ts";
 import { observedLedger } from "../observed-ledger.ts";
 import { canonicalAddress } from "../pods/ip-families.ts";

@@ -1,7 +1,7 @@
 /** What an observation contains about the members' pods, as Kubernetes reports them. */
 
 import type { IpFamily } from "../../../../api/jetcluster/spec/network-service-and-metrics.ts";
-import type { Millis } from "../millis.ts";
+import type { Millis } from "../../../../lib/millis.ts";
 
 export interface PodFacts {
   readonly name: string;

@@ -1,7 +1,7 @@
 /** Classifies each ordinal of the StatefulSet by whether its pod runs and whether that pod is a member. */
 
+import type { Millis } from "../../../../lib/millis.ts";
 import { inSomeView, type Views } from "../membership/group-members-by-view.ts";
-import type { Millis } from "../millis.ts";
 import type { Observation } from "../observation.ts";
 import { findWarningEvent } from "./find-warning-event.ts";
 import type { PodFacts } from "./pod-facts.ts";

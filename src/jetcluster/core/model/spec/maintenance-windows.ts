@@ -1,7 +1,7 @@
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import { parseSchedule } from "../../../../lib/cron.ts";
+import type { Millis } from "../../../../lib/millis.ts";
 import { findTimeZone, localTimeToInstant } from "../../../../lib/time-zone.ts";
-import type { Millis } from "../millis.ts";
 import type { Observation } from "../observation.ts";
 
 type Window = NonNullable<JetClusterSpec["maintenanceWindows"]>[number];

@@ -1,6 +1,6 @@
 import { annotation } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import { contentHash } from "../../desired/hash.ts";
+import { contentHash } from "../../../../lib/hash.ts";
 import type { Archive } from "../../ledger/archive-record-schema.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";

@@ -1,5 +1,6 @@
 /** Plans the Saving step of a stop: it waits for the verified archive and records it in the ledger. */
 
+import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
 import { formatAllMembers, formatCount } from "../../../../lib/format-numbers.ts";
 import type { Archive } from "../../ledger/archive-record-schema.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
@@ -14,7 +15,6 @@ import type { ClusterContext, LedgerContext } from "../../model/cluster-context.
 import { isSkippedAsStuck, quiescedState } from "../../model/jobs/detect-stuck-jobs.ts";
 import { jobsWithUnknownQuorum, unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
 import { findLoss } from "../../model/loss/list-unresolved-losses.ts";
-import { majorityOf } from "../../model/membership/majority-arithmetic.ts";
 import { observationTime } from "../../model/observation.ts";
 import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { firstBlocker } from "../checks/gates.ts";

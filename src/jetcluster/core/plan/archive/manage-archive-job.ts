@@ -5,6 +5,7 @@
 
 import { childNames } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { mapStoresFromSpec } from "../../../../api/jetcluster/maps/detect-map-stores.ts";
+import type { Millis } from "../../../../lib/millis.ts";
 import { podAdmissionHash } from "../../desired/pod/shared-scheduling-and-security.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { describeCommand } from "../../messages/kubectl-commands.ts";
@@ -15,7 +16,6 @@ import { type ArchiveAttempt, isArchiveBeingChecked } from "../../model/archive/
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { memberIp } from "../../model/membership/group-members-by-view.ts";
 import type { KnownMember } from "../../model/membership/member-facts.ts";
-import type { Millis } from "../../model/millis.ts";
 import { findWarningEvent } from "../../model/pods/find-warning-event.ts";
 import { userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
 import { runningClusterName } from "../../model/spec/stop-or-restart-needed.ts";

@@ -1,8 +1,8 @@
 /** Combines the gates on pods and members into the levels of health that steps require. */
 
+import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { undividedView } from "../../model/membership/group-members-by-view.ts";
-import { majorityOf } from "../../model/membership/majority-arithmetic.ts";
 import { anyCannotJoin } from "../../model/pods/find-stuck-and-non-member-pods.ts";
 import type { Blocker } from "../step/step.ts";
 import { firstBlocker, type Gate } from "./gates.ts";

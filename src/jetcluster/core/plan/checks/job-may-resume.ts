@@ -1,12 +1,12 @@
 /** Gates for resuming a job that was suspended without its user's request. */
 
+import { majorityOf, roundUpToOdd } from "../../../../hazelcast/majority-arithmetic.ts";
 import type { WaitingJob } from "../../ledger/job-record-schemas.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { isAtRecordedSnapshot, wasSuspensionRequestedByStop } from "../../model/jobs/infer-suspension-cause.ts";
 import { jobById } from "../../model/jobs/job-status-queries.ts";
 import { isResumeLeftToJetJob, managingJetJob } from "../../model/jobs/managed-jobs.ts";
 import { undividedView } from "../../model/membership/group-members-by-view.ts";
-import { majorityOf, roundUpToOdd } from "../../model/membership/majority-arithmetic.ts";
 import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
 import type { Blocker } from "../step/step.ts";
 import { healthy } from "./cluster-health.ts";

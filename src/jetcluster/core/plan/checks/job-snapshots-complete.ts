@@ -1,5 +1,6 @@
 /** Gates that block a step if jobs would restart from snapshots that lack entries, unless the user accepts the loss. */
 
+import { roundUpToOdd } from "../../../../hazelcast/majority-arithmetic.ts";
 import { formatCount } from "../../../../lib/format-numbers.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
@@ -8,7 +9,6 @@ import { isRunningOrStarting, nameAndId, unfinishedJobs } from "../../model/jobs
 import { engineInFlightLimit } from "../../model/jobs/snapshot-completeness.ts";
 import { findLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partitionShareCount } from "../../model/membership/group-members-by-zone.ts";
-import { roundUpToOdd } from "../../model/membership/majority-arithmetic.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
 import type { Blocker } from "../step/step.ts";
 import { firstBlocker, type Gate } from "./gates.ts";

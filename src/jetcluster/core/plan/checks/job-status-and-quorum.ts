@@ -1,5 +1,6 @@
 /** Gates on the job list, and on the state and the quorum of each job. */
 
+import { roundUpToOdd } from "../../../../hazelcast/majority-arithmetic.ts";
 import { formatCount } from "../../../../lib/format-numbers.ts";
 import type { SuspendedJob } from "../../ledger/job-record-schemas.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
@@ -11,7 +12,6 @@ import {
   startingJobs,
   unfinishedJobs,
 } from "../../model/jobs/job-status-queries.ts";
-import { roundUpToOdd } from "../../model/membership/majority-arithmetic.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
 import { cannotReadJobs } from "../../model/spec/stop-or-restart-needed.ts";
 import type { Blocker } from "../step/step.ts";

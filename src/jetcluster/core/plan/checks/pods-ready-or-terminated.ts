@@ -3,10 +3,10 @@
 import { label } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { formatCount } from "../../../../lib/format-numbers.ts";
 import { groupBy } from "../../../../lib/group-by.ts";
+import type { Millis } from "../../../../lib/millis.ts";
 import { outOfServiceCommand } from "../../messages/kubectl-commands.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { memberOfPod } from "../../model/membership/member-of-pod.ts";
-import type { Millis } from "../../model/millis.ts";
 import { type UnreadyPod, unreadyPods } from "../../model/pods/explain-unready-pods.ts";
 import { expectedPodSlots, replaceablePods } from "../../model/pods/find-stuck-and-non-member-pods.ts";
 import type { PodFacts, PreviousPod } from "../../model/pods/pod-facts.ts";

@@ -3,9 +3,9 @@
  * requires.
  */
 
+import { roundUpToOdd } from "../../../../hazelcast/majority-arithmetic.ts";
 import { formatCount } from "../../../../lib/format-numbers.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
-import { roundUpToOdd } from "../../model/membership/majority-arithmetic.ts";
 import type { StructureProtection } from "../../model/spec/config-facts.ts";
 import type { Blocker } from "../step/step.ts";
 import type { Gate } from "./gates.ts";

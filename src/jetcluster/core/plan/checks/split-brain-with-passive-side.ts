@@ -1,7 +1,7 @@
+import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
 import { setActiveCommand, setActiveExecCommand } from "../../messages/change-cluster-state-commands.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { splitSides, type View } from "../../model/membership/group-members-by-view.ts";
-import { majorityOf } from "../../model/membership/majority-arithmetic.ts";
 import type { Blocker } from "../step/step.ts";
 
 /**

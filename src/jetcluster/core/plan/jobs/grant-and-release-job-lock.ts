@@ -3,12 +3,12 @@
  * backup sees the job half replaced. It asks for the lock in its status, and only this planner writes the lock.
  */
 
+import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
 import { withJobLock, withoutJobLock } from "../../ledger/job-lock-transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { jobsStrandedAtSize } from "../../model/jobs/job-status-queries.ts";
 import { areJetJobsUnknown, knownJetJobs } from "../../model/jobs/managed-jobs.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
-import { majorityOf } from "../../model/membership/majority-arithmetic.ts";
 import { observationTime } from "../../model/observation.ts";
 import { cannotReadJobs } from "../../model/spec/stop-or-restart-needed.ts";
 import { isHealthy } from "../checks/cluster-health.ts";

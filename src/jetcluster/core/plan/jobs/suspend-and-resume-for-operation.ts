@@ -3,6 +3,8 @@
  * resumes them afterward.
  */
 
+import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
+import type { Millis } from "../../../../lib/millis.ts";
 import type { SuspendedJob } from "../../ledger/job-record-schemas.ts";
 import { suspendedJobs } from "../../ledger/ledger.ts";
 import { recordMembershipChange } from "../../ledger/transitions.ts";
@@ -16,8 +18,6 @@ import {
   unfinishedJobs,
 } from "../../model/jobs/job-status-queries.ts";
 import { isResumeLeftToJetJob } from "../../model/jobs/managed-jobs.ts";
-import { majorityOf } from "../../model/membership/majority-arithmetic.ts";
-import type { Millis } from "../../model/millis.ts";
 import { observationTime } from "../../model/observation.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
 import { healthy } from "../checks/cluster-health.ts";

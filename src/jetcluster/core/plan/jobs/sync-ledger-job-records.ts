@@ -4,6 +4,8 @@
  * (`stopped`), and since when the member list has been unchanged (`settled`).
  */
 
+import { hasEnded } from "../../../../hazelcast/job-status.ts";
+import type { Millis } from "../../../../lib/millis.ts";
 import { sameJson } from "../../../../lib/same-json.ts";
 import type { LedgerJobRecords, WaitingJob } from "../../ledger/job-record-schemas.ts";
 import { type Ledger, suspendedJobs } from "../../ledger/ledger.ts";
@@ -24,7 +26,6 @@ import {
   jobsExpectedAfterStart,
 } from "../../model/loss/detect-vanished-jobs.ts";
 import { membersMissingFrom, undividedView, type View } from "../../model/membership/group-members-by-view.ts";
-import type { Millis } from "../../model/millis.ts";
 import { observationTime } from "../../model/observation.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
 import { isHealthy } from "../checks/cluster-health.ts";
@@ -260,10 +261,6 @@ function withSettled({ settled: _, ...memory }: LedgerJobRecords, now: LedgerJob
 
 function isAnyMemberMissing(members: readonly string[], view: View): boolean {
   return membersMissingFrom(view.members, members).length > 0;
-}
-
-function hasEnded({ status }: JobFacts): boolean {
-  return status === "COMPLETED" || status === "FAILED";
 }
 
 function sortedIds(jobs: readonly JobFacts[]): string[] {

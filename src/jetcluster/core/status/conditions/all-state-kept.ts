@@ -4,6 +4,7 @@ import { matchesAnyPattern } from "../../../../api/jetcluster/maps/match-name-pa
 import { keepsStateOnMemberVolumes, keepsStateWhenStopped } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { isCatalogCompatible, sqlCatalog } from "../../../../hazelcast/sql-catalog-compatibility.ts";
 import { groupBy } from "../../../../lib/group-by.ts";
+import { truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
 import {
   jobsPossiblyWithoutSnapshots,
   jobsWithoutSnapshots,
@@ -16,7 +17,6 @@ import { runningEngine } from "../../model/observed-ledger.ts";
 import { previousCondition } from "../carry-over-previous-status.ts";
 import type { Assessment } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
-import { truncateText } from "../truncate-text-and-format-time.ts";
 
 const type = "AllStateKept";
 

@@ -1,8 +1,8 @@
 import { statusLimit } from "../../../../api/common/validation-limits.ts";
 import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts";
+import { toApiTimestamp, truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
 import type { Archive } from "../../ledger/archive-record-schema.ts";
 import { describeCommand, logCommand } from "../../messages/kubectl-commands.ts";
-
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
@@ -10,7 +10,6 @@ import { backupBlocker } from "../../plan/checks/archive/archive-volume-usable.t
 import { backupNameFree } from "../../plan/checks/preconditions.ts";
 import type { Assessment } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
-import { toApiTimestamp, truncateText } from "../truncate-text-and-format-time.ts";
 
 const type = "BackedUp";
 

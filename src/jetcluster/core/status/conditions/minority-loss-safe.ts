@@ -1,11 +1,11 @@
 import { maxBackupCount } from "../../../../api/common/validation-limits.ts";
 import { annotation } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { keepsStateWhenStopped } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { backupsForMinorityLoss } from "../../../../hazelcast/majority-arithmetic.ts";
 import { formatCount } from "../../../../lib/format-numbers.ts";
 import { groupBy } from "../../../../lib/group-by.ts";
 import { currentBackupCount, formatFewBackups } from "../../model/membership/effective-backup-count.ts";
 import { membersByZone } from "../../model/membership/group-members-by-zone.ts";
-import { backupsForMinorityLoss } from "../../model/membership/majority-arithmetic.ts";
 import type { PodFacts } from "../../model/pods/pod-facts.ts";
 import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { type Assessment, unknownIfStopped } from "../condition-inputs.ts";

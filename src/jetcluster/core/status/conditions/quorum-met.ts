@@ -1,5 +1,5 @@
+import { majorityOf, roundUpToOdd } from "../../../../hazelcast/majority-arithmetic.ts";
 import { formatCount } from "../../../../lib/format-numbers.ts";
-import { majorityOf, roundUpToOdd } from "../../model/membership/majority-arithmetic.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
 import { type Assessment, unknownIfStopped } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";

@@ -1,11 +1,9 @@
+import { waitDeadlineMillis } from "../../../../api/common/condition-and-blocker-entries.ts";
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { isArchiveBeingChecked } from "../../model/archive/find-archive-job.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
 import { type Assessment, explainCheckWithOperation } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
-
-/** A wait counts as stalled after this long. Pods, volumes and joins normally take from seconds to a few minutes. */
-export const waitDeadlineMillis = 600_000;
 
 /**
  * The Stalled condition, which follows the kstatus convention that True is the abnormal state. It is True if the

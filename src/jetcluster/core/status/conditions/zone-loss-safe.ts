@@ -1,6 +1,6 @@
+import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
 import { restartCommand } from "../../messages/kubectl-commands.ts";
 import { membersByZone } from "../../model/membership/group-members-by-zone.ts";
-import { majorityOf } from "../../model/membership/majority-arithmetic.ts";
 import { currentClusterSize } from "../../model/spec/desired-and-current-replicas.ts";
 import { healthy } from "../../plan/checks/cluster-health.ts";
 import { type Assessment, unknownIfStopped } from "../condition-inputs.ts";

@@ -1,4 +1,4 @@
-import { isDamagedSnapshotMessage } from "../../../../jetcluster/core/model/jobs/job-status-queries.ts";
+import { isDamagedSnapshotMessage } from "../../../../hazelcast/job-status.ts";
 import { type JobContext, type RolloutContext, snapshotToCheck } from "../../model/job-context.ts";
 import type { EngineJob } from "../../model/observation.ts";
 import { acceptanceValue, isAccepted } from "../../model/requested-revision.ts";

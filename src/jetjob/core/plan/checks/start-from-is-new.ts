@@ -3,7 +3,7 @@
  * value from one that was used long ago, so it keeps the state and asks.
  */
 
-import { contentHash } from "../../../../jetcluster/core/desired/hash.ts";
+import { contentHash } from "../../../../lib/hash.ts";
 import type { JobLedger } from "../../ledger/ledger.ts";
 import type { JobContext } from "../../model/job-context.ts";
 import { requestedRevision } from "../../model/requested-revision.ts";

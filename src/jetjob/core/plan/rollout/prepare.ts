@@ -1,7 +1,7 @@
 /** The first step of a rollout prepares and checks the revision. It does not touch the job that is running. */
 
 import { snapshotCopyName } from "../../../../api/jetjob/labels-annotations-and-names.ts";
-import { toApiTimestamp } from "../../../../jetcluster/core/status/truncate-text-and-format-time.ts";
+import { toApiTimestamp } from "../../../../lib/truncate-text-and-format-time.ts";
 import { stagingKey } from "../../desired/helper-inputs.ts";
 import type { Revision, RolloutFailure } from "../../ledger/ledger.ts";
 import { findHelper, type RolloutContext, timeOf } from "../../model/job-context.ts";

@@ -3,7 +3,7 @@
  * even if an earlier submission arrives late.
  */
 
-import type { Millis } from "../../../../jetcluster/core/model/millis.ts";
+import type { Millis } from "../../../../lib/millis.ts";
 import { stagingKey } from "../../desired/helper-inputs.ts";
 import { nextLedger, type Start, type Submission } from "../../ledger/ledger.ts";
 import { availableMillisSince, type JobContext, type RolloutContext, timeOf } from "../../model/job-context.ts";

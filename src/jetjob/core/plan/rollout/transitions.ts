@@ -1,7 +1,7 @@
 /** The changes of the ledger that several steps of a rollout make. */
 
-import type { Millis } from "../../../../jetcluster/core/model/millis.ts";
 import { exponentialDelay } from "../../../../lib/backoff.ts";
+import type { Millis } from "../../../../lib/millis.ts";
 import type { JobLedger, Revision, Rollout, RolloutFailure, Start } from "../../ledger/ledger.ts";
 import { type JobContext, type RolloutContext, timeOf } from "../../model/job-context.ts";
 import { requestedRevision } from "../../model/requested-revision.ts";

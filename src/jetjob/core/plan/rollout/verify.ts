@@ -4,7 +4,7 @@
  */
 
 import { maxRevisions } from "../../../../api/jetjob/status.ts";
-import type { Millis } from "../../../../jetcluster/core/model/millis.ts";
+import type { Millis } from "../../../../lib/millis.ts";
 import type { JobLedger } from "../../ledger/ledger.ts";
 import { availableMillisSince, type JobContext, type RolloutContext } from "../../model/job-context.ts";
 import type { EngineJob } from "../../model/observation.ts";

@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { JetClusterSpecInput } from "../../../../../src/api/jetcluster/jet-cluster.ts";
-import { canonicalJson, contentHash } from "../../../../../src/jetcluster/core/desired/hash.ts";
 import { podTemplate, templateHash } from "../../../../../src/jetcluster/core/desired/pod/pod-template.ts";
 import { restartHash, specHash } from "../../../../../src/jetcluster/core/desired/spec-and-restart-hashes.ts";
+import { canonicalJson, contentHash } from "../../../../../src/lib/hash.ts";
 import { desiredContext } from "./desired-fixture.ts";
 
 describe("contentHash", () => {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { waitDeadlineMillis } from "../../../../../src/api/common/condition-and-blocker-entries.ts";
 import type { JetClusterStatus } from "../../../../../src/api/jetcluster/jet-cluster.ts";
 import { annotation, finalizer } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Ledger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
@@ -14,7 +15,6 @@ import { finishOperation, openLedger } from "../../../../../src/jetcluster/core/
 import type { JobFacts } from "../../../../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../src/jetcluster/core/status/condition-inputs.ts";
-import { waitDeadlineMillis } from "../../../../../src/jetcluster/core/status/conditions/stalled.ts";
 import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../../naming.ts";
 import { beginLegacyRollout, beginLegacyScaleDown, beginLegacyScaleUp, enterStep } from "../legacy-ledger-fixture.ts";

@@ -1,12 +1,12 @@
 /** Gates that must pass before and while a stop saves the cluster to an archive. */
 
+import type { Millis } from "../../../../../lib/millis.ts";
 import type { StopOperation, StopReason } from "../../../ledger/operation.ts";
 import { findArchiveJob, saveTask } from "../../../model/archive/find-archive-job.ts";
 import type { ClusterContext } from "../../../model/cluster-context.ts";
 import { isJobStuck, isSkippedAsStuck } from "../../../model/jobs/detect-stuck-jobs.ts";
 import type { JobFacts } from "../../../model/jobs/engine-job-facts.ts";
 import { jobById, nameAndId, unfinishedJobs } from "../../../model/jobs/job-status-queries.ts";
-import type { Millis } from "../../../model/millis.ts";
 import { stopPolicy } from "../../../model/spec/deletion-waivers.ts";
 import type { Blocker } from "../../step/step.ts";
 import { healthy } from "../cluster-health.ts";

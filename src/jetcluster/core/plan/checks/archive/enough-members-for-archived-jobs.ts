@@ -1,8 +1,8 @@
+import { majorityOf, roundUpToOdd } from "../../../../../hazelcast/majority-arithmetic.ts";
 import { formatCount } from "../../../../../lib/format-numbers.ts";
 import type { Archive } from "../../../ledger/archive-record-schema.ts";
 import type { ClusterContext } from "../../../model/cluster-context.ts";
 import { nameAndId } from "../../../model/jobs/job-status-queries.ts";
-import { majorityOf, roundUpToOdd } from "../../../model/membership/majority-arithmetic.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../../model/spec/risk-acceptance-annotation.ts";
 import type { Gate } from "../gates.ts";
 

@@ -1,10 +1,10 @@
 /** Gates for saving a cluster in which some pods are not members and therefore hold no data. */
 
+import { majorityOf } from "../../../../../hazelcast/majority-arithmetic.ts";
 import { type ClusterContext, hasLedger } from "../../../model/cluster-context.ts";
 import { tooManyMissing } from "../../../model/loss/detect-simultaneous-member-loss.ts";
 import { currentIdentity } from "../../../model/membership/current-cluster-identity.ts";
 import { undividedView } from "../../../model/membership/group-members-by-view.ts";
-import { majorityOf } from "../../../model/membership/majority-arithmetic.ts";
 import { cannotJoin, expectedPodSlots } from "../../../model/pods/find-stuck-and-non-member-pods.ts";
 import type { PodSlot } from "../../../model/pods/pod-state-per-ordinal.ts";
 import { stopPolicy } from "../../../model/spec/deletion-waivers.ts";

@@ -1,8 +1,7 @@
 /** Delays the retry of a stop that was aborted because a write-behind MapStore could not write its queued entries. */
 
+import type { Millis } from "../../../../../lib/millis.ts";
 import type { ClusterContext } from "../../../model/cluster-context.ts";
-
-import type { Millis } from "../../../model/millis.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../../model/spec/risk-acceptance-annotation.ts";
 import type { Gate } from "../gates.ts";
 

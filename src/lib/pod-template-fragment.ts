@@ -1,7 +1,7 @@
-import type { V1Container, V1Volume, V1VolumeMount } from "@kubernetes/client-node";
+import type { V1Container, V1ResourceRequirements, V1Volume, V1VolumeMount } from "@kubernetes/client-node";
 
 /**
- * The additions that one spec field makes to a member pod. An absent field has no part, so the pod template of a
+ * The additions that one spec field makes to a pod. An absent field has no part, so the pod template of a
  * cluster that does not use the field stays unchanged.
  */
 export interface PodPart {
@@ -34,4 +34,27 @@ export function shellCommand(script: string, ...args: readonly string[]): string
     "bash",
     ...args.map((arg) => arg.split("$").join("$$")),
   ];
+}
+
+/** The default path from which Kubernetes reads a container's termination message. */
+export const terminationLog = "/dev/termination-log";
+
+type Quantities = Readonly<Record<string, string | number>>;
+
+export function resourceRequirements(given: {
+  requests?: Quantities | undefined;
+  limits?: Quantities | undefined;
+}): V1ResourceRequirements {
+  return {
+    ...(given.requests && { requests: stringifyQuantities(given.requests) }),
+    ...(given.limits && { limits: stringifyQuantities(given.limits) }),
+  };
+}
+
+/** Returns the key under which a ConfigMap holds a class file. A key cannot contain `/` or `$`. */
+export const configMapKey = (path: string) => path.replaceAll(/[/$]/g, "_");
+
+/** Converts quantities to strings. Kubernetes treats `1` and `"1"` as equal, but their hashes differ. */
+function stringifyQuantities(quantities: Quantities): Record<string, string> {
+  return Object.fromEntries(Object.entries(quantities).map(([name, quantity]) => [name, String(quantity)]));
 }

@@ -3,10 +3,10 @@
  * timestamp while it describes the same state, so that a steady state causes no status writes.
  */
 
-import type { BlockedBy, Condition } from "../../../api/common/shared-status-schemas.ts";
-import { statusLimit } from "../../../api/common/validation-limits.ts";
-import type { Millis } from "../model/millis.ts";
-import { toApiTimestamp, truncateText } from "./truncate-text-and-format-time.ts";
+import type { Millis } from "../../lib/millis.ts";
+import { toApiTimestamp, truncateText } from "../../lib/truncate-text-and-format-time.ts";
+import type { BlockedBy, Condition } from "./shared-status-schemas.ts";
+import { statusLimit } from "./validation-limits.ts";
 
 /** An object with the status that was last written for it. */
 interface ObjectWithStatus {
@@ -18,12 +18,22 @@ interface FailedCheck extends Omit<BlockedBy, "command" | "since"> {
   readonly command?: string | undefined;
 }
 
+/** A wait counts as stalled after this long. Pods, volumes and joins normally take from seconds to a few minutes. */
+export const waitDeadlineMillis = 600_000;
+
+export function findCondition(
+  { status }: { readonly status?: ObjectWithStatus["status"] },
+  type: string,
+): Condition | undefined {
+  return status?.conditions?.find((condition) => condition.type === type);
+}
+
 export function conditionEntry(
   { metadata, status }: ObjectWithStatus,
   result: Pick<Condition, "type" | "status" | "reason" | "message">,
   now: Millis,
 ): Condition {
-  const previous = status?.conditions?.find(({ type }) => type === result.type);
+  const previous = findCondition({ status }, result.type);
   return {
     ...result,
     message: truncateText(result.message, statusLimit.message),

@@ -1,7 +1,9 @@
 /** Functions for trees of plain objects, such as a parsed configuration file. */
 
-import type { Path } from "./engine-config/operator-managed-settings.ts";
-import { isPlainObject } from "./hash.ts";
+import { isPlainObject } from "../lib/hash.ts";
+
+/** The path of a key, starting at the root of a configuration file. An owned path includes everything below it. */
+export type Path = readonly string[];
 
 export type Tree = Record<string, unknown>;
 
