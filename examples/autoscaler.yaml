@@ -1,5 +1,6 @@
 # Scales between three and nine members based on CPU usage. Every change of size restarts the jobs from their last
-# snapshot, so the stabilization windows are long.
+# snapshot, so the stabilization window is long. The autoscaler only adds members: a job that waits for a database can
+# be overloaded while it uses little CPU. Check JobsKeepingUp, and then remove members with kubectl scale.
 apiVersion: jet-operator.io/v1beta1
 kind: JetCluster
 metadata:
@@ -14,6 +15,8 @@ spec:
         default: {backup-count: 4} # backupCount does not apply to maps.
   jobs:
     quorumRefresh: Automatic # Lowers the quorum of protected jobs when the cluster scales down.
+  monitoring:
+    loadSignals: {}
   resources:
     requests: {cpu: "1", memory: 4Gi}
     limits: {cpu: "2", memory: 4Gi}
@@ -43,5 +46,4 @@ spec:
       stabilizationWindowSeconds: 300
       policies: [{type: Pods, value: 2, periodSeconds: 600}]
     scaleDown:
-      stabilizationWindowSeconds: 3600
-      policies: [{type: Pods, value: 2, periodSeconds: 1800}]
+      selectPolicy: Disabled

@@ -5490,10 +5490,29 @@ spec:
           type: string
           jsonPath: .status.conditions[?(@.type=="Ready")].reason
           description: The reason of the Ready condition.
+        - name: Data
+          type: string
+          jsonPath: .status.flow.state
+          description: Whether data flows through the job.
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
           description: Time since creation.
+        - name: In
+          type: integer
+          jsonPath: .status.flow.items.in
+          description: Items read, with -o wide.
+          priority: 1
+        - name: Out
+          type: integer
+          jsonPath: .status.flow.items.out
+          description: Items written, with -o wide.
+          priority: 1
+        - name: Last error
+          type: string
+          jsonPath: .status.lastError.message
+          description: The most recent failure, with -o wide.
+          priority: 1
       subresources:
         status: {}
       schema:
@@ -5841,7 +5860,7 @@ spec:
                   format: int64
                 phase:
                   type: string
-                  description: One of Pending, Deploying, Stable, Upgrading, RollingBack, RolledBack, Suspended, Restarting, Completed, Failed, Deleting.
+                  description: One of Pending, Deploying, Stable, Upgrading, RollingBack, RolledBack, Suspended, Restarting, Completed, Failed, Deleting, Unknown.
                   maxLength: 128
                 jobStatus:
                   type: string
@@ -5881,6 +5900,57 @@ spec:
                     durationMillis:
                       type: integer
                       description: Time that the snapshot took.
+                      minimum: 0
+                      format: int64
+                flow:
+                  type: object
+                  description: Whether data flows through the job.
+                  properties:
+                    state:
+                      type: string
+                      description: Flowing, Idle (no recent input), NoInput (a new revision has read nothing, unlike an earlier one) or Blocked. Absent unless the job runs.
+                      maxLength: 128
+                    items:
+                      type: object
+                      description: The counts since the job last started. They are refreshed with the state, and every five to ten minutes.
+                      required:
+                        - in
+                        - out
+                        - countedAt
+                      properties:
+                        in:
+                          type: integer
+                          description: Items that have left the sources.
+                          minimum: 0
+                          format: int64
+                        out:
+                          type: integer
+                          description: Items that have reached the sinks.
+                          minimum: 0
+                          format: int64
+                        countedAt:
+                          type: string
+                          description: When the items were counted.
+                          format: date-time
+                          maxLength: 64
+                    blocked:
+                      type: object
+                      description: Set when the job is found to be blocked, and kept until it makes progress.
+                      required:
+                        - since
+                      properties:
+                        since:
+                          type: string
+                          description: Since when the job has made no progress.
+                          format: date-time
+                          maxLength: 64
+                        stage:
+                          type: string
+                          description: The stage that holds the job up, if it is known.
+                          maxLength: 1024
+                    lastInputRevision:
+                      type: integer
+                      description: The last revision that was seen to read an item.
                       minimum: 0
                       format: int64
                 lastError:

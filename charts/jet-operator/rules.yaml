@@ -209,6 +209,7 @@ groups:
         expr: >-
           jetjob_condition{condition="Stalled",status="True"} == 1
           unless on (namespace, name) jetjob_phase{phase=~"RolledBack|Failed"} == 1
+          unless on (namespace, name) jetjob_stalled{reason=~"SnapshotsOverdue|StageBlocked"}
           unless on (namespace, jetcluster) jetcluster:suspended
         for: 10m
         labels:
@@ -216,8 +217,18 @@ groups:
         annotations:
           summary: JetJob {{ $labels.namespace }}/{{ $labels.name }} is stalled.
           description: >-
-            The operator cannot apply the spec. An earlier revision may still be running. `status.blockedBy` shows what
-            the operator observed, what it needs and what you can do.
+            The job keeps failing, or the operator cannot apply the spec. An earlier revision may still be running.
+            `status.blockedBy` shows what the operator observed, what it needs and what you can do.
+      - alert: JetJobBlocked
+        expr: jetjob_flow{state="Blocked"} == 1
+        for: 3m
+        labels:
+          severity: critical
+        annotations:
+          summary: JetJob {{ $labels.namespace }}/{{ $labels.name }} is running, but makes no progress.
+          description: >-
+            Its snapshots are overdue, or a stage takes no items. A connector may be retrying. Run
+            `kubectl jet why jetjob/{{ $labels.name }}` to see the stage.
       - alert: JetJobRolledBack
         expr: jetjob_phase{phase="RolledBack"} == 1
         labels:

@@ -161,6 +161,16 @@ const jobCharts: readonly Chart[] = [
     queries: [{ expr: `jetjob_restarts{${jobSelector}}`, legend: objectLegend }],
   },
   {
+    title: "Items read per second",
+    about: "The items that leave each job's sources.",
+    queries: [{ expr: `rate(jetjob_items_in{${jobSelector}}[5m])`, legend: objectLegend }],
+  },
+  {
+    title: "Items written per second",
+    about: "The items that reach each job's sinks.",
+    queries: [{ expr: `rate(jetjob_items_out{${jobSelector}}[5m])`, legend: objectLegend }],
+  },
+  {
     title: "Age of the last snapshot",
     about: "After a failure, a job repeats the work of this period.",
     unit: "s",

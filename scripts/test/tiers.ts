@@ -64,6 +64,7 @@ export const fullOnlyFiles = [
     "install/upgrade-from-previous-release",
     "jobs/kafka",
     "jobs/load-signals",
+    "jobs/progress",
     "jobs/mistakes",
     "jobs/operator-killed",
     "jobs/recovery",

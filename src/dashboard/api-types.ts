@@ -82,6 +82,8 @@ export interface JobRow extends Row {
   readonly managed: boolean;
   readonly revision?: number | undefined;
   readonly restarts?: number | undefined;
+  /** Whether data flows, as `status.flow.state` says. */
+  readonly data?: string | undefined;
   readonly lastSnapshotAt?: string | undefined;
   readonly createdAt?: string | undefined;
 }
@@ -198,6 +200,9 @@ export interface SplitSide {
 export interface BackupsView {
   /** The cron schedule. Absent if no backups are scheduled. */
   readonly schedule?: string | undefined;
+  readonly lastRestore?:
+    | { readonly from: string; readonly stateAt: string; readonly restoredAt: string; readonly automatic: boolean }
+    | undefined;
   /** The newest verified archive or backup on the volume. */
   readonly onVolume?:
     | {
@@ -281,6 +286,7 @@ export interface JobView {
   /** Newest first. Empty for a job without a JetJob. */
   readonly revisions: readonly RevisionView[];
   /** From the status, which is refreshed every five minutes. */
+  readonly items?: { readonly in: number; readonly out: number; readonly countedAt: string } | undefined;
   readonly lastSnapshot?: SnapshotView | undefined;
   readonly snapshotCopies: readonly string[];
   /** `current` is false once the job has recovered. */

@@ -49,20 +49,7 @@ function excerptWithout(unwanted: RegExp, text: string): string {
   return trimmed.length > excerptLimit ? `${trimmed.slice(0, excerptLimit - 3).toWellFormed()}...` : trimmed;
 }
 
-const firstStackFrame = /\n\t(?:at |\.\.\. \d)/;
-/** A job's error is the user's own text, which may be in any script. */
-const controlsAndSpaces = /[\p{C}\p{Z}]+/gu;
-const maxCauses = 3;
-
-/**
- * Returns an excerpt of a job's stack trace without the frames. The exception names the stage and often only wraps the
- * real error, so the innermost causes follow it, unless an earlier message already quotes them.
- */
-export function failureExcerpt(stackTrace: string): string {
-  const [exception = "", ...causes] = stackTrace.split("\nCaused by: ");
-  const messageOf = (text: string) => excerptWithout(controlsAndSpaces, text.split(firstStackFrame, 1)[0] ?? "");
-  return causes
-    .slice(-maxCauses)
-    .map(messageOf)
-    .reduce((shown, cause) => (shown.includes(cause) ? shown : `${shown} Caused by: ${cause}`), messageOf(exception));
+/** Like `excerpt`, for the user's own text, such as a job's error. */
+export function excerptInAnyScript(text: string): string {
+  return excerptWithout(/[\p{C}\p{Z}]+/gu, text);
 }

@@ -15,6 +15,8 @@ export interface JobVertex {
 export interface JobEdge {
   readonly from: string;
   readonly to: string;
+  /** The position of the edge among the outputs of `from`. */
+  readonly fromOrdinal: number;
   /** The position of the edge among the inputs of `to`. */
   readonly toOrdinal: number;
   /** The routing policy: `unicast`, `isolated`, `partitioned`, `broadcast` or `fanout`. */

@@ -2,7 +2,7 @@
 
 import { groupBy } from "../lib/group-by.ts";
 import { downstreamVertices, type JobEdge, type JobGraph } from "./job-graph.ts";
-import { type JobSample, type ProcessorSample, type WatermarkLag, worstLag } from "./job-sample.ts";
+import { type JobSample, newestCollection, type ProcessorSample, type WatermarkLag, worstLag } from "./job-sample.ts";
 
 /** A rate is in items per second. It is undefined until two collections of the same execution have been sampled. */
 type Rate = number | undefined;
@@ -15,7 +15,7 @@ export interface VertexLoad {
   readonly itemsInPerSecond: Rate;
   /** The rate of the busiest output edge, because a stage sends each item to all of them. Zero for a sink. */
   readonly itemsOutPerSecond: Rate;
-  /** How full the input queues of the fullest processor are, from 0 to 1. An average would hide a hot key. */
+  /** How full the input queues of the fullest processor are, from 0 to 1. Unused queues do not count. */
   readonly queueFill: number;
   readonly lag: WatermarkLag;
 }
@@ -44,9 +44,6 @@ const fullQueueFill = 0.8;
 
 /** A slow processor may take items from its queues only a few times a minute, so shorter histories give erratic rates. */
 const historyMillis = 60_000;
-
-const newestCollection = ({ processors }: JobSample) =>
-  processors.reduce((newest, { collectedAt }) => Math.max(newest, collectedAt), 0);
 
 /**
  * Returns the history to pass to `computeJobLoad`: the samples of the last minute, oldest first, and always the previous
@@ -82,7 +79,7 @@ export function computeJobLoad(graph: JobGraph, history: readonly JobSample[], r
     ...edge,
     itemsPerSecond: edgeRate(graph, edge, processorsOf(edge.to), rateMillis),
   }));
-  const vertices = graph.vertices.map(({ name }) => vertexLoad(name, processorsOf(name), edges, sample));
+  const vertices = graph.vertices.map(({ name }) => vertexLoad(name, processorsOf, edges, sample));
   const sources = vertices.filter(({ name }) => !edges.some(({ to }) => to === name));
   const sinks = vertices.filter(({ name }) => !edges.some(({ from }) => from === name));
   return {
@@ -141,21 +138,44 @@ function copiesPerItem(graph: JobGraph, edge: JobEdge, receivers: number): numbe
   return edge.routing === "fanout" && edge.distributed ? Math.max(1, receivers / perMember) : 1;
 }
 
+type ProcessorsOf = (vertex: string) => readonly ProcessorHistory[];
+
 function vertexLoad(
   name: string,
-  processors: readonly ProcessorHistory[],
+  processorsOf: ProcessorsOf,
   edges: JobLoad["edges"],
   { queuesMeasured }: JobSample,
 ): VertexLoad {
+  const processors = processorsOf(name);
+  const inputs = edges.filter(({ to }) => to === name);
+  const fillOf = (each: ProcessorHistory) =>
+    Math.min(1, queueFill(each, queuesMeasured) / usedQueueShare(each.latest, inputs, processorsOf));
   const ratesAt = (end: "from" | "to") => edges.filter((edge) => edge[end] === name).map((edge) => edge.itemsPerSecond);
   return {
     name,
     processors: processors.length,
     itemsInPerSecond: combine(ratesAt("to"), add),
     itemsOutPerSecond: combine(ratesAt("from"), Math.max),
-    queueFill: processors.reduce((fullest, each) => Math.max(fullest, queueFill(each, queuesMeasured)), 0),
+    queueFill: processors.reduce((fullest, each) => Math.max(fullest, fillOf(each)), 0),
     lag: worstLag(processors.map(({ latest }) => latest.lag)),
   };
+}
+
+/**
+ * Returns the share of a processor's input queues whose sender has ever emitted an item. The others can never fill, such
+ * as those of Kafka readers that have no partition.
+ */
+function usedQueueShare(receiver: ProcessorSample, inputs: readonly JobEdge[], processorsOf: ProcessorsOf): number {
+  const queues = inputs.flatMap(({ from, fromOrdinal, routing, distributed }) => {
+    if (routing === "isolated") return [true];
+    const hasSent = ({ latest }: ProcessorHistory) => (latest.emitted.get(fromOrdinal) ?? 0) > 0;
+    // Each local sender has its own queue, and each other member has one. A member's processors share a collection time.
+    return [...groupBy(processorsOf(from), ({ latest }) => latest.collectedAt)].flatMap(([collectedAt, senders]) => {
+      if (collectedAt === receiver.collectedAt) return senders.map(hasSent);
+      return distributed ? [senders.some(hasSent)] : [];
+    });
+  });
+  return queues.includes(true) ? queues.filter(Boolean).length / queues.length : 1;
 }
 
 function queueFill(processor: ProcessorHistory, measured: JobSample["queuesMeasured"]): number {

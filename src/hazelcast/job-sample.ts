@@ -15,6 +15,8 @@ export interface ProcessorSample {
   readonly collectedAt: number;
   /** The number of items received since the execution started, by the ordinal of the input edge. */
   readonly received: ReadonlyMap<number, number>;
+  /** The number of items emitted since then, by the ordinal of the output edge. */
+  readonly emitted: ReadonlyMap<number, number>;
   /** How often the processor has taken items from its input queues since the execution started. */
   readonly receivedBatches: number;
   /** Summed over all input queues. A source has none. */
@@ -37,4 +39,8 @@ export function worstLag(lags: readonly WatermarkLag[]): WatermarkLag {
   const measured = lags.flatMap((lag) => (lag.kind === "Measured" ? [lag.millis] : []));
   if (measured.length > 0) return { kind: "Measured", millis: measured.reduce((a, b) => Math.max(a, b)) };
   return { kind: lags.some(({ kind }) => kind === "Idle") ? "Idle" : "NoWatermark" };
+}
+
+export function newestCollection({ processors }: JobSample): number {
+  return processors.reduce((newest, { collectedAt }) => Math.max(newest, collectedAt), 0);
 }

@@ -4,15 +4,19 @@
  */
 
 import { findCondition } from "../api/common/condition-and-blocker-entries.ts";
-import type { JetJob } from "../api/jetjob/jet-job.ts";
+import type { JetJob, JetJobStatus } from "../api/jetjob/jet-job.ts";
 import { type Obstacle, stalledWithoutBlocker, unobservedSpecObstacles } from "./blockers-and-risks.ts";
 import type { Health } from "./health-and-job-summaries.ts";
 
-/** The reason is the phase. A suspended or completed job is healthy, because it does what its spec asks for. */
+/**
+ * The reason is the phase, except that a job which is not Ready is never called Stable. A suspended or completed job is
+ * healthy, because it does what its spec asks for.
+ */
 export function summarizeJetJobHealth(job: JetJob): Health {
-  const reason = job.status?.phase ?? "Unknown";
+  const [phase, ready] = [job.status?.phase ?? "Unknown", findCondition(job, "Ready")];
+  const reason = phase === "Stable" && ready && ready.status !== "True" ? ready.reason : phase;
   if (findCondition(job, "Stalled")?.status === "True") return { reason, level: "NeedsUser" };
-  const isSettled = findCondition(job, "Ready")?.status === "True" || ["Suspended", "Completed"].includes(reason);
+  const isSettled = ready?.status === "True" || ["Suspended", "Completed"].includes(reason);
   return { reason, level: isSettled ? "Healthy" : "Progressing" };
 }
 
@@ -34,4 +38,10 @@ export function findJetJobObstacles(job: JetJob): Obstacle[] {
 export function currentJobError({ status }: JetJob) {
   const isExplained = ["Restarting", "RollingBack", "RolledBack", "Failed"].includes(status?.phase ?? "");
   return isExplained ? status?.lastError : undefined;
+}
+
+/** Returns, for example, `Flowing, 1,200 in, 40 out`. */
+export function summarizeFlow({ flow }: JetJobStatus = {}): string | undefined {
+  const { state, items } = flow ?? {};
+  return items ? `${state}, ${items.in.toLocaleString("en-US")} in, ${items.out.toLocaleString("en-US")} out` : state;
 }

@@ -29,6 +29,8 @@ export interface PrinterColumn {
   readonly name: string;
   readonly type: "integer" | "string" | "date";
   readonly jsonPath: string;
+  /** Set for a column that only `-o wide` shows. */
+  readonly priority?: 1;
   readonly description: string;
 }
 

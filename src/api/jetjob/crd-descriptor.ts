@@ -23,7 +23,29 @@ const printerColumns: readonly PrinterColumn[] = [
     description: "How often this revision was resumed after a failure.",
   },
   readyReasonColumn("Reason"),
+  { name: "Data", type: "string", jsonPath: ".status.flow.state", description: "Whether data flows through the job." },
   ageColumn,
+  {
+    name: "In",
+    type: "integer",
+    jsonPath: ".status.flow.items.in",
+    description: "Items read, with -o wide.",
+    priority: 1,
+  },
+  {
+    name: "Out",
+    type: "integer",
+    jsonPath: ".status.flow.items.out",
+    description: "Items written, with -o wide.",
+    priority: 1,
+  },
+  {
+    name: "Last error",
+    type: "string",
+    jsonPath: ".status.lastError.message",
+    description: "The most recent failure, with -o wide.",
+    priority: 1,
+  },
 ];
 
 const names = jobChildNames("<name>");

@@ -24,9 +24,40 @@ export const jobPhases = [
   "Completed",
   "Failed",
   "Deleting",
+  "Unknown",
 ] as const;
 
 export type JobPhase = (typeof jobPhases)[number];
+
+export const flowStates = ["Flowing", "Idle", "NoInput", "Blocked"] as const;
+
+export type FlowState = (typeof flowStates)[number];
+
+const flow = z.object({
+  state: shortText()
+    .describe(
+      "Flowing, Idle (no recent input), NoInput (a new revision has read nothing, unlike an earlier one) or Blocked. Absent unless the job runs.",
+    )
+    .exactOptional(),
+  items: z
+    .object({
+      in: amount().describe("Items that have left the sources."),
+      out: amount().describe("Items that have reached the sinks."),
+      countedAt: time().describe("When the items were counted."),
+    })
+    .describe(
+      "The counts since the job last started. They are refreshed with the state, and every five to ten minutes.",
+    )
+    .exactOptional(),
+  blocked: z
+    .object({
+      since: time().describe("Since when the job has made no progress."),
+      stage: name().describe("The stage that holds the job up, if it is known.").exactOptional(),
+    })
+    .describe("Set when the job is found to be blocked, and kept until it makes progress.")
+    .exactOptional(),
+  lastInputRevision: amount().describe("The last revision that was seen to read an item.").exactOptional(),
+});
 
 /** The number of revisions that the ledger and the status keep. */
 export const maxRevisions = 10;
@@ -70,6 +101,7 @@ export const status = z
       })
       .describe("The job's last snapshot. While the job runs, this field is refreshed every five minutes.")
       .exactOptional(),
+    flow: flow.describe("Whether data flows through the job.").exactOptional(),
     lastError: z
       .object({
         at: time().describe("When the operator saw the failure."),

@@ -99,7 +99,7 @@ export const warningReasons = {
     advice: "Set a [memory limit](sizing.md#memory-and-cpu-of-a-member), or add nodes.",
   },
   JobsNotRunning: {
-    meaning: "A job is not running, was suspended after an error, or has stored no snapshot for half an hour.",
+    meaning: "A job is not running, was suspended after an error, or has overdue snapshots.",
     advice: "Run `kubectl jet jobs NAME`. See [JobsNotRunning](#jobsnotrunning).",
   },
   JobsToSubmit: {

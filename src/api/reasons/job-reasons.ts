@@ -26,7 +26,8 @@ export const jobBlockReasons = {
   ClusterStopped: {
     resolution: "Transient",
     meaning: "The cluster is stopped. A deletion also waits, because the archive would bring the job back.",
-    advice: "Start the cluster. To delete only the JetJob, set `spec.deletionPolicy` to `Orphan`.",
+    advice:
+      "Start the cluster, or resolve what blocks its start. To delete only the JetJob, set `spec.deletionPolicy` to `Orphan`.",
   },
   ClusterUnavailable: {
     resolution: "Transient",
@@ -133,6 +134,11 @@ export const jobBlockReasons = {
     meaning: "The cluster has no exported snapshot with the name in `spec.startFrom`.",
     advice: "Use a name from `status.snapshotCopies`.",
   },
+  SnapshotsOverdue: {
+    resolution: "NeedsUser",
+    meaning: "The job runs, but [completes no snapshots](jet-jobs.md#whether-data-flows). The message names the stage.",
+    advice: "Look for a connector that retries in `kubectl jet logs jetjob/NAME`, and repair the system that it calls.",
+  },
   SnapshotUnchecked: {
     resolution: "Transient",
     meaning: "The job's state is large, and its snapshots have not been checked for lost entries yet.",
@@ -147,6 +153,11 @@ export const jobBlockReasons = {
     resolution: "NeedsUser",
     meaning: "The statement has changed and has window or join state, or it has a window without a grouping key.",
     advice: "Accept the risk with the command in the status, or set `spec.startFrom`.",
+  },
+  StageBlocked: {
+    resolution: "NeedsUser",
+    meaning: "In a job without snapshots, a stage has taken none of its waiting items for a minute.",
+    advice: "Look for a connector that retries in `kubectl jet logs jetjob/NAME`, and repair the system that it calls.",
   },
   StagesAmbiguous: {
     resolution: "NeedsUser",
@@ -233,6 +244,10 @@ export const jobEventReasons = {
   SnapshotRequestFailed: {
     meaning: "A named snapshot was not created or not deleted. The job is not affected.",
     advice: "Read `status.snapshotRequest`, remove the cause, and repeat the command.",
+  },
+  NoInput: {
+    meaning: "A new revision has read nothing for a minute, although an earlier one did. The JetJob stays Ready.",
+    advice: "Unless the source is quiet, check its address, name and credentials.",
   },
   NotStable: {
     meaning: "The new job failed or missed its deadline, and there is no revision to roll back to.",

@@ -1,5 +1,6 @@
 import type { Condition, JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
+import { describeMissingInput } from "../../jetjob/core/status/flow-status.ts";
 import { findObstacles, findRisks, type Obstacle } from "../../views/blockers-and-risks.ts";
 import { currentJobError, findJetJobObstacles } from "../../views/jet-job-summaries.ts";
 import { createCommandRewriter, withAcceptCommands, withConnectionFlags } from "../../views/suggested-commands.ts";
@@ -8,7 +9,7 @@ import { defineCommand } from "../command-definition.ts";
 import { objectTitle } from "../fetch-clusters.ts";
 import { formatObstacle, paragraph } from "../format-obstacles.ts";
 import { selectClustersAndJetJobs } from "../jetjob/fetch-jet-jobs.ts";
-import { errorText, rolloutText } from "../jetjob/format-job-status.ts";
+import { errorText, flowText, rolloutText } from "../jetjob/format-job-status.ts";
 import { colorize, formatJson, type Terminal } from "../terminal-output-formatting.ts";
 
 export const why = defineCommand({
@@ -51,7 +52,13 @@ function explainCluster(session: Session, object: JetCluster) {
 
 function explainJob(session: Session, object: JetJob) {
   const obstacles = findJetJobObstacles(object).map((obstacle) => withConnectionFlags(session, object, obstacle));
-  return { object, obstacles, error: currentJobError(object), rollout: object.status?.rollout };
+  return {
+    object,
+    obstacles,
+    error: currentJobError(object),
+    rollout: object.status?.rollout,
+    flow: object.status?.flow,
+  };
 }
 
 function toJson({ object: { metadata }, ...rest }: { readonly object: JetCluster | JetJob }) {
@@ -59,11 +66,14 @@ function toJson({ object: { metadata }, ...rest }: { readonly object: JetCluster
 }
 
 function formatJobExplanation(terminal: Terminal, explained: ReturnType<typeof explainJob>, now: number): string {
-  const { object, obstacles, error, rollout } = explained;
+  const { object, obstacles, error, rollout, flow } = explained;
+  const [data, risk] = [flowText(object.status, now), describeMissingInput(flow)];
   return [
     formatObstacles(terminal, object, obstacles, now),
     rollout ? paragraph(terminal, "Rollout", rolloutText(rollout, now)) : "",
     error ? paragraph(terminal, "Error", errorText(error, now)) : "",
+    data ? paragraph(terminal, "Data", data) : "",
+    risk ? paragraph(terminal, "Risk", risk) : "",
   ].join("");
 }
 

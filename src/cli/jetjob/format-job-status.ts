@@ -1,8 +1,9 @@
 import type { JetJob, JetJobStatus } from "../../api/jetjob/jet-job.ts";
+import { describeMissingInput } from "../../jetjob/core/status/flow-status.ts";
 import { formatShortSize } from "../../lib/format-numbers.ts";
 import { printableText } from "../../terminal/escape-control-characters.ts";
 import type { Cell } from "../../terminal/table.ts";
-import { findJetJobObstacles, summarizeJetJobHealth } from "../../views/jet-job-summaries.ts";
+import { findJetJobObstacles, summarizeFlow, summarizeJetJobHealth } from "../../views/jet-job-summaries.ts";
 import type { Session } from "../api-server-session.ts";
 import { objectTitle } from "../fetch-clusters.ts";
 import { formatObstacleTable, healthCell } from "../format-obstacles.ts";
@@ -23,9 +24,10 @@ export function jetJobRows(terminal: Terminal, jobs: readonly JetJob[]): Cell[][
     return [
       ...[job.metadata.name, job.spec.cluster, healthCell(terminal, summarizeJetJobHealth(job))],
       ...[printableText(jobStatus), String(revision), String(restarts), printableText(first?.check ?? "")],
+      printableText(job.status?.flow?.state ?? ""),
     ];
   });
-  return [["JETJOB", "CLUSTER", "PHASE", "STATUS", "REVISION", "RESTARTS", "WAITS FOR"], ...rows];
+  return [["JETJOB", "CLUSTER", "PHASE", "STATUS", "REVISION", "RESTARTS", "WAITS FOR", "DATA"], ...rows];
 }
 
 export function formatJobStatusScreen(terminal: Terminal, job: JetJob, now: number, plugin: Session["plugin"]): string {
@@ -46,6 +48,8 @@ function summaryRows({ spec, status = {} }: JetJob, now: number): [string, strin
   const rows: [string, string | undefined][] = [
     ["Cluster", spec.cluster],
     ["Job", [jobStatus, jobId && `ID ${jobId}`].filter(Boolean).join(", ")],
+    ["Data", flowText(status, now)],
+    ["Warning", describeMissingInput(status.flow)],
     ["Revision", revision?.toString()],
     ["Restarts", restarts ? String(restarts) : undefined],
     [
@@ -58,6 +62,11 @@ function summaryRows({ spec, status = {} }: JetJob, now: number): [string, strin
     ["Copies", status.snapshotCopies?.join(", ")],
   ];
   return rows.flatMap(([fact, value]) => (value ? [[fact, printableText(value)]] : []));
+}
+
+export function flowText(status: JetJobStatus | undefined, now: number): string | undefined {
+  const [text, items] = [summarizeFlow(status), status?.flow?.items];
+  return items ? `${text}, counted ${formatAge(items.countedAt, now)} ago` : text;
 }
 
 export function rolloutText(rollout: NonNullable<JetJobStatus["rollout"]>, now: number): string {

@@ -97,6 +97,7 @@ function backupsView({ spec, status = {} }: JetCluster, { mask }: Presenter): Ba
   const { archive, backupInBucket: inBucket, lastBackupFailure: failure } = status;
   return {
     schedule: spec.backup?.schedule,
+    lastRestore: status.lastRestore,
     onVolume: archive && {
       generation: archive.generation,
       at: archive.copiedSince ?? archive.verifiedAt,

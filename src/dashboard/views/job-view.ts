@@ -37,6 +37,7 @@ export function jetJobView({ job, cluster, ledger }: JetJobFacts, presenter: Pre
       source: each.source && mask(each.source),
       current: each.jobId === jobId,
     })),
+    items: status.flow?.items,
     lastSnapshot,
     snapshotCopies: status.snapshotCopies ?? [],
     lastError: lastError && { ...lastError, message: mask(lastError.message), current: !!currentJobError(job) },

@@ -3,6 +3,7 @@ import type { JetCluster, JetClusterStatus } from "../../api/jetcluster/jet-clus
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { dryRunJobName } from "../../api/jetjob/labels-annotations-and-names.ts";
 import { desiredReplicas } from "../../jetcluster/core/model/spec/desired-and-current-replicas.ts";
+import { describeMissingInput } from "../../jetjob/core/status/flow-status.ts";
 import { truncateText } from "../../lib/truncate-text-and-format-time.ts";
 import { findObstacles, findRisks, unobservedSpecObstacles } from "../../views/blockers-and-risks.ts";
 import { summarizeHealth } from "../../views/health-and-job-summaries.ts";
@@ -33,7 +34,7 @@ export function clusterRow(cluster: JetCluster, presenter: Presenter): ClusterRo
     namespace: metadata.namespace,
     name: metadata.name,
     severity,
-    status: summarizeHealth(cluster).reason,
+    status: clusterWord(cluster, severity),
     summary: summaryLine(clusterSummary(cluster, severity), presenter),
     version: status.version,
     readyMembers: status.readyMembers ?? 0,
@@ -42,6 +43,12 @@ export function clusterRow(cluster: JetCluster, presenter: Presenter): ClusterRo
     totalJobs,
     createdAt: metadata.creationTimestamp,
   };
+}
+
+/** A cluster whose members are ready can still have a problem, and the word must agree with the color. */
+function clusterWord(cluster: JetCluster, severity: Severity): string {
+  const { reason } = summarizeHealth(cluster);
+  return reason === "Ready" && severity === "problem" ? (findObstacles(cluster)[0]?.check ?? "Degraded") : reason;
 }
 
 const isStopped = (cluster: JetCluster) => findCondition(cluster, "Suspended")?.status === "True";
@@ -88,15 +95,15 @@ function describeBacklog(cluster: JetCluster | undefined, jobId = ""): string | 
   return slowStage === undefined ? "The job is falling behind." : `The job is falling behind at ${slowStage}.`;
 }
 
-const withBacklog = (severity: Severity, backlog: string | undefined) =>
-  severity === "healthy" && backlog !== undefined ? "warning" : severity;
+const withWarning = (severity: Severity, warning: string | undefined) =>
+  severity === "healthy" && warning !== undefined ? "warning" : severity;
 
 export function jetJobRow(cluster: JetCluster | undefined, job: JetJob, presenter: Presenter): JobRow {
   const { metadata, spec, status = {} } = job;
-  const backlog = describeBacklog(cluster, status.jobId);
-  const severity = withBacklog(jetJobSeverity(job), backlog);
+  const warning = describeMissingInput(status.flow) ?? describeBacklog(cluster, status.jobId);
+  const severity = withWarning(jetJobSeverity(job), warning);
   const rollout = severity === "progressing" && status.rollout ? rolloutTitle(status.rollout) : undefined;
-  const summary = rollout ?? currentJobError(job)?.message ?? findJetJobObstacles(job)[0]?.observed ?? backlog;
+  const summary = rollout ?? currentJobError(job)?.message ?? findJetJobObstacles(job)[0]?.observed ?? warning;
   return {
     kind: "job",
     path: jetJobPath(metadata),
@@ -109,6 +116,7 @@ export function jetJobRow(cluster: JetCluster | undefined, job: JetJob, presente
     managed: true,
     revision: status.revision,
     restarts: status.restarts,
+    data: status.flow?.state,
     lastSnapshotAt: status.lastSnapshot?.completedAt,
     createdAt: metadata.creationTimestamp,
   };
@@ -129,7 +137,7 @@ export function engineJobRow(cluster: JetCluster, job: EngineJob, presenter: Pre
     path: engineJobPath(cluster.metadata, job.id),
     namespace: cluster.metadata.namespace,
     name: job.name === undefined ? job.id : presenter.mask(job.name),
-    severity: damage ? "problem" : withBacklog(engineJobSeverity(cluster, job), backlog),
+    severity: damage ? "problem" : withWarning(engineJobSeverity(cluster, job), backlog),
     status: job.status,
     summary: summaryLine(job.reason ?? damage ?? backlog, presenter),
     cluster: cluster.metadata.name,
@@ -137,9 +145,9 @@ export function engineJobRow(cluster: JetCluster, job: EngineJob, presenter: Pre
   };
 }
 
-function engineJobSeverity(cluster: JetCluster, { status, suspendedBy }: EngineJob): Severity {
+function engineJobSeverity(cluster: JetCluster, { status, suspendedBy, reason }: EngineJob): Severity {
   if (status === "FAILED" || status === "VANISHED" || suspendedBy === "Engine") return "problem";
-  if (status === "RUNNING") return "healthy";
+  if (status === "RUNNING") return reason === undefined ? "healthy" : "warning";
   if (status === "SUSPENDED" || isStopped(cluster)) return "idle";
   return status === "UNKNOWN" ? "warning" : "progressing";
 }

@@ -1,9 +1,10 @@
 /** Decodes and edits Jet's binary serialization of job configurations, execution records and suspension causes. */
 
-import { excerpt, failureExcerpt } from "../known-or-unknown.ts";
+import { excerpt } from "../known-or-unknown.ts";
 import { MalformedError } from "../protocol/errors.ts";
 import { type DataReader, objectReader } from "../protocol/hazelcast-serialization.ts";
 import { formatJobId, type JobId } from "./job-id.ts";
+import { summarizeJobFailure } from "./summarize-job-failure.ts";
 
 /** The serialization factory and class IDs of the Jet engine. They are the same in 4.5.4 and 5.7.0. */
 const jetFactory = -10_002;
@@ -73,7 +74,7 @@ export type Suspension = { readonly by: "User" } | { readonly by: "Engine"; read
 export function parseSuspension(cause: string | undefined): Suspension {
   return cause === undefined || cause === "Requested by user"
     ? { by: "User" }
-    : { by: "Engine", cause: failureExcerpt(cause) };
+    : { by: "Engine", cause: summarizeJobFailure(cause) };
 }
 
 /** @throws MalformedError */
@@ -94,6 +95,8 @@ export interface ExecutionRecord {
   readonly quorumSize: number;
   /** The last completed snapshot. Undefined before the first one. */
   readonly snapshot: Snapshot | undefined;
+  /** Each attempt gets the next ID, whether it completes or not. */
+  readonly lastBegunSnapshotId?: number;
   /** The error of the most recent snapshot attempt. The engine clears it when a later attempt succeeds. */
   readonly lastSnapshotFailure: string | undefined;
   /**
@@ -135,7 +138,7 @@ export function readExecutionRecord(data: Buffer): ExecutionRecord {
   reader.long(); // job ID
   const dataMapIndex = reader.int();
   const snapshotId = Number(reader.long());
-  reader.long(); // ID of the snapshot in progress
+  const lastBegunSnapshotId = Number(reader.long());
   const quorumSize = reader.int();
   reader.long(); // start time of the snapshot in progress
   const failure = reader.textObject();
@@ -144,6 +147,7 @@ export function readExecutionRecord(data: Buffer): ExecutionRecord {
   return {
     quorumSize,
     snapshot: hasSnapshot ? { id: snapshotId, dataMapIndex, stats } : undefined,
+    lastBegunSnapshotId,
     lastSnapshotFailure: failure === undefined ? undefined : excerpt(failure),
     exportedSnapshotName: reader.textObject(),
     suspension: readSuspensionObject(reader),

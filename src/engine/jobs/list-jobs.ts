@@ -1,5 +1,4 @@
 import { hasEnded } from "../../hazelcast/job-status.ts";
-import { failureExcerpt } from "../known-or-unknown.ts";
 import type { ProtocolSession } from "../protocol/authenticated-session.ts";
 import { EngineError } from "../protocol/errors.ts";
 import {
@@ -26,6 +25,7 @@ import {
 } from "./job-config-and-record-codec.ts";
 import { formatJobId, type JobId, parseJobId } from "./job-id.ts";
 import { splitMarker } from "./sql-job-marker.ts";
+import { summarizeJobFailure } from "./summarize-job-failure.ts";
 
 /**
  * Job statuses in the order of the engine's ordinals. COMPLETING means that the job is changing to another status,
@@ -112,7 +112,7 @@ async function listFromSummaries(session: ProtocolSession): Promise<Job[]> {
       submittedAt: summary.submittedAt,
       userCancelled: summary.userCancelled,
       suspension: status === "SUSPENDED" ? await suspensionFromSummary(session, summary) : undefined,
-      failure: status === "FAILED" && summary.failure ? failureExcerpt(summary.failure) : undefined,
+      failure: status === "FAILED" && summary.failure ? summarizeJobFailure(summary.failure) : undefined,
       ...statementAndMarker(summary),
       ...(summary.completedAt > 0 && { endedAt: summary.completedAt }),
     });

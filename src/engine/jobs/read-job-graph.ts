@@ -60,6 +60,7 @@ function parseEdge(json: unknown): JobEdge {
   return {
     from: textField(json, "from"),
     to: textField(json, "to"),
+    fromOrdinal: integerField(json, "fromOrdinal"),
     toOrdinal: integerField(json, "toOrdinal"),
     routing: textField(json, "type"),
     // The engine writes the target address as text, and a local edge has none.

@@ -10,6 +10,7 @@ import type { Measurement } from "./decode-metrics-blob.ts";
 import { readJobMetrics } from "./parse-job-metrics.ts";
 
 const metricNames = [
+  "emittedCount",
   "receivedCount",
   "receivedBatches",
   "queuesSize",
@@ -49,6 +50,11 @@ export function parseJobSample(data: Buffer, serverVersion: string): JobSample |
 function processorSample(measurements: readonly Measurement[], collectedAt: number): ProcessorSample {
   const named = (name: (typeof metricNames)[number]) => measurements.filter(({ metric }) => metric === name);
   const sum = (name: (typeof metricNames)[number]) => named(name).reduce((total, { value }) => total + value, 0);
+  const byEdge = (name: (typeof metricNames)[number]) => {
+    const counts = named(name).map(({ tags, value }) => [Number(tags.get("ordinal")), value] as const);
+    // The entries of snapshots are counted under the ordinal "snapshot".
+    return new Map(counts.filter(([ordinal]) => !Number.isNaN(ordinal)));
+  };
   const tags = measurements[0]?.tags;
   // From 5.2, a processor reports one watermark and one latency for each watermark key, in the same order.
   const watermarks = named("lastForwardedWm");
@@ -57,7 +63,8 @@ function processorSample(measurements: readonly Measurement[], collectedAt: numb
     vertex: tags?.get("vertex") ?? "",
     index: Number(tags?.get("proc")),
     collectedAt,
-    received: new Map(named("receivedCount").map((each) => [Number(each.tags.get("ordinal")), each.value])),
+    received: byEdge("receivedCount"),
+    emitted: byEdge("emittedCount"),
     receivedBatches: sum("receivedBatches"),
     queueSize: sum("queuesSize"),
     queueCapacity: sum("queuesCapacity"),

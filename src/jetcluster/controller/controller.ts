@@ -122,7 +122,7 @@ function buildObserver(deps: JetClusterControllerDependencies): Observer {
     caches,
     jetJobs: deps.jetJobs,
     members: createMemberSource(engine.rest, elapsed, engine.pooledRest),
-    jobs: createJobSource(engine.jobs, snapshots, elapsed, engine.pooledJobs),
+    jobs: createJobSource(engine.jobs, snapshots, elapsed, engine.pooledJobs, now),
     deletedMembers: { client, rest: engine.rest },
     namespaceTerminating: (namespace, signal) => isTerminating(client, namespace, signal),
     warningEvents: createWarningEventSource(client, elapsed, createWarningIndex(client, elapsed)),

@@ -1,6 +1,5 @@
 import type { JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
 import { sameJson } from "../../lib/same-json.ts";
-import { snapshotsStalledSince, unfinishedJobs } from "../core/model/jobs/job-status-queries.ts";
 import type { Observation } from "../core/model/observation.ts";
 import { plan } from "../core/plan/plan.ts";
 import { assess } from "../core/status/condition-inputs.ts";
@@ -23,10 +22,6 @@ export function computeResyncInterval(observation: Observation, status: JetClust
   // The status write may have been rejected.
   if (!sameJson(observation.cluster.status, status)) return shortResyncMillis;
   const later = { ...observation, now: observation.now + longResyncMillis };
-  // If a job's snapshots would count as stalled by the later time, its next snapshot changes status. A snapshot does
-  // not trigger a reconcile, so the interval must be short.
-  if (unfinishedJobs(later).some((job) => snapshotsStalledSince(job, later.now) !== undefined))
-    return shortResyncMillis;
   // Only a reconcile queries the progress of an archive Job and the sides of a split.
   if (observation.archive?.work || (observation.pods.length > 0 && !observation.jobs)) return shortResyncMillis;
   const step = plan(later);

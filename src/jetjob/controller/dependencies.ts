@@ -10,6 +10,7 @@ import type { Logger } from "../../observability/logger.ts";
 import type { JobObservation } from "../core/model/observation.ts";
 import type { JobStep } from "../core/plan/step/step.ts";
 import type { JobCaches } from "./informer-caches.ts";
+import type { FlowSampler } from "./observe/sample-job-flow.ts";
 
 export interface JobEngineClients {
   readonly rest: Pick<EngineRest, "health">;
@@ -30,6 +31,8 @@ export interface JobControllerDependencies {
   readonly client: KubeClient;
   readonly caches: JobCaches;
   readonly engine: JobEngineClients;
+  /** The simulation has none, because it does not model items. */
+  readonly sampleFlow?: FlowSampler;
   readonly events: Pick<EventRecorder, "record">;
   readonly settings: OperatorSettings;
   readonly isLeader: () => boolean;

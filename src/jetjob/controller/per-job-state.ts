@@ -7,6 +7,7 @@ import { createRejectedWrites, type RejectedWrites } from "../../runtime/rejecte
 import { createStatusCache, type StatusCache } from "../../runtime/status-writer.ts";
 import type { JobObservation } from "../core/model/observation.ts";
 import type { JobControllerDependencies } from "./dependencies.ts";
+import type { SampledJob } from "./observe/sample-job-flow.ts";
 
 /** What the process keeps in memory about one JetJob. All of it may be lost at any time. */
 export interface JobState {
@@ -20,6 +21,7 @@ export interface JobState {
   /** The JetJob as this process last patched it, and the resource versions that the cache may still show instead. */
   patched?: { readonly jetJob: JetJob; readonly replaces: readonly string[] } | undefined;
   blockedJobWatches?: BlockedJobWatches;
+  sampledJob?: SampledJob | undefined;
   refusal?: JobObservation["refusal"];
   /** Identifies the stamp that this process last wrote, and the members that received it. */
   stampHash?: string | undefined;

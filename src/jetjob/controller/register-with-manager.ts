@@ -2,6 +2,7 @@
 
 import { createJobDeployer } from "../../engine/deploy/client.ts";
 import { createEngineJobs, createPooledJobsClient, defaultLimits } from "../../engine/jobs/client.ts";
+import { createJobLoadClient } from "../../engine/metrics/job-load-client.ts";
 import { createEngineRest } from "../../engine/rest/client.ts";
 import { settingsFrom } from "../../jetcluster/controller/operator-settings.ts";
 import { systemClock } from "../../kube/clock.ts";
@@ -10,6 +11,7 @@ import type { ControllerContext, ControllerDefinition, ManagedController } from 
 import { createJobMetrics } from "../metrics/job-metrics.ts";
 import type { JobControllerDependencies } from "./dependencies.ts";
 import { createJobCaches } from "./informer-caches.ts";
+import { createFlowSampler } from "./observe/sample-job-flow.ts";
 import { createJobReconciler } from "./reconciler.ts";
 
 export const jetJobController: ControllerDefinition = { name: "jetjob", startup: "Optional", create };
@@ -30,6 +32,11 @@ function create(context: ControllerContext): ManagedController {
       client,
       caches,
       engine,
+      sampleFlow: createFlowSampler(
+        createJobLoadClient(),
+        () => systemClock.monotonic(),
+        (error) => logger.error("sampling the items of a job failed", { error }),
+      ),
       events,
       isLeader,
       logger,
@@ -51,6 +58,7 @@ function metricsRecorder({ registry }: ControllerContext): JobControllerDependen
     const listed = observation.engine.known ? observation.engine.jobs : [];
     const details = listed.find(({ id }) => id === status.jobId)?.details;
     const snapshotIntervalMillis = details?.takesSnapshots ? details.snapshotIntervalMillis : undefined;
-    metrics.record(jetJob, status, { lastSnapshotAt: details?.snapshot?.stats?.endedAt, snapshotIntervalMillis });
+    const flow = typeof observation.flow === "object" ? observation.flow : undefined;
+    metrics.record(jetJob, status, { lastSnapshotAt: details?.snapshot?.stats?.endedAt, snapshotIntervalMillis, flow });
   };
 }

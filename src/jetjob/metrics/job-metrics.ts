@@ -1,6 +1,6 @@
 import type { Registry } from "prom-client";
 import type { JetJob, JetJobStatus } from "../../api/jetjob/jet-job.ts";
-import { jobPhases } from "../../api/jetjob/status.ts";
+import { flowStates, jobPhases } from "../../api/jetjob/status.ts";
 import {
   blockedGauge,
   conditionGauge,
@@ -16,6 +16,7 @@ export interface LiveJobFacts {
   readonly lastSnapshotAt?: number | undefined;
   /** The interval of the running job. A jar may set it in its own `JobConfig`, where the spec does not show it. */
   readonly snapshotIntervalMillis?: number | undefined;
+  readonly flow?: { readonly itemsIn: number; readonly itemsOut: number } | undefined;
 }
 
 export interface JobMetrics {
@@ -79,6 +80,22 @@ const definitions: readonly GaugeDefinition<JobFacts>[] = [
     help: "Configured time between two snapshots. Absent if it is not known.",
     samples: (job) => singleSample(job.snapshotIntervalSeconds),
   },
+  {
+    name: "flow",
+    help: "Whether data flows: 1 for the state in status.flow and 0 for the others. Absent if it is not known.",
+    labels: ["state"],
+    samples: ({ flowState }) => (flowState === undefined ? [] : oneHot("state", flowStates, flowState)),
+  },
+  {
+    name: "items_in",
+    help: "Items that have left the sources since the job last started. Absent if it is not known.",
+    samples: (job) => singleSample(job.itemsIn),
+  },
+  {
+    name: "items_out",
+    help: "Items that have reached the sinks since the job last started. Absent if it is not known.",
+    samples: (job) => singleSample(job.itemsOut),
+  },
 ];
 
 /**
@@ -104,6 +121,9 @@ function jobFacts({ metadata, spec }: JetJob, status: JetJobStatus, live: LiveJo
     blockedBy: blockedBy.map(({ check }) => check),
     revision: status.revision,
     restarts: status.restarts ?? 0,
+    flowState: status.flow?.state,
+    itemsIn: live.flow?.itemsIn,
+    itemsOut: live.flow?.itemsOut,
     lastSnapshot,
     lastSnapshotAt: live.lastSnapshotAt ?? (lastSnapshot && Date.parse(lastSnapshot.completedAt)),
     snapshotIntervalSeconds: seconds(live.snapshotIntervalMillis) ?? spec.config?.snapshotIntervalSeconds,

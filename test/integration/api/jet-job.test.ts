@@ -106,10 +106,17 @@ describe("a stored JetJob", () => {
   test("shows its status in the columns of kubectl get", async () => {
     const ready = { type: "Ready", status: "True", reason: "Running", message: "" };
     const conditions = [{ ...ready, lastTransitionTime: "2026-01-01T00:00:00Z" }];
-    const status = { phase: "Stable", jobStatus: "RUNNING", revision: 3, restarts: 1, conditions };
+    const status = {
+      phase: "Stable",
+      jobStatus: "RUNNING",
+      revision: 3,
+      restarts: 1,
+      flow: { state: "Idle" },
+      conditions,
+    };
     await patch({ status }, "--subresource=status");
     const [header, row] = (await server.kubectl(["get", "jj"])).split("\n").map((line) => line.split(/\s+/));
-    expect(header).toEqual(["NAME", "CLUSTER", "PHASE", "STATUS", "REVISION", "RESTARTS", "REASON", "AGE"]);
-    expect(row?.slice(0, -1)).toEqual(["stored", "orders", "Stable", "RUNNING", "3", "1", "Running"]);
+    expect(header).toEqual(["NAME", "CLUSTER", "PHASE", "STATUS", "REVISION", "RESTARTS", "REASON", "DATA", "AGE"]);
+    expect(row?.slice(0, -1)).toEqual(["stored", "orders", "Stable", "RUNNING", "3", "1", "Running", "Idle"]);
   });
 });

@@ -230,6 +230,12 @@ test.each<[string, Record<string, Value>, string[]]>([
   ["waits for a stopped cluster", { ...jobIn("Pending"), ...stoppedCluster }, []],
   ["is stalled by a stopped cluster", { ...jobIn("Pending", "ClusterStopped"), ...stoppedCluster }, []],
   ["has a refused upgrade", jobIn("Stable", "StateWouldBeDropped"), ["JetJobStalled"]],
+  [
+    "is blocked",
+    { ...jobIn("Stable", "SnapshotsOverdue"), [`jetjob_flow{${fraud},state="Blocked"}`]: 1 },
+    ["JetJobBlocked"],
+  ],
+  ["has no input", { ...jobIn("Stable"), [`jetjob_flow{${fraud},state="NoInput"}`]: 1 }, []],
   ["was rolled back", jobIn("RolledBack", "RolledBack"), ["JetJobRolledBack"]],
   ["has failed", jobIn("Failed", "RollbackFailed"), ["JetJobFailed"]],
   ["has lost its state", jobIn("Failed", "StateLost"), ["JetJobStateLost"]],

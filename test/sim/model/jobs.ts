@@ -281,7 +281,7 @@ export class Jobs {
       job.damaged ||= !isComplete(job);
       if (job.damaged) this.suspend(job, "engine", members);
       else if (job.endsAtStart) job.status = "COMPLETING";
-      else started.push(Object.assign(job, { status: "RUNNING", runsSince: this.#now() }));
+      else started.push(Object.assign(job, { status: "RUNNING", runsSince: this.#now(), recordedAt: this.#now() }));
     }
     return started;
   }

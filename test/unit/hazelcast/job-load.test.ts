@@ -109,3 +109,12 @@ test("the history keeps a minute of distinct collections of one execution", () =
   expect(seconds([sinkAt(0, 0), sinkAt(500, 0)])).toEqual([0, 500]);
   expect(seconds([sinkAt(0, 0), sinkAt(5, 0, { executionId: "second" })])).toEqual([5]);
 });
+
+test("the queues of readers without a partition do not hide a full queue", () => {
+  const load = (counts: readonly number[]) => {
+    const readers = counts.map((count, index) => ({ vertex: "source", index, emitted: new Map([[0, count]]) }));
+    return computeJobLoad(pair, [sampleAt(5, [...readers, { vertex: "sink", queueSize: 500 }])]);
+  };
+  expect(load([9, 9, 0, 0])).toMatchObject({ queueFill: 1, slowStage: "sink" });
+  expect(load([9, 9, 9, 9])).toMatchObject({ queueFill: 0.5, slowStage: undefined });
+});

@@ -6,7 +6,8 @@ export function graphOf(arrows: readonly string[], kind: Partial<JobEdge> = {}):
   const ends = arrows.map((arrow) => arrow.split(">") as [string, string]);
   const edges = ends.map(([from, to], index) => {
     const toOrdinal = ends.slice(0, index).filter((earlier) => earlier[1] === to).length;
-    return { from, to, toOrdinal, routing: "unicast", distributed: false, ...kind };
+    const fromOrdinal = ends.slice(0, index).filter((earlier) => earlier[0] === from).length;
+    return { from, to, fromOrdinal, toOrdinal, routing: "unicast", distributed: false, ...kind };
   });
   return { vertices: [...new Set(ends.flat())].map((name) => ({ name, localParallelism: 2 })), edges };
 }
@@ -26,6 +27,7 @@ export function sampleAt(
       index: 0,
       collectedAt: 1_000 * second,
       received: new Map([[0, items]]),
+      emitted: new Map(),
       receivedBatches: 0,
       queueSize: 0,
       queueCapacity: 1_000,

@@ -7,7 +7,7 @@ import { Age, Ago } from "../components/time.tsx";
 import { formatInteger } from "../model/format.ts";
 
 export function BackupsPanel({
-  backups: { schedule, onVolume, inBucket, failure },
+  backups: { schedule, onVolume, inBucket, failure, lastRestore },
 }: {
   readonly backups: BackupsView;
 }) {
@@ -41,6 +41,15 @@ export function BackupsPanel({
           <Fact label="In bucket">
             <Ago at={inBucket.at} />
             <p class="muted small">{inBucket.location}</p>
+          </Fact>
+        )}
+        {lastRestore && (
+          <Fact label="Last restore">
+            <Ago at={lastRestore.restoredAt} />, from {lastRestore.from}
+            {lastRestore.automatic && " (automatic)"}
+            <p class="muted small">
+              The cluster went back to its state of <Ago at={lastRestore.stateAt} />.
+            </p>
           </Fact>
         )}
       </dl>

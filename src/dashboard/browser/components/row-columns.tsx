@@ -40,12 +40,14 @@ const revision: Column<JobRow> = {
   classes: "column-number",
   cell: (row) => (row.managed ? (row.revision ?? noValue) : <span class="muted">No JetJob</span>),
 };
+const data: Column<JobRow> = { title: "Data", classes: number, cell: (row) => row.data ?? noValue };
 const restarts: Column<JobRow> = { title: "Restarts", classes: number, cell: (row) => row.restarts ?? noValue };
 
 export const jobColumns: readonly Column<JobRow>[] = [
   namespace,
   { title: "Cluster", classes: text, cell: (row) => row.cluster },
   summary,
+  data,
   revision,
   restarts,
   age,
@@ -53,6 +55,7 @@ export const jobColumns: readonly Column<JobRow>[] = [
 
 /** On a cluster's page, the namespace and the cluster are known. */
 export const clusterJobColumns: readonly Column<JobRow>[] = [
+  data,
   revision,
   restarts,
   { title: "Snapshot", classes: number, cell: (row) => <Ago at={row.lastSnapshotAt} /> },

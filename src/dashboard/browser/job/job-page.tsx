@@ -10,6 +10,8 @@ import { PageHeader } from "../components/page-header.tsx";
 import { PartContent } from "../components/part.tsx";
 import { Shell } from "../components/shell.tsx";
 import { Status } from "../components/status.tsx";
+import { Ago } from "../components/time.tsx";
+import { formatInteger } from "../model/format.ts";
 import { dataOf, keepLatest, type Latest } from "../model/page-state.ts";
 import type { ObjectRoute } from "../model/routes.ts";
 import { useStream } from "../state/use-stream.ts";
@@ -47,8 +49,8 @@ function Job({ job, state }: { readonly job: JobView; readonly state: Latest<Job
     <>
       <JobHeader job={job} live={state.live?.part} />
       {job.rollout && <Operation operation={job.rollout} />}
-      <Blockers blockers={job.blockers} severity={row.severity} />
       {leadsWithError && <LastError error={lastError} />}
+      <Blockers blockers={job.blockers} severity={row.severity} />
       {row.summary && !isExplained && <Notice tone={row.severity} title={row.summary} />}
       <LiveLoad part={state.live?.part} stages={job.stages} />
       <div class="columns">
@@ -75,7 +77,7 @@ const backlogBadges: Readonly<Record<Backlog, { readonly severity: Severity; rea
 };
 
 function JobHeader({ job, live }: { readonly job: JobView; readonly live: Part<LiveView> | undefined }) {
-  const { row } = job;
+  const { row, items } = job;
   const backlog = (live?.state === "ready" ? live.data.backlog : undefined) ?? job.backlog;
   const badge = backlog && backlogBadges[backlog];
   return (
@@ -86,6 +88,12 @@ function JobHeader({ job, live }: { readonly job: JobView; readonly live: Part<L
       </Fact>
       <Fact label="Revision">{row.revision}</Fact>
       <Fact label="Engine status">{job.engineStatus}</Fact>
+      <Fact label="Data">{row.data}</Fact>
+      {items && (
+        <Fact label="Items">
+          {formatInteger(items.in)} in, {formatInteger(items.out)} out (<Ago at={items.countedAt} />)
+        </Fact>
+      )}
       <Fact label="Restarts">{row.restarts}</Fact>
       <Fact label="Split-brain protection">{job.protection}</Fact>
       <Fact label="ID">{job.jobId && <code>{job.jobId}</code>}</Fact>

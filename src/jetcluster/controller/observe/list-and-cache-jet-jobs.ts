@@ -80,6 +80,7 @@ interface JobSourceDependencies {
   readonly jobs: EngineJobs;
   readonly snapshots: SnapshotSource;
   readonly now: () => number;
+  readonly wallClock: () => number;
   readonly pooledJobs: PooledJobsClient | undefined;
 }
 
@@ -92,14 +93,15 @@ export function createJobSource(
   snapshots: SnapshotSource,
   now: () => number,
   pooledJobs?: PooledJobsClient,
+  wallClock: () => number = Date.now,
 ): JobSource {
-  const deps = { jobs, snapshots, now, pooledJobs };
+  const deps = { jobs, snapshots, now, pooledJobs, wallClock };
   return {
     closeConnection: (state) => closeConnection(deps, state),
     async isUnchanged(state, signal) {
       const before = state.jobList;
       if (!before || now() - before.at < refreshAfterMillis) return true;
-      const refreshed = pooledJobs && (await refreshJobFacts({ jobs: pooledJobs, snapshots, state }, before, signal));
+      const refreshed = pooledJobs && (await refreshJobFacts({ ...deps, jobs: pooledJobs, state }, before, signal));
       state.lastActiveSnapshots ??= new Map();
       const watched = refreshed && (await withSnapshotDelays(deps, state, before.cluster.target, refreshed, signal));
       const facts = watched && withLastActive(watched, state.lastActiveSnapshots);
@@ -158,7 +160,7 @@ async function listJobs(
 
 /** Reads the details of the listed jobs, and adds what earlier lists showed about them. */
 async function readConfirmedJobs(
-  { jobs, snapshots, now }: JobSourceDependencies,
+  { jobs, snapshots, now, wallClock }: JobSourceDependencies,
   state: JobState,
   cluster: SnapshotCluster,
   list: JobList,
@@ -166,7 +168,7 @@ async function readConfirmedJobs(
 ): Promise<JobsFacts> {
   state.lastActiveSnapshots ??= new Map();
   state.jobTransitions ??= new Map();
-  const listed = await readJobFacts({ jobs, snapshots, state }, cluster, list, signal);
+  const listed = await readJobFacts({ jobs, snapshots, state, wallClock }, cluster, list, signal);
   const watched = await withSnapshotDelays({ jobs, now }, state, cluster.target, listed, signal);
   const facts = withLastActive(watched, state.lastActiveSnapshots);
   const storedEntries = await readStoredEntryCounts(jobs, cluster.target, list, signal);

@@ -4,6 +4,7 @@ import type { EngineJobs, Job, JobDetails, JobList } from "../../../engine/jobs/
 import type { ExecutionRecord } from "../../../engine/jobs/job-config-and-record-codec.ts";
 import { unknown } from "../../../engine/known-or-unknown.ts";
 import { hasEnded } from "../../../hazelcast/job-status.ts";
+import { snapshotsOverdueSince } from "../../../hazelcast/overdue-snapshots.ts";
 import type {
   JobFacts,
   JobsFacts,
@@ -21,6 +22,8 @@ export interface JobDetailSources {
   readonly jobs: Pick<EngineJobs, "details">;
   readonly snapshots: SnapshotSource;
   readonly state: SnapshotState;
+  /** Returns milliseconds since the epoch. */
+  readonly wallClock: () => number;
 }
 
 /**
@@ -28,7 +31,7 @@ export interface JobDetailSources {
  * that are due.
  */
 export async function readJobFacts(
-  { jobs, snapshots, state }: JobDetailSources,
+  { jobs, snapshots, state, wallClock }: JobDetailSources,
   cluster: SnapshotCluster,
   list: JobList,
   signal: AbortSignal,
@@ -49,7 +52,7 @@ export async function readJobFacts(
   return {
     known: true,
     clusterId: list.clusterId,
-    jobs: kept.map((job) => buildJobFacts(job, details?.value.get(job.id), found.get(job.id))),
+    jobs: kept.map((job) => buildJobFacts(job, details?.value.get(job.id), found.get(job.id), wallClock())),
   };
 }
 
@@ -90,6 +93,7 @@ function buildJobFacts(
   job: Job,
   details: JobDetails | undefined,
   completeness: SnapshotCompleteness | undefined,
+  now: number,
 ): JobFacts {
   const config = knownJobConfig(details);
   const record = details?.record.known ? details.record.value : undefined;
@@ -111,6 +115,7 @@ function buildJobFacts(
     snapshot: lastSnapshotFacts(record),
     submittedAt: job.submittedAt,
     recordedAt: record?.timestamp,
+    snapshotsOverdueSince: snapshotsOverdueSince(job, config, record, now),
     lastActive: undefined,
     completeness: completeness ?? { kind: "Small", chunks: 0 },
   };

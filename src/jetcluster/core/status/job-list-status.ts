@@ -111,6 +111,9 @@ function jobStatus(job: JobFacts): JobStatusEntry {
     ...(job.protected !== undefined && { protected: job.protected }),
     ...(job.quorum !== undefined && { quorum: job.quorum }),
     ...suspensionFields(job),
+    ...(job.snapshotsOverdueSince !== undefined && {
+      reason: `no snapshot since ${toApiTimestamp(job.snapshotsOverdueSince)}`,
+    }),
     ...snapshotFields(job),
   };
 }

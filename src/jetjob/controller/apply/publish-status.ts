@@ -9,6 +9,7 @@ import { withProgress } from "../../../runtime/report-no-progress.ts";
 import { writeStatus } from "../../../runtime/status-writer.ts";
 import type { JobObservation } from "../../core/model/observation.ts";
 import type { JobStep } from "../../core/plan/step/step.ts";
+import { describeMissingInput } from "../../core/status/flow-status.ts";
 import { buildJobStatus } from "../../core/status/status.ts";
 import { rememberPatch } from "../per-job-state.ts";
 import { isReplacingJob } from "../requeue.ts";
@@ -49,6 +50,8 @@ export async function publishStatus(context: EffectContext, step: JobStep, publi
   state.statusDelayedSince = undefined;
   rememberPatch(state, jetJob, written);
   recordStalledEvent(context, status);
+  const message = jetJob.status?.flow?.state === "NoInput" ? undefined : describeMissingInput(status.flow);
+  if (message) deps.events.record({ involved: jetJob, type: "Warning", reason: "NoInput", message });
 }
 
 /** The wait for the lock is not among these, because the lock is requested in the status. */

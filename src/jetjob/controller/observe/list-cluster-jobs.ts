@@ -48,6 +48,10 @@ interface ClusterMemory {
   /** The details that may be reused, by job name. */
   readonly details: Map<string, { readonly of: Job; readonly value: RawDetails | undefined; readonly at: number }>;
   last?: { readonly sample: Answer<Sample>; readonly at: number; readonly clusterVersion: string };
+  /** Until this monotonic time, a list that has timed out is not tried again. */
+  retryAt?: number;
+  /** The number of lists that have timed out. Each makes the next list begin with other members. */
+  timeouts: number;
   history?: JobListHistory | undefined;
   stable?: { readonly members: string; readonly since: number } | undefined;
 }
@@ -65,6 +69,7 @@ export function createClusterJobLister(deps: JobControllerDependencies): Cluster
       const memory: ClusterMemory = clusters.get(request.clusterKey) ?? {
         turn: createSemaphore(1),
         lists: 0,
+        timeouts: 0,
         details: new Map(),
       };
       clusters.set(request.clusterKey, memory);
@@ -76,7 +81,10 @@ export function createClusterJobLister(deps: JobControllerDependencies): Cluster
           last?.clusterVersion === request.clusterVersion && deps.clock.monotonic() - last.at < request.maxAgeMillis;
         // A list that began while this request was waiting is newer than the request, so it can be reused.
         const sample =
-          last && (isRecent || memory.lists > listsBefore)
+          last &&
+          (isRecent ||
+            deps.clock.monotonic() < (memory.retryAt ?? Number.NEGATIVE_INFINITY) ||
+            memory.lists > listsBefore)
             ? last.sample
             : await listAgain(deps, memory, request, signal);
         return sample.known ? await selectJobs(deps, memory, sample.value, request, signal) : sample;
@@ -95,8 +103,11 @@ async function listAgain(
 ): Promise<Answer<Sample>> {
   memory.lists++;
   const at = deps.clock.monotonic();
-  const preferred = memory.last?.sample.known ? memory.last.sample.value.target : undefined;
-  const answer = await listFromMajority(deps, request, preferred, signal);
+  const answer = await listFromMajority(deps, request, memory, signal);
+  if (!answer.known && deps.clock.monotonic() - at >= attemptsMillis) {
+    memory.timeouts++;
+    memory.retryAt = deps.clock.monotonic() + timeoutPauseMillis;
+  }
   const confirmation = answer.known ? confirmJobList(memory.history, answer.value.list, at) : undefined;
   memory.history = confirmation?.history;
   const members =
@@ -112,23 +123,33 @@ async function listAgain(
 /** A few attempts find the majority or a working member, and keep an unreachable cluster from occupying a worker. */
 const maxAttempts = 4;
 
+/** No attempt begins after this time, because the status says that the job runs for as long as the list takes. */
+const attemptsMillis = 15_000;
+
+/** The pause lets all JetJobs of the cluster report a timeout. It is longer than a status write may be delayed. */
+const timeoutPauseMillis = 6_000;
+
 async function listFromMajority(
-  { engine }: JobControllerDependencies,
+  { engine, clock }: JobControllerDependencies,
   { targets, size }: ListRequest,
-  preferred: MemberTarget | undefined,
+  { last, timeouts }: ClusterMemory,
   signal: AbortSignal,
 ): Promise<Answer<Pick<Sample, "target" | "list">>> {
+  const deadline = clock.monotonic() + attemptsMillis;
+  const preferred = last?.sample.known ? last.sample.value.target : undefined;
   // The last member comes first and may come twice, because its pooled connection can have been closed meanwhile.
   const first = targets.filter(({ address }) => address.host === preferred?.address.host);
   const others = targets.filter((target) => !first.includes(target));
   // A split usually separates low from high ordinals, so the attempts alternate between both ends.
   const alternating = others.map((_, at) => others.at(at % 2 === 0 ? at / 2 : -(at + 1) / 2) as MemberTarget);
+  alternating.push(...alternating.splice(0, timeouts % Math.max(1, alternating.length)));
   let failure = unknown("NoAnswer", "no member is running");
   for (const target of [...first, ...alternating, ...first].slice(0, maxAttempts)) {
     const answer = await engine.pooledJobs.list(target, signal);
     const connected = answer.known ? answer.value.members.length : 0;
     if (answer.known && connected >= majorityOf(size ?? 1)) return known({ target, list: answer.value });
     failure = answer.known ? unknown("Refused", `a member is connected to only ${connected} of ${size}`) : answer;
+    if (clock.monotonic() >= deadline) break;
   }
   return failure;
 }

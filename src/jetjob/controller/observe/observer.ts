@@ -56,17 +56,21 @@ export async function observe(
   const engine: EngineFacts =
     typeof listed === "string" || !cluster
       ? { known: false, reason: String(listed) }
-      : await readEngineFacts(deps.engine, { ...request, ledger, cluster, targets, listed }).then((facts) =>
-          withSnapshotDelay(deps, { state, target: listed.target, signal }, facts),
+      : await readEngineFacts(deps.engine, { ...request, ledger, cluster, targets, listed, now: deps.now() }).then(
+          (facts) => withSnapshotDelay(deps, { state, target: listed.target, signal }, facts),
         );
   const children = { ledger: reading, helpers, unownedConfigMap: findUnownedConfigMap(deps, jetJob) };
+  const target = typeof listed === "string" ? undefined : listed.target;
+  const running = engine.known && engine.jobs.find(({ id, status }) => id === ledger?.job?.id && status === "RUNNING");
+  if (!running) state.sampledJob = undefined;
+  const flow = running && target ? deps.sampleFlow?.(state, target, running.id) : undefined;
   const { refusal } = state;
   const rejectedRequests = state.rejectedWrites.current();
   return {
-    observation: { now: deps.now(), jetJob, ...children, cluster, engine, refusal, rejectedRequests },
+    observation: { now: deps.now(), jetJob, ...children, cluster, engine, flow, refusal, rejectedRequests },
     ledgerConfigMap: configMap,
     jetCluster,
-    target: typeof listed === "string" ? undefined : listed.target,
+    target,
   };
 }
 
@@ -131,6 +135,7 @@ function clusterFacts(
     ...describeClusterForJobs(jetCluster, statefulSet),
     allowsJetJobs: spec.jobs.allowJetJobs === true,
     refusesUploads: !spec.resourceUpload,
+    requestedStart: spec.suspend || spec.replicas === 0 ? undefined : { blockedBy: status?.blockedBy?.[0] },
     settleMillis: spec.splitBrain.settleSeconds * 1_000,
     hasOperatorImage: settings.archiveImage !== undefined,
     olderJetJobs: others.filter((other) => age(other) < age(jetJob)).length,

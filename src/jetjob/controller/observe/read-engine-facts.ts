@@ -5,6 +5,7 @@ import type { MemberTarget, JobDetails as RawDetails } from "../../../engine/job
 import type { Job } from "../../../engine/jobs/list-jobs.ts";
 import { type Answer, known } from "../../../engine/known-or-unknown.ts";
 import { hasEnded } from "../../../hazelcast/job-status.ts";
+import { snapshotsOverdueSince } from "../../../hazelcast/overdue-snapshots.ts";
 import { stagingKey } from "../../core/desired/helper-inputs.ts";
 import { readJobStamp } from "../../core/ledger/job-stamp.ts";
 import { hasUsedCluster, type JobLedger, knowsJob } from "../../core/ledger/ledger.ts";
@@ -26,12 +27,13 @@ export interface EngineRequest {
   readonly targets: readonly MemberTarget[];
   readonly listed: NamedJobs;
   readonly depth: Depth;
+  readonly now: number;
   readonly signal: AbortSignal;
 }
 
 export async function readEngineFacts(engine: JobEngineClients, request: EngineRequest): Promise<EngineFacts> {
   const { jetJob, listed, depth, signal } = request;
-  const jobs = listed.jobs.map((job) => engineJob(job, listed.details));
+  const jobs = listed.jobs.map((job) => engineJob(job, listed.details, request.now));
   const needed = neededReads(request, jobs);
   const [snapshots, reports, isNameHeld, stamp] = await Promise.all([
     needed.snapshots ? engine.jobs.exportedSnapshots(listed.target, signal) : known(undefined),
@@ -92,7 +94,7 @@ async function readNameHeld({ deployer }: JobEngineClients, request: EngineReque
   return answer.known && answer.value;
 }
 
-function engineJob(job: Job, details: RawDetails | undefined): EngineJob {
+function engineJob(job: Job, details: RawDetails | undefined, now: number): EngineJob {
   const { id, status, marker, submittedAt, endedAt, failure } = job;
   const wasCanceled = job.userCancelled ?? /CancellationException|CancellationByUser/.test(failure ?? "");
   const facts = { id, status, marker, submittedAt, endedAt, wasCanceled };
@@ -110,6 +112,7 @@ function engineJob(job: Job, details: RawDetails | undefined): EngineJob {
       snapshotIntervalMillis: config.snapshotIntervalMillis,
       snapshot: record?.snapshot,
       recordedAt: record?.timestamp ?? 0,
+      snapshotsOverdueSince: snapshotsOverdueSince(job, config, record, now),
     },
   };
 }

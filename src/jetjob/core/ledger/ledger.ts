@@ -69,6 +69,8 @@ export const ownedJobSchema = z.object({
       at: z.string(),
       /** The number of failures in a row, which determines the delay before the job is resumed. */
       count: z.int().min(1),
+      /** The first of these failures, if there was more than one. */
+      since: z.string().optional(),
       /** The timestamp of the execution record when the resume was requested. A later one means a new failure. */
       resumedAt: z.number().optional(),
     })

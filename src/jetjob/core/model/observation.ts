@@ -1,6 +1,8 @@
+import type { BlockedBy } from "../../../api/common/shared-status-schemas.ts";
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import type { HelperTask } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import type { SnapshotDelay } from "../../../hazelcast/blocked-jobs.ts";
+import type { JobFlow } from "../../../hazelcast/job-flow.ts";
 import type { ClusterForJobs } from "../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import type { JobStamp } from "../ledger/job-stamp.ts";
@@ -16,6 +18,8 @@ export interface JobObservation {
   /** Undefined if the JetCluster does not exist. */
   readonly cluster: ClusterFacts | undefined;
   readonly engine: EngineFacts;
+  /** The item counts of the ledger's job, if it is running. Only the status uses them. */
+  readonly flow?: FlowFacts | undefined;
   /** The helper Jobs. They are read before `engine`, so the report of a helper that has succeeded is never missed. */
   readonly helpers: readonly HelperFacts[];
   /** The engine's rejection of the last submission, if this process sent it. */
@@ -23,6 +27,9 @@ export interface JobObservation {
   /** The writes and engine commands that were rejected on their last attempt. */
   readonly rejectedRequests: readonly { readonly object: string; readonly message: string }[];
 }
+
+/** `Pending` means that sampling has only just begun. */
+export type FlowFacts = JobFlow | "Pending" | "Unavailable";
 
 interface Refusal {
   readonly marker: string;
@@ -34,6 +41,8 @@ interface Refusal {
 export interface ClusterFacts extends ClusterForJobs {
   readonly allowsJetJobs: boolean;
   readonly refusesUploads?: boolean;
+  /** Set if the spec asks for a running cluster. The blocker comes from the status, so only messages may use it. */
+  readonly requestedStart?: { readonly blockedBy: BlockedBy | undefined } | undefined;
   /** How long the member list must be unchanged before a job is resumed. */
   readonly settleMillis: Millis;
   /** Whether the operator knows its own image, which the pod that copies a snapshot runs. */

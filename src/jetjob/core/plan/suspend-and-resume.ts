@@ -17,7 +17,7 @@ import { suspendJob } from "./stop-job.ts";
 const firstRestartMillis: Millis = 10_000;
 const maxRestartMillis: Millis = 600_000;
 /** A failure starts a new series if the previous one is this long ago. */
-const seriesMillis: Millis = 3 * maxRestartMillis;
+export const seriesMillis: Millis = 3 * maxRestartMillis;
 
 export function suspendOrResume(context: JobContext): JobStep | undefined {
   const { active, ledger, jetJob } = context;
@@ -51,23 +51,31 @@ function resume(context: JobContext, job: EngineJob, owned: OwnedJob): JobStep {
 
 function recordFailure(context: JobContext, job: OwnedJob, message: string): JobStep {
   const at = timeOf(context);
-  const earlier = job.failure && context.now - Date.parse(job.failure.at) < seriesMillis ? job.failure.count : 0;
+  const earlier = job.failure && context.now - Date.parse(job.failure.at) < seriesMillis ? job.failure : undefined;
   const change = {
-    job: { ...job, failure: { at, count: earlier + 1 } },
+    job: {
+      ...job,
+      failure: earlier ? { at, count: earlier.count + 1, since: earlier.since ?? earlier.at } : { at, count: 1 },
+    },
     lastError: { at, revision: job.revision.number, message },
   };
   return record(context, change, `job ${job.id} failed: ${message}`, warning("JobFailed"));
 }
 
-function awaitBackOff({ now, jetJob }: JobContext, { error }: EngineJob, { failure }: OwnedJob): JobStep | undefined {
+function awaitBackOff(
+  { now, jetJob, engine, cluster }: JobContext,
+  { error }: EngineJob,
+  { failure }: OwnedJob,
+): JobStep | undefined {
   if (error === undefined || !failure) return undefined;
   const at = Date.parse(failure.at) + exponentialDelay(firstRestartMillis, failure.count - 1, maxRestartMillis);
   if (now >= at) return undefined;
+  const resumeAt = Math.max(at, engine.stableSince + cluster.settleMillis);
   return waitFor({
     check: "JobFailed",
     observed: `the job failed: ${error}`,
     needed: "a running job",
-    remedy: `remove the cause, or change the spec; the operator resumes the job at ${toApiTimestamp(at)}`,
+    remedy: `remove the cause, or change the spec; the operator resumes the job at ${toApiTimestamp(resumeAt)}`,
     command: jobLogsCommand(jetJob),
   });
 }

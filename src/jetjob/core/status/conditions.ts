@@ -2,16 +2,20 @@
 
 import { conditionEntry, waitDeadlineMillis } from "../../../api/common/condition-and-blocker-entries.ts";
 import type { BlockedBy, Condition } from "../../../api/common/shared-status-schemas.ts";
+import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
 import type { JobPhase } from "../../../api/jetjob/status.ts";
 import { type JobConditionReason, jobBlockReasons } from "../../../api/reasons/job-reasons.ts";
 import { describeRestore } from "../plan/record-restore.ts";
 import type { JobStep } from "../plan/step/step.ts";
+import { seriesMillis } from "../plan/suspend-and-resume.ts";
+import { describeMissingInput } from "./flow-status.ts";
 import type { PhaseInputs } from "./phase.ts";
 
 interface ConditionInputs extends PhaseInputs {
   readonly step: JobStep;
   readonly phase: JobPhase;
   readonly blocker: BlockedBy | undefined;
+  readonly flow: JetJobStatus["flow"];
 }
 
 type Result = Pick<Condition, "status" | "message"> & { readonly reason: JobConditionReason };
@@ -26,26 +30,26 @@ export function jobConditions(inputs: ConditionInputs): Condition[] {
 /** Whether the job is as the spec asks, or does not run only because its cluster was stopped on purpose. */
 function isAtRest({ step, phase, blockedBy }: ConditionInputs): boolean {
   if (blockedBy === "ClusterStopped") return phase === "Suspended" || phase === "Completed";
-  return step.kind === "done" && (phase === "Stable" || phase === "Suspended" || phase === "Completed");
+  return step.kind === "done" && !blockedBy && (phase === "Stable" || phase === "Suspended" || phase === "Completed");
 }
 
 function ready(inputs: ConditionInputs): Result {
-  const { phase, ledger, owned, blockedBy } = inputs;
+  const { phase, ledger, blockedBy, blocker, flow } = inputs;
   if (isAtRest(inputs)) {
     if (phase === "Stable") {
       const restore = ledger.job?.restored ? ` It ${describeRestore(ledger.job.restored)}.` : "";
       return {
         status: "True",
         reason: "Running",
-        message: `Revision ${ledger.job?.revision.number} is running.${restore}`,
+        message:
+          `Revision ${ledger.job?.revision.number} is running.${restore} ${describeMissingInput(flow) ?? ""}`.trimEnd(),
       };
     }
     if (phase === "Completed") return { status: "False", reason: phase, message: "The job has completed." };
-    const cause = blockedBy === "ClusterStopped" ? "the cluster is stopped" : "spec.suspend is set";
+    const cause = blockedBy === "ClusterStopped" ? blocker?.observed : "spec.suspend is set";
     return { status: "False", reason: phase, message: `The job is suspended, because ${cause}.` };
   }
-  const isUnknown = phase === "Stable" && !owned;
-  return { status: isUnknown ? "Unknown" : "False", ...explain(inputs) };
+  return { status: phase === "Unknown" ? "Unknown" : "False", ...explain(inputs) };
 }
 
 function reconciling(inputs: ConditionInputs, { status }: Result): Result {
@@ -64,7 +68,17 @@ function stalled(inputs: ConditionInputs): Result {
     observation.now - Date.parse(blocker.since) > waitDeadlineMillis;
   if (!isAtRest(inputs) && (needsUser || hasWaitedLong || phase === "Failed"))
     return { status: "True", ...explain(inputs) };
-  return { status: "False", reason: "Progressing", message: "Nothing is blocking progress." };
+  return keepsFailing(inputs) ?? { status: "False", reason: "Progressing", message: "Nothing is blocking progress." };
+}
+
+/** Each resume ends the wait for `JobFailed`, so the deadline counts from the first failure of the series. */
+function keepsFailing({ phase, ledger, observation: { now } }: ConditionInputs): Result | undefined {
+  const failure = ledger.job?.failure;
+  if (phase !== "Restarting" || failure?.since === undefined || failure.count < 3) return undefined;
+  const { at, since, count } = failure;
+  if (now - Date.parse(at) >= seriesMillis || now - Date.parse(since) <= waitDeadlineMillis) return undefined;
+  const message = `The job has failed ${count} times since ${since}: ${ledger.lastError?.message}`;
+  return { status: "True", reason: "JobFailed", message };
 }
 
 function explain({ step, blocker, blockedBy, phase }: ConditionInputs): Omit<Result, "status"> {

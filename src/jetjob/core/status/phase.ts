@@ -33,11 +33,17 @@ export function jobPhase(inputs: PhaseInputs): JobPhase {
 
 function phaseOfJob({ observation, ledger, owned, blockedBy }: PhaseInputs): JobPhase {
   const { spec, status } = observation.jetJob;
-  const running = ledger.job?.verified ? "Stable" : ledger.job?.failure ? "Restarting" : "Deploying";
+  const running =
+    ledger.job?.verified && blockedBy !== "JobFailed" ? "Stable" : ledger.job?.failure ? "Restarting" : "Deploying";
   if (!owned && observation.cluster?.isRestoring) return spec.suspend ? "Suspended" : "Restarting";
-  // The cluster is unavailable, so what became of the job is not settled and the phase stays.
-  if (!owned || hasEnded(owned)) return (status?.phase as JobPhase | undefined) ?? "Pending";
+  // The cluster is unavailable, so what became of the job is not settled.
+  if (!owned || hasEnded(owned)) return unsettledPhase(status?.phase as JobPhase | undefined);
   if (spec.suspend) return owned.status === "SUSPENDED" ? "Suspended" : running;
   if (owned.status === "RUNNING") return blockedBy === "RolledBack" ? "RolledBack" : running;
   return owned.error !== undefined && !ledger.job?.verified ? "Failed" : "Restarting";
+}
+
+/** The phase stays, unless it says that the job is running. */
+function unsettledPhase(previous: JobPhase = "Pending"): JobPhase {
+  return previous === "Stable" ? "Unknown" : previous;
 }

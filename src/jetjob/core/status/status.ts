@@ -2,28 +2,30 @@ import { blockedByEntry } from "../../../api/common/condition-and-blocker-entrie
 import type { BlockedBy } from "../../../api/common/shared-status-schemas.ts";
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
-import type { Millis } from "../../../lib/millis.ts";
 import { toApiTimestamp, truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import type { JobLedger } from "../ledger/ledger.ts";
 import { recoverLedger } from "../ledger/recover-ledger.ts";
 import type { EngineJob, JobObservation } from "../model/observation.ts";
 import type { JobBlocker, JobStep } from "../plan/step/step.ts";
 import { jobConditions } from "./conditions.ts";
+import { flowStatus, refreshMillis } from "./flow-status.ts";
+import { type Blockage, findBlockage, progressBlocker } from "./job-progress.ts";
 import { jobPhase } from "./phase.ts";
-
-/** A job takes a snapshot every few seconds. Writing each into the status would load the API server for nothing. */
-const snapshotRefreshMillis: Millis = 300_000;
 
 /** Builds the status from the observation and the planned step. It does not change while nothing happens. */
 export function buildJobStatus(observation: JobObservation, step: JobStep): JetJobStatus {
   const { jetJob, engine, now } = observation;
   const ledger = observation.ledger.kind === "ledger" ? observation.ledger.ledger : recoverLedger(jetJob, now);
   const owned = engine.known ? engine.jobs.find(({ id }) => id === ledger.job?.id) : undefined;
-  const waitingFor = rejectedRequest(observation, step) ?? (step.kind === "wait" ? step.for : undefined);
-  const blocker = waitingFor && blockedByEntry(jetJob, waitingFor, now);
-  const inputs = { observation, ledger, owned, blockedBy: waitingFor?.check };
+  const job = { observation, ledger, owned };
+  const blockage = findBlockage(job);
+  const blockers = listBlockers(observation, step, progressBlocker(job, blockage));
+  const blockedBy = blockers.map((each) => blockedByEntry(jetJob, each, now));
+  const [[waitingFor], [blocker]] = [blockers, blockedBy];
+  const inputs = { ...job, blockedBy: waitingFor?.check };
   const phase = jobPhase(inputs);
-  const lastSnapshot = describeSnapshot(observation, ledger, owned);
+  const lastSnapshot = describeSnapshot(observation, ledger, owned, blockage);
+  const flow = flowStatus(job, blockage, lastSnapshot);
   const isEnding = jetJob.metadata.deletionTimestamp !== undefined && jetJob.spec.deletionPolicy !== "Orphan";
   const lock = isEnding ? undefined : ledger.rollout?.lock;
   const jobStatus = owned?.status ?? (ledger.job?.completed ? "COMPLETED" : ledger.job && "UNKNOWN");
@@ -34,12 +36,21 @@ export function buildJobStatus(observation: JobObservation, step: JobStep): JetJ
     ...describeLedger(ledger),
     ...describeSnapshotRequest(ledger),
     ...(lastSnapshot && { lastSnapshot }),
+    ...(flow && { flow }),
     ...describeRollout(ledger, blocker),
     ...(lock && { lockRequest: { token: lock.token, since: apiTime(lock.since) } }),
-    ...(blocker && { blockedBy: [blocker] }),
+    ...(blocker && { blockedBy }),
     ...(waitingFor?.acceptance !== undefined && { acceptance: waitingFor.acceptance }),
-    conditions: jobConditions({ ...inputs, step, phase, blocker }),
+    conditions: jobConditions({ ...inputs, step, phase, blocker, flow }),
   };
+}
+
+/** What the planner waits for comes first. An effect may be the repair of a blocked job, so it is not reported as blocked. */
+function listBlockers(observation: JobObservation, step: JobStep, noProgress: JobBlocker | undefined): JobBlocker[] {
+  if (step.kind === "done") return noProgress ? [noProgress] : [];
+  const first = step.kind === "wait" ? step.for : rejectedRequest(observation, step);
+  if (!first) return [];
+  return noProgress && noProgress.check !== first.check ? [first, noProgress] : [first];
 }
 
 function rejectedRequest({ rejectedRequests: [rejected] }: JobObservation, step: JobStep): JobBlocker | undefined {
@@ -107,12 +118,13 @@ function describeSnapshot(
   { jetJob: { status } }: JobObservation,
   { job }: JobLedger,
   owned: EngineJob | undefined,
+  blockage: Blockage | undefined,
 ): JetJobStatus["lastSnapshot"] {
   const previous = job && status?.jobId === job.id ? status.lastSnapshot : undefined;
   const stats = owned?.details?.snapshot?.stats;
   if (!stats) return previous;
-  const isRecent = previous && Math.abs(stats.endedAt - Date.parse(previous.completedAt)) < snapshotRefreshMillis;
-  if (isRecent && owned?.status === "RUNNING") return previous;
+  const isRecent = previous && Math.abs(stats.endedAt - Date.parse(previous.completedAt)) < refreshMillis;
+  if (isRecent && owned?.status === "RUNNING" && !blockage && !status?.flow?.blocked) return previous;
   const durationMillis = Math.max(0, stats.endedAt - stats.startedAt);
   return { completedAt: toApiTimestamp(stats.endedAt), bytes: stats.bytes, durationMillis };
 }

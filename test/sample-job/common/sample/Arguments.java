@@ -22,7 +22,7 @@ final class Arguments {
         this.given = given;
         name = text("name", "sample");
         map = text("map", "out");
-        rate = number("rate", 100, 1, 1_000_000);
+        rate = number("rate", 100, 0, 1_000_000);
         keys = number("keys", 10, 1, 1_000_000);
         snapshotMillis = number("snapshotMillis", 1_000, 10, 3_600_000);
         stateBytes = number("stateBytes", 0, 0, 10_000_000);

@@ -56,7 +56,7 @@ describe("status", () => {
   test("prefers the cluster if both have the name, and lists only its JetJobs", async () => {
     const { printed } = await api.plugin("status", "orders");
     expect(printed).toMatch(/^shop\/orders: Ready\n/);
-    expect(printed).toContain("fraud\torders\tStable\tRUNNING\t4\t0\t\n");
+    expect(printed).toContain("fraud\torders\tStable\tRUNNING\t4\t0\t\t\n");
     expect(printed).not.toContain("elsewhere");
   });
 

@@ -19,7 +19,8 @@ test.each([
   ["a full queue for ten seconds", samples(3), "Unknown"],
   ["a full queue and a growing lag for 15 seconds", samples(4), "FallingBehind"],
   ["a full queue and a falling lag", samples(30, (index) => lagOf(99_000 - index * 2_000)), "CatchingUp"],
-  ["one full queue", samples(30, (index) => (index === 29 ? {} : { slowStage: undefined })), "KeepingUp"],
+  ["one full queue", samples(30, (index) => (index === 29 ? {} : { slowStage: undefined, ...lagOf(0) })), "KeepingUp"],
+  ["a growing lag and no full queue", samples(30, () => ({ slowStage: undefined })), "FallingBehind"],
   [
     "a full queue for the last minute only",
     samples(99, (index) => (index > 86 ? {} : { slowStage: undefined })),

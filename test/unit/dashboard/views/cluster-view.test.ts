@@ -26,3 +26,9 @@ test("a blocker offers the commands that kubectl jet why prints, with the user's
   );
   expect(view(clusterWithLostState("orders")).blockers).toMatchObject([{ check: "StateLost", commands }]);
 });
+
+test("the backups include the last restore", () => {
+  const times = { stateAt: "2026-01-01T11:00:00Z", restoredAt: "2026-01-01T12:00:00Z" };
+  const lastRestore = { from: "backup-7", ...times, automatic: true };
+  expect(view(cluster("orders", { lastRestore })).backups.lastRestore).toEqual(lastRestore);
+});

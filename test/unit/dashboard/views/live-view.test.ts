@@ -7,11 +7,11 @@ import { presenter } from "./presenter-fixture.ts";
 
 const chain = (from: string, to: string): JobGraph => ({
   vertices: [from, to].map((name) => ({ name, localParallelism: 1 })),
-  edges: [{ from, to, toOrdinal: 0, routing: "partitioned", distributed: true }],
+  edges: [{ from, to, fromOrdinal: 0, toOrdinal: 0, routing: "partitioned", distributed: true }],
 });
 
 function sampleAt(collectedAt: number, items: number): JobSample {
-  const queues = { receivedBatches: 1, queueSize: 90, queueCapacity: 100 };
+  const queues = { emitted: new Map(), receivedBatches: 1, queueSize: 90, queueCapacity: 100 };
   const lag = { kind: "Measured", millis: 7_000 } as const;
   const processor = { vertex: "write", index: 0, collectedAt, received: new Map([[0, items]]), lag, ...queues };
   return { executionId: "1", queuesMeasured: "BeforeDraining", processors: [processor] };

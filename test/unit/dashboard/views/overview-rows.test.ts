@@ -29,6 +29,12 @@ test.each<[string, JetJobStatus, string, string | undefined]>([
   ["is stable", {}, "healthy", undefined],
   ["is suspended", { phase: "Suspended", conditions: [] }, "idle", undefined],
   ["is upgrading", { phase: "Upgrading", rollout, conditions: [] }, "progressing", "Upgrading to revision 5"],
+  [
+    "reads nothing",
+    { flow: { state: "NoInput", lastInputRevision: 3 } },
+    "warning",
+    expect.stringContaining("revision 3"),
+  ],
   ["is refused", stalledStatus("StateWouldBeDropped"), "problem", "what was seen"],
   [
     "restarts",
@@ -46,6 +52,7 @@ test.each<[Omit<EngineJob, "id">, string]>([
   [{ status: "RUNNING", snapshot: { state: "Incomplete" } }, "problem"],
   [{ status: "SUSPENDED", suspendedBy: "Request" }, "idle"],
   [{ status: "SUSPENDED", suspendedBy: "Engine" }, "problem"],
+  [{ status: "RUNNING", reason: "no snapshot" }, "warning"],
   [{ status: "VANISHED" }, "problem"],
   [{ status: "STARTING" }, "progressing"],
 ])("an unmanaged job with %j is %s", (job, severity) => {
@@ -66,4 +73,17 @@ test("a running job that falls behind has a warning that names its slow stage, w
     const expected = [{ severity: "warning", summary: "The job is falling behind at score." }];
     expect(jobRows({ cluster: orders, jetJobs }, presenter)).toMatchObject(expected);
   }
+});
+
+test("a red row is called neither Ready nor Stable", () => {
+  const orders = cluster("orders", { conditions: [ready, condition("JobsHealthy", "False", "JobsNotRunning")] });
+  expect(clusterRow(orders, presenter)).toMatchObject({ severity: "problem", status: "JobsNotRunning" });
+  const conditions = [
+    condition("Ready", "False", "SnapshotsOverdue"),
+    condition("Stalled", "True", "SnapshotsOverdue"),
+  ];
+  const jetJobs = [jetJob("fraud", { conditions, flow: { state: "Blocked" } })];
+  expect(jobRows({ cluster: undefined, jetJobs }, presenter)).toMatchObject([
+    { severity: "problem", status: "SnapshotsOverdue", data: "Blocked" },
+  ]);
 });

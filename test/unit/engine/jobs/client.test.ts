@@ -75,7 +75,7 @@ describe("the job list", () => {
       suspension: { by: "User" },
     });
     expect(await listSingleJob({ ...suspended, cause: "Execution failure:\nboom" })).toMatchObject({
-      suspension: { by: "Engine", cause: "Execution failure: boom" },
+      suspension: { by: "Engine", cause: "boom" },
     });
   });
 

@@ -114,7 +114,7 @@ describe.each(versions)("data recorded from %s", (version) => {
     expect(readSuspensionCause(bytes(jobs.stoppedCause))).toEqual({ by: "User" });
     const byEngine = {
       by: "Engine",
-      cause: expect.stringMatching(/^Execution failure: .*broken on purpose, password=\[red/),
+      cause: expect.stringMatching(/^java.lang.\w+: broken on purpose, password=\[red/),
     };
     expect(readRecord(jobs.broken).suspension).toEqual(byEngine);
     expect(readSuspensionCause(bytes(jobs.brokenCause))).toEqual(byEngine);

@@ -18,7 +18,9 @@ describe.each(["4.2.6", "5.7.0"])("a job record of %s", (version) => {
     const property = fc.property(name, name, fc.constantFrom("null", "[all]:0"), (from, to, distributedTo) => {
       expect(parse(graphJson(from, to, distributedTo))).toEqual({
         vertices: [from, to].map((each) => ({ name: each, localParallelism: 2 })),
-        edges: [{ from, to, toOrdinal: 1, routing: "partitioned", distributed: distributedTo !== "null" }],
+        edges: [
+          { from, to, fromOrdinal: 0, toOrdinal: 1, routing: "partitioned", distributed: distributedTo !== "null" },
+        ],
       });
     });
     fc.assert(property, { numRuns: 50, seed: 1 });

@@ -10,19 +10,25 @@ import { now, observe } from "../core/observation-fixture.ts";
 const minute = 60_000;
 const minutesAgo = (minutes: number) => now - minutes * minute;
 
-function withJob(recordedAt: number, listedAt = now): Observation {
+function withJob(snapshotsOverdueSince?: number, listedAt = now): Observation {
   const job = jobFacts({ id: "1", name: "count", status: "RUNNING" });
   const jobs = [
-    { ...job, keepsState: true, autoScaling: true, snapshotInterval: 10_000, snapshot: undefined, recordedAt },
+    {
+      ...job,
+      keepsState: true,
+      autoScaling: true,
+      snapshotInterval: 10_000,
+      snapshot: undefined,
+      snapshotsOverdueSince,
+    },
   ];
   return observe({ size: 3, jobs, status: { jobsListedAt: new Date(listedAt).toISOString() } });
 }
 
 test.each([
-  ["time changes nothing", withJob(now), 10],
+  ["time changes nothing", withJob(), 10],
   ["a job will soon have been without a snapshot for too long", withJob(minutesAgo(25)), 0.5],
-  ["the next snapshot of a job will change status", withJob(minutesAgo(60)), 0.5],
-  ["the status will change with time alone", withJob(now, minutesAgo(24 * 60 - 5)), 0.5],
+  ["the status will change with time alone", withJob(undefined, minutesAgo(24 * 60 - 5)), 0.5],
 ])("computes the time until the next resync when %s", (_, observation, minutes) => {
   const status = buildStatus(assess(observation, plan(observation)));
   expect(computeResyncInterval({ ...observation, cluster: { ...observation.cluster, status } }, status)).toBe(

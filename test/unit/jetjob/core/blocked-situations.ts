@@ -54,9 +54,17 @@ export const blockedSituations: Record<JobBlockReason, readonly [JobObservation,
     "typo",
     "spec.startFrom",
   ],
+  SnapshotsOverdue: [edit(stable, { details: { snapshotsOverdueSince: stable.now } }), "12:00:00"],
   SnapshotUnchecked: [edit(stable, doubt("Unchecked"), { spec: { suspend: true } }), "lose-snapshot-entries:1"],
   SqlNotSupported: [settle(created, { spec: sql("alerts"), cluster: { version: "4.5.4" } }), "spec.sql", "4.5.4"],
   SqlStateUnverified: [settle(sqlUpgrade, { preparation: { sqlState: ["KeyedWindow"] } }), "keep-sql-state:2"],
+  StageBlocked: [
+    edit(stable, {
+      details: { takesSnapshots: false },
+      status: { jobId: firstJobId, flow: { blocked: { since: "2026-01-01T12:00:00Z", stage: "audit" } } },
+    }),
+    "audit",
+  ],
   StagesAmbiguous: [
     settle(prepared, { engine: { statefulVertices: ["count"] }, preparation: { vertices: ["count", "count-2"] } }),
     "count-2",

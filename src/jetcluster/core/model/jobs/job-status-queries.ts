@@ -48,27 +48,6 @@ export function startingJobs(context: ClusterContext): JobFacts[] {
   );
 }
 
-/**
- * A job is suspected of hanging after twenty snapshot intervals or half an hour, whichever is longer. Storing a large
- * state can take minutes.
- */
-const snapshotStallLimit = { intervals: 20, leastMillis: 30 * 60_000 } as const;
-
-/**
- * Detects a job that is reported as running but has not stored a snapshot for a long time. The engine's bookkeeping may
- * have failed, which the engine reports only in its log.
- * @returns The time since which the job has stored nothing, in milliseconds.
- */
-export function snapshotsStalledSince(job: JobFacts, now: Millis): Millis | undefined {
-  const { status, keepsState, snapshotInterval, snapshot, recordedAt } = job;
-  const isExecuting = status === "RUNNING" || status === "COMPLETING";
-  if (!isExecuting || !keepsState || snapshotInterval === undefined || recordedAt === undefined) return undefined;
-  const last = Math.max(recordedAt, snapshot?.endedAt ?? 0);
-  return now - last > Math.max(snapshotStallLimit.leastMillis, snapshotStallLimit.intervals * snapshotInterval)
-    ? last
-    : undefined;
-}
-
 /** Returns whether the engine found the job's snapshot incomplete when starting from it. */
 export function hasDamagedSnapshot({ status, suspension, failure }: JobFacts): boolean {
   const engineMessage = status === "SUSPENDED" ? suspension : status === "FAILED" ? failure : undefined;

@@ -37,13 +37,23 @@ const unknown: LoadVerdict = { state: "Unknown" };
 const minCoverage = 2 / 3;
 
 /**
- * The share of samples with a full queue above which a job is overloaded, and the speed at which the lag must fall for
- * it to be catching up, in seconds per second. Clearing takes more evidence, so that a borderline job does not flap.
+ * The share of samples with a full queue above which a job is overloaded, and the speeds at which the lag must fall for
+ * it to be catching up or grow for it to be falling behind, in seconds per second. Clearing takes more evidence, so that
+ * a borderline job does not flap.
  */
 const thresholds = {
-  toRaise: { fullShare: 0.5, lagDecline: 0.01 },
-  toClear: { fullShare: 0.25, lagDecline: 0.05 },
+  toRaise: { fullShare: 0.5, lagDecline: 0.01, lagGrowth: 0.02 },
+  toClear: { fullShare: 0.25, lagDecline: 0.05, lagGrowth: 0.005 },
 } as const;
+
+/** A steady lag is high above the first limit. If the queues are never seen to drain, it is high above the second. */
+const highLagMillis = { mostlyFull: 60_000, alwaysFull: 5_000 } as const;
+
+/** A lag that grows almost as fast as time passes belongs to a watermark that stands still, as it does without input. */
+const standstillGrowth = 0.8;
+
+/** A healthy job's lag varies by this much. */
+const lagNoiseMillis: Millis = 2_000;
 
 export function assessJobLoad(inputs: LoadInputs): LoadVerdict {
   const { history, windowMillis, now } = inputs;
@@ -80,18 +90,42 @@ const isFull = ({ slowStage }: LoadPoint) => slowStage !== undefined;
 
 function assessWindow(points: readonly LoadPoint[], previous: LoadInputs["previous"]): LoadVerdict {
   const wasFull = previous?.slowStage !== undefined;
+  const wasBehind = previous?.state === "FallingBehind";
+  const limits = thresholds[wasBehind ? "toClear" : "toRaise"];
   const full = points.filter(isFull);
   if (full.length <= points.length * thresholds[wasFull ? "toClear" : "toRaise"].fullShare) {
-    return { state: "KeepingUp" };
+    return { state: lagGrowsSteadily(points, limits.lagGrowth) ? "FallingBehind" : "KeepingUp" };
   }
   const slowStage = usualSlowStage(full, previous?.slowStage);
   const decline = lagDecline(points);
   if (decline === undefined) return { state: "BackPressured", slowStage };
-  const wasBehind = previous?.state === "FallingBehind";
-  if (decline > thresholds[wasBehind ? "toClear" : "toRaise"].lagDecline) return { state: "CatchingUp", slowStage };
+  if (decline > limits.lagDecline) return { state: "CatchingUp", slowStage };
   // A job that has caught up has a steady lag while its last full samples leave the window.
   const isOverloaded = wasBehind || (full.length > points.length * thresholds.toRaise.fullShare && endsFull(points));
-  return isOverloaded ? { state: "FallingBehind", slowStage } : { state: "KeepingUp" };
+  // A fast job takes its input in bursts, so its queues are often full although it keeps up.
+  const highLag = highLagMillis[wasBehind || points.every(isFull) ? "alwaysFull" : "mostlyFull"];
+  const isLate = -decline > limits.lagGrowth || full.every(({ lagMillis = highLag }) => lagMillis >= highLag);
+  return (isOverloaded && isLate) || lagGrowsSteadily(points, limits.lagGrowth)
+    ? { state: "FallingBehind", slowStage }
+    : { state: "KeepingUp" };
+}
+
+/**
+ * Detects overload that fills no queue, such as a slow source. The lag of a windowed job is a sawtooth, so the lowest
+ * lag must rise in each third of the window, and end above the highest lag of the first.
+ */
+function lagGrowsSteadily(points: readonly LoadPoint[], minGrowth: number): boolean {
+  const lags = points.flatMap(({ lagMillis, itemsPerSecond }) => (itemsPerSecond === 0 ? [] : (lagMillis ?? [])));
+  const third = Math.floor(lags.length / 3);
+  if (lags.length < points.length || third === 0) return false;
+  const [early, middle, late] = [lags.slice(0, third), lags.slice(third, -third), lags.slice(-third)];
+  const spanMillis = (points.at(-third)?.at ?? 0) - (points[0]?.at ?? 0);
+  const rises = [Math.min(...middle) - Math.min(...early), Math.min(...late) - Math.min(...middle)] as const;
+  return (
+    Math.min(...rises) > (minGrowth * spanMillis) / 2 &&
+    rises[0] + rises[1] < standstillGrowth * spanMillis &&
+    Math.min(...late) > Math.max(...early) + lagNoiseMillis
+  );
 }
 
 const endsFull = (points: readonly LoadPoint[]) => points.slice(-1).some(isFull);

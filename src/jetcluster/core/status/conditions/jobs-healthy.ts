@@ -1,12 +1,7 @@
 import { withoutSecrets } from "../../../../lib/mask-secrets.ts";
 import { type ClusterContext, hasLedger } from "../../model/cluster-context.ts";
 import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
-import {
-  hasDamagedSnapshot,
-  isRunningOrStarting,
-  nameAndId,
-  snapshotsStalledSince,
-} from "../../model/jobs/job-status-queries.ts";
+import { hasDamagedSnapshot, isRunningOrStarting, nameAndId } from "../../model/jobs/job-status-queries.ts";
 import { jobsWithoutDryRuns } from "../../model/jobs/managed-jobs.ts";
 import { isLongUnchecked } from "../../model/jobs/snapshot-completeness.ts";
 import { findLoss } from "../../model/loss/list-unresolved-losses.ts";
@@ -158,20 +153,25 @@ function statusProblem(job: JobFacts): JobProblem | undefined {
   }
 }
 
+/** Replacing the master restarts all jobs, so it is not suggested while a slow snapshot may still complete. */
+const suspectEngineMillis = 30 * 60_000;
+
 /**
- * Reports a job that may hang. The remedy is to replace the master, because the next master restarts the job from its
- * last snapshot regardless of its previous status.
+ * Reports a job whose snapshots are overdue. If the engine itself hangs, the remedy is to replace the master, because
+ * the next master restarts the job from its last snapshot regardless of its previous status.
  */
 function hangProblem(job: JobFacts, context: ClusterContext): JobProblem | undefined {
-  const since = snapshotsStalledSince(job, context.now);
+  const since = job.snapshotsOverdueSince;
   if (since === undefined) return undefined;
+  const overdue = `Job ${nameAndId(job)} is ${job.status} but has stored no state since ${new Date(since).toISOString()}: a source or sink may be blocked, so look in the members' logs for a connector that retries`;
+  if (context.now - since <= suspectEngineMillis) return { message: overdue, damaged: false };
   const { metadata, spec } = context.cluster;
   const { name, namespace } = metadata;
   // Standalone Jet does not shut down until a hanging job has ended.
   const gracePeriodFlag = runningEngine(context).line === "jet" ? " --grace-period=30" : "";
   const cost = spec.backupCount === 0 ? " (without backups its part of all maps and jobs is lost)" : "";
   const master = findMasterPod(context)?.name ?? `${name}-…`;
-  const message = `Job ${nameAndId(job)} is ${job.status} but has stored no state since ${new Date(since).toISOString()}: it may hang. If it produces no output, delete the master's pod${cost}, and the next master restarts it from that state: kubectl delete pod -n ${namespace} ${master}${gracePeriodFlag}`;
+  const message = `${overdue}. If there is none and the job produces no output, delete the master's pod${cost}, and the next master restarts it from that state: kubectl delete pod -n ${namespace} ${master}${gracePeriodFlag}`;
   return { message, damaged: false };
 }
 

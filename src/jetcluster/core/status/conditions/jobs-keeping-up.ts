@@ -22,7 +22,7 @@ export function jobsKeepingUp(assessment: Assessment): ConditionResult {
   }
   const names = jobNamesByState(assessment);
   if (names("FallingBehind")) {
-    const message = `These jobs are falling behind their input: ${names("FallingBehind")}. Make the slow stage faster, raise its parallelism, or add members.`;
+    const message = `These jobs are falling behind their input: ${names("FallingBehind")}. Make the slow stage or source faster, raise its parallelism, or add members.`;
     return { type, status: "False", reason: "FallingBehind", message };
   }
   if (names("Unknown")) {

@@ -4,7 +4,7 @@ import { statusLimit } from "../../../../api/common/validation-limits.ts";
 import type { JobBlockReason } from "../../../../api/reasons/job-reasons.ts";
 import { patchCommand } from "../../../../jetcluster/core/messages/kubectl-commands.ts";
 import type { ClusterUnavailable } from "../../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
-import type { JobObservation } from "../../model/observation.ts";
+import type { ClusterFacts, JobObservation } from "../../model/observation.ts";
 import { explainClusterCommand } from "../step/kubectl-commands.ts";
 import { type JobBlocker, type JobStep, waitFor } from "../step/step.ts";
 
@@ -51,11 +51,31 @@ export function clusterAvailable({ jetJob, cluster, engine }: Observed): JobBloc
     const alternative = isStoppedDuringDeletion
       ? ", because its archive would bring the job back, or set spec.deletionPolicy to Orphan"
       : "";
+    const start = check === "ClusterStopped" && describeRequestedStart(cluster);
+    if (start)
+      return {
+        check,
+        ...start,
+        needed,
+        remedy: start.remedy + (isStoppedDuringDeletion ? "; or set the JetJob's spec.deletionPolicy to Orphan" : ""),
+        command,
+      };
     return { check, observed: cluster.unavailable.detail, needed, remedy: remedy + alternative, command };
   }
   const observed = engine.known ? engine.problem : engine.reason;
   if (observed === undefined) return undefined;
   return { check: "ClusterUnavailable", observed, needed, remedy: "wait, or find out what the cluster needs", command };
+}
+
+/** A user who has already asked for the start needs to know what holds it up. */
+function describeRequestedStart({ requestedStart }: ClusterFacts) {
+  if (!requestedStart) return undefined;
+  const { blockedBy } = requestedStart;
+  if (!blockedBy) return { observed: "the cluster is about to start", remedy: "wait" };
+  return {
+    observed: `the cluster's start is blocked by ${blockedBy.check}: ${blockedBy.observed}`,
+    remedy: `on the JetCluster: ${blockedBy.remedy}`,
+  };
 }
 
 /** Returns the wait for a job that only the cluster's planner or the user may resume. */

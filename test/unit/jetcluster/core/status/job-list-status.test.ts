@@ -93,14 +93,13 @@ describe("JobsHealthy", () => {
   test("names a running job that has taken no snapshot for a long time, and the pod to delete", () => {
     const hour = 3_600_000;
     const hangs = (more: Partial<JobFacts>) => jobsHealthy({ size: 3, jobs: [{ ...silent, ...more }] });
-    const silent: Partial<JobFacts> = { id: "f", name: "fixed", recordedAt: now - hour };
+    const silent: Partial<JobFacts> = { id: "f", name: "fixed", snapshotsOverdueSince: now - hour };
     expect(hangs({})).toEqual(
       naming(/^False JobsNotRunning: /, "fixed (f)", "RUNNING", "T11:00:00", "kubectl delete pod -n shop orders-0"),
     );
     expect(hangs({ status: "COMPLETING" })).toContain("COMPLETING");
-    expect(hangs({ snapshot: { id: 1, startedAt: now - 9_000, endedAt: now - 8_000 } })).toMatch(/^True/);
-    expect(hangs({ snapshotInterval: hour })).toMatch(/^True/);
-    expect(hangs({ keepsState: false })).toMatch(/^True/);
+    expect(hangs({ snapshotsOverdueSince: now - 90_000 })).toMatch(/^False (?!.*delete)/);
+    expect(hangs({ snapshotsOverdueSince: undefined })).toMatch(/^True/);
   });
 
   test("is Unknown for a job that has been in transition for a long time", () => {

@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { known } from "../../../../../src/engine/known-or-unknown.ts";
+import { known, unknown } from "../../../../../src/engine/known-or-unknown.ts";
 import type { JobControllerDependencies } from "../../../../../src/jetjob/controller/dependencies.ts";
 import { createClusterJobLister } from "../../../../../src/jetjob/controller/observe/list-cluster-jobs.ts";
 
@@ -44,4 +44,24 @@ test("the details are reused until they are too old, or the job or its status ch
 test("the details are always read for a request that allows no reuse", async () => {
   const { reads } = setUp();
   expect([await reads(5_000), await reads(0), await reads(0)]).toEqual([1, 2, 3]);
+});
+
+test("members that do not answer are reported to all JetJobs after two timeouts, and others are tried next", async () => {
+  let now = 0;
+  const asked: string[] = [];
+  const list = async ({ address }: { address: { host: string } }) => {
+    now += 10_000;
+    asked.push(address.host);
+    return unknown("NoAnswer", "timeout");
+  };
+  const deps = { engine: { pooledJobs: { list } }, now: () => now, clock: { monotonic: () => now } };
+  const lister = createClusterJobLister(deps as unknown as JobControllerDependencies);
+  const targets = ["a", "b", "c"].map((host) => ({ address: { host, port: 5701 }, clusterName: "orders" }));
+  const request = { clusterKey: "k", clusterVersion: "1", targets, size: 3, maxAgeMillis: 0, maxDetailsAgeMillis: 0 };
+  const ask = (jobName: string) => lister.list({ ...request, jobName }, new AbortController().signal);
+  expect([await ask("fraud"), await ask("audit")]).toMatchObject([{ known: false }, { known: false }]);
+  expect(asked).toEqual(["a", "c"]);
+  now += 10_000;
+  await ask("fraud");
+  expect(asked).toContain("b");
 });

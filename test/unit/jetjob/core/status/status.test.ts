@@ -77,9 +77,9 @@ describe("the phase and the conditions", () => {
     ["a deletion", edit(stable, { metadata: deleted }), "Deleting Reconciling"],
   ])("describe %s", (_, observation, expected) => expect(summarize(observation)).toBe(expected));
 
-  test("keep the phase while the cluster cannot be queried", () => {
+  test("are Unknown while the cluster cannot be queried", () => {
     const status = statusOf(edit(blocked("ClusterUnavailable"), { status: statusOf(stable) }));
-    expect(status).toMatchObject({ phase: "Stable", jobStatus: "UNKNOWN" });
+    expect(status).toMatchObject({ phase: "Unknown", jobStatus: "UNKNOWN" });
     expect(status.conditions).toContainEqual(expect.objectContaining({ type: "Ready", status: "Unknown" }));
   });
 

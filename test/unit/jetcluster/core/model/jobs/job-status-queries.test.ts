@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { failureExcerpt } from "../../../../../../src/engine/known-or-unknown.ts";
+import { summarizeJobFailure } from "../../../../../../src/engine/jobs/summarize-job-failure.ts";
 import type { JobFacts } from "../../../../../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
 import { hasDamagedSnapshot } from "../../../../../../src/jetcluster/core/model/jobs/job-status-queries.ts";
 import { damagedSnapshotError, observe } from "../../observation-fixture.ts";
@@ -12,8 +12,8 @@ function isDamaged(job: Partial<JobFacts>): boolean {
 /** Returns the results for a job that this exception suspended, and for a job that it failed. */
 function resultsFor(exception: string): boolean[] {
   return [
-    isDamaged({ status: "SUSPENDED", suspension: failureExcerpt(`Execution failure:\n${exception}`) }),
-    isDamaged({ status: "FAILED", failure: failureExcerpt(exception) }),
+    isDamaged({ status: "SUSPENDED", suspension: summarizeJobFailure(`Execution failure:\n${exception}`) }),
+    isDamaged({ status: "FAILED", failure: summarizeJobFailure(exception) }),
   ];
 }
 

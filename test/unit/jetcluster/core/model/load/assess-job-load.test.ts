@@ -40,6 +40,22 @@ test.each<[string, LoadCurve, string[]]>([
     (s) => ({ ...overloaded(s), lagMillis: 9_000 }),
     [behind],
   ],
+  [
+    "a growing lag counts without full queues",
+    (s) => ({ queueFill: 0.5, lagMillis: 500 * s }),
+    ["KeepingUp", "FallingBehind"],
+  ],
+  [
+    "a fast job with mostly full queues and a flat lag keeps up",
+    (s) => (s % 90 === 75 ? {} : { ...overloaded(s), lagMillis: 200 }),
+    ["KeepingUp"],
+  ],
+  ["a watermark that stands still is not overload", (s) => ({ lagMillis: 1_000 * s }), ["KeepingUp"]],
+  [
+    "the end of the input is not overload",
+    switchAt(400, healthy, (s) => ({ itemsPerSecond: 0, lagMillis: 1_000 * (s - 400) })),
+    ["KeepingUp"],
+  ],
   ["a job with a backlog catches up", switchAt(600, catchingUp, healthy), ["CatchingUp lookup", "KeepingUp"]],
   ["a batch job is only back-pressured", withoutWatermark, ["BackPressured lookup"]],
   ["a short burst changes nothing", switchAt(400, healthy, switchAt(520, overloaded, healthy)), ["KeepingUp"]],
@@ -77,4 +93,8 @@ test("the previous verdict bridges an operator restart until a window has been s
 test("the previous verdict is dropped if the job keeps restarting", () => {
   const restarting: LoadCurve = (second) => ({ ...overloaded(second), executionId: `${Math.floor(second / 120)}` });
   expect(verdicts(restarting, { state: "KeepingUp" })).toEqual(["KeepingUp", "Unknown"]);
+});
+
+test.each([14, 16, 60, 100, 250, 600])("the sawtooth lag of a window of %i s is not overload", (period) => {
+  expect(verdicts((second) => ({ lagMillis: 1_000 * (second % period) }))).toEqual(["Unknown", "KeepingUp"]);
 });

@@ -1,0 +1,79 @@
+/**
+ * Builds `status.flow`. The counts change with every sample, so they are written only with a change of the state, and
+ * otherwise together with `status.lastSnapshot`.
+ */
+
+import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
+import type { FlowState } from "../../../api/jetjob/status.ts";
+import type { JobFlow } from "../../../hazelcast/job-flow.ts";
+import type { Millis } from "../../../lib/millis.ts";
+import { toApiTimestamp } from "../../../lib/truncate-text-and-format-time.ts";
+import { type Blockage, type ProgressInputs, previousFlow } from "./job-progress.ts";
+
+type FlowStatus = NonNullable<JetJobStatus["flow"]>;
+
+/** A job takes a snapshot every few seconds. Writing each into the status would load the API server for nothing. */
+export const refreshMillis: Millis = 300_000;
+
+/** The time that the sources of a new revision get to connect. */
+const firstInputMillis: Millis = 60_000;
+
+export function flowStatus(
+  inputs: ProgressInputs,
+  blocked: Blockage | undefined,
+  lastSnapshot: JetJobStatus["lastSnapshot"],
+): FlowStatus | undefined {
+  const { observation, ledger, owned } = inputs;
+  const isExecuting = owned?.status === "RUNNING" || owned?.status === "COMPLETING";
+  const { state, items } = isExecuting ? measure(inputs, blocked, lastSnapshot) : {};
+  const lastInputRevision = items?.in
+    ? ledger.job?.revision.number
+    : observation.jetJob.status?.flow?.lastInputRevision;
+  const flow = {
+    ...(state !== undefined && { state }),
+    ...(items && { items }),
+    ...(blocked && { blocked }),
+    ...(lastInputRevision !== undefined && { lastInputRevision }),
+  };
+  return Object.keys(flow).length > 0 ? flow : undefined;
+}
+
+function measure(
+  inputs: ProgressInputs,
+  blocked: Blockage | undefined,
+  lastSnapshot: JetJobStatus["lastSnapshot"],
+): { readonly state?: string | undefined; readonly items?: FlowStatus["items"] } {
+  const { flow, now, jetJob } = inputs.observation;
+  const previous = flow === "Unavailable" ? undefined : previousFlow(inputs);
+  const before = previous?.items;
+  if (typeof flow !== "object") {
+    const unblocked = previous?.state === "Blocked" ? undefined : previous?.state;
+    return { state: blocked ? "Blocked" : unblocked, items: before };
+  }
+  const state = blocked ? "Blocked" : flowState(inputs, flow);
+  const items = { in: flow.itemsIn, out: flow.itemsOut, countedAt: toApiTimestamp(now) };
+  if (!before || state !== previous.state || (before.out === 0 && items.out > 0)) return { state, items };
+  // The next refresh of `lastSnapshot` comes first, unless the job takes snapshots rarely or never.
+  const isOld = now - Date.parse(before.countedAt) >= (lastSnapshot ? 2 : 1) * refreshMillis;
+  const hasChanged = items.in !== before.in || items.out !== before.out;
+  const isWrittenAnyway = lastSnapshot?.completedAt !== jetJob.status?.lastSnapshot?.completedAt;
+  return { state, items: isWrittenAnyway || (isOld && hasChanged) ? items : before };
+}
+
+/** `quietMillis` starts again with the operator, so the published state stays for as long as its count does. */
+function flowState(inputs: ProgressInputs, { itemsIn, quietMillis }: JobFlow): FlowState {
+  const previous = previousFlow(inputs);
+  if (itemsIn > 0) {
+    const staysIdle = previous?.state === "Idle" && previous.items?.in === itemsIn;
+    return staysIdle || quietMillis >= refreshMillis ? "Idle" : "Flowing";
+  }
+  const lastReader = previous?.lastInputRevision;
+  const expectsInput = lastReader !== undefined && lastReader !== inputs.ledger.job?.revision.number;
+  return expectsInput && (previous?.state === "NoInput" || quietMillis >= firstInputMillis) ? "NoInput" : "Idle";
+}
+
+/** Returns the warning about a new revision that reads nothing. It is no failure, because the source may be quiet. */
+export function describeMissingInput(flow: FlowStatus | undefined): string | undefined {
+  if (flow?.state !== "NoInput") return undefined;
+  return `The job has read nothing, although revision ${flow.lastInputRevision} did. Unless its source is quiet, check the source's address, name and credentials.`;
+}

@@ -1,0 +1,158 @@
+import { describe, expect, test } from "vitest";
+import type { JetJobStatus } from "../../../../../src/api/jetjob/jet-job.ts";
+import { status as statusSchema } from "../../../../../src/api/jetjob/status.ts";
+import { nextJobFlow } from "../../../../../src/hazelcast/job-flow.ts";
+import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
+import { planJob } from "../../../../../src/jetjob/core/plan/plan.ts";
+import { buildJobStatus } from "../../../../../src/jetjob/core/status/status.ts";
+import { naming } from "../../../../naming.ts";
+import { graphOf, sampleAt } from "../../../hazelcast/job-sample-fixture.ts";
+import { blockerOf, type Change, edit, failed, snapshot, unavailable } from "../job-fixture.ts";
+import { settle } from "../run-planner.ts";
+import { stable, upgraded } from "../situations.ts";
+
+const statusOf = (observation: JobObservation) => statusSchema.parse(buildJobStatus(observation, planJob(observation)));
+const conditionOf = (status: JetJobStatus, type: string) => status.conditions?.find((each) => each.type === type);
+const summarize = (status: JetJobStatus) => `${conditionOf(status, "Ready")?.reason} ${status.flow?.state}`;
+
+/** Applies the changes in turn, and publishes the status after each. */
+function publish(start: JobObservation, ...changes: Change[]): JobObservation {
+  return changes.reduce((before, change) => edit(before, change, { status: statusOf(edit(before, change)) }), start);
+}
+
+const snapshotAt = (at: number): Change => ({
+  details: { recordedAt: at, snapshot: { ...snapshot(2), stats: { startedAt: at, endedAt: at, bytes: 1 } } },
+});
+const operatorRestart: Change = { observation: { flow: "Pending" } };
+const sink = "jdbcSink(db?password=hunter2)";
+const graph = graphOf(["source>count", `count>${sink}`]);
+
+/** The items that the source has emitted, that `count` has passed on, and that the sink has taken. */
+type Counts = (second: number) => readonly [number, number, number];
+
+/** Samples the job every ten seconds, and returns the last observation and each status that had to be written. */
+function watch(start: JobObservation, seconds: number, counts: Counts) {
+  const writes: JetJobStatus[] = [];
+  let last = start;
+  while (last.now < start.now + 1_000 * seconds) {
+    const second = (last.now - stable.now) / 1_000 + 10;
+    const [read, passed, written] = counts(second);
+    const sample = sampleAt(second, [
+      // The source has received its state from a snapshot.
+      { vertex: "source", items: 7, emitted: new Map([[0, read]]) },
+      { vertex: "count", items: passed, emitted: new Map([[0, passed]]) },
+      { vertex: sink, items: written },
+    ]);
+    const flow = nextJobFlow(graph, typeof last.flow === "object" ? last.flow : undefined, sample);
+    const takesSnapshot = read === written && last.engine.known && last.engine.jobs.at(-1)?.details?.takesSnapshots;
+    const next = publish(last, { seconds: 10, observation: { flow }, ...(takesSnapshot && snapshotAt(last.now)) });
+    if (JSON.stringify(next.jetJob.status) !== JSON.stringify(last.jetJob.status)) writes.push(next.jetJob.status!);
+    last = next;
+  }
+  return { last, writes, states: [...new Set(writes.map(summarize))] };
+}
+
+const flowing: Counts = (second) => [second, second, second];
+const silent: Counts = () => [0, 0, 0];
+const stuck: Counts = () => [3_000, 2_000, 1];
+const unguarded = edit(stable, { details: { takesSnapshots: false, snapshot: undefined } });
+
+describe("a healthy job", () => {
+  test.each([stable, unguarded])("causes one write in five minutes (%#)", (start) => {
+    const { writes, states } = watch(start, 3_600, flowing);
+    expect(states).toEqual(["Running Flowing"]);
+    expect(writes).toHaveLength(12);
+    expect(writes.at(-1)?.flow?.items).toMatchObject({ in: 3_310, out: 3_310 });
+  });
+
+  test("stays Ready without input", () => {
+    expect(watch(stable, 3_600, silent).states).toEqual(["Running Idle"]);
+    expect(watch(unguarded, 3_600, silent).writes).toHaveLength(1);
+  });
+
+  test("becomes Idle when its input ends, and stays so after an operator restart", () => {
+    const { last, states } = watch(unguarded, 400, () => [5, 5, 5]);
+    expect(states).toEqual(["Running Flowing", "Running Idle"]);
+    expect(watch(publish(last, operatorRestart), 60, () => [5, 5, 5]).writes).toEqual([]);
+  });
+
+  test("shows no counts if they cannot be read", () => {
+    const { last } = watch(stable, 20, flowing);
+    expect(statusOf(edit(last, { observation: { flow: "Unavailable" } })).flow).toEqual({ lastInputRevision: 1 });
+  });
+
+  test("gets a warning if it reads nothing although the last revision did", () => {
+    const upgradeAfter = (counts: Counts) =>
+      watch(edit(upgraded, { status: statusOf(watch(stable, 20, counts).last) }), 90, silent);
+    expect(upgradeAfter(silent).states).toEqual(["Running Idle"]);
+    const { last, states } = upgradeAfter(flowing);
+    expect(states).toEqual(["Running Idle", "Running NoInput"]);
+    expect(watch(publish(last, operatorRestart), 90, silent).writes).toEqual([]);
+    expect(watch(last, 10, flowing).states).toEqual(["Running Flowing"]);
+  });
+});
+
+describe.each([
+  ["SnapshotsOverdue", stable, { snapshotsOverdueSince: stable.now + 2_000 }],
+  ["StageBlocked", unguarded, {}],
+])("a job that is blocked with %s", (reason, start, details) => {
+  const blocked = publish(watch(start, 80, stuck).last, { details });
+
+  test("is Stalled, and names the last stage at which items wait, without its password", () => {
+    const status = statusOf(blocked);
+    expect(conditionOf(status, "Ready")).toMatchObject({ status: "False", reason, message: naming("jdbcSink") });
+    expect(conditionOf(status, "Stalled")?.status).toBe("True");
+    expect(JSON.stringify(status)).not.toContain("hunter2");
+  });
+
+  test("keeps its status after an operator restart", () => {
+    const restarted = publish(blocked, operatorRestart);
+    expect(restarted.jetJob.status).toEqual(blocked.jetJob.status);
+    expect(watch(restarted, 900, stuck).writes).toEqual([]);
+  });
+
+  test("stays blocked after a restart of the job, until it makes progress", () => {
+    const stopped = {
+      ...operatorRestart,
+      job: { status: "NOT_RUNNING" },
+      details: { snapshotsOverdueSince: undefined },
+    };
+    const restarted = publish(blocked, stopped, { job: { status: "RUNNING" } });
+    expect(summarize(statusOf(restarted))).toBe(`${reason} Blocked`);
+    expect(watch(restarted, 20, flowing).states.at(-1)).toBe("Running Flowing");
+  });
+});
+
+test("a job that the engine keeps restarting before its next snapshot is not Ready", () => {
+  const looping = publish(stable, {}, { seconds: 80, details: { recordedAt: stable.now + 79_000 } });
+  expect(summarize(statusOf(looping))).toBe("SnapshotsOverdue Blocked");
+});
+
+test("a job that keeps failing is Stalled ten minutes after its first failure, until it takes a snapshot", () => {
+  const stalled: (string | undefined)[] = [];
+  let job = stable;
+  for (let failures = 0; failures < 4; failures++) {
+    job = publish(settle(job, { job: failed("boom"), details: { recordedAt: job.now + 100 } }), {});
+    job = settle(job, { seconds: 180 });
+    job = publish(job, { details: { recordedAt: job.now } });
+    stalled.push(conditionOf(statusOf(job), "Stalled")?.status);
+  }
+  expect(stalled).toEqual(["False", "False", "False", "True"]);
+  expect(conditionOf(statusOf(job), "Stalled")?.message).toEqual(naming("4 times", "boom"));
+  const recovered = statusOf(edit(job, snapshotAt(job.now)));
+  expect(recovered.conditions?.filter(({ status }) => status === "True")).toMatchObject([{ type: "Ready" }]);
+});
+
+test("the promised time of a resume includes the wait for the members to settle", () => {
+  const waiting = settle(stable, { job: failed("boom"), engine: { stableSince: stable.now } });
+  expect(blockerOf(waiting).remedy).toContain("12:00:30");
+  expect(planJob(edit(waiting, { seconds: 30 }))).toMatchObject({ effect: { kind: "Resume" } });
+});
+
+test("passes on why the cluster's requested start is refused", () => {
+  const blockedBy = { check: "TooFewForJobs", observed: "1 member", needed: "", remedy: "raise replicas", since: "" };
+  const cluster = { ...unavailable("Stopped"), requestedStart: { blockedBy } };
+  const status = statusOf(edit(stable, { cluster, engine: { jobs: [] } }));
+  expect(status.blockedBy).toMatchObject([{ observed: naming("TooFewForJobs"), remedy: naming("raise replicas") }]);
+  expect(conditionOf(status, "Ready")?.message).toContain("TooFewForJobs");
+});
