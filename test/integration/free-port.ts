@@ -1,7 +1,16 @@
 import { createServer } from "node:net";
 
-/** Returns a loopback port that is currently unused. */
-export function freePort(): Promise<number> {
+const returned = new Set<number>();
+
+/** Returns an unused loopback port. It never returns one twice, because a caller may collect several before it binds them. */
+export async function freePort(): Promise<number> {
+  const port = await unboundPort();
+  if (returned.has(port)) return freePort();
+  returned.add(port);
+  return port;
+}
+
+function unboundPort(): Promise<number> {
   return new Promise((resolve, reject) => {
     const server = createServer();
     server.once("error", reject);
