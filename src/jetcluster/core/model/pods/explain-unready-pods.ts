@@ -1,6 +1,7 @@
 import {
   classesPrefix,
   engineContainerName,
+  label,
   operatorNamePrefix,
 } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { maxHeapShare } from "../../../../hazelcast/heap-capacity.ts";
@@ -32,7 +33,7 @@ export function unreadyPods(context: ClusterContext): UnreadyPod[] {
   );
 }
 
-function whyNotReady(observation: Observation, ordinal: number): UnreadyPod | undefined {
+function whyNotReady(observation: ClusterContext, ordinal: number): UnreadyPod | undefined {
   const { metadata } = observation.cluster;
   const name = `${metadata.name}-${ordinal}`;
   const pod = observation.pods.find((p) => p.ordinal === ordinal);
@@ -45,12 +46,13 @@ function whyNotReady(observation: Observation, ordinal: number): UnreadyPod | un
     const inspectCommand = describeCommand("statefulset", { namespace: metadata.namespace, name: metadata.name });
     return why === undefined ? { pod: name, observed: "not there yet" } : explainWithRemedy(ref, why, inspectCommand);
   }
-  if (pod.terminating) return { pod: name, observed: "terminating" };
+  if (pod.terminating) return { pod: name, observed: "terminating", ...explainFullHeap(pod, observation) };
   if (pod.ready) return undefined;
   const cause =
     explainLastTermination(pod, observation, ref) ??
     explainNonEngineCause(pod, observation, ref) ??
-    explainFullHeap(pod, observation, ref);
+    explainBlockedElection(pod, observation) ??
+    explainFullHeap(pod, observation);
   if (cause) return { pod: name, ...cause };
   const messages = [
     pod.waitingReason,
@@ -82,23 +84,43 @@ function explainNonEngineCause(
 }
 
 /** A member that has run out of heap can stay alive and unready indefinitely, and cannot shut down gracefully either. */
-function explainFullHeap(
+export function explainFullHeap(
   pod: PodFacts,
-  { memory, now }: Observation,
-  ref: PodRef,
+  { memory, now, cluster }: Observation,
 ): Omit<UnreadyPod, "pod"> | undefined {
   const heap = memory?.usage?.members.find(({ name }) => name === pod.name);
-  const mayBeStarting = pod.startedAt === undefined || now - pod.startedAt < usualStartMillis;
-  if (!heap || mayBeStarting || heap.usedBytes < heap.heapBytes * maxHeapShare) return undefined;
+  if (!heap || mayBeStarting(pod, now) || heap.usedBytes < heap.heapBytes * maxHeapShare) return undefined;
+  const ref = { namespace: cluster.metadata.namespace, name: pod.name, cluster: cluster.metadata.name };
   return {
-    observed: "not ready, and its heap was nearly full when it was last measured",
+    observed: `${pod.terminating ? "terminating" : "not ready"}, and its heap was nearly full when it was last measured`,
     remedy:
       "if its log shows an OutOfMemoryError, it is unlikely to recover: delete its pod with --grace-period=1, which loses whatever no other member holds",
     command: logCommand(ref, engineContainerName),
   };
 }
 
+/**
+ * The engine looks up its peers once for each attempt to join, which lasts five minutes. A member that started beside
+ * members that have since died keeps asking for their votes, and the newer members wait for it to become the master.
+ */
+function explainBlockedElection(
+  pod: PodFacts,
+  { views, now, cluster }: ClusterContext,
+): Omit<UnreadyPod, "pod"> | undefined {
+  // Members that load hot-restart data take long for another reason, and must not be interrupted.
+  if (cluster.spec.losslessRestart.mode === "HotRestart") return undefined;
+  if (views.views.length > 0 || !views.joining.includes(pod.name) || mayBeStarting(pod, now)) return undefined;
+  return {
+    observed: "started over two minutes ago, but the members have not elected a master",
+    remedy:
+      "a member that started before the others may be waiting for members that no longer exist, and gives up after five minutes; if its log shows that it never joined, it holds no data, and deleting its pod ends the wait",
+    command: `kubectl get pods -n ${cluster.metadata.namespace} -l ${label.cluster}=${cluster.metadata.name} --sort-by=.status.startTime`,
+  };
+}
+
 const usualStartMillis = 120_000;
+const mayBeStarting = ({ startedAt }: PodFacts, now: number) =>
+  startedAt === undefined || now - startedAt < usualStartMillis;
 
 function explainWithRemedy(ref: PodRef, why: string, inspectCommand: string): UnreadyPod {
   return {

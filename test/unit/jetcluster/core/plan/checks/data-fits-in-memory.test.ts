@@ -231,10 +231,21 @@ describe("the status", () => {
     expect(acceptances.map(({ action }) => action)).toEqual(hasFailed ? ["exceed-memory"] : []);
   });
 
-  test("does not advise waiting for an unready member whose heap is full", () => {
-    const [blocker] = statusOf(filled(3, 0.97, { pod: { 1: { ready: false } } })).blockedBy ?? [];
-    expect(blocker?.remedy).toContain("OutOfMemoryError");
+  test("explains why the replacements of members with full heaps elect no master", () => {
+    const full = filled(3, 0.97);
+    const pods = full.pods.map((pod) => ({ ...pod, ready: false }));
+    const members = full.members.map((member) => ({ ...member, reportsJoined: false }));
+    const [blocker] = statusOf({ ...full, pods, members }).blockedBy ?? [];
+    expect(blocker?.remedy).toContain("members that no longer exist");
   });
+
+  test.each([{ ready: false }, { terminating: true }])(
+    "does not advise waiting for a member with a full heap and %o",
+    (pod) => {
+      const [blocker] = statusOf(filled(3, 0.97, { pod: { 1: pod } })).blockedBy ?? [];
+      expect(blocker?.remedy).toContain("OutOfMemoryError");
+    },
+  );
 
   test("gives each member's heap to the plugin and the metrics", () => {
     const observation = filled(3, 0.42);
