@@ -133,124 +133,104 @@ spec:
                 - rule: "self.losslessRestart.mode != 'HotRestart' || oldSelf.losslessRestart.mode != 'HotRestart' || (has(self.config) && has(self.config.properties) && 'hazelcast.operation.thread.count' in self.config.properties ? self.config.properties['hazelcast.operation.thread.count'] : '') == (has(oldSelf.config) && has(oldSelf.config.properties) && 'hazelcast.operation.thread.count' in oldSelf.config.properties ? oldSelf.config.properties['hazelcast.operation.thread.count'] : '')"
                   message: 'config.properties["hazelcast.operation.thread.count"] cannot be changed, added or removed in mode HotRestart: the persisted data depends on it; create a new cluster instead'
                   fieldPath: .config
-                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.clusterName), has(o.cluster_name), has(o.licenseKey), has(o.license_key), has(o.instanceName), has(o.instance_name), has(o.liteMember), has(o.lite_member), has(o.memberAttributes), has(o.member_attributes), has(o.advancedNetwork), has(o.advanced_network), has(o.partitionGroup), has(o.partition_group), has(o.cpSubsystem), has(o.cp_subsystem), has(o.splitBrainProtection), has(o.split_brain_protection), has(o.hotRestartPersistence), has(o.hot_restart_persistence), has(o.configReplacers), has(o.config_replacers), has(o.nativeMemory), has(o.native_memory), has(o.localDevice), has(o.local_device), has(o.managementCenter), has(o.management_center), has(o.instanceTracking), has(o.instance_tracking), has(o.integrityChecker), has(o.integrity_checker), has(o.dynamicConfiguration), has(o.dynamic_configuration), has(o.userCodeDeployment), has(o.user_code_deployment), has(o.userCodeNamespaces), has(o.user_code_namespaces), has(o.wanReplication), has(o.wan_replication), has(o.dataConnection), has(o.data_connection), has(o.externalDataStore), has(o.external_data_store), has(o.reliableTopic), has(o.reliable_topic), has(o.vectorCollection), has(o.vector_collection), has(o.executorService), has(o.executor_service), has(o.durableExecutorService), has(o.durable_executor_service), has(o.scheduledExecutorService), has(o.scheduled_executor_service), has(o.cardinalityEstimator), has(o.cardinality_estimator), has(o.flakeIdGenerator), has(o.flake_id_generator), has(o.pnCounter), has(o.pn_counter), has(o.crdtReplication), has(o.crdt_replication)].filter(known, known).size() : size(o) - [(has(o.cluster__dash__name) || o[?'cluster-name'].hasValue()), (has(o.license__dash__key) || o[?'license-key'].hasValue()), (has(o.instance__dash__name) || o[?'instance-name'].hasValue()), (has(o.lite__dash__member) || o[?'lite-member'].hasValue()), (has(o.member__dash__attributes) || o[?'member-attributes'].hasValue()), has(o.network), (has(o.advanced__dash__network) || o[?'advanced-network'].hasValue()), (has(o.partition__dash__group) || o[?'partition-group'].hasValue()), (has(o.cp__dash__subsystem) || o[?'cp-subsystem'].hasValue()), (has(o.split__dash__brain__dash__protection) || o[?'split-brain-protection'].hasValue()), has(o.persistence), (has(o.hot__dash__restart__dash__persistence) || o[?'hot-restart-persistence'].hasValue()), has(o.properties), (has(o.__import__) || o[?'import'].hasValue()), has(o.hazelcast), (has(o.config__dash__replacers) || o[?'config-replacers'].hasValue()), has(o.jet), has(o.serialization), has(o.tpc), (has(o.native__dash__memory) || o[?'native-memory'].hasValue()), (has(o.local__dash__device) || o[?'local-device'].hasValue()), has(o.security), (has(o.management__dash__center) || o[?'management-center'].hasValue()), has(o.rest), has(o.metrics), has(o.auditlog), (has(o.instance__dash__tracking) || o[?'instance-tracking'].hasValue()), (has(o.integrity__dash__checker) || o[?'integrity-checker'].hasValue()), (has(o.dynamic__dash__configuration) || o[?'dynamic-configuration'].hasValue()), (has(o.user__dash__code__dash__deployment) || o[?'user-code-deployment'].hasValue()), (has(o.user__dash__code__dash__namespaces) || o[?'user-code-namespaces'].hasValue()), has(o.listeners), (has(o.wan__dash__replication) || o[?'wan-replication'].hasValue()), (has(o.data__dash__connection) || o[?'data-connection'].hasValue()), (has(o.external__dash__data__dash__store) || o[?'external-data-store'].hasValue()), has(o.sql), has(o.map), has(o.cache), has(o.multimap), has(o.replicatedmap), has(o.queue), has(o.list), has(o.set), has(o.topic), (has(o.reliable__dash__topic) || o[?'reliable-topic'].hasValue()), has(o.ringbuffer), (has(o.vector__dash__collection) || o[?'vector-collection'].hasValue()), (has(o.executor__dash__service) || o[?'executor-service'].hasValue()), (has(o.durable__dash__executor__dash__service) || o[?'durable-executor-service'].hasValue()), (has(o.scheduled__dash__executor__dash__service) || o[?'scheduled-executor-service'].hasValue()), (has(o.cardinality__dash__estimator) || o[?'cardinality-estimator'].hasValue()), (has(o.flake__dash__id__dash__generator) || o[?'flake-id-generator'].hasValue()), (has(o.pn__dash__counter) || o[?'pn-counter'].hasValue()), (has(o.crdt__dash__replication) || o[?'crdt-replication'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
+                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? size(['clusterName','cluster_name','licenseKey','license_key','instanceName','instance_name','liteMember','lite_member','memberAttributes','member_attributes','advancedNetwork','advanced_network','partitionGroup','partition_group','cpSubsystem','cp_subsystem','splitBrainProtection','split_brain_protection','hotRestartPersistence','hot_restart_persistence','configReplacers','config_replacers','nativeMemory','native_memory','localDevice','local_device','managementCenter','management_center','instanceTracking','instance_tracking','integrityChecker','integrity_checker','dynamicConfiguration','dynamic_configuration','userCodeDeployment','user_code_deployment','userCodeNamespaces','user_code_namespaces','wanReplication','wan_replication','dataConnection','data_connection','externalDataStore','external_data_store','reliableTopic','reliable_topic','vectorCollection','vector_collection','executorService','executor_service','durableExecutorService','durable_executor_service','scheduledExecutorService','scheduled_executor_service','cardinalityEstimator','cardinality_estimator','flakeIdGenerator','flake_id_generator','pnCounter','pn_counter','crdtReplication','crdt_replication'].filter(k, o[?k].hasValue())) : size(o) - size(['cluster-name','cluster__dash__name','license-key','license__dash__key','instance-name','instance__dash__name','lite-member','lite__dash__member','member-attributes','member__dash__attributes','network','advanced-network','advanced__dash__network','partition-group','partition__dash__group','cp-subsystem','cp__dash__subsystem','split-brain-protection','split__dash__brain__dash__protection','persistence','hot-restart-persistence','hot__dash__restart__dash__persistence','properties','import','__import__','hazelcast','config-replacers','config__dash__replacers','jet','serialization','tpc','native-memory','native__dash__memory','local-device','local__dash__device','security','management-center','management__dash__center','rest','metrics','auditlog','instance-tracking','instance__dash__tracking','integrity-checker','integrity__dash__checker','dynamic-configuration','dynamic__dash__configuration','user-code-deployment','user__dash__code__dash__deployment','user-code-namespaces','user__dash__code__dash__namespaces','listeners','wan-replication','wan__dash__replication','data-connection','data__dash__connection','external-data-store','external__dash__data__dash__store','sql','map','cache','multimap','replicatedmap','queue','list','set','topic','reliable-topic','reliable__dash__topic','ringbuffer','vector-collection','vector__dash__collection','executor-service','executor__dash__service','durable-executor-service','durable__dash__executor__dash__service','scheduled-executor-service','scheduled__dash__executor__dash__service','cardinality-estimator','cardinality__dash__estimator','flake-id-generator','flake__dash__id__dash__generator','pn-counter','pn__dash__counter','crdt-replication','crdt__dash__replication'].filter(k, o[?k].hasValue()))))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
                   message: config.hazelcast has an unknown key
-                  messageExpression: "[dyn(self.config.hazelcast)].map(s, has(s.clusterName) || has(s.cluster_name) ? 'config.hazelcast: use spec.clusterName' : has(s.licenseKey) || has(s.license_key) ? 'config.hazelcast: put the key in a Secret and use spec.licenseKeySecretRef' : has(s.instanceName) || has(s.instance_name) ? 'config.hazelcast: write instance-name' : has(s.liteMember) || has(s.lite_member) ? 'config.hazelcast: remove it, because every member holds data' : has(s.memberAttributes) || has(s.member_attributes) ? 'config.hazelcast: write member-attributes' : has(s.advancedNetwork) || has(s.advanced_network) ? 'config.hazelcast: use the network section instead' : has(s.partitionGroup) || has(s.partition_group) ? 'config.hazelcast: write partition-group' : has(s.cpSubsystem) || has(s.cp_subsystem) ? 'config.hazelcast: write cp-subsystem' : has(s.splitBrainProtection) || has(s.split_brain_protection) ? 'config.hazelcast: write split-brain-protection' : has(s.hotRestartPersistence) || has(s.hot_restart_persistence) ? 'config.hazelcast: use spec.losslessRestart' : has(s.configReplacers) || has(s.config_replacers) ? 'config.hazelcast: write config-replacers' : has(s.nativeMemory) || has(s.native_memory) ? 'config.hazelcast: write native-memory' : has(s.localDevice) || has(s.local_device) ? 'config.hazelcast: write local-device' : has(s.managementCenter) || has(s.management_center) ? 'config.hazelcast: write management-center' : has(s.instanceTracking) || has(s.instance_tracking) ? 'config.hazelcast: write instance-tracking' : has(s.integrityChecker) || has(s.integrity_checker) ? 'config.hazelcast: write integrity-checker' : has(s.dynamicConfiguration) || has(s.dynamic_configuration) ? 'config.hazelcast: write dynamic-configuration' : has(s.userCodeDeployment) || has(s.user_code_deployment) ? 'config.hazelcast: write user-code-deployment' : has(s.userCodeNamespaces) || has(s.user_code_namespaces) ? 'config.hazelcast: write user-code-namespaces' : has(s.wanReplication) || has(s.wan_replication) ? 'config.hazelcast: write wan-replication' : has(s.dataConnection) || has(s.data_connection) ? 'config.hazelcast: write data-connection' : has(s.externalDataStore) || has(s.external_data_store) ? 'config.hazelcast: write external-data-store' : has(s.reliableTopic) || has(s.reliable_topic) ? 'config.hazelcast: write reliable-topic' : has(s.vectorCollection) || has(s.vector_collection) ? 'config.hazelcast: write vector-collection' : has(s.executorService) || has(s.executor_service) ? 'config.hazelcast: write executor-service' : has(s.durableExecutorService) || has(s.durable_executor_service) ? 'config.hazelcast: write durable-executor-service' : has(s.scheduledExecutorService) || has(s.scheduled_executor_service) ? 'config.hazelcast: write scheduled-executor-service' : has(s.cardinalityEstimator) || has(s.cardinality_estimator) ? 'config.hazelcast: write cardinality-estimator' : has(s.flakeIdGenerator) || has(s.flake_id_generator) ? 'config.hazelcast: write flake-id-generator' : has(s.pnCounter) || has(s.pn_counter) ? 'config.hazelcast: write pn-counter' : has(s.crdtReplication) || has(s.crdt_replication) ? 'config.hazelcast: write crdt-replication' : [['cluster-name','license-key','instance-name','lite-member','member-attributes','network','advanced-network','partition-group','cp-subsystem','split-brain-protection','persistence','hot-restart-persistence','properties','import','hazelcast','config-replacers','jet','serialization','tpc','native-memory','local-device','security','management-center','rest','metrics','auditlog','instance-tracking','integrity-checker','dynamic-configuration','user-code-deployment','user-code-namespaces','listeners','wan-replication','data-connection','external-data-store','sql','map','cache','multimap','replicatedmap','queue','list','set','topic','reliable-topic','ringbuffer','vector-collection','executor-service','durable-executor-service','scheduled-executor-service','cardinality-estimator','flake-id-generator','pn-counter','crdt-replication']].map(n, [dyn(optional.of(self).config.hazelcast.value())].map(o, 'config.hazelcast has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0])[0]"
-                  reason: FieldValueInvalid
+                  messageExpression: "[dyn(optional.of(self).config.hazelcast.value())].map(s, has(s.clusterName) || has(s.cluster_name) ? 'config.hazelcast: use spec.clusterName' : has(s.licenseKey) || has(s.license_key) ? 'config.hazelcast: put the key in a Secret and use spec.licenseKeySecretRef' : has(s.instanceName) || has(s.instance_name) ? 'config.hazelcast: write instance-name' : has(s.liteMember) || has(s.lite_member) ? 'config.hazelcast: remove it, because every member holds data' : has(s.memberAttributes) || has(s.member_attributes) ? 'config.hazelcast: write member-attributes' : has(s.advancedNetwork) || has(s.advanced_network) ? 'config.hazelcast: use the network section instead' : has(s.partitionGroup) || has(s.partition_group) ? 'config.hazelcast: write partition-group' : has(s.cpSubsystem) || has(s.cp_subsystem) ? 'config.hazelcast: write cp-subsystem' : has(s.splitBrainProtection) || has(s.split_brain_protection) ? 'config.hazelcast: write split-brain-protection' : has(s.hotRestartPersistence) || has(s.hot_restart_persistence) ? 'config.hazelcast: use spec.losslessRestart' : has(s.configReplacers) || has(s.config_replacers) ? 'config.hazelcast: write config-replacers' : has(s.nativeMemory) || has(s.native_memory) ? 'config.hazelcast: write native-memory' : has(s.localDevice) || has(s.local_device) ? 'config.hazelcast: write local-device' : has(s.managementCenter) || has(s.management_center) ? 'config.hazelcast: write management-center' : has(s.instanceTracking) || has(s.instance_tracking) ? 'config.hazelcast: write instance-tracking' : has(s.integrityChecker) || has(s.integrity_checker) ? 'config.hazelcast: write integrity-checker' : has(s.dynamicConfiguration) || has(s.dynamic_configuration) ? 'config.hazelcast: write dynamic-configuration' : has(s.userCodeDeployment) || has(s.user_code_deployment) ? 'config.hazelcast: write user-code-deployment' : has(s.userCodeNamespaces) || has(s.user_code_namespaces) ? 'config.hazelcast: write user-code-namespaces' : has(s.wanReplication) || has(s.wan_replication) ? 'config.hazelcast: write wan-replication' : has(s.dataConnection) || has(s.data_connection) ? 'config.hazelcast: write data-connection' : has(s.externalDataStore) || has(s.external_data_store) ? 'config.hazelcast: write external-data-store' : has(s.reliableTopic) || has(s.reliable_topic) ? 'config.hazelcast: write reliable-topic' : has(s.vectorCollection) || has(s.vector_collection) ? 'config.hazelcast: write vector-collection' : has(s.executorService) || has(s.executor_service) ? 'config.hazelcast: write executor-service' : has(s.durableExecutorService) || has(s.durable_executor_service) ? 'config.hazelcast: write durable-executor-service' : has(s.scheduledExecutorService) || has(s.scheduled_executor_service) ? 'config.hazelcast: write scheduled-executor-service' : has(s.cardinalityEstimator) || has(s.cardinality_estimator) ? 'config.hazelcast: write cardinality-estimator' : has(s.flakeIdGenerator) || has(s.flake_id_generator) ? 'config.hazelcast: write flake-id-generator' : has(s.pnCounter) || has(s.pn_counter) ? 'config.hazelcast: write pn-counter' : has(s.crdtReplication) || has(s.crdt_replication) ? 'config.hazelcast: write crdt-replication' : [['cluster-name','license-key','instance-name','lite-member','member-attributes','network','advanced-network','partition-group','cp-subsystem','split-brain-protection','persistence','hot-restart-persistence','properties','import','hazelcast','config-replacers','jet','serialization','tpc','native-memory','local-device','security','management-center','rest','metrics','auditlog','instance-tracking','integrity-checker','dynamic-configuration','user-code-deployment','user-code-namespaces','listeners','wan-replication','data-connection','external-data-store','sql','map','cache','multimap','replicatedmap','queue','list','set','topic','reliable-topic','ringbuffer','vector-collection','executor-service','durable-executor-service','scheduled-executor-service','cardinality-estimator','flake-id-generator','pn-counter','crdt-replication']].map(n, [dyn(optional.of(self).config.hazelcast.value())].map(o, 'config.hazelcast has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0])[0]"
                   fieldPath: .config.hazelcast
                   optionalOldSelf: true
-                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.network) ? o.network : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.restApi), has(o.rest_api), has(o.publicAddress), has(o.public_address), has(o.symmetricEncryption), has(o.symmetric_encryption), has(o.socketInterceptor), has(o.socket_interceptor), has(o.memberAddressProvider), has(o.member_address_provider), has(o.reuseAddress), has(o.reuse_address), has(o.outboundPorts), has(o.outbound_ports), has(o.failureDetector), has(o.failure_detector), has(o.memcacheProtocol), has(o.memcache_protocol), has(o.tpcSocket), has(o.tpc_socket)].filter(known, known).size() : size(o) - [has(o.port), has(o.join), (has(o.rest__dash__api) || o[?'rest-api'].hasValue()), (has(o.public__dash__address) || o[?'public-address'].hasValue()), has(o.ssl), (has(o.symmetric__dash__encryption) || o[?'symmetric-encryption'].hasValue()), (has(o.socket__dash__interceptor) || o[?'socket-interceptor'].hasValue()), (has(o.member__dash__address__dash__provider) || o[?'member-address-provider'].hasValue()), has(o.interfaces), (has(o.reuse__dash__address) || o[?'reuse-address'].hasValue()), (has(o.outbound__dash__ports) || o[?'outbound-ports'].hasValue()), (has(o.failure__dash__detector) || o[?'failure-detector'].hasValue()), (has(o.memcache__dash__protocol) || o[?'memcache-protocol'].hasValue()), (has(o.tpc__dash__socket) || o[?'tpc-socket'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
+                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.network) ? o.network : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? size(['restApi','rest_api','publicAddress','public_address','symmetricEncryption','symmetric_encryption','socketInterceptor','socket_interceptor','memberAddressProvider','member_address_provider','reuseAddress','reuse_address','outboundPorts','outbound_ports','failureDetector','failure_detector','memcacheProtocol','memcache_protocol','tpcSocket','tpc_socket'].filter(k, o[?k].hasValue())) : size(o) - size(['port','join','rest-api','rest__dash__api','public-address','public__dash__address','ssl','symmetric-encryption','symmetric__dash__encryption','socket-interceptor','socket__dash__interceptor','member-address-provider','member__dash__address__dash__provider','interfaces','reuse-address','reuse__dash__address','outbound-ports','outbound__dash__ports','failure-detector','failure__dash__detector','memcache-protocol','memcache__dash__protocol','tpc-socket','tpc__dash__socket'].filter(k, o[?k].hasValue()))))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
                   message: config.hazelcast.network has an unknown key
                   messageExpression: "[['port','join','rest-api','public-address','ssl','symmetric-encryption','socket-interceptor','member-address-provider','interfaces','reuse-address','outbound-ports','failure-detector','memcache-protocol','tpc-socket']].map(n, [dyn(optional.of(self).config.hazelcast.value())['network']].map(o, 'config.hazelcast.network has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
-                  reason: FieldValueInvalid
                   fieldPath: .config.hazelcast.network
                   optionalOldSelf: true
-                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.partition__dash__group) ? o.partition__dash__group : o[?'partition-group'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.groupType), has(o.group_type), has(o.memberGroup), has(o.member_group)].filter(known, known).size() : size(o) - [has(o.enabled), (has(o.group__dash__type) || o[?'group-type'].hasValue()), (has(o.member__dash__group) || o[?'member-group'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
+                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.partition__dash__group) ? o.partition__dash__group : o[?'partition-group'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? size(['groupType','group_type','memberGroup','member_group'].filter(k, o[?k].hasValue())) : size(o) - size(['enabled','group-type','group__dash__type','member-group','member__dash__group'].filter(k, o[?k].hasValue()))))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
                   message: config.hazelcast.partition-group has an unknown key
                   messageExpression: "[['enabled','group-type','member-group']].map(n, [dyn(optional.of(self).config.hazelcast.value())['partition-group']].map(o, 'config.hazelcast.partition-group has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
-                  reason: FieldValueInvalid
                   fieldPath: .config.hazelcast['partition-group']
                   optionalOldSelf: true
-                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.cp__dash__subsystem) ? o.cp__dash__subsystem : o[?'cp-subsystem'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.cpMemberCount), has(o.cp_member_count), has(o.groupSize), has(o.group_size), has(o.sessionTimeToLiveSeconds), has(o.session_time_to_live_seconds), has(o.sessionHeartbeatIntervalSeconds), has(o.session_heartbeat_interval_seconds), has(o.missingCpMemberAutoRemovalSeconds), has(o.missing_cp_member_auto_removal_seconds), has(o.failOnIndeterminateOperationState), has(o.fail_on_indeterminate_operation_state), has(o.persistenceEnabled), has(o.persistence_enabled), has(o.baseDir), has(o.base_dir), has(o.dataLoadTimeoutSeconds), has(o.data_load_timeout_seconds), has(o.cpMemberPriority), has(o.cp_member_priority), has(o.autoStepDownWhenLeader), has(o.auto_step_down_when_leader), has(o.mapLimit), has(o.map_limit), has(o.raftAlgorithm), has(o.raft_algorithm)].filter(known, known).size() : size(o) - [(has(o.cp__dash__member__dash__count) || o[?'cp-member-count'].hasValue()), (has(o.group__dash__size) || o[?'group-size'].hasValue()), (has(o.session__dash__time__dash__to__dash__live__dash__seconds) || o[?'session-time-to-live-seconds'].hasValue()), (has(o.session__dash__heartbeat__dash__interval__dash__seconds) || o[?'session-heartbeat-interval-seconds'].hasValue()), (has(o.missing__dash__cp__dash__member__dash__auto__dash__removal__dash__seconds) || o[?'missing-cp-member-auto-removal-seconds'].hasValue()), (has(o.fail__dash__on__dash__indeterminate__dash__operation__dash__state) || o[?'fail-on-indeterminate-operation-state'].hasValue()), (has(o.persistence__dash__enabled) || o[?'persistence-enabled'].hasValue()), (has(o.base__dash__dir) || o[?'base-dir'].hasValue()), (has(o.data__dash__load__dash__timeout__dash__seconds) || o[?'data-load-timeout-seconds'].hasValue()), (has(o.cp__dash__member__dash__priority) || o[?'cp-member-priority'].hasValue()), (has(o.auto__dash__step__dash__down__dash__when__dash__leader) || o[?'auto-step-down-when-leader'].hasValue()), (has(o.map__dash__limit) || o[?'map-limit'].hasValue()), (has(o.raft__dash__algorithm) || o[?'raft-algorithm'].hasValue()), has(o.semaphores), has(o.locks), has(o.maps)].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
+                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.cp__dash__subsystem) ? o.cp__dash__subsystem : o[?'cp-subsystem'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? size(['cpMemberCount','cp_member_count','groupSize','group_size','sessionTimeToLiveSeconds','session_time_to_live_seconds','sessionHeartbeatIntervalSeconds','session_heartbeat_interval_seconds','missingCpMemberAutoRemovalSeconds','missing_cp_member_auto_removal_seconds','failOnIndeterminateOperationState','fail_on_indeterminate_operation_state','persistenceEnabled','persistence_enabled','baseDir','base_dir','dataLoadTimeoutSeconds','data_load_timeout_seconds','cpMemberPriority','cp_member_priority','autoStepDownWhenLeader','auto_step_down_when_leader','mapLimit','map_limit','raftAlgorithm','raft_algorithm'].filter(k, o[?k].hasValue())) : size(o) - size(['cp-member-count','cp__dash__member__dash__count','group-size','group__dash__size','session-time-to-live-seconds','session__dash__time__dash__to__dash__live__dash__seconds','session-heartbeat-interval-seconds','session__dash__heartbeat__dash__interval__dash__seconds','missing-cp-member-auto-removal-seconds','missing__dash__cp__dash__member__dash__auto__dash__removal__dash__seconds','fail-on-indeterminate-operation-state','fail__dash__on__dash__indeterminate__dash__operation__dash__state','persistence-enabled','persistence__dash__enabled','base-dir','base__dash__dir','data-load-timeout-seconds','data__dash__load__dash__timeout__dash__seconds','cp-member-priority','cp__dash__member__dash__priority','auto-step-down-when-leader','auto__dash__step__dash__down__dash__when__dash__leader','map-limit','map__dash__limit','raft-algorithm','raft__dash__algorithm','semaphores','locks','maps'].filter(k, o[?k].hasValue()))))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
                   message: config.hazelcast.cp-subsystem has an unknown key
                   messageExpression: "[['cp-member-count','group-size','session-time-to-live-seconds','session-heartbeat-interval-seconds','missing-cp-member-auto-removal-seconds','fail-on-indeterminate-operation-state','persistence-enabled','base-dir','data-load-timeout-seconds','cp-member-priority','auto-step-down-when-leader','map-limit','raft-algorithm','semaphores','locks','maps']].map(n, [dyn(optional.of(self).config.hazelcast.value())['cp-subsystem']].map(o, 'config.hazelcast.cp-subsystem has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
-                  reason: FieldValueInvalid
                   fieldPath: .config.hazelcast['cp-subsystem']
                   optionalOldSelf: true
-                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.jet) ? o.jet : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.backupCount), has(o.backup_count), has(o.losslessRestartEnabled), has(o.lossless_restart_enabled), has(o.resourceUploadEnabled), has(o.resource_upload_enabled), has(o.cooperativeThreadCount), has(o.cooperative_thread_count), has(o.flowControlPeriod), has(o.flow_control_period), has(o.scaleUpDelayMillis), has(o.scale_up_delay_millis), has(o.maxProcessorAccumulatedRecords), has(o.max_processor_accumulated_records), has(o.edgeDefaults), has(o.edge_defaults)].filter(known, known).size() : size(o) - [has(o.enabled), (has(o.backup__dash__count) || o[?'backup-count'].hasValue()), (has(o.lossless__dash__restart__dash__enabled) || o[?'lossless-restart-enabled'].hasValue()), (has(o.resource__dash__upload__dash__enabled) || o[?'resource-upload-enabled'].hasValue()), has(o.instance), (has(o.cooperative__dash__thread__dash__count) || o[?'cooperative-thread-count'].hasValue()), (has(o.flow__dash__control__dash__period) || o[?'flow-control-period'].hasValue()), (has(o.scale__dash__up__dash__delay__dash__millis) || o[?'scale-up-delay-millis'].hasValue()), (has(o.max__dash__processor__dash__accumulated__dash__records) || o[?'max-processor-accumulated-records'].hasValue()), (has(o.edge__dash__defaults) || o[?'edge-defaults'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
+                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.jet) ? o.jet : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? size(['backupCount','backup_count','losslessRestartEnabled','lossless_restart_enabled','resourceUploadEnabled','resource_upload_enabled','cooperativeThreadCount','cooperative_thread_count','flowControlPeriod','flow_control_period','scaleUpDelayMillis','scale_up_delay_millis','maxProcessorAccumulatedRecords','max_processor_accumulated_records','edgeDefaults','edge_defaults'].filter(k, o[?k].hasValue())) : size(o) - size(['enabled','backup-count','backup__dash__count','lossless-restart-enabled','lossless__dash__restart__dash__enabled','resource-upload-enabled','resource__dash__upload__dash__enabled','instance','cooperative-thread-count','cooperative__dash__thread__dash__count','flow-control-period','flow__dash__control__dash__period','scale-up-delay-millis','scale__dash__up__dash__delay__dash__millis','max-processor-accumulated-records','max__dash__processor__dash__accumulated__dash__records','edge-defaults','edge__dash__defaults'].filter(k, o[?k].hasValue()))))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
                   message: config.hazelcast.jet has an unknown key
                   messageExpression: "[['enabled','backup-count','lossless-restart-enabled','resource-upload-enabled','instance','cooperative-thread-count','flow-control-period','scale-up-delay-millis','max-processor-accumulated-records','edge-defaults']].map(n, [dyn(optional.of(self).config.hazelcast.value())['jet']].map(o, 'config.hazelcast.jet has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
-                  reason: FieldValueInvalid
                   fieldPath: .config.hazelcast.jet
                   optionalOldSelf: true
-                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.serialization) ? o.serialization : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.byteOrder), has(o.byte_order), has(o.useNativeByteOrder), has(o.use_native_byte_order), has(o.enableCompression), has(o.enable_compression), has(o.globalSerializer), has(o.global_serializer), has(o.allowOverrideDefaultSerializers), has(o.allow_override_default_serializers), has(o.compactSerialization), has(o.compact_serialization), has(o.dataSerializableFactories), has(o.data_serializable_factories), has(o.portableFactories), has(o.portable_factories), has(o.portableVersion), has(o.portable_version), has(o.enableSharedObject), has(o.enable_shared_object), has(o.allowUnsafe), has(o.allow_unsafe), has(o.checkClassDefErrors), has(o.check_class_def_errors), has(o.javaSerializationFilter), has(o.java_serialization_filter)].filter(known, known).size() : size(o) - [(has(o.byte__dash__order) || o[?'byte-order'].hasValue()), (has(o.use__dash__native__dash__byte__dash__order) || o[?'use-native-byte-order'].hasValue()), (has(o.enable__dash__compression) || o[?'enable-compression'].hasValue()), (has(o.global__dash__serializer) || o[?'global-serializer'].hasValue()), (has(o.allow__dash__override__dash__default__dash__serializers) || o[?'allow-override-default-serializers'].hasValue()), has(o.serializers), (has(o.compact__dash__serialization) || o[?'compact-serialization'].hasValue()), (has(o.data__dash__serializable__dash__factories) || o[?'data-serializable-factories'].hasValue()), (has(o.portable__dash__factories) || o[?'portable-factories'].hasValue()), (has(o.portable__dash__version) || o[?'portable-version'].hasValue()), (has(o.enable__dash__shared__dash__object) || o[?'enable-shared-object'].hasValue()), (has(o.allow__dash__unsafe) || o[?'allow-unsafe'].hasValue()), (has(o.check__dash__class__dash__def__dash__errors) || o[?'check-class-def-errors'].hasValue()), (has(o.java__dash__serialization__dash__filter) || o[?'java-serialization-filter'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
+                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.serialization) ? o.serialization : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? size(['byteOrder','byte_order','useNativeByteOrder','use_native_byte_order','enableCompression','enable_compression','globalSerializer','global_serializer','allowOverrideDefaultSerializers','allow_override_default_serializers','compactSerialization','compact_serialization','dataSerializableFactories','data_serializable_factories','portableFactories','portable_factories','portableVersion','portable_version','enableSharedObject','enable_shared_object','allowUnsafe','allow_unsafe','checkClassDefErrors','check_class_def_errors','javaSerializationFilter','java_serialization_filter'].filter(k, o[?k].hasValue())) : size(o) - size(['byte-order','byte__dash__order','use-native-byte-order','use__dash__native__dash__byte__dash__order','enable-compression','enable__dash__compression','global-serializer','global__dash__serializer','allow-override-default-serializers','allow__dash__override__dash__default__dash__serializers','serializers','compact-serialization','compact__dash__serialization','data-serializable-factories','data__dash__serializable__dash__factories','portable-factories','portable__dash__factories','portable-version','portable__dash__version','enable-shared-object','enable__dash__shared__dash__object','allow-unsafe','allow__dash__unsafe','check-class-def-errors','check__dash__class__dash__def__dash__errors','java-serialization-filter','java__dash__serialization__dash__filter'].filter(k, o[?k].hasValue()))))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
                   message: config.hazelcast.serialization has an unknown key
                   messageExpression: "[['byte-order','use-native-byte-order','enable-compression','global-serializer','allow-override-default-serializers','serializers','compact-serialization','data-serializable-factories','portable-factories','portable-version','enable-shared-object','allow-unsafe','check-class-def-errors','java-serialization-filter']].map(n, [dyn(optional.of(self).config.hazelcast.value())['serialization']].map(o, 'config.hazelcast.serialization has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
-                  reason: FieldValueInvalid
                   fieldPath: .config.hazelcast.serialization
                   optionalOldSelf: true
-                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.security) ? o.security : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.memberAuthentication), has(o.member_authentication), has(o.clientAuthentication), has(o.client_authentication), has(o.clientPermissionPolicy), has(o.client_permission_policy), has(o.clientPermissions), has(o.client_permissions), has(o.clientBlockUnmappedActions), has(o.client_block_unmapped_actions), has(o.securityInterceptors), has(o.security_interceptors)].filter(known, known).size() : size(o) - [has(o.enabled), has(o.realms), (has(o.member__dash__authentication) || o[?'member-authentication'].hasValue()), (has(o.client__dash__authentication) || o[?'client-authentication'].hasValue()), (has(o.client__dash__permission__dash__policy) || o[?'client-permission-policy'].hasValue()), (has(o.client__dash__permissions) || o[?'client-permissions'].hasValue()), (has(o.client__dash__block__dash__unmapped__dash__actions) || o[?'client-block-unmapped-actions'].hasValue()), (has(o.security__dash__interceptors) || o[?'security-interceptors'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
+                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.security) ? o.security : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? size(['memberAuthentication','member_authentication','clientAuthentication','client_authentication','clientPermissionPolicy','client_permission_policy','clientPermissions','client_permissions','clientBlockUnmappedActions','client_block_unmapped_actions','securityInterceptors','security_interceptors'].filter(k, o[?k].hasValue())) : size(o) - size(['enabled','realms','member-authentication','member__dash__authentication','client-authentication','client__dash__authentication','client-permission-policy','client__dash__permission__dash__policy','client-permissions','client__dash__permissions','client-block-unmapped-actions','client__dash__block__dash__unmapped__dash__actions','security-interceptors','security__dash__interceptors'].filter(k, o[?k].hasValue()))))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
                   message: config.hazelcast.security has an unknown key
                   messageExpression: "[['enabled','realms','member-authentication','client-authentication','client-permission-policy','client-permissions','client-block-unmapped-actions','security-interceptors']].map(n, [dyn(optional.of(self).config.hazelcast.value())['security']].map(o, 'config.hazelcast.security has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
-                  reason: FieldValueInvalid
                   fieldPath: .config.hazelcast.security
                   optionalOldSelf: true
-                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.management__dash__center) ? o.management__dash__center : o[?'management-center'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.scriptingEnabled), has(o.scripting_enabled), has(o.consoleEnabled), has(o.console_enabled), has(o.dataAccessEnabled), has(o.data_access_enabled), has(o.trustedInterfaces), has(o.trusted_interfaces)].filter(known, known).size() : size(o) - [(has(o.scripting__dash__enabled) || o[?'scripting-enabled'].hasValue()), (has(o.console__dash__enabled) || o[?'console-enabled'].hasValue()), (has(o.data__dash__access__dash__enabled) || o[?'data-access-enabled'].hasValue()), (has(o.trusted__dash__interfaces) || o[?'trusted-interfaces'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
+                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.management__dash__center) ? o.management__dash__center : o[?'management-center'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? size(['scriptingEnabled','scripting_enabled','consoleEnabled','console_enabled','dataAccessEnabled','data_access_enabled','trustedInterfaces','trusted_interfaces'].filter(k, o[?k].hasValue())) : size(o) - size(['scripting-enabled','scripting__dash__enabled','console-enabled','console__dash__enabled','data-access-enabled','data__dash__access__dash__enabled','trusted-interfaces','trusted__dash__interfaces'].filter(k, o[?k].hasValue()))))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
                   message: config.hazelcast.management-center has an unknown key
                   messageExpression: "[['scripting-enabled','console-enabled','data-access-enabled','trusted-interfaces']].map(n, [dyn(optional.of(self).config.hazelcast.value())['management-center']].map(o, 'config.hazelcast.management-center has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
-                  reason: FieldValueInvalid
                   fieldPath: .config.hazelcast['management-center']
                   optionalOldSelf: true
-                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.rest) ? o.rest : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.securityRealm), has(o.security_realm), has(o.tokenValiditySeconds), has(o.token_validity_seconds), has(o.lockoutDurationSeconds), has(o.lockout_duration_seconds), has(o.maxLoginAttempts), has(o.max_login_attempts)].filter(known, known).size() : size(o) - [has(o.enabled), has(o.port), (has(o.security__dash__realm) || o[?'security-realm'].hasValue()), (has(o.token__dash__validity__dash__seconds) || o[?'token-validity-seconds'].hasValue()), (has(o.lockout__dash__duration__dash__seconds) || o[?'lockout-duration-seconds'].hasValue()), (has(o.max__dash__login__dash__attempts) || o[?'max-login-attempts'].hasValue()), has(o.ssl)].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
+                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.rest) ? o.rest : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? size(['securityRealm','security_realm','tokenValiditySeconds','token_validity_seconds','lockoutDurationSeconds','lockout_duration_seconds','maxLoginAttempts','max_login_attempts'].filter(k, o[?k].hasValue())) : size(o) - size(['enabled','port','security-realm','security__dash__realm','token-validity-seconds','token__dash__validity__dash__seconds','lockout-duration-seconds','lockout__dash__duration__dash__seconds','max-login-attempts','max__dash__login__dash__attempts','ssl'].filter(k, o[?k].hasValue()))))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
                   message: config.hazelcast.rest has an unknown key
                   messageExpression: "[['enabled','port','security-realm','token-validity-seconds','lockout-duration-seconds','max-login-attempts','ssl']].map(n, [dyn(optional.of(self).config.hazelcast.value())['rest']].map(o, 'config.hazelcast.rest has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
-                  reason: FieldValueInvalid
                   fieldPath: .config.hazelcast.rest
                   optionalOldSelf: true
-                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.metrics) ? o.metrics : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.managementCenter), has(o.management_center), has(o.collectionFrequencySeconds), has(o.collection_frequency_seconds)].filter(known, known).size() : size(o) - [has(o.enabled), (has(o.management__dash__center) || o[?'management-center'].hasValue()), has(o.jmx), (has(o.collection__dash__frequency__dash__seconds) || o[?'collection-frequency-seconds'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
+                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.metrics) ? o.metrics : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? size(['managementCenter','management_center','collectionFrequencySeconds','collection_frequency_seconds'].filter(k, o[?k].hasValue())) : size(o) - size(['enabled','management-center','management__dash__center','jmx','collection-frequency-seconds','collection__dash__frequency__dash__seconds'].filter(k, o[?k].hasValue()))))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
                   message: config.hazelcast.metrics has an unknown key
                   messageExpression: "[['enabled','management-center','jmx','collection-frequency-seconds']].map(n, [dyn(optional.of(self).config.hazelcast.value())['metrics']].map(o, 'config.hazelcast.metrics has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
-                  reason: FieldValueInvalid
                   fieldPath: .config.hazelcast.metrics
                   optionalOldSelf: true
-                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.auditlog) ? o.auditlog : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.factoryClassName), has(o.factory_class_name)].filter(known, known).size() : size(o) - [has(o.enabled), (has(o.factory__dash__class__dash__name) || o[?'factory-class-name'].hasValue()), has(o.properties)].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
+                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.auditlog) ? o.auditlog : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? size(['factoryClassName','factory_class_name'].filter(k, o[?k].hasValue())) : size(o) - size(['enabled','factory-class-name','factory__dash__class__dash__name','properties'].filter(k, o[?k].hasValue()))))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
                   message: config.hazelcast.auditlog has an unknown key
                   messageExpression: "[['enabled','factory-class-name','properties']].map(n, [dyn(optional.of(self).config.hazelcast.value())['auditlog']].map(o, 'config.hazelcast.auditlog has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
-                  reason: FieldValueInvalid
                   fieldPath: .config.hazelcast.auditlog
                   optionalOldSelf: true
-                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.instance__dash__tracking) ? o.instance__dash__tracking : o[?'instance-tracking'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.fileName), has(o.file_name), has(o.formatPattern), has(o.format_pattern)].filter(known, known).size() : size(o) - [has(o.enabled), (has(o.file__dash__name) || o[?'file-name'].hasValue()), (has(o.format__dash__pattern) || o[?'format-pattern'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
+                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.instance__dash__tracking) ? o.instance__dash__tracking : o[?'instance-tracking'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? size(['fileName','file_name','formatPattern','format_pattern'].filter(k, o[?k].hasValue())) : size(o) - size(['enabled','file-name','file__dash__name','format-pattern','format__dash__pattern'].filter(k, o[?k].hasValue()))))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
                   message: config.hazelcast.instance-tracking has an unknown key
                   messageExpression: "[['enabled','file-name','format-pattern']].map(n, [dyn(optional.of(self).config.hazelcast.value())['instance-tracking']].map(o, 'config.hazelcast.instance-tracking has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
-                  reason: FieldValueInvalid
                   fieldPath: .config.hazelcast['instance-tracking']
                   optionalOldSelf: true
-                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.integrity__dash__checker) ? o.integrity__dash__checker : o[?'integrity-checker'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? 0 : size(o) - [has(o.enabled)].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
+                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.integrity__dash__checker) ? o.integrity__dash__checker : o[?'integrity-checker'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? 0 : size(o) - size(['enabled'].filter(k, o[?k].hasValue()))))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
                   message: config.hazelcast.integrity-checker has an unknown key
                   messageExpression: "[['enabled']].map(n, [dyn(optional.of(self).config.hazelcast.value())['integrity-checker']].map(o, 'config.hazelcast.integrity-checker has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
-                  reason: FieldValueInvalid
                   fieldPath: .config.hazelcast['integrity-checker']
                   optionalOldSelf: true
-                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.dynamic__dash__configuration) ? o.dynamic__dash__configuration : o[?'dynamic-configuration'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.persistenceEnabled), has(o.persistence_enabled), has(o.backupDir), has(o.backup_dir), has(o.backupCount), has(o.backup_count)].filter(known, known).size() : size(o) - [(has(o.persistence__dash__enabled) || o[?'persistence-enabled'].hasValue()), (has(o.backup__dash__dir) || o[?'backup-dir'].hasValue()), (has(o.backup__dash__count) || o[?'backup-count'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
+                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.dynamic__dash__configuration) ? o.dynamic__dash__configuration : o[?'dynamic-configuration'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? size(['persistenceEnabled','persistence_enabled','backupDir','backup_dir','backupCount','backup_count'].filter(k, o[?k].hasValue())) : size(o) - size(['persistence-enabled','persistence__dash__enabled','backup-dir','backup__dash__dir','backup-count','backup__dash__count'].filter(k, o[?k].hasValue()))))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
                   message: config.hazelcast.dynamic-configuration has an unknown key
                   messageExpression: "[['persistence-enabled','backup-dir','backup-count']].map(n, [dyn(optional.of(self).config.hazelcast.value())['dynamic-configuration']].map(o, 'config.hazelcast.dynamic-configuration has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
-                  reason: FieldValueInvalid
                   fieldPath: .config.hazelcast['dynamic-configuration']
                   optionalOldSelf: true
-                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.user__dash__code__dash__deployment) ? o.user__dash__code__dash__deployment : o[?'user-code-deployment'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.classCacheMode), has(o.class_cache_mode), has(o.providerMode), has(o.provider_mode), has(o.blacklistPrefixes), has(o.blacklist_prefixes), has(o.whitelistPrefixes), has(o.whitelist_prefixes), has(o.providerFilter), has(o.provider_filter)].filter(known, known).size() : size(o) - [has(o.enabled), (has(o.class__dash__cache__dash__mode) || o[?'class-cache-mode'].hasValue()), (has(o.provider__dash__mode) || o[?'provider-mode'].hasValue()), (has(o.blacklist__dash__prefixes) || o[?'blacklist-prefixes'].hasValue()), (has(o.whitelist__dash__prefixes) || o[?'whitelist-prefixes'].hasValue()), (has(o.provider__dash__filter) || o[?'provider-filter'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
+                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.user__dash__code__dash__deployment) ? o.user__dash__code__dash__deployment : o[?'user-code-deployment'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? size(['classCacheMode','class_cache_mode','providerMode','provider_mode','blacklistPrefixes','blacklist_prefixes','whitelistPrefixes','whitelist_prefixes','providerFilter','provider_filter'].filter(k, o[?k].hasValue())) : size(o) - size(['enabled','class-cache-mode','class__dash__cache__dash__mode','provider-mode','provider__dash__mode','blacklist-prefixes','blacklist__dash__prefixes','whitelist-prefixes','whitelist__dash__prefixes','provider-filter','provider__dash__filter'].filter(k, o[?k].hasValue()))))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
                   message: config.hazelcast.user-code-deployment has an unknown key
                   messageExpression: "[['enabled','class-cache-mode','provider-mode','blacklist-prefixes','whitelist-prefixes','provider-filter']].map(n, [dyn(optional.of(self).config.hazelcast.value())['user-code-deployment']].map(o, 'config.hazelcast.user-code-deployment has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
-                  reason: FieldValueInvalid
                   fieldPath: .config.hazelcast['user-code-deployment']
                   optionalOldSelf: true
-                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.sql) ? o.sql : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.executorPoolSize), has(o.executor_pool_size), has(o.statementTimeoutMillis), has(o.statement_timeout_millis), has(o.catalogPersistenceEnabled), has(o.catalog_persistence_enabled), has(o.javaReflectionFilter), has(o.java_reflection_filter)].filter(known, known).size() : size(o) - [(has(o.executor__dash__pool__dash__size) || o[?'executor-pool-size'].hasValue()), (has(o.statement__dash__timeout__dash__millis) || o[?'statement-timeout-millis'].hasValue()), (has(o.catalog__dash__persistence__dash__enabled) || o[?'catalog-persistence-enabled'].hasValue()), (has(o.java__dash__reflection__dash__filter) || o[?'java-reflection-filter'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
+                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.sql) ? o.sql : null)).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? size(['executorPoolSize','executor_pool_size','statementTimeoutMillis','statement_timeout_millis','catalogPersistenceEnabled','catalog_persistence_enabled','javaReflectionFilter','java_reflection_filter'].filter(k, o[?k].hasValue())) : size(o) - size(['executor-pool-size','executor__dash__pool__dash__size','statement-timeout-millis','statement__dash__timeout__dash__millis','catalog-persistence-enabled','catalog__dash__persistence__dash__enabled','java-reflection-filter','java__dash__reflection__dash__filter'].filter(k, o[?k].hasValue()))))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
                   message: config.hazelcast.sql has an unknown key
                   messageExpression: "[['executor-pool-size','statement-timeout-millis','catalog-persistence-enabled','java-reflection-filter']].map(n, [dyn(optional.of(self).config.hazelcast.value())['sql']].map(o, 'config.hazelcast.sql has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
-                  reason: FieldValueInvalid
                   fieldPath: .config.hazelcast.sql
                   optionalOldSelf: true
-                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.crdt__dash__replication) ? o.crdt__dash__replication : o[?'crdt-replication'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.maxConcurrentReplicationTargets), has(o.max_concurrent_replication_targets), has(o.replicationPeriodMillis), has(o.replication_period_millis)].filter(known, known).size() : size(o) - [(has(o.max__dash__concurrent__dash__replication__dash__targets) || o[?'max-concurrent-replication-targets'].hasValue()), (has(o.replication__dash__period__dash__millis) || o[?'replication-period-millis'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
+                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcast) ? [dyn(spec.value().config.hazelcast)].map(o, (has(o.crdt__dash__replication) ? o.crdt__dash__replication : o[?'crdt-replication'].orValue(null))).map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? size(['maxConcurrentReplicationTargets','max_concurrent_replication_targets','replicationPeriodMillis','replication_period_millis'].filter(k, o[?k].hasValue())) : size(o) - size(['max-concurrent-replication-targets','max__dash__concurrent__dash__replication__dash__targets','replication-period-millis','replication__dash__period__dash__millis'].filter(k, o[?k].hasValue()))))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
                   message: config.hazelcast.crdt-replication has an unknown key
                   messageExpression: "[['max-concurrent-replication-targets','replication-period-millis']].map(n, [dyn(optional.of(self).config.hazelcast.value())['crdt-replication']].map(o, 'config.hazelcast.crdt-replication has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
-                  reason: FieldValueInvalid
                   fieldPath: .config.hazelcast['crdt-replication']
                   optionalOldSelf: true
-                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcastJet) ? [dyn(spec.value().config.hazelcastJet)].map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? [has(o.edgeDefaults), has(o.edge_defaults), has(o.configReplacers), has(o.config_replacers), has(o.hazelcastJet), has(o.hazelcast_jet)].filter(known, known).size() : size(o) - [has(o.instance), (has(o.edge__dash__defaults) || o[?'edge-defaults'].hasValue()), (has(o.config__dash__replacers) || o[?'config-replacers'].hasValue()), has(o.properties), (has(o.__import__) || o[?'import'].hasValue()), (has(o.hazelcast__dash__jet) || o[?'hazelcast-jet'].hasValue())].filter(known, known).size()))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
+                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcastJet) ? [dyn(spec.value().config.hazelcastJet)].map(o, o == null ? 0 : (has(self.version) && self.version.startsWith('4.') ? size(['edgeDefaults','edge_defaults','configReplacers','config_replacers','hazelcastJet','hazelcast_jet'].filter(k, o[?k].hasValue())) : size(o) - size(['instance','edge-defaults','edge__dash__defaults','config-replacers','config__dash__replacers','properties','import','__import__','hazelcast-jet','hazelcast__dash__jet'].filter(k, o[?k].hasValue()))))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
                   message: config.hazelcastJet has an unknown key
-                  messageExpression: "[dyn(self.config.hazelcastJet)].map(s, has(s.edgeDefaults) || has(s.edge_defaults) ? 'config.hazelcastJet: write edge-defaults' : has(s.configReplacers) || has(s.config_replacers) ? 'config.hazelcastJet: write config-replacers' : has(s.hazelcastJet) || has(s.hazelcast_jet) ? 'config.hazelcastJet: remove this root key and move its content up one level' : [['instance','edge-defaults','config-replacers','properties','import','hazelcast-jet']].map(n, [dyn(optional.of(self).config.hazelcastJet.value())].map(o, 'config.hazelcastJet has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0])[0]"
-                  reason: FieldValueInvalid
+                  messageExpression: "[dyn(optional.of(self).config.hazelcastJet.value())].map(s, has(s.edgeDefaults) || has(s.edge_defaults) ? 'config.hazelcastJet: write edge-defaults' : has(s.configReplacers) || has(s.config_replacers) ? 'config.hazelcastJet: write config-replacers' : has(s.hazelcastJet) || has(s.hazelcast_jet) ? 'config.hazelcastJet: remove this root key and move its content up one level' : [['instance','edge-defaults','config-replacers','properties','import','hazelcast-jet']].map(n, [dyn(optional.of(self).config.hazelcastJet.value())].map(o, 'config.hazelcastJet has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0])[0]"
                   fieldPath: .config.hazelcastJet
                   optionalOldSelf: true
-                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcastJet) ? [dyn(spec.value().config.hazelcastJet)].map(o, (has(o.instance) ? o.instance : null)).map(o, o == null ? 0 : size(o) - [(has(o.backup__dash__count) || o[?'backup-count'].hasValue()), (has(o.lossless__dash__restart__dash__enabled) || o[?'lossless-restart-enabled'].hasValue()), (has(o.cooperative__dash__thread__dash__count) || o[?'cooperative-thread-count'].hasValue()), (has(o.flow__dash__control__dash__period) || o[?'flow-control-period'].hasValue()), (has(o.scale__dash__up__dash__delay__dash__millis) || o[?'scale-up-delay-millis'].hasValue())].filter(known, known).size())[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
+                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcastJet) ? [dyn(spec.value().config.hazelcastJet)].map(o, (has(o.instance) ? o.instance : null)).map(o, o == null ? 0 : size(o) - size(['backup-count','backup__dash__count','lossless-restart-enabled','lossless__dash__restart__dash__enabled','cooperative-thread-count','cooperative__dash__thread__dash__count','flow-control-period','flow__dash__control__dash__period','scale-up-delay-millis','scale__dash__up__dash__delay__dash__millis'].filter(k, o[?k].hasValue())))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
                   message: config.hazelcastJet.instance has an unknown key
                   messageExpression: "[['backup-count','lossless-restart-enabled','cooperative-thread-count','flow-control-period','scale-up-delay-millis']].map(n, [dyn(optional.of(self).config.hazelcastJet.value())['instance']].map(o, 'config.hazelcastJet.instance has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
-                  reason: FieldValueInvalid
                   fieldPath: .config.hazelcastJet.instance
                   optionalOldSelf: true
-                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcastJet) ? [dyn(spec.value().config.hazelcastJet)].map(o, (has(o.edge__dash__defaults) ? o.edge__dash__defaults : o[?'edge-defaults'].orValue(null))).map(o, o == null ? 0 : size(o) - [(has(o.queue__dash__size) || o[?'queue-size'].hasValue()), (has(o.packet__dash__size__dash__limit) || o[?'packet-size-limit'].hasValue()), (has(o.receive__dash__window__dash__multiplier) || o[?'receive-window-multiplier'].hasValue())].filter(known, known).size())[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
+                - rule: "has(self.version) && !self.version.matches('^(4|5[.][0-7])[.]') || has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('-Dhazelcast.config.schema.validation.enabled=')) || [(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)]).map(spec, (has(spec.value().config) && has(spec.value().config.hazelcastJet) ? [dyn(spec.value().config.hazelcastJet)].map(o, (has(o.edge__dash__defaults) ? o.edge__dash__defaults : o[?'edge-defaults'].orValue(null))).map(o, o == null ? 0 : size(o) - size(['queue-size','queue__dash__size','packet-size-limit','packet__dash__size__dash__limit','receive-window-multiplier','receive__dash__window__dash__multiplier'].filter(k, o[?k].hasValue())))[0] : 0))].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))"
                   message: config.hazelcastJet.edge-defaults has an unknown key
                   messageExpression: "[['queue-size','packet-size-limit','receive-window-multiplier']].map(n, [dyn(optional.of(self).config.hazelcastJet.value())['edge-defaults']].map(o, 'config.hazelcastJet.edge-defaults has unknown keys %s; the known keys are %s'.format([o.filter(k, !(k in n)), n]))[0])[0]"
-                  reason: FieldValueInvalid
                   fieldPath: .config.hazelcastJet['edge-defaults']
                   optionalOldSelf: true
                 - rule: "!(has(self.config) && has(self.config.hazelcast) && has(self.config.hazelcast.partition__dash__group) && has(self.config.hazelcast.partition__dash__group.group__dash__type) && self.config.hazelcast.partition__dash__group.group__dash__type.matches('(?i)^(ZONE_AWARE|NODE_AWARE|PLACEMENT_AWARE|SPI)$') && has(dyn(self.config.hazelcast.partition__dash__group).enabled) && (dyn(self.config.hazelcast.partition__dash__group).enabled == true || dyn(self.config.hazelcast.partition__dash__group).enabled == 'true')) || (oldSelf.hasValue() && has(oldSelf.value().config) && has(oldSelf.value().config.hazelcast) && [dyn(oldSelf.value().config.hazelcast)].map(o, (has(o.partition__dash__group) ? o.partition__dash__group : o[?'partition-group'].orValue(null))).exists(o, o != null && (has(o.group__dash__type) ? o.group__dash__type : o[?'group-type'].orValue(null)) == self.config.hazelcast.partition__dash__group.group__dash__type && has(o.enabled) && (o.enabled == true || o.enabled == 'true')))"
@@ -1541,86 +1521,6 @@ spec:
                               description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
-                            restApi:
-                              description: Use rest-api.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            rest_api:
-                              description: Use rest-api.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            publicAddress:
-                              description: Use public-address.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            public_address:
-                              description: Use public-address.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            symmetricEncryption:
-                              description: Use symmetric-encryption.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            symmetric_encryption:
-                              description: Use symmetric-encryption.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            socketInterceptor:
-                              description: Use socket-interceptor.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            socket_interceptor:
-                              description: Use socket-interceptor.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            memberAddressProvider:
-                              description: Use member-address-provider.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            member_address_provider:
-                              description: Use member-address-provider.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            reuseAddress:
-                              description: Use reuse-address.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            reuse_address:
-                              description: Use reuse-address.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            outboundPorts:
-                              description: Use outbound-ports.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            outbound_ports:
-                              description: Use outbound-ports.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            failureDetector:
-                              description: Use failure-detector.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            failure_detector:
-                              description: Use failure-detector.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            memcacheProtocol:
-                              description: Use memcache-protocol.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            memcache_protocol:
-                              description: Use memcache-protocol.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            tpcSocket:
-                              description: Use tpc-socket.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            tpc_socket:
-                              description: Use tpc-socket.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
                         advanced-network:
                           type: object
                           description: "Managed by the operator: use the network section instead."
@@ -1653,22 +1553,6 @@ spec:
                               x-kubernetes-preserve-unknown-fields: true
                             member-group:
                               description: A change causes a full restart, because the engine rejects a joining member that has a different value.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            groupType:
-                              description: Use group-type.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            group_type:
-                              description: Use group-type.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            memberGroup:
-                              description: Use member-group.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            member_group:
-                              description: Use member-group.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         cp-subsystem:
@@ -1741,110 +1625,6 @@ spec:
                               x-kubernetes-preserve-unknown-fields: true
                             maps:
                               description: A change causes a full restart, because all CP members must use the same settings, and a full restart deletes the CP data.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            cpMemberCount:
-                              description: Use cp-member-count.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            cp_member_count:
-                              description: Use cp-member-count.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            groupSize:
-                              description: Use group-size.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            group_size:
-                              description: Use group-size.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            sessionTimeToLiveSeconds:
-                              description: Use session-time-to-live-seconds.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            session_time_to_live_seconds:
-                              description: Use session-time-to-live-seconds.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            sessionHeartbeatIntervalSeconds:
-                              description: Use session-heartbeat-interval-seconds.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            session_heartbeat_interval_seconds:
-                              description: Use session-heartbeat-interval-seconds.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            missingCpMemberAutoRemovalSeconds:
-                              description: Use missing-cp-member-auto-removal-seconds.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            missing_cp_member_auto_removal_seconds:
-                              description: Use missing-cp-member-auto-removal-seconds.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            failOnIndeterminateOperationState:
-                              description: Use fail-on-indeterminate-operation-state.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            fail_on_indeterminate_operation_state:
-                              description: Use fail-on-indeterminate-operation-state.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            persistenceEnabled:
-                              description: Use persistence-enabled.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            persistence_enabled:
-                              description: Use persistence-enabled.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            baseDir:
-                              description: Use base-dir.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            base_dir:
-                              description: Use base-dir.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            dataLoadTimeoutSeconds:
-                              description: Use data-load-timeout-seconds.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            data_load_timeout_seconds:
-                              description: Use data-load-timeout-seconds.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            cpMemberPriority:
-                              description: Use cp-member-priority.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            cp_member_priority:
-                              description: Use cp-member-priority.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            autoStepDownWhenLeader:
-                              description: Use auto-step-down-when-leader.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            auto_step_down_when_leader:
-                              description: Use auto-step-down-when-leader.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            mapLimit:
-                              description: Use map-limit.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            map_limit:
-                              description: Use map-limit.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            raftAlgorithm:
-                              description: Use raft-algorithm.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            raft_algorithm:
-                              description: Use raft-algorithm.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         split-brain-protection:
@@ -1960,70 +1740,6 @@ spec:
                               description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
-                            backupCount:
-                              description: Use backup-count.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            backup_count:
-                              description: Use backup-count.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            losslessRestartEnabled:
-                              description: Use lossless-restart-enabled.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            lossless_restart_enabled:
-                              description: Use lossless-restart-enabled.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            resourceUploadEnabled:
-                              description: Use resource-upload-enabled.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            resource_upload_enabled:
-                              description: Use resource-upload-enabled.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            cooperativeThreadCount:
-                              description: Use cooperative-thread-count.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            cooperative_thread_count:
-                              description: Use cooperative-thread-count.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            flowControlPeriod:
-                              description: Use flow-control-period.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            flow_control_period:
-                              description: Use flow-control-period.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            scaleUpDelayMillis:
-                              description: Use scale-up-delay-millis.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            scale_up_delay_millis:
-                              description: Use scale-up-delay-millis.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            maxProcessorAccumulatedRecords:
-                              description: Use max-processor-accumulated-records.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            max_processor_accumulated_records:
-                              description: Use max-processor-accumulated-records.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            edgeDefaults:
-                              description: Use edge-defaults.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            edge_defaults:
-                              description: Use edge-defaults.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
                         serialization:
                           type: object
                           description: See the keys in this section.
@@ -2064,22 +1780,6 @@ spec:
                                   description: A change causes a full restart, because members with different serializers cannot read each other's data.
                                   nullable: true
                                   x-kubernetes-preserve-unknown-fields: true
-                                className:
-                                  description: Use class-name.
-                                  nullable: true
-                                  x-kubernetes-preserve-unknown-fields: true
-                                class_name:
-                                  description: Use class-name.
-                                  nullable: true
-                                  x-kubernetes-preserve-unknown-fields: true
-                                overrideJavaSerialization:
-                                  description: Use override-java-serialization.
-                                  nullable: true
-                                  x-kubernetes-preserve-unknown-fields: true
-                                override_java_serialization:
-                                  description: Use override-java-serialization.
-                                  nullable: true
-                                  x-kubernetes-preserve-unknown-fields: true
                             allow-override-default-serializers:
                               description: A change causes a full restart, because members with different serializers cannot read each other's data.
                               nullable: true
@@ -2118,110 +1818,6 @@ spec:
                               x-kubernetes-preserve-unknown-fields: true
                             java-serialization-filter:
                               description: A change causes a rolling restart.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            byteOrder:
-                              description: Use byte-order.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            byte_order:
-                              description: Use byte-order.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            useNativeByteOrder:
-                              description: Use use-native-byte-order.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            use_native_byte_order:
-                              description: Use use-native-byte-order.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            enableCompression:
-                              description: Use enable-compression.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            enable_compression:
-                              description: Use enable-compression.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            globalSerializer:
-                              description: Use global-serializer.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            global_serializer:
-                              description: Use global-serializer.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            allowOverrideDefaultSerializers:
-                              description: Use allow-override-default-serializers.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            allow_override_default_serializers:
-                              description: Use allow-override-default-serializers.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            compactSerialization:
-                              description: Use compact-serialization.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            compact_serialization:
-                              description: Use compact-serialization.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            dataSerializableFactories:
-                              description: Use data-serializable-factories.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            data_serializable_factories:
-                              description: Use data-serializable-factories.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            portableFactories:
-                              description: Use portable-factories.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            portable_factories:
-                              description: Use portable-factories.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            portableVersion:
-                              description: Use portable-version.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            portable_version:
-                              description: Use portable-version.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            enableSharedObject:
-                              description: Use enable-shared-object.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            enable_shared_object:
-                              description: Use enable-shared-object.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            allowUnsafe:
-                              description: Use allow-unsafe.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            allow_unsafe:
-                              description: Use allow-unsafe.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            checkClassDefErrors:
-                              description: Use check-class-def-errors.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            check_class_def_errors:
-                              description: Use check-class-def-errors.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            javaSerializationFilter:
-                              description: Use java-serialization-filter.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            java_serialization_filter:
-                              description: Use java-serialization-filter.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         tpc:
@@ -2325,54 +1921,6 @@ spec:
                               description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
-                            memberAuthentication:
-                              description: Use member-authentication.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            member_authentication:
-                              description: Use member-authentication.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            clientAuthentication:
-                              description: Use client-authentication.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            client_authentication:
-                              description: Use client-authentication.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            clientPermissionPolicy:
-                              description: Use client-permission-policy.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            client_permission_policy:
-                              description: Use client-permission-policy.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            clientPermissions:
-                              description: Use client-permissions.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            client_permissions:
-                              description: Use client-permissions.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            clientBlockUnmappedActions:
-                              description: Use client-block-unmapped-actions.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            client_block_unmapped_actions:
-                              description: Use client-block-unmapped-actions.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            securityInterceptors:
-                              description: Use security-interceptors.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            security_interceptors:
-                              description: Use security-interceptors.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
                         management-center:
                           type: object
                           description: See the keys in this section.
@@ -2394,38 +1942,6 @@ spec:
                               x-kubernetes-preserve-unknown-fields: true
                             trusted-interfaces:
                               description: A change causes a rolling restart.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            scriptingEnabled:
-                              description: Use scripting-enabled.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            scripting_enabled:
-                              description: Use scripting-enabled.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            consoleEnabled:
-                              description: Use console-enabled.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            console_enabled:
-                              description: Use console-enabled.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            dataAccessEnabled:
-                              description: Use data-access-enabled.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            data_access_enabled:
-                              description: Use data-access-enabled.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            trustedInterfaces:
-                              description: Use trusted-interfaces.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            trusted_interfaces:
-                              description: Use trusted-interfaces.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         rest:
@@ -2463,38 +1979,6 @@ spec:
                               description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
-                            securityRealm:
-                              description: Use security-realm.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            security_realm:
-                              description: Use security-realm.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            tokenValiditySeconds:
-                              description: Use token-validity-seconds.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            token_validity_seconds:
-                              description: Use token-validity-seconds.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            lockoutDurationSeconds:
-                              description: Use lockout-duration-seconds.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            lockout_duration_seconds:
-                              description: Use lockout-duration-seconds.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            maxLoginAttempts:
-                              description: Use max-login-attempts.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            max_login_attempts:
-                              description: Use max-login-attempts.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
                         metrics:
                           type: object
                           description: See the keys in this section.
@@ -2518,22 +2002,6 @@ spec:
                               description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
-                            managementCenter:
-                              description: Use management-center.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            management_center:
-                              description: Use management-center.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            collectionFrequencySeconds:
-                              description: Use collection-frequency-seconds.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            collection_frequency_seconds:
-                              description: Use collection-frequency-seconds.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
                         auditlog:
                           type: object
                           description: See the keys in this section.
@@ -2553,14 +2021,6 @@ spec:
                               description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
-                            factoryClassName:
-                              description: Use factory-class-name.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            factory_class_name:
-                              description: Use factory-class-name.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
                         instance-tracking:
                           type: object
                           description: See the keys in this section.
@@ -2578,22 +2038,6 @@ spec:
                               x-kubernetes-preserve-unknown-fields: true
                             format-pattern:
                               description: A change causes a rolling restart.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            fileName:
-                              description: Use file-name.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            file_name:
-                              description: Use file-name.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            formatPattern:
-                              description: Use format-pattern.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            format_pattern:
-                              description: Use format-pattern.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         integrity-checker:
@@ -2626,30 +2070,6 @@ spec:
                               description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
-                            persistenceEnabled:
-                              description: Use persistence-enabled.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            persistence_enabled:
-                              description: Use persistence-enabled.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            backupDir:
-                              description: Use backup-dir.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            backup_dir:
-                              description: Use backup-dir.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            backupCount:
-                              description: Use backup-count.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            backup_count:
-                              description: Use backup-count.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
                         user-code-deployment:
                           type: object
                           description: See the keys in this section.
@@ -2679,46 +2099,6 @@ spec:
                               x-kubernetes-preserve-unknown-fields: true
                             provider-filter:
                               description: A change causes a rolling restart.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            classCacheMode:
-                              description: Use class-cache-mode.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            class_cache_mode:
-                              description: Use class-cache-mode.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            providerMode:
-                              description: Use provider-mode.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            provider_mode:
-                              description: Use provider-mode.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            blacklistPrefixes:
-                              description: Use blacklist-prefixes.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            blacklist_prefixes:
-                              description: Use blacklist-prefixes.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            whitelistPrefixes:
-                              description: Use whitelist-prefixes.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            whitelist_prefixes:
-                              description: Use whitelist-prefixes.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            providerFilter:
-                              description: Use provider-filter.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            provider_filter:
-                              description: Use provider-filter.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         user-code-namespaces:
@@ -2762,38 +2142,6 @@ spec:
                               x-kubernetes-preserve-unknown-fields: true
                             java-reflection-filter:
                               description: A change causes a rolling restart.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            executorPoolSize:
-                              description: Use executor-pool-size.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            executor_pool_size:
-                              description: Use executor-pool-size.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            statementTimeoutMillis:
-                              description: Use statement-timeout-millis.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            statement_timeout_millis:
-                              description: Use statement-timeout-millis.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            catalogPersistenceEnabled:
-                              description: Use catalog-persistence-enabled.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            catalog_persistence_enabled:
-                              description: Use catalog-persistence-enabled.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            javaReflectionFilter:
-                              description: Use java-reflection-filter.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            java_reflection_filter:
-                              description: Use java-reflection-filter.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         map:
@@ -2890,270 +2238,6 @@ spec:
                               description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
-                            maxConcurrentReplicationTargets:
-                              description: Use max-concurrent-replication-targets.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            max_concurrent_replication_targets:
-                              description: Use max-concurrent-replication-targets.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            replicationPeriodMillis:
-                              description: Use replication-period-millis.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            replication_period_millis:
-                              description: Use replication-period-millis.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                        clusterName:
-                          description: Use cluster-name.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        cluster_name:
-                          description: Use cluster-name.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        licenseKey:
-                          description: Use license-key.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        license_key:
-                          description: Use license-key.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        instanceName:
-                          description: Use instance-name.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        instance_name:
-                          description: Use instance-name.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        liteMember:
-                          description: Use lite-member.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        lite_member:
-                          description: Use lite-member.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        memberAttributes:
-                          description: Use member-attributes.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        member_attributes:
-                          description: Use member-attributes.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        advancedNetwork:
-                          description: Use advanced-network.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        advanced_network:
-                          description: Use advanced-network.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        partitionGroup:
-                          description: Use partition-group.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        partition_group:
-                          description: Use partition-group.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        cpSubsystem:
-                          description: Use cp-subsystem.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        cp_subsystem:
-                          description: Use cp-subsystem.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        splitBrainProtection:
-                          description: Use split-brain-protection.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        split_brain_protection:
-                          description: Use split-brain-protection.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        hotRestartPersistence:
-                          description: Use hot-restart-persistence.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        hot_restart_persistence:
-                          description: Use hot-restart-persistence.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        configReplacers:
-                          description: Use config-replacers.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        config_replacers:
-                          description: Use config-replacers.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        nativeMemory:
-                          description: Use native-memory.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        native_memory:
-                          description: Use native-memory.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        localDevice:
-                          description: Use local-device.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        local_device:
-                          description: Use local-device.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        managementCenter:
-                          description: Use management-center.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        management_center:
-                          description: Use management-center.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        instanceTracking:
-                          description: Use instance-tracking.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        instance_tracking:
-                          description: Use instance-tracking.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        integrityChecker:
-                          description: Use integrity-checker.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        integrity_checker:
-                          description: Use integrity-checker.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        dynamicConfiguration:
-                          description: Use dynamic-configuration.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        dynamic_configuration:
-                          description: Use dynamic-configuration.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        userCodeDeployment:
-                          description: Use user-code-deployment.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        user_code_deployment:
-                          description: Use user-code-deployment.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        userCodeNamespaces:
-                          description: Use user-code-namespaces.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        user_code_namespaces:
-                          description: Use user-code-namespaces.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        wanReplication:
-                          description: Use wan-replication.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        wan_replication:
-                          description: Use wan-replication.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        dataConnection:
-                          description: Use data-connection.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        data_connection:
-                          description: Use data-connection.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        externalDataStore:
-                          description: Use external-data-store.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        external_data_store:
-                          description: Use external-data-store.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        reliableTopic:
-                          description: Use reliable-topic.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        reliable_topic:
-                          description: Use reliable-topic.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        vectorCollection:
-                          description: Use vector-collection.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        vector_collection:
-                          description: Use vector-collection.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        executorService:
-                          description: Use executor-service.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        executor_service:
-                          description: Use executor-service.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        durableExecutorService:
-                          description: Use durable-executor-service.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        durable_executor_service:
-                          description: Use durable-executor-service.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        scheduledExecutorService:
-                          description: Use scheduled-executor-service.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        scheduled_executor_service:
-                          description: Use scheduled-executor-service.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        cardinalityEstimator:
-                          description: Use cardinality-estimator.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        cardinality_estimator:
-                          description: Use cardinality-estimator.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        flakeIdGenerator:
-                          description: Use flake-id-generator.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        flake_id_generator:
-                          description: Use flake-id-generator.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        pnCounter:
-                          description: Use pn-counter.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        pn_counter:
-                          description: Use pn-counter.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        crdtReplication:
-                          description: Use crdt-replication.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        crdt_replication:
-                          description: Use crdt-replication.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-preserve-unknown-fields: true
                     hazelcastJet:
                       type: object
@@ -3185,46 +2269,6 @@ spec:
                               description: A change causes a rolling restart.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
-                            backupCount:
-                              description: Use backup-count.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            backup_count:
-                              description: Use backup-count.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            losslessRestartEnabled:
-                              description: Use lossless-restart-enabled.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            lossless_restart_enabled:
-                              description: Use lossless-restart-enabled.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            cooperativeThreadCount:
-                              description: Use cooperative-thread-count.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            cooperative_thread_count:
-                              description: Use cooperative-thread-count.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            flowControlPeriod:
-                              description: Use flow-control-period.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            flow_control_period:
-                              description: Use flow-control-period.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            scaleUpDelayMillis:
-                              description: Use scale-up-delay-millis.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            scale_up_delay_millis:
-                              description: Use scale-up-delay-millis.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
                         edge-defaults:
                           type: object
                           description: See the keys in this section.
@@ -3242,30 +2286,6 @@ spec:
                               x-kubernetes-preserve-unknown-fields: true
                             receive-window-multiplier:
                               description: A change causes a rolling restart.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            queueSize:
-                              description: Use queue-size.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            queue_size:
-                              description: Use queue-size.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            packetSizeLimit:
-                              description: Use packet-size-limit.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            packet_size_limit:
-                              description: Use packet-size-limit.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            receiveWindowMultiplier:
-                              description: Use receive-window-multiplier.
-                              nullable: true
-                              x-kubernetes-preserve-unknown-fields: true
-                            receive_window_multiplier:
-                              description: Use receive-window-multiplier.
                               nullable: true
                               x-kubernetes-preserve-unknown-fields: true
                         config-replacers:
@@ -3298,30 +2318,6 @@ spec:
                             - rule: "false"
                               message: "config.hazelcastJet.hazelcast-jet is managed by the operator: remove this root key and move its content up one level"
                               reason: FieldValueForbidden
-                          x-kubernetes-preserve-unknown-fields: true
-                        edgeDefaults:
-                          description: Use edge-defaults.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        edge_defaults:
-                          description: Use edge-defaults.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        configReplacers:
-                          description: Use config-replacers.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        config_replacers:
-                          description: Use config-replacers.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        hazelcastJet:
-                          description: Use hazelcast-jet.
-                          nullable: true
-                          x-kubernetes-preserve-unknown-fields: true
-                        hazelcast_jet:
-                          description: Use hazelcast-jet.
-                          nullable: true
                           x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-preserve-unknown-fields: true
                     properties:

@@ -171,3 +171,9 @@ describe("the CustomResourceDefinition", () => {
     expect(chart).toBe(own);
   });
 });
+
+// A client-side apply stores the whole CRD in an annotation of at most 262,144 bytes. The rest is room for new fields.
+test.each(kindDescriptors)("the CRD of $names.kind takes at most 220 kB as kubectl encodes it", (descriptor) => {
+  const encoded = JSON.stringify(customResourceDefinition(descriptor)).replaceAll(/[<>&]/g, "\\u0000");
+  expect(Buffer.byteLength(encoded)).toBeLessThanOrEqual(220_000);
+});

@@ -2,7 +2,6 @@
 
 import { describeKeyPolicy } from "./describe-key-change-policy.ts";
 import type { KeyPolicy, KeyTable } from "./key-change-policy-types.ts";
-import { listMisspellings, type Misspelling } from "./list-likely-misspellings.ts";
 import type { KeyPath } from "./look-up-key-policy.ts";
 import { openObject, ownedKeySchema, type SchemaNode } from "./managed-key-schema.ts";
 
@@ -36,13 +35,6 @@ export function schemaProperties(
   );
 }
 
-/** Declares misspelled keys, only so that the rule that rejects them can suggest the correct spelling. */
-export function misspelledProperties(misspellings: readonly Misspelling[]): Properties {
-  return Object.fromEntries(
-    misspellings.map(({ name, key }) => [name, { ...untypedSchema, description: `Use ${key}.` }]),
-  );
-}
-
 function keySchema(path: KeyPath, policy: KeyPolicy, special: Readonly<Record<string, SchemaNode>>): SchemaNode {
   const description = describeKeyPolicy(policy);
   if (policy.kind === "Owned") return { ...ownedKeySchema(path, policy), description };
@@ -55,9 +47,6 @@ function keySchema(path: KeyPath, policy: KeyPolicy, special: Readonly<Record<st
     ...openObject,
     ...(!hasOwnedKeys(policy.keys) && { nullable: true }),
     description,
-    properties: {
-      ...schemaProperties(path, policy.keys, Object.fromEntries(nestedSchemas)),
-      ...(policy.otherKeys === "Refused" && misspelledProperties(listMisspellings(policy.keys))),
-    },
+    properties: schemaProperties(path, policy.keys, Object.fromEntries(nestedSchemas)),
   };
 }

@@ -24,14 +24,10 @@ export function celHasPath(object: string, path: readonly string[]): string {
 }
 
 /**
- * Returns a CEL expression that is true if the untyped `object` has the key. It checks both spellings, because a value
- * taken from an optional has the engine's original key names and any other value has the escaped names (observed on
- * Kubernetes 1.34).
+ * Returns the names under which an untyped object may have the key. A value taken from an optional has the engine's
+ * original key names, and any other value has the escaped names (observed on Kubernetes 1.34).
  */
-export function celHasKey(object: string, key: string): string {
-  const escaped = `has(${object}.${celIdentifier(key)})`;
-  return celIdentifier(key) === key ? escaped : `(${escaped} || ${object}[?'${key}'].hasValue())`;
-}
+export const celSpellings = (key: string) => [...new Set([key, celIdentifier(key)])];
 
 /** Returns a CEL expression for the value of the key, or for null if the key is absent. */
 export function celKeyValue(object: string, key: string): string {

@@ -1,10 +1,8 @@
 import type { KeyTable } from "./key-change-policy-types.ts";
 
-/** A key name that the engine does not recognize, together with the key that the user probably meant. */
+/** A key name that the engine does not recognize, together with advice on what to write instead. */
 export interface Misspelling {
   readonly name: string;
-  /** The correct spelling. */
-  readonly key: string;
   readonly correction: string;
 }
 
@@ -15,7 +13,7 @@ export interface Misspelling {
 export function listMisspellings(keys: KeyTable): Misspelling[] {
   return Object.entries(keys).flatMap(([key, policy]) => {
     const correction = policy.kind === "Owned" ? policy.alternative : `write ${key}`;
-    return alternativeSpellings(key).map((name) => ({ name, key, correction }));
+    return alternativeSpellings(key).map((name) => ({ name, correction }));
   });
 }
 

@@ -1,6 +1,6 @@
 import { groupBy } from "../../../lib/group-by.ts";
 import type { Rule } from "../../common/reusable-field-schemas.ts";
-import { celHasKey, celHasPath, celIdentifier, celKeyValue, celSelect, fieldPath } from "./cel-expressions.ts";
+import { celHasPath, celIdentifier, celKeyValue, celSpellings, fieldPath } from "./cel-expressions.ts";
 import type { KeyTable } from "./key-change-policy-types.ts";
 import { listMisspellings, type Misspelling } from "./list-likely-misspellings.ts";
 
@@ -19,8 +19,8 @@ const overridesSchemaValidation = `has(self.jvm.options) && self.jvm.options.exi
 
 /**
  * Builds the spec rules that reject unknown engine keys, one rule for each section. Where the engine ignores unknown
- * keys, only misspellings of known keys are rejected. A JetCluster may keep the unknown keys that it already has. CEL
- * cannot see undeclared keys, so the rules count them instead.
+ * keys, only misspellings of known keys are rejected. A JetCluster may keep the unknown keys that it already has, so
+ * the rules compare their number in the old and the new spec.
  */
 export function unknownKeyRules(filePath: readonly string[], keys: KeyTable): Rule[] {
   const sections = Object.entries(keys).flatMap(([key, policy]) =>
@@ -38,21 +38,24 @@ function misspellingMessage(path: readonly string[], misspellings: readonly Miss
     const found = spellings.map(({ name }) => `has(s.${celIdentifier(name)})`).join(" || ");
     return `${found} ? '${path.join(".")}: ${advice.replaceAll("'", "\\'")}' : `;
   });
-  return `[dyn(${celSelect("self", path)})].map(s, ${texts.join("")}${otherwise})[0]`;
+  return `[${withUndeclaredKeys(path)}].map(s, ${texts.join("")}${otherwise})[0]`;
 }
 
+/** CEL hides the keys that the schema does not declare, except in a value that was selected from an optional. */
+function withUndeclaredKeys([config, file, section]: readonly string[]): string {
+  return `dyn(optional.of(self).${config}.${file}.value())${section === undefined ? "" : `['${section}']`}`;
+}
+
+const celList = (names: readonly string[]) => `[${names.map((name) => `'${name}'`).join(",")}]`;
+
 /**
- * Returns a CEL expression for the message that names the unknown keys. CEL hides undeclared keys, except in a value
- * that was selected from an optional. The API server only accepts the cost of iterating over that value if it is bound
- * with `map`; `maxProperties` limits the real cost. If the expression fails, the API server uses the rule's static
- * message.
+ * Returns a CEL expression for the message that names the unknown keys. The API server only accepts the cost of
+ * iterating over the section if it is bound with `map`; `maxProperties` limits the real cost. If the expression fails,
+ * the API server uses the rule's static message.
  */
 function unknownKeysMessage(path: readonly string[], names: readonly string[]): string {
-  const [config, file, section] = path;
-  const given = `dyn(optional.of(self).${config}.${file}.value())${section === undefined ? "" : `['${section}']`}`;
-  const known = `[${names.map((name) => `'${name}'`).join(",")}]`;
   const text = `${path.join(".")} has unknown keys %s; the known keys are %s`;
-  return `[${known}].map(n, [${given}].map(o, '${text}'.format([o.filter(k, !(k in n)), n]))[0])[0]`;
+  return `[${celList(names)}].map(n, [${withUndeclaredKeys(path)}].map(o, '${text}'.format([o.filter(k, !(k in n)), n]))[0])[0]`;
 }
 
 function sectionRule(path: readonly string[], keys: KeyTable): Rule {
@@ -61,22 +64,22 @@ function sectionRule(path: readonly string[], keys: KeyTable): Rule {
   // Count in the new spec and, if there is one, in the old spec. Both are optionals, so that CEL exposes their keys in
   // the same way.
   const specs = "(oldSelf.hasValue() ? [optional.of(self), oldSelf] : [optional.of(self)])";
-  const unknown = `size(o) - ${countTrue(names.map((key) => celHasKey("o", key)))}`;
-  const misspelled = countTrue(misspellings.map(({ name }) => celHasKey("o", name)));
+  const unknown = `size(o) - ${countPresent(names.flatMap(celSpellings))}`;
+  const misspelled = countPresent(misspellings.map(({ name }) => name));
   const rejectedCount = jetIgnoresUnknownKeys(path) ? `(${isStandaloneJet} ? ${misspelled} : ${unknown})` : unknown;
   const counts = `${specs}.map(spec, ${countInSection("spec.value()", path, rejectedCount)})`;
   return {
     rule: `${isNewer} || ${overridesSchemaValidation} || [${counts}].exists(n, n[0] <= (size(n) > 1 ? n[1] : 0))`,
     message: `${path.join(".")} has an unknown key`,
     messageExpression: misspellingMessage(path, path.length === 2 ? misspellings : [], unknownKeysMessage(path, names)),
-    reason: "FieldValueInvalid",
     fieldPath: fieldPath(path),
     optionalOldSelf: true,
   };
 }
 
-const countTrue = (conditions: readonly string[]) =>
-  conditions.length === 0 ? "0" : `[${conditions.join(", ")}].filter(known, known).size()`;
+/** Returns a CEL expression that counts how many of these keys the section `o` has. */
+const countPresent = (names: readonly string[]) =>
+  names.length === 0 ? "0" : `size(${celList(names)}.filter(k, o[?k].hasValue()))`;
 
 /**
  * Returns a CEL expression that evaluates `count` with the section at `path` bound to `o`. It yields 0 if the section

@@ -1,10 +1,9 @@
 import * as z from "zod";
 import { dataKey, keysMatch, listMap, objectName, rules, shortName } from "../../common/reusable-field-schemas.ts";
-import { misspelledProperties, schemaProperties } from "../engine-keys/build-crd-schema.ts";
+import { schemaProperties } from "../engine-keys/build-crd-schema.ts";
 import { hazelcastJetKeys } from "../engine-keys/hazelcast-jet-yaml-key-policies.ts";
 import { hazelcastKeys } from "../engine-keys/hazelcast-yaml-key-policies.ts";
 import type { KeyTable } from "../engine-keys/key-change-policy-types.ts";
-import { listMisspellings } from "../engine-keys/list-likely-misspellings.ts";
 import { openObject, type SchemaNode, specAgreementRules } from "../engine-keys/managed-key-schema.ts";
 import { unknownKeyRules } from "../engine-keys/reject-unknown-keys.ts";
 import { typedKeySchemas, unsupportedSettingRules } from "../engine-keys/reject-unsupported-settings.ts";
@@ -30,10 +29,7 @@ function configFileSchema({ file, description, keys, special = {} }: ConfigFileO
   return z.looseObject({}).meta({
     description,
     maxProperties: 256,
-    properties: {
-      ...schemaProperties(["config", file], keys, special),
-      ...misspelledProperties(listMisspellings(keys)),
-    },
+    properties: schemaProperties(["config", file], keys, special),
   });
 }
 
