@@ -40,6 +40,8 @@ export function createSimJobs(
       if (currentMaster(subcluster)?.barred === "KnowsNone")
         return noResponse<"Asked">(`Refused: Exception: Job ${id} not yet discovered`);
       const refusal = execute(job, subcluster);
+      // A stop learns from this rejection why a stuck job is terminating.
+      if (refusal !== undefined && storesNothing(job)) return unknown("Refused", refusal);
       return refusal === undefined
         ? { known: true, value: "Asked" as const }
         : noResponse<"Asked">(`Refused: ${refusal}`);

@@ -25,7 +25,7 @@ export function snapshotsComplete({ jetJob, cluster, ledger }: JobContext, job: 
   return {
     check: "SnapshotUnchecked",
     observed: "the job's state is large, and its snapshots have not been checked for lost entries yet",
-    remedy: "wait for a few snapshots, or accept that entries may be lost",
+    remedy: `${job.snapshotDelay === "Blocked" ? "unblock the job and " : ""}wait for a few snapshots, or accept that entries may be lost`,
     ...common,
   };
 }
