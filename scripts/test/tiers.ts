@@ -68,6 +68,7 @@ export const fullOnlyFiles = [
     "jobs/mistakes",
     "jobs/operator-killed",
     "jobs/recovery",
+    "jobs/retained-state",
     "lifecycle/maintenance-window",
     "members/own-pod-mistakes",
     "members/public-images",

@@ -12,7 +12,7 @@ import { connectionTarget, smallSpec } from "./job-cluster.ts";
 import { engineFamily, sampleJobArguments } from "./sample-job.ts";
 
 export interface Switches {
-  /** The label in each result. */
+  /** The label in each result. `main` appends the variable VERSION_SUFFIX to it. */
   readonly version: string;
   /** The name of the stateful stage. Defaults to `count`. */
   readonly stage?: string;

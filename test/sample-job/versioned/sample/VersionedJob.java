@@ -36,7 +36,7 @@ public final class VersionedJob {
 
     public static void main(String[] args) throws InterruptedException {
         List<String> remaining = new ArrayList<>(Arrays.asList(args));
-        String version = take(remaining, "version", "v1");
+        String version = take(remaining, "version", "v1") + System.getenv().getOrDefault("VERSION_SUFFIX", "");
         String stage = take(remaining, "stage", "count");
         Behavior behavior = Behavior.valueOf(take(remaining, "behavior", "Count"));
         long lookupMillis = Long.parseLong(take(remaining, "lookupMillis", String.valueOf(NO_LOOKUP)));
