@@ -7,14 +7,20 @@ import { cleanCluster, nextReader } from "../support/archive/archived-clusters.t
 import type { EngineClient } from "../support/clients/clients.ts";
 import { type JobSpec, testedJob } from "../support/jobs/jet-jobs.ts";
 import { connectionTarget } from "../support/jobs/job-cluster.ts";
-import { expectExactlyOnce, historyAfterProgress, jetJobClusterSpec, uploadVersionedJar, versionedSpec } from "../support/jobs/versioned-job.ts";
+import {
+  expectExactlyOnce,
+  historyAfterProgress,
+  jetJobClusterSpec,
+  uploadVersionedJar,
+  versionedSpec,
+} from "../support/jobs/versioned-job.ts";
 import { testedEngines } from "../support/members/engines.ts";
 import { testedCluster } from "../support/members/jet-clusters.ts";
 import { operatorFor } from "../support/operator/operator-for.ts";
 import type { Release } from "../support/operator/operator-release.ts";
 import { helmIn, switchToRelease } from "../support/operator/released-chart.ts";
 
-const releaseWithoutRetain = "447b14a2";
+const releaseWithoutRetain = "61ca38a5";
 const version = testedEngines[0]!;
 const cluster = testedCluster("jet-e2e-retained-state", "orders");
 const installation = { name: "retained-state", namespace: "retained-state-system", watches: cluster.namespace };
@@ -35,7 +41,10 @@ const plugin = (command: string) => shell.run(`kubectl jet ${command} -n ${clust
 const prune = () => cluster.kubectl("delete", "jetjob", name, "--cascade=foreground", "--wait=false");
 const gone = () => cluster.kubectl("wait", "jetjob", name, "--for=delete", "--timeout=3m");
 const listedJobs = (statuses: string) =>
-  cluster.waitFor(`the jobs [${statuses}]`, ({ status }) => (status?.jobs ?? []).map((each) => each.status).join() === statuses);
+  cluster.waitFor(
+    `the jobs [${statuses}]`,
+    ({ status }) => (status?.jobs ?? []).map((each) => each.status).join() === statuses,
+  );
 
 async function setSecret(value: string): Promise<void> {
   await cluster.kubectl("delete", "secret", "login", "--ignore-not-found");
@@ -46,7 +55,7 @@ beforeAll(async () => {
   operator = await operatorFor(cluster.namespace, { name: installation.name, version });
   shell = userShell(clusterHost.kubeconfigPath);
   await cleanCluster(cluster.namespace, cluster.name);
-  await cluster.kubectl("delete", "jetjob,configmap", "--all");
+  await cluster.kubectl("delete", `jetjob/${name}`, `configmap/${name}-job-ledger`, "--ignore-not-found");
   await cluster.apply(clusterSpec);
   await Promise.all([uploadVersionedJar(cluster, version), setSecret("a")]);
   await job.apply(spec("v1"));

@@ -102,7 +102,8 @@ class HelperPod {
     liveJob(subcluster, task);
     subcluster.maps.deleteExportedSnapshot(task.snapshot);
     subcluster.maps.staging.set(task.reportKey, { kind: "Connected" });
-    while (liveJob(subcluster, task).status !== "SUSPENDED" || !liveJob(subcluster, task).snapshot)
+    const needsSuspension = task.from === undefined;
+    while ((needsSuspension && liveJob(subcluster, task).status !== "SUSPENDED") || !liveJob(subcluster, task).snapshot)
       subcluster = await this.#wait(250);
     const { snapshot } = liveJob(subcluster, task);
     const entries = subcluster.maps.read(snapshotMapName(liveJob(subcluster, task)), subcluster.jobs);
@@ -114,7 +115,7 @@ class HelperPod {
       do subcluster = await this.#wait(100);
       while (!isSafe(subcluster));
       const job = liveJob(subcluster, task);
-      if (job.status !== "SUSPENDED" || job.snapshot?.id !== snapshot.id)
+      if (needsSuspension && (job.status !== "SUSPENDED" || job.snapshot?.id !== snapshot.id))
         throw new ProgramAborted("the job was resumed");
       if (!completeState(subcluster.maps.read(map, subcluster.jobs)))
         throw new ProgramAborted("the copy is incomplete");

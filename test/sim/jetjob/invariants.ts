@@ -89,8 +89,9 @@ const oneView: JobInvariant = {
 };
 
 const runningJobUntouched: JobInvariant = {
-  sent(world, { jetJob, requests, wasLedgerDeleted, committed }, command) {
+  sent(world, { jetJob, requests, wasLedgerDeleted, committed, restartedJobs }, command) {
     if (command.kind === "Submit" || command.kind === "DeleteSnapshot" || command.kind === "Resume") return undefined;
+    if (restartedJobs.has(command.jobId)) return undefined;
     const program = world.deploymentOf(command.jobId)?.program;
     const first = requests.findIndex((each) => each.program === program);
     if (program === undefined || first < 0 || mayFailToStart(program)) return undefined;
@@ -108,9 +109,16 @@ const runningJobUntouched: JobInvariant = {
 };
 
 const rollbackIsFinal: JobInvariant = {
-  holds({ base }, { jobs, wasLedgerDeleted }) {
+  holds({ base }, { jobs, restartedJobs, wasLedgerDeleted }) {
     const [failed, stable, last] = jobs.slice(-3);
-    if (!failed || !last || wasLedgerDeleted || base.engine.losses.length > 0 || base.engine.startedAnew)
+    if (
+      !failed ||
+      !last ||
+      restartedJobs.has(failed.id) ||
+      wasLedgerDeleted ||
+      base.engine.losses.length > 0 ||
+      base.engine.startedAnew
+    )
       return undefined;
     const runsAgain =
       failed.generation === last.generation && failed.program === last.program && stable?.program !== last.program;

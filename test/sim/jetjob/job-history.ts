@@ -31,6 +31,8 @@ export class JobHistory {
   committed: JobState & { readonly program?: string } = emptyState;
   /** The jobs that the engine has accepted, oldest first. */
   readonly jobs: AcceptedJob[] = [];
+  /** The IDs of the jobs that existed when the user asked for a restart. */
+  readonly restartedJobs = new Set<string>();
   /** When each program last ran. */
   readonly ranAt = new Map<string, number>();
   /** When the JetJob last had no Ready condition that was wrongly True. */
@@ -55,6 +57,7 @@ export class JobHistory {
   }
 
   written(jetJob: JetJob, now: number): void {
+    const isSameObject = this.jetJob.metadata.uid === jetJob.metadata.uid;
     this.jetJob = jetJob;
     const {
       spec,
@@ -64,7 +67,7 @@ export class JobHistory {
     const isReported = status?.phase === "Suspended" && !status.rollout && status.observedGeneration === generation;
     this.suspendedAt = spec.suspend ? (this.suspendedAt ?? (isReported ? now : undefined)) : undefined;
     const previous = this.requests.at(-1);
-    if (previous?.generation === generation) return;
+    if (isSameObject && previous?.generation === generation) return;
     if (spec.startFrom && !sameJson(spec.startFrom, previous?.spec.startFrom)) this.unusedStarts.push(spec.startFrom);
     this.requests.push({ generation, spec, program: requestedProgram(spec), state: this.committed });
   }

@@ -1,0 +1,85 @@
+import { describe, expect, test } from "vitest";
+import { Counters } from "./counters.ts";
+import { faultKinds, noFaults } from "./faults.ts";
+import type { JobPlanner } from "./jetjob/controller.ts";
+import { calmJobLane, runJobSchedule } from "./jetjob/lanes.ts";
+import {
+  pruneWorkload,
+  removalWorkload,
+  restartWorkload,
+  retentionWorkloads,
+  retryWorkload,
+} from "./jetjob/retention-workloads.ts";
+import { Tally } from "./lanes.ts";
+import { createRandom } from "./model/random.ts";
+import { expectLaneToPass } from "./report.ts";
+import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
+
+const calm = { seed: firstSeed, faults: noFaults };
+
+describe("retained state and restarts in the simulation", { timeout: testTimeoutMillis }, () => {
+  test("every workload ends as expected, and none needs a decision about lost state", async () => {
+    const reached = new Counters();
+    await expectLaneToPass(reached, "calm retention", () =>
+      calmJobLane(firstSeed, [...retentionWorkloads, removalWorkload]),
+    );
+    expect(reached.of("JetJob event: Retained")).toBeGreaterThan(0);
+    expect(reached.of("JetJob event: StateReplaced") + reached.of("JetJob waits: SnapshotNotFound")).toBe(0);
+  });
+
+  test("the workloads keep all invariants under random faults", async () => {
+    await expectLaneToPass(new Counters(), "retention storms", async () => {
+      const tally = new Tally();
+      const runs = Array.from({ length: isFullRun ? 10 : 1 }, () => retentionWorkloads).flat();
+      for (const [index, workload] of runs.entries()) {
+        const seed = firstSeed + index;
+        const random = createRandom(seed);
+        const faults = new Set(faultKinds.filter(() => random.chance(0.2)));
+        tally.add((await runJobSchedule(workload, { seed, faults })).base, workload, seed, faults);
+      }
+      return tally;
+    });
+  });
+
+  test.each([
+    { workload: restartWorkload, programs: "healthy_1 healthy_1" },
+    { workload: retryWorkload, programs: "healthy_1 incompatible_2 healthy_1 incompatible_2 healthy_1" },
+  ])("a $workload.name deploys the spec once more", async ({ workload, programs }) => {
+    const { base, histories } = await runJobSchedule(workload, calm);
+    expect(base.violation).toBeUndefined();
+    expect(
+      histories
+        .get("a")
+        ?.jobs.map(({ program }) => program)
+        .join(" "),
+    ).toBe(programs);
+  });
+
+  test("exactlyOnce detects a planner that takes Retain for Cancel", async () => {
+    const planJob =
+      (plan: JobPlanner): JobPlanner =>
+      ({ jetJob, ...facts }) =>
+        plan({
+          ...facts,
+          unownedConfigMap: undefined,
+          jetJob: { ...jetJob, spec: { ...jetJob.spec, deletionPolicy: "Cancel" } },
+        });
+    expect((await runJobSchedule(pruneWorkload, { ...calm, planJob })).base.violation?.invariant).toBe("exactlyOnce");
+  });
+
+  test("runningJobUntouched detects a planner that repeats a restart", async () => {
+    const planJob =
+      (plan: JobPlanner): JobPlanner =>
+      (facts) => {
+        const ledger = facts.ledger.kind === "ledger" ? facts.ledger.ledger : undefined;
+        if (!ledger?.restart?.seen || ledger.stable?.number !== 2) return plan(facts);
+        return plan({
+          ...facts,
+          ledger: { kind: "ledger", ledger: { ...ledger, restart: { ...ledger.restart, afterRevision: 2 } } },
+        });
+      };
+    expect((await runJobSchedule(restartWorkload, { ...calm, planJob })).base.violation?.invariant).toBe(
+      "runningJobUntouched",
+    );
+  });
+});
