@@ -13,7 +13,7 @@ import { cancel } from "./rollout/cancel.ts";
 import { awaitCopyPodTermination } from "./rollout/prepare.ts";
 import { pendingSubmission, submit } from "./rollout/submit.ts";
 import { backToPreparing } from "./rollout/transitions.ts";
-import { stopFailedRevision } from "./rollout/verify.ts";
+import { stopFailedRevision, verify } from "./rollout/verify.ts";
 import { act, type JobStep, normal, record } from "./step/step.ts";
 import { suspendOrResume } from "./suspend-and-resume.ts";
 
@@ -59,6 +59,8 @@ function interruptRollout(context: RolloutContext): JobStep | undefined {
   if (rollout.step === "Copying") return record(context, backToPreparing(context), "the copy is given up");
   if (rollout.step === "Canceling" && !active) return cancel(context);
   if (rollout.step === "Submitting" && pendingSubmission(context)) return submit(context);
+  // The snapshot of a suspension would count as proof that the revision works, and rule out its rollback.
+  if (rollout.step === "Verifying" && active?.status === "RUNNING") return verify(context, active);
   const replacesFailedJob = rollout.kind === "Rollback" && rollout.step !== "Verifying";
   return active && replacesFailedJob ? stopFailedRevision(context, active) : undefined;
 }
