@@ -123,6 +123,14 @@ test("is not canceled by an operator that does not know the policy", async () =>
   await listedJobs("SUSPENDED");
 });
 
+test("does not hand the retained state to a JetJob of another cluster", async () => {
+  await job.apply({ ...spec("v4"), cluster: "other", deletionPolicy: "Cancel" });
+  await job.waitForReason("LedgerNameTaken");
+  await prune();
+  await gone();
+  expect(await plugin("retained list")).toContain("counter\torders");
+});
+
 test("deletes the retained state on request", async () => {
   await plugin(`retained delete ${name}`);
   await job.remove();

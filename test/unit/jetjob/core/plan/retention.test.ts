@@ -61,6 +61,10 @@ describe("a deletion with Retain", () => {
     expect(ledgerOf(settle(stable, prune, change)).retainedIn).toBe("orders");
   });
 
+  test("suspends a job that cannot take a final snapshot at its last one", () => {
+    expect(commands(stable, prune, { job: { snapshotDelay: "Blocked" } })).toEqual(["SuspendForcefully", "done"]);
+  });
+
   test("keeps no ledger if no job was ever submitted", () => {
     expect(ledgerOf(settle(runUntil("wait Preparing", created, retain), prune)).retainedIn).toBeUndefined();
   });
