@@ -5,8 +5,10 @@ import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { jetJobResource, jobChildNames } from "../../api/jetjob/labels-annotations-and-names.ts";
 import { belongsTo } from "../../jetcluster/core/model/pods/belongs-to-jetcluster.ts";
 import { forecastJob, type JobForecast } from "../../jetjob/core/forecast/predict-job-change.ts";
-import { type JobLedgerReading, ledgerKey, readJobLedger } from "../../jetjob/core/ledger/ledger.ts";
-import { controllerOf, type KubeObject, resources } from "../../kube/resource-types.ts";
+import type { JobLedgerReading } from "../../jetjob/core/ledger/ledger.ts";
+import { readLedgerConfigMap } from "../../jetjob/core/ledger/read-config-map.ts";
+import { restartHash } from "../../jetjob/core/model/requested-revision.ts";
+import { type KubeObject, resources } from "../../kube/resource-types.ts";
 import { sameJson } from "../../lib/same-json.ts";
 import { printableText } from "../../terminal/escape-control-characters.ts";
 import type { Obstacle } from "../../views/blockers-and-risks.ts";
@@ -66,22 +68,20 @@ export async function planJetJob(session: Session, request: JobPlanRequest): Pro
     live &&
     found.rollout &&
     sameJson(live.spec, job.spec) &&
+    restartHash(live) === restartHash(job) &&
     !isPlanned &&
     summarizeJetJobHealth(live).level === "NeedsUser";
   return { live, job, found, present, ahead: repeatsRefusal ? present : [] };
 }
 
-async function readLedger({ client }: Session, { metadata }: JetJob): Promise<JobLedgerReading> {
+async function readLedger({ client }: Session, job: JetJob): Promise<JobLedgerReading> {
+  const { metadata } = job;
   const ref = {
     resource: resources.configMaps,
     namespace: metadata.namespace,
     name: jobChildNames(metadata.name).ledger,
   };
-  const configMap = await getIfExists(client.get<V1ConfigMap & KubeObject>(ref));
-  if (!configMap) return { kind: "absent" };
-  return controllerOf(configMap)?.uid === metadata.uid
-    ? readJobLedger(configMap.data?.[ledgerKey])
-    : { kind: "foreign" };
+  return readLedgerConfigMap(job, await getIfExists(client.get<V1ConfigMap>(ref)));
 }
 
 async function readStatefulSet({ client }: Session, { metadata }: JetCluster): Promise<V1StatefulSet | undefined> {

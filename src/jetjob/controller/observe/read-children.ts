@@ -6,7 +6,8 @@ import { jobChildNames, jobLabel } from "../../../api/jetjob/labels-annotations-
 import { type KubeObject, keyOf, resources } from "../../../kube/resource-types.ts";
 import { getUncached } from "../../../runtime/ensure-child.ts";
 import { jobPodCreationWarning, listObjectEvents, mountWarning } from "../../../runtime/read-warning-events.ts";
-import { type JobLedgerReading, ledgerKey, readJobLedger } from "../../core/ledger/ledger.ts";
+import type { JobLedgerReading } from "../../core/ledger/ledger.ts";
+import { readLedgerConfigMap } from "../../core/ledger/read-config-map.ts";
 import { helperFacts } from "../../core/model/helper-facts.ts";
 import type { HelperFacts } from "../../core/model/observation.ts";
 import type { JobControllerDependencies } from "../dependencies.ts";
@@ -50,15 +51,8 @@ export async function readLedgerObject(
   return cached;
 }
 
-/** A ledger without an owner is taken over, because it was retained or a backup tool has restored it. */
-function interpret({ metadata, spec }: JetJob, configMap: V1ConfigMap | undefined): LedgerObject {
-  if (!configMap) return { configMap, reading: { kind: "absent" } };
-  const owner = configMap.metadata?.ownerReferences?.find(({ controller }) => controller === true);
-  const isOwn = owner ? owner.uid === metadata.uid : configMap.metadata?.labels?.[jobLabel.job] === metadata.name;
-  if (!isOwn) return { configMap, reading: { kind: "foreign" } };
-  const reading = readJobLedger(configMap.data?.[ledgerKey]);
-  const { retainedIn = spec.cluster } = reading.kind === "ledger" ? reading.ledger : {};
-  return { configMap, reading: retainedIn === spec.cluster ? reading : { kind: "foreign", retainedIn } };
+function interpret(jetJob: JetJob, configMap: V1ConfigMap | undefined): LedgerObject {
+  return { configMap, reading: readLedgerConfigMap(jetJob, configMap) };
 }
 
 export function isUnownedChild(jetJob: JetJob, configMap: V1ConfigMap | undefined): boolean {

@@ -7,6 +7,7 @@ import type { V1StatefulSet } from "@kubernetes/client-node";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import { jobFinalizer } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import { snapshotAnnotation } from "../../../api/jetjob/snapshot-request.ts";
 import { describeClusterForJobs } from "../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import type { JobLedger, JobLedgerReading } from "../ledger/ledger.ts";
@@ -28,7 +29,9 @@ export interface JobForecastInputs {
 export function assumeObservation(inputs: JobForecastInputs): JobObservation {
   const { now, live, jetJob, ledger: reading, cluster } = inputs;
   const stored = reading.kind === "ledger" ? reading.ledger : recoverLedger(live ?? jetJob, now);
-  const ledger = afterRollout(stored);
+  // A named snapshot does not affect the job, so its request counts as done.
+  const request = jetJob.metadata.annotations?.[snapshotAnnotation] ?? "";
+  const ledger: JobLedger = { ...afterRollout(stored), snapshotRequest: { request, result: "Succeeded", message: "" } };
   const isUnusable = reading.kind === "tooNew" || reading.kind === "foreign";
   return {
     now,
@@ -93,7 +96,7 @@ function assumeEngine(inputs: JobForecastInputs, ledger: JobLedger, stored: JobL
   );
   const own = ledger.job && !ledger.job.completed && !isLost ? ledger.job : undefined;
   const active = own ?? (mustFinishFirst(stored) ? undefined : other);
-  const status = own && live?.spec.suspend ? "SUSPENDED" : "RUNNING";
+  const status = own && (live ? live.spec.suspend : stored.retainedIn !== undefined) ? "SUSPENDED" : "RUNNING";
   return {
     known: true,
     clusterId: "",

@@ -115,6 +115,7 @@ function listNotes(inputs: JobForecastInputs, context: JobContext | undefined): 
       `the cluster changes to ${pendingVersion} first, and the job is then submitted again`,
     jetJob.spec.suspend && differs && "the program is not deployed until spec.suspend is false",
     !inputs.live &&
+      reading.kind !== "ledger" &&
       context.active &&
       "if an earlier JetJob of this name submitted the existing job, it is taken over without spec.adopt",
     job?.completed &&

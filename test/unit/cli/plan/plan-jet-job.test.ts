@@ -177,3 +177,21 @@ describe("during a rollout", () => {
     return expectPlan({}, 0, /upgrade the job to revision 6.*revision 5 is finished first/s);
   });
 });
+
+test.each<[string, object, number, RegExp]>([
+  ["orders", {}, 0, /would resume/],
+  ["orders", newJar, 0, /revision 5, keeping its state/],
+  ["other", {}, 3, /retained job in the cluster other/],
+])("a JetJob whose state is retained in %s, with %j", (retainedIn, spec, code, text) => {
+  const { metadata, ...content } = ledgerConfigMap(jetJob("fraud"), { v: 2, retainedIn });
+  const unowned = { ...metadata, ownerReferences: [], labels: { "jet-operator.io/job": "fraud" } };
+  api.objects["configmaps"] = [{ ...content, metadata: unowned }];
+  return expectPlan({ ...spec, deletionPolicy: "Retain" }, code, text);
+});
+
+test("a new value of the restart annotation is an upgrade with the state", async () => {
+  store(jetJob("fraud"), { restart: {} });
+  const metadata = { name: "fraud", annotations: { "jet-operator.io/restart-at": "1" } };
+  const { printed } = await plan(JSON.stringify({ ...JSON.parse(fraud({})), metadata }));
+  expect(printed).toContain("revision 5, keeping its state");
+});
