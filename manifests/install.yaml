@@ -4706,6 +4706,66 @@ spec:
                                     pattern: ^[-._a-zA-Z0-9]+$
                                     minLength: 1
                                     maxLength: 253
+                    files:
+                      type: array
+                      description: Read-only files for `main`, such as a model or a trust store. The members do not have them. Changing the list creates a revision; editing a referenced Secret or ConfigMap does not.
+                      maxItems: 16
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - mountPath
+                      items:
+                        type: object
+                        required:
+                          - mountPath
+                        x-kubernetes-validations:
+                          - rule: has(self.configMap) != has(self.secret)
+                            message: exactly one of configMap and secret must be given
+                        properties:
+                          mountPath:
+                            type: string
+                            description: Absolute path of the directory or file, such as /etc/fraud. Must be unique.
+                            pattern: ^(\/\.?[-+\w][-+.\w]*)+$
+                            minLength: 1
+                            maxLength: 256
+                            x-kubernetes-validations:
+                              - rule: "!self.matches('^/(bin|etc|etc/passwd|lib|lib64|opt|opt/hazelcast(-jet)?(/bin|/lib)?|tmp|usr|usr/bin|usr/lib|(dev|proc|sys|opt/jet-operator)(/.*)?)$')"
+                                message: "must not hide files of the system, Hazelcast or the operator: use a path of your own, such as /etc/fraud"
+                          configMap:
+                            type: object
+                            description: The ConfigMap to mount.
+                            required:
+                              - name
+                            properties:
+                              name:
+                                type: string
+                                description: Name of the ConfigMap, in the JetJob's namespace.
+                                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                minLength: 1
+                                maxLength: 253
+                              key:
+                                type: string
+                                description: Mounts only this key, as a file. Without it, mountPath is a directory with all keys.
+                                pattern: ^[-._a-zA-Z0-9]+$
+                                minLength: 1
+                                maxLength: 253
+                          secret:
+                            type: object
+                            description: The Secret to mount.
+                            required:
+                              - name
+                            properties:
+                              name:
+                                type: string
+                                description: Name of the Secret, in the JetJob's namespace.
+                                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                minLength: 1
+                                maxLength: 253
+                              key:
+                                type: string
+                                description: Mounts only this key, as a file. Without it, mountPath is a directory with all keys.
+                                pattern: ^[-._a-zA-Z0-9]+$
+                                minLength: 1
+                                maxLength: 253
                     resources:
                       type: object
                       description: Compute resources of the pod.
@@ -4760,7 +4820,7 @@ spec:
                   properties:
                     processingGuarantee:
                       type: string
-                      description: The job's processing guarantee. With None, the job takes no snapshots. SQL jobs use ExactlyOnce.
+                      description: The job's processing guarantee. With None, the job takes no snapshots. SQL jobs use ExactlyOnce, or None if they read no stream.
                       enum:
                         - ExactlyOnce
                         - AtLeastOnce

@@ -7,6 +7,7 @@ import { canInstallPackages } from "../test/cluster/packages.ts";
 import { oldestKubernetes } from "../test/cluster/paths.ts";
 import { missingPrerequisites } from "../test/cluster/prerequisites.ts";
 import { abortOnTerminationSignal, command, runStages, type Stage, StageFailed } from "./stages.ts";
+import { testJava } from "./test/java.ts";
 import { withLanes } from "./test/lanes.ts";
 import { currentCommit, slowestFiles, writeReport } from "./test/report.ts";
 import { countLine, type FileResult } from "./test/results.ts";
@@ -49,6 +50,8 @@ function stageFor({ part, files }: SelectedPart): Stage {
         name: "static checks",
         run: () => command(["node", "scripts/check.ts"], { signal, timeoutMillis: 15 * minute }),
       };
+    case "java":
+      return { name: "formatting and unit tests of the Java code", run: testJava };
     case "unit":
       return { name: "unit tests", run: () => suite("unit", { files, timeoutMillis: 20 * minute }) };
     case "sim": {

@@ -14,26 +14,29 @@ const repositoryRoot = join(import.meta.dirname, "../..");
 /** The compiled classes are kept in the repository, so that the operator can be built without Java. */
 export const memberClassesOutputs: readonly Output[] = [
   // Members get these classes from their ConfigMap.
-  classesOutput("src/member/jetoperator", "src/jetcluster/core/desired/pod/member-classes.json"),
+  classesOutput("src/member/jetoperator", "src/jetcluster/core/desired/pod/member-classes.json", "none"),
   // This class is part of an init container's command.
-  classesOutput("src/member/download", "src/jetcluster/core/desired/pod/downloader-class.json"),
+  classesOutput("src/downloader", "src/jetcluster/core/desired/pod/downloader-class.json", "none"),
   // Preparation pods get these classes from their JetJob's ConfigMap.
-  classesOutput("src/launcher", "src/jetjob/core/desired/launcher-classes.json"),
+  classesOutput("src/launcher", "src/jetjob/core/desired/launcher-classes.json", "lines,source"),
 ];
 
-function classesOutput(sources: string, file: string): Output {
+/** Classes in a member's pod template have no line numbers, because moving a line would then restart the members. */
+type DebugInfo = "none" | "lines,source";
+
+function classesOutput(sources: string, file: string, debugInfo: DebugInfo): Output {
   return {
     file,
-    content: () => compileClasses(join(repositoryRoot, sources)),
+    content: () => compileClasses(join(repositoryRoot, sources), debugInfo),
     inputs: [sources, "scripts/generate/member-classes.ts"],
   };
 }
 
-async function compileClasses(sources: string): Promise<string> {
+async function compileClasses(sources: string, debugInfo: DebugInfo): Promise<string> {
   const classes = mkdtempSync(join(tmpdir(), "jet-member-classes-"));
   try {
     const [ecj, api] = [await memberCompiler(), await mavenArtifact(engine, console.log)];
-    const options = ["--release", "8", "-g:none", "-proc:none", "-failOnWarning", "-cp", api, "-d", classes];
+    const options = ["--release", "8", `-g:${debugInfo}`, "-proc:none", "-failOnWarning", "-cp", api, "-d", classes];
     await run(["java", "-jar", ecj, ...options, sources], { timeoutMillis: 300_000 });
     const files = readdirSync(classes, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".class"));
     const byPath = files.sort().map((file) => [file, readFileSync(join(classes, file), "base64")]);

@@ -1,12 +1,12 @@
 import { type Suite, type Tier, testFiles, tierOf } from "./tiers.ts";
 
-export type Part = "check" | Suite;
+export type Part = "check" | "java" | Suite;
 
 /** The parts of each npm script in the order in which they run, and the tiers that it takes its files from. */
 export const tasks = {
   test: { parts: ["check", "unit", "sim", "e2e"], tiers: ["quick"] },
-  "test:cluster": { parts: ["sim", "integration", "e2e"], tiers: ["cluster"] },
-  "test:full": { parts: ["check", "unit", "sim", "integration", "e2e"], tiers: ["quick", "cluster", "full"] },
+  "test:cluster": { parts: ["java", "sim", "integration", "e2e"], tiers: ["cluster"] },
+  "test:full": { parts: ["check", "unit", "java", "sim", "integration", "e2e"], tiers: ["quick", "cluster", "full"] },
   "test:unit": { parts: ["unit"], tiers: ["quick"] },
   "test:sim": { parts: ["sim"], tiers: ["quick", "cluster"] },
   "test:integration": { parts: ["integration"], tiers: ["cluster"] },
@@ -17,7 +17,7 @@ export type Task = keyof typeof tasks;
 
 export interface SelectedPart {
   readonly part: Part;
-  /** Empty for `check`. */
+  /** Empty for `check` and `java`. */
   readonly files: readonly string[];
 }
 
@@ -28,7 +28,7 @@ export interface SelectedPart {
  */
 export function select(task: Task, argv: readonly string[]): SelectedPart[] {
   const { parts, tiers }: { parts: readonly Part[]; tiers: readonly Tier[] } = tasks[task];
-  const all = parts.map((part) => ({ part, files: part === "check" ? [] : testFiles(part) }));
+  const all = parts.map((part) => ({ part, files: part === "check" || part === "java" ? [] : testFiles(part) }));
   const selectsSomething = (argument: string) =>
     all.some(({ part, files }) => part === argument || files.some((file) => isBelow(file, argument)));
   const unknown = argv.find((argument) => !selectsSomething(argument));

@@ -67,6 +67,7 @@ export const fullOnlyFiles = [
     "jobs/progress",
     "jobs/mistakes",
     "jobs/operator-killed",
+    "jobs/ordinary-programs",
     "jobs/recovery",
     "jobs/retained-state",
     "lifecycle/maintenance-window",

@@ -11,6 +11,7 @@ interface Container {
 export interface PodContainers {
   readonly spec: { readonly containers: readonly Container[] };
   readonly status?: {
+    readonly phase?: string;
     readonly containerStatuses?: readonly { readonly name: string; readonly restartCount: number }[];
     readonly initContainerStatuses?: readonly {
       readonly name: string;

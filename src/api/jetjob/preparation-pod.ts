@@ -31,6 +31,40 @@ const variable = z
     }),
   );
 
+const fileSource = (kind: string) =>
+  z
+    .object({
+      name: objectName().describe(`Name of the ${kind}, in the JetJob's namespace.`),
+      key: dataKey()
+        .describe("Mounts only this key, as a file. Without it, mountPath is a directory with all keys.")
+        .exactOptional(),
+    })
+    .describe(`The ${kind} to mount.`);
+
+/** A mount at one of these paths would hide Java, the engine or the launcher. */
+const reservedPaths =
+  "^/(bin|etc|etc/passwd|lib|lib64|opt|opt/hazelcast(-jet)?(/bin|/lib)?|tmp|usr|usr/bin|usr/lib|(dev|proc|sys|opt/jet-operator)(/.*)?)$";
+
+const file = z
+  .object({
+    mountPath: text(256, "^(/\\.?[-+\\w][-+.\\w]*)+$").meta({
+      description: "Absolute path of the directory or file, such as /etc/fraud. Must be unique.",
+      ...rules({
+        rule: `!self.matches('${reservedPaths}')`,
+        message:
+          "must not hide files of the system, Hazelcast or the operator: use a path of your own, such as /etc/fraud",
+      }),
+    }),
+    configMap: fileSource("ConfigMap").exactOptional(),
+    secret: fileSource("Secret").exactOptional(),
+  })
+  .meta(
+    rules({
+      rule: "has(self.configMap) != has(self.secret)",
+      message: "exactly one of configMap and secret must be given",
+    }),
+  );
+
 export const pod = z
   .object({
     env: z
@@ -40,6 +74,15 @@ export const pod = z
         ...listMap("name"),
         description:
           "Environment variables for `main` and for SQL mappings. The job's stages run in the members and cannot read them. Changing the list creates a revision; editing a referenced Secret or ConfigMap does not.",
+      })
+      .exactOptional(),
+    files: z
+      .array(file)
+      .max(16)
+      .meta({
+        ...listMap("mountPath"),
+        description:
+          "Read-only files for `main`, such as a model or a trust store. The members do not have them. Changing the list creates a revision; editing a referenced Secret or ConfigMap does not.",
       })
       .exactOptional(),
     resources: z

@@ -77,7 +77,9 @@ export const config = z
   .object({
     processingGuarantee: z
       .enum(["ExactlyOnce", "AtLeastOnce", "None"])
-      .describe("The job's processing guarantee. With None, the job takes no snapshots. SQL jobs use ExactlyOnce.")
+      .describe(
+        "The job's processing guarantee. With None, the job takes no snapshots. SQL jobs use ExactlyOnce, or None if they read no stream.",
+      )
       .exactOptional(),
     splitBrainProtection: z
       .boolean()

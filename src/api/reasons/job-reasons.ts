@@ -102,7 +102,7 @@ export const jobBlockReasons = {
     meaning:
       "The JAR cannot be fetched or does not fit in the members' heaps, `main` fails or does not define exactly one job, or the SQL is invalid.",
     advice:
-      "Correct the spec or the program, or set the memory limit that the status names. The operator also tries again by itself.",
+      "Correct the spec or the program, or set the memory limit that the status names. The operator also tries again by itself, unless `main` has started unmanaged jobs.",
   },
   Preparing: {
     resolution: "Transient",

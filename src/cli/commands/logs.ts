@@ -25,7 +25,7 @@ export const logs = defineCommand({
   name: "logs",
   description: "prints the logs of all members, merged in time order",
   details: `Includes the pods that save or restore an archive. Name pods to see only their logs.
-For a JetJob, prints the log of its newest helper pod and the members' lines about that job.`,
+For a JetJob, prints the output of main from its helper pods, and the members' lines about that job.`,
   positionals: [
     { name: "NAME", required: true },
     { name: "POD", required: false, many: true },
@@ -73,9 +73,11 @@ async function clusterSources(session: Session, { metadata }: JetCluster): Promi
   return pods.map((pod) => ({ pod, container: mainContainer(pod) }));
 }
 
-/** An older helper pod is shown only if the user names it. */
+/** An older helper pod is shown if it has prepared a revision, or if the user names it. */
 async function jobSources(session: Session, job: JetJob, wanted: readonly string[]): Promise<LogSource[]> {
-  const helpers = (await listHelperPods(session, job)).slice(0, wanted.length === 0 ? 1 : undefined);
+  const helpers = (await listHelperPods(session, job)).filter(
+    (pod, index) => index === 0 || pod.status?.phase === "Succeeded" || wanted.length > 0,
+  );
   const pods = await listClusterPods(session, session.namespace, job.spec.cluster);
   const members = pods.filter(({ metadata }) => metadata.labels?.[label.cluster] !== undefined);
   return [

@@ -1,3 +1,4 @@
+import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import type { JetJob, JetJobStatus } from "../../api/jetjob/jet-job.ts";
 import { describeMissingInput } from "../../jetjob/core/status/flow-status.ts";
 import { formatShortSize } from "../../lib/format-numbers.ts";
@@ -43,7 +44,8 @@ export function formatJobStatusScreen(terminal: Terminal, job: JetJob, now: numb
   return parts.filter(Boolean).join("\n");
 }
 
-function summaryRows({ spec, status = {} }: JetJob, now: number): [string, string][] {
+function summaryRows(job: JetJob, now: number): [string, string][] {
+  const { spec, status = {} } = job;
   const { jobStatus, jobId, revision, restarts, lastSnapshot: snapshot, lastError, rollout } = status;
   const rows: [string, string | undefined][] = [
     ["Cluster", spec.cluster],
@@ -59,6 +61,7 @@ function summaryRows({ spec, status = {} }: JetJob, now: number): [string, strin
     ],
     ["Rollout", rollout && rolloutText(rollout, now)],
     ["Last error", lastError && errorText(lastError, now)],
+    ["Result", status.phase === "Completed" ? findCondition(job, "Ready")?.message : undefined],
     ["Copies", status.snapshotCopies?.join(", ")],
   ];
   return rows.flatMap(([fact, value]) => (value ? [[fact, printableText(value)]] : []));

@@ -17,6 +17,8 @@ export const preparationReport = z.object({
   guarantee: z.enum(["NONE", "AT_LEAST_ONCE", "EXACTLY_ONCE"]),
   snapshotIntervalMillis: z.number(),
   jarSha256: z.string().optional(),
+  /** The line at which `main` was ended because it waits for the job. */
+  mainEndedAt: z.string().optional(),
   /** The kinds of state in an SQL job whose meaning depends on the statement. */
   sqlState: z.array(z.enum(["KeyedWindow", "UnkeyedWindow", "Join"])).optional(),
 });

@@ -13,47 +13,58 @@ import java.util.logging.Logger;
 
 /** Connects the engine's client to the members that the cluster's headless Service resolves to. */
 final class ClusterConnection {
-  /** The network may not work at once, for example while the proxy of a service mesh starts. */
-  private static final int CONNECT_SECONDS = Integer.getInteger("launcher.connectSeconds", 30).intValue();
-  private static final int ATTEMPT_MILLIS = 3_000;
-  /** Java would discard the logger, and its level with it, without this reference. */
-  private static final Logger ENGINE_LOG = Logger.getLogger("com.hazelcast");
+    /** The network may not work at once, for example while the proxy of a service mesh starts. */
+    private static final int CONNECT_SECONDS =
+            Integer.getInteger("launcher.connectSeconds", 30).intValue();
 
-  private ClusterConnection() {}
+    private static final int ATTEMPT_MILLIS = 3_000;
+    /** Java would discard the logger, and its level with it, without this reference. */
+    private static final Logger ENGINE_LOG = Logger.getLogger("com.hazelcast");
 
-  static JetInstance open(Options options) throws InterruptedException {
-    ENGINE_LOG.setLevel(Level.WARNING);
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CONNECT_SECONDS);
-    while (true) {
-      try {
-        return Jet.newJetClient(config(options));
-      } catch (UnknownHostException | IllegalStateException e) {
-        if (System.nanoTime() > deadline) {
-          throw Failure.unavailable("Cannot connect to the members of " + options.text("members-of") + " on port "
-              + options.text("port") + " within " + CONNECT_SECONDS + " s: " + e, e);
+    private ClusterConnection() {}
+
+    static JetInstance open(Options options) throws InterruptedException {
+        ENGINE_LOG.setLevel(Level.WARNING);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CONNECT_SECONDS);
+        while (true) {
+            try {
+                return Jet.newJetClient(config(options));
+            } catch (UnknownHostException | IllegalStateException e) {
+                if (System.nanoTime() > deadline) {
+                    throw Failure.unavailable(
+                            "Cannot connect to the members of " + options.text("members-of") + " on port "
+                                    + options.text("port") + " within " + CONNECT_SECONDS + " s: " + e,
+                            e);
+                }
+                Thread.sleep(500);
+            }
         }
-        Thread.sleep(500);
-      }
     }
-  }
 
-  private static ClientConfig config(Options options) throws UnknownHostException {
-    ClientConfig config = new ClientConfig().setClusterName(options.text("cluster-name"));
-    for (InetAddress address : InetAddress.getAllByName(options.text("members-of"))) {
-      String host = address instanceof Inet6Address ? "[" + address.getHostAddress() + "]" : address.getHostAddress();
-      config.getNetworkConfig().addAddress(host + ":" + options.text("port"));
+    /** A program can shut the launcher's client down, for example with {@code HazelcastClient.shutdownAll}. */
+    static JetInstance reopenIfClosed(JetInstance jet, Options options) throws InterruptedException {
+        return jet.getHazelcastInstance().getLifecycleService().isRunning() ? jet : open(options);
     }
-    // One connection suffices, and the addresses that members advertise may be those for clients outside Kubernetes.
-    config.getNetworkConfig().setSmartRouting(false).setConnectionTimeout(ATTEMPT_MILLIS);
-    config.setProperty("hazelcast.discovery.public.ip.enabled", "false");
-    config.getNetworkConfig().getAutoDetectionConfig().setEnabled(false);
-    config.getConnectionStrategyConfig().getConnectionRetryConfig().setClusterConnectTimeoutMillis(ATTEMPT_MILLIS);
-    config.getMetricsConfig().setEnabled(false);
-    SerializationConfig serialization = config.getSerializationConfig();
-    if (options.has("enable-compression")) serialization.setEnableCompression(options.isTrue("enable-compression"));
-    if (options.has("enable-shared-object")) {
-      serialization.setEnableSharedObject(options.isTrue("enable-shared-object"));
+
+    private static ClientConfig config(Options options) throws UnknownHostException {
+        ClientConfig config = new ClientConfig().setClusterName(options.text("cluster-name"));
+        for (InetAddress address : InetAddress.getAllByName(options.text("members-of"))) {
+            String host =
+                    address instanceof Inet6Address ? "[" + address.getHostAddress() + "]" : address.getHostAddress();
+            config.getNetworkConfig().addAddress(host + ":" + options.text("port"));
+        }
+        // One connection suffices, and the addresses that members advertise may be those for clients outside
+        // Kubernetes.
+        config.getNetworkConfig().setSmartRouting(false).setConnectionTimeout(ATTEMPT_MILLIS);
+        config.setProperty("hazelcast.discovery.public.ip.enabled", "false");
+        config.getNetworkConfig().getAutoDetectionConfig().setEnabled(false);
+        config.getConnectionStrategyConfig().getConnectionRetryConfig().setClusterConnectTimeoutMillis(ATTEMPT_MILLIS);
+        config.getMetricsConfig().setEnabled(false);
+        SerializationConfig serialization = config.getSerializationConfig();
+        if (options.has("enable-compression")) serialization.setEnableCompression(options.isTrue("enable-compression"));
+        if (options.has("enable-shared-object")) {
+            serialization.setEnableSharedObject(options.isTrue("enable-shared-object"));
+        }
+        return config;
     }
-    return config;
-  }
 }

@@ -21,105 +21,108 @@ import java.util.concurrent.Future;
  * Hazelcast 5.3 or later.
  */
 final class ForcedSuspension extends AbstractProcessor {
-  /** A stage that returns from its calls ends within this time, and is not interrupted. */
-  private static final int GRACE_MILLIS = 3_000;
+    /** A stage that returns from its calls ends within this time, and is not interrupted. */
+    private static final int GRACE_MILLIS = 3_000;
 
-  private final long jobId;
-  private final long snapshotId;
-  private Object jetService;
+    private final long jobId;
+    private final long snapshotId;
+    private Object jetService;
 
-  private ForcedSuspension(long jobId, long snapshotId) {
-    this.jobId = jobId;
-    this.snapshotId = snapshotId;
-  }
-
-  /** Takes only types that the members have, because no other class of the launcher is uploaded. */
-  static void run(JetInstance jet, String name, String job, long snapshotId) {
-    long jobId = Util.idFromString(job);
-    SupplierEx<Processor> supplier = () -> new ForcedSuspension(jobId, snapshotId);
-    DAG dag = new DAG();
-    dag.newVertex("force-suspension", supplier).localParallelism(1);
-    jet.newJob(dag, new JobConfig().setName(name).addClass(ForcedSuspension.class)).join();
-  }
-
-  @Override
-  public boolean isCooperative() {
-    return false;
-  }
-
-  @Override
-  protected void init(Context context) throws ReflectiveOperationException {
-    Object member = Context.class.getMethod("hazelcastInstance").invoke(context);
-    Object engine = Class.forName("com.hazelcast.jet.impl.util.Util")
-        .getMethod("getNodeEngine", com.hazelcast.core.HazelcastInstance.class)
-        .invoke(null, member);
-    jetService = call(engine, "getService", "hz:impl:jetService");
-  }
-
-  @Override
-  public boolean complete() {
-    try {
-      Object master = call(call(jetService, "getJobCoordinationService"), "getMasterContext", Long.valueOf(jobId));
-      if (master != null) abandonFinalSnapshot(master);
-      Thread.sleep(GRACE_MILLIS);
-      if (isTerminatingHere()) interruptStages();
-      return true;
-    } catch (ReflectiveOperationException | InterruptedException e) {
-      throw new IllegalStateException(e);
+    private ForcedSuspension(long jobId, long snapshotId) {
+        this.jobId = jobId;
+        this.snapshotId = snapshotId;
     }
-  }
 
-  /** The pod may run late, so a job that has moved on since the operator's observation is left alone. */
-  private void abandonFinalSnapshot(Object master) throws ReflectiveOperationException {
-    Object job = call(master, "jobContext");
-    call(master, "lock");
-    try {
-      Optional<?> mode = (Optional<?>) call(job, "requestedTerminationMode");
-      if (!mode.isPresent() || !((TerminationMode) mode.get()).isWithTerminalSnapshot()) return;
-      if (!Long.valueOf(snapshotId).equals(call(call(master, "jobExecutionRecord"), "snapshotId"))) return;
-      // This drops the queued final snapshot, which would otherwise begin while the execution ends.
-      call(call(master, "snapshotContext"), "onExecutionTerminated");
-      call(job, "handleTermination", TerminationMode.SUSPEND_FORCEFUL);
-    } finally {
-      call(master, "unlock");
+    /** Takes only types that the members have, because no other class of the launcher is uploaded. */
+    static void run(JetInstance jet, String name, String job, long snapshotId) {
+        long jobId = Util.idFromString(job);
+        SupplierEx<Processor> supplier = () -> new ForcedSuspension(jobId, snapshotId);
+        DAG dag = new DAG();
+        dag.newVertex("force-suspension", supplier).localParallelism(1);
+        jet.newJob(dag, new JobConfig().setName(name).addClass(ForcedSuspension.class))
+                .join();
     }
-  }
 
-  /** A canceled execution completes no snapshot, so an item that an interrupted stage drops is read again. */
-  private boolean isTerminatingHere() throws ReflectiveOperationException {
-    for (Object execution : (Collection<?>) call(call(jetService, "getJobExecutionService"), "getExecutionContexts")) {
-      if (belongsToJob(execution)) return ((Future<?>) field(execution, "cancellationFuture")).isDone();
+    @Override
+    public boolean isCooperative() {
+        return false;
     }
-    return false;
-  }
 
-  /** The engine waits for a call that blocks. Cooperative threads serve all jobs, and must not be interrupted. */
-  private void interruptStages() throws ReflectiveOperationException {
-    for (Thread thread : Thread.getAllStackTraces().keySet()) {
-      ClassLoader loader = thread.getContextClassLoader();
-      boolean isStage = thread.getName().contains(".jet.blocking.thread-") && loader instanceof JetClassLoader;
-      if (isStage && belongsToJob(loader)) thread.interrupt();
+    @Override
+    protected void init(Context context) throws ReflectiveOperationException {
+        Object member = Context.class.getMethod("hazelcastInstance").invoke(context);
+        Object engine = Class.forName("com.hazelcast.jet.impl.util.Util")
+                .getMethod("getNodeEngine", com.hazelcast.core.HazelcastInstance.class)
+                .invoke(null, member);
+        jetService = call(engine, "getService", "hz:impl:jetService");
     }
-  }
 
-  private boolean belongsToJob(Object owner) throws ReflectiveOperationException {
-    return Long.valueOf(jobId).equals(field(owner, "jobId"));
-  }
-
-  private static Object field(Object owner, String name) throws ReflectiveOperationException {
-    Field field = owner.getClass().getDeclaredField(name);
-    field.setAccessible(true);
-    return field.get(owner);
-  }
-
-  private static Object call(Object target, String name, Object... arguments) throws ReflectiveOperationException {
-    for (Class<?> type = target.getClass(); type != null; type = type.getSuperclass()) {
-      for (Method method : type.getDeclaredMethods()) {
-        if (!method.getName().equals(name) || method.getParameterCount() != arguments.length) continue;
-        method.setAccessible(true);
-        return method.invoke(target, arguments);
-      }
+    @Override
+    public boolean complete() {
+        try {
+            Object master =
+                    call(call(jetService, "getJobCoordinationService"), "getMasterContext", Long.valueOf(jobId));
+            if (master != null) abandonFinalSnapshot(master);
+            Thread.sleep(GRACE_MILLIS);
+            if (isTerminatingHere()) interruptStages();
+            return true;
+        } catch (ReflectiveOperationException | InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
     }
-    throw new NoSuchMethodException(target.getClass().getName() + "." + name);
-  }
+
+    /** The pod may run late, so a job that has moved on since the operator's observation is left alone. */
+    private void abandonFinalSnapshot(Object master) throws ReflectiveOperationException {
+        Object job = call(master, "jobContext");
+        call(master, "lock");
+        try {
+            Optional<?> mode = (Optional<?>) call(job, "requestedTerminationMode");
+            if (!mode.isPresent() || !((TerminationMode) mode.get()).isWithTerminalSnapshot()) return;
+            if (!Long.valueOf(snapshotId).equals(call(call(master, "jobExecutionRecord"), "snapshotId"))) return;
+            // This drops the queued final snapshot, which would otherwise begin while the execution ends.
+            call(call(master, "snapshotContext"), "onExecutionTerminated");
+            call(job, "handleTermination", TerminationMode.SUSPEND_FORCEFUL);
+        } finally {
+            call(master, "unlock");
+        }
+    }
+
+    /** A canceled execution completes no snapshot, so an item that an interrupted stage drops is read again. */
+    private boolean isTerminatingHere() throws ReflectiveOperationException {
+        for (Object execution :
+                (Collection<?>) call(call(jetService, "getJobExecutionService"), "getExecutionContexts")) {
+            if (belongsToJob(execution)) return ((Future<?>) field(execution, "cancellationFuture")).isDone();
+        }
+        return false;
+    }
+
+    /** The engine waits for a call that blocks. Cooperative threads serve all jobs, and must not be interrupted. */
+    private void interruptStages() throws ReflectiveOperationException {
+        for (Thread thread : Thread.getAllStackTraces().keySet()) {
+            ClassLoader loader = thread.getContextClassLoader();
+            boolean isStage = thread.getName().contains(".jet.blocking.thread-") && loader instanceof JetClassLoader;
+            if (isStage && belongsToJob(loader)) thread.interrupt();
+        }
+    }
+
+    private boolean belongsToJob(Object owner) throws ReflectiveOperationException {
+        return Long.valueOf(jobId).equals(field(owner, "jobId"));
+    }
+
+    private static Object field(Object owner, String name) throws ReflectiveOperationException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(owner);
+    }
+
+    private static Object call(Object target, String name, Object... arguments) throws ReflectiveOperationException {
+        for (Class<?> type = target.getClass(); type != null; type = type.getSuperclass()) {
+            for (Method method : type.getDeclaredMethods()) {
+                if (!method.getName().equals(name) || method.getParameterCount() != arguments.length) continue;
+                method.setAccessible(true);
+                return method.invoke(target, arguments);
+            }
+        }
+        throw new NoSuchMethodException(target.getClass().getName() + "." + name);
+    }
 }

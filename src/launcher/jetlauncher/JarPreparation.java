@@ -2,16 +2,16 @@ package jetlauncher;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.hazelcast.internal.serialization.impl.DefaultSerializationServiceBuilder;
 import com.hazelcast.jet.JetInstance;
 import com.hazelcast.jet.Util;
 import com.hazelcast.jet.config.JobConfig;
 import com.hazelcast.jet.config.ProcessingGuarantee;
 import com.hazelcast.jet.config.ResourceType;
 import com.hazelcast.jet.core.DAG;
-import com.hazelcast.jet.impl.AbstractJetInstance;
 import com.hazelcast.jet.impl.pipeline.PipelineImpl;
 import com.hazelcast.spi.impl.SerializationServiceSupport;
-import java.lang.reflect.Method;
+import java.net.URL;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -20,92 +20,116 @@ import java.util.UUID;
 
 /** Does what the engine's client does to submit a job, except that it stages the request instead of sending it. */
 final class JarPreparation {
-  /** The request passes through the operator's memory. */
-  private static final int MAX_BYTES = 4 * 1024 * 1024;
+    /** The request passes through the operator's memory. */
+    private static final int MAX_BYTES = 4 * 1024 * 1024;
 
-  private final JetInstance jet;
-  private final JobJar jar;
-  private final Options options;
+    private final JetInstance jet;
+    private final JobJar jar;
+    private final Options options;
 
-  JarPreparation(JetInstance jet, JobJar jar, Options options) {
-    this.jet = jet;
-    this.jar = jar;
-    this.options = options;
-  }
-
-  void stage(RecordedJob job) {
-    Thread.currentThread().setContextClassLoader(jar.classLoader);
-    String snapshotPlaceholder = UUID.randomUUID().toString();
-    JobConfig config = configure(job).setInitialSnapshotName(snapshotPlaceholder);
-    byte[] pipeline = serialize(job.definition, "pipeline");
-    byte[] configBytes = serialize(config, "JobConfig");
-    if (pipeline.length + configBytes.length > MAX_BYTES) {
-      throw new Failure("The serialized pipeline and JobConfig have " + (pipeline.length + configBytes.length)
-          + " bytes, and the limit is 4 MiB. Load large data in the job, for example from a map or from the jar.");
+    JarPreparation(JetInstance jet, JobJar jar, Options options) {
+        this.jet = jet;
+        this.jar = jar;
+        this.options = options;
     }
-    Report report =
-        new Report(vertices(job.definition), config.getProcessingGuarantee(), config.getSnapshotIntervalMillis());
-    UploadCheck.requireRoom(config, options);
-    Staging staging = new Staging(jet, options);
-    staging.announceUpload(Util.idToString(job.id));
-    upload(job.id, config);
-    staging.putPart("pipeline", pipeline);
-    // The operator inserts the snapshot's name between the two parts. A string begins with its length.
-    int start = new String(configBytes, ISO_8859_1).indexOf(snapshotPlaceholder);
-    staging.putPart("config-head", Arrays.copyOfRange(configBytes, 0, start - Integer.BYTES));
-    int end = start + snapshotPlaceholder.length();
-    staging.putPart("config-tail", Arrays.copyOfRange(configBytes, end, configBytes.length));
-    staging.putReport(report.with("jobId", Util.idToString(job.id)).with("jarSha256", jar.sha256));
-  }
 
-  private JobConfig configure(RecordedJob job) {
-    JobConfig config = job.config.setName(options.text("name")).setMetricsEnabled(true).setSuspendOnFailure(true);
-    if (options.has("guarantee")) config.setProcessingGuarantee(ProcessingGuarantee.valueOf(options.text("guarantee")));
-    if (options.has("split-brain-protection")) config.setSplitBrainProtection(options.isTrue("split-brain-protection"));
-    if (options.has("snapshot-interval-seconds")) {
-      config.setSnapshotIntervalMillis(options.number("snapshot-interval-seconds") * 1_000L);
+    void stage(RecordedJob job) {
+        Thread.currentThread().setContextClassLoader(jar.classLoader);
+        String snapshotPlaceholder = UUID.randomUUID().toString();
+        JobConfig config = configure(job).setInitialSnapshotName(snapshotPlaceholder);
+        byte[] pipeline = serialize(job.definition, "pipeline");
+        byte[] configBytes = serialize(config, "JobConfig");
+        if (pipeline.length + configBytes.length > MAX_BYTES) {
+            throw new Failure(
+                    "The serialized pipeline and JobConfig have " + (pipeline.length + configBytes.length)
+                            + " bytes, and the limit is 4 MiB. Load large data in the job, for example from a map or from the jar.");
+        }
+        boolean hasXaSink = hasXaSink(job.definition, pipeline, config);
+        Report report = new Report(
+                vertices(job.definition), config.getProcessingGuarantee(), config.getSnapshotIntervalMillis());
+        if (job.awaitedAt != null) report.with("mainEndedAt", job.awaitedAt);
+        if (hasXaSink) report.withFlag("xaSink");
+        UploadCheck.requireRoom(config, options);
+        Staging staging = new Staging(jet, options);
+        staging.announceUpload(Util.idToString(job.id));
+        upload(job.id, config);
+        staging.putPart("pipeline", pipeline);
+        // The operator inserts the snapshot's name between the two parts. A string begins with its length.
+        int start = new String(configBytes, ISO_8859_1).indexOf(snapshotPlaceholder);
+        staging.putPart("config-head", Arrays.copyOfRange(configBytes, 0, start - Integer.BYTES));
+        int end = start + snapshotPlaceholder.length();
+        staging.putPart("config-tail", Arrays.copyOfRange(configBytes, end, configBytes.length));
+        staging.putReport(report.with("jobId", Util.idToString(job.id)).with("jarSha256", jar.sha256));
     }
-    if (job.definition instanceof PipelineImpl) {
-      // A job builder has already attached the pipeline's files.
-      ((PipelineImpl) job.definition).attachedFiles().forEach((id, file) -> {
-        if (!config.getResourceConfigs().containsKey(id)) config.attachAll(Collections.singletonMap(id, file));
-      });
-    }
-    boolean hasJar = config.getResourceConfigs().values().stream()
-        .filter(resource -> resource.getResourceType() == ResourceType.JAR)
-        .anyMatch(resource -> resource.getUrl().getPath().equals(jar.url.getPath()));
-    return hasJar ? config : config.addJar(jar.url);
-  }
 
-  private byte[] serialize(Object object, String what) {
-    try {
-      SerializationServiceSupport client = (SerializationServiceSupport) jet.getHazelcastInstance();
-      return client.getSerializationService().toData(object).toByteArray();
-    } catch (RuntimeException e) {
-      throw Failure.from("The " + what + " is not serializable", e);
+    private JobConfig configure(RecordedJob job) {
+        JobConfig config =
+                job.config.setName(options.text("name")).setMetricsEnabled(true).setSuspendOnFailure(true);
+        if (options.has("guarantee"))
+            config.setProcessingGuarantee(ProcessingGuarantee.valueOf(options.text("guarantee")));
+        if (options.has("split-brain-protection"))
+            config.setSplitBrainProtection(options.isTrue("split-brain-protection"));
+        if (options.has("snapshot-interval-seconds")) {
+            config.setSnapshotIntervalMillis(options.number("snapshot-interval-seconds") * 1_000L);
+        }
+        if (job.definition instanceof PipelineImpl) {
+            // A job builder has already attached the pipeline's files.
+            ((PipelineImpl) job.definition).attachedFiles().forEach((id, file) -> {
+                if (!config.getResourceConfigs().containsKey(id)) config.attachAll(Collections.singletonMap(id, file));
+            });
+        }
+        for (URL url : jar.classPath) {
+            if (!hasJar(config, url)) config.addJar(url);
+        }
+        return config;
     }
-  }
 
-  /** Call it after the pipeline is serialized, because planning changes the pipeline. */
-  private static List<String> vertices(Object definition) {
-    try {
-      DAG dag = definition instanceof DAG ? (DAG) definition : ((PipelineImpl) definition).toDag();
-      List<String> names = new ArrayList<>();
-      dag.forEach(vertex -> names.add(vertex.getName()));
-      return names;
-    } catch (RuntimeException e) {
-      throw Failure.from("The pipeline is invalid", e);
+    /** A sink can be renamed, so it is recognized by the name of its class in the serialized pipeline. */
+    private boolean hasXaSink(Object definition, byte[] serialized, JobConfig config) {
+        if (config.getProcessingGuarantee() != ProcessingGuarantee.EXACTLY_ONCE) return false;
+        boolean isCompressed = options.has("enable-compression") && options.isTrue("enable-compression");
+        byte[] plain = !isCompressed
+                ? serialized
+                : new DefaultSerializationServiceBuilder()
+                        .build()
+                        .toData(definition)
+                        .toByteArray();
+        String text = new String(plain, ISO_8859_1);
+        return text.contains("WriteJdbcP") || text.contains("WriteJmsP");
     }
-  }
 
-  /** The engine has no public method that uploads a job's resources without submitting the job. */
-  private void upload(long id, JobConfig config) {
-    try {
-      Method upload = AbstractJetInstance.class.getDeclaredMethod("uploadResources", long.class, JobConfig.class);
-      upload.setAccessible(true);
-      upload.invoke(jet, Long.valueOf(id), config);
-    } catch (ReflectiveOperationException e) {
-      throw Failure.from("The job's jar and resources could not be uploaded", e);
+    private static boolean hasJar(JobConfig config, URL url) {
+        return config.getResourceConfigs().values().stream()
+                .filter(resource -> resource.getResourceType() == ResourceType.JAR)
+                .anyMatch(resource -> resource.getUrl().getPath().equals(url.getPath()));
     }
-  }
+
+    private byte[] serialize(Object object, String what) {
+        try {
+            SerializationServiceSupport client = (SerializationServiceSupport) jet.getHazelcastInstance();
+            return client.getSerializationService().toData(object).toByteArray();
+        } catch (RuntimeException e) {
+            throw Failure.from("The " + what + " is not serializable", e);
+        }
+    }
+
+    /** Call it after the pipeline is serialized, because planning changes the pipeline. */
+    private static List<String> vertices(Object definition) {
+        try {
+            DAG dag = definition instanceof DAG ? (DAG) definition : ((PipelineImpl) definition).toDag();
+            List<String> names = new ArrayList<>();
+            dag.forEach(vertex -> names.add(vertex.getName()));
+            return names;
+        } catch (RuntimeException e) {
+            throw Failure.from("The pipeline is invalid", e);
+        }
+    }
+
+    private void upload(long id, JobConfig config) {
+        try {
+            EngineInternals.uploadResources().invoke(jet, Long.valueOf(id), config);
+        } catch (ReflectiveOperationException e) {
+            throw Failure.from("The job's jar and resources could not be uploaded", e);
+        }
+    }
 }

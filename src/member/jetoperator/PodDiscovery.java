@@ -67,7 +67,9 @@ public final class PodDiscovery extends AbstractDiscoveryStrategy {
 
     @Override
     public Map<String, String> discoverLocalMetadata() {
-        return zone == null ? Collections.emptyMap() : Collections.singletonMap(PartitionGroupMetaData.PARTITION_GROUP_ZONE, zone);
+        return zone == null
+                ? Collections.emptyMap()
+                : Collections.singletonMap(PartitionGroupMetaData.PARTITION_GROUP_ZONE, zone);
     }
 
     /** A load balancer's name may not resolve yet, or never inside the cluster: only clients look it up. */
@@ -104,7 +106,8 @@ public final class PodDiscovery extends AbstractDiscoveryStrategy {
         }
 
         @Override
-        public DiscoveryStrategy newDiscoveryStrategy(DiscoveryNode node, ILogger logger, Map<String, Comparable> properties) {
+        public DiscoveryStrategy newDiscoveryStrategy(
+                DiscoveryNode node, ILogger logger, Map<String, Comparable> properties) {
             try {
                 return new PodDiscovery(node.getPrivateAddress(), logger, properties);
             } catch (IOException unreadable) {

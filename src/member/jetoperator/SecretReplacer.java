@@ -30,7 +30,8 @@ public final class SecretReplacer implements ConfigReplacer {
     @Override
     public String getReplacement(String name) {
         if (!names.contains(name)) {
-            throw new InvalidConfigurationException("$SECRET{" + name + "} is not in spec.config.secrets, which has " + names);
+            throw new InvalidConfigurationException(
+                    "$SECRET{" + name + "} is not in spec.config.secrets, which has " + names);
         }
         try {
             return new String(Files.readAllBytes(Paths.get(directory, name)), StandardCharsets.UTF_8);

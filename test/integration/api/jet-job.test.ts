@@ -17,6 +17,7 @@ const jar = { image: "example.com/fraud:1", path: "/fraud.jar" };
 const url = "https://example.com/fraud.jar";
 const sql = { statement: "SINK INTO a SELECT * FROM b" };
 const keyRef = { name: "database", key: "password" };
+const withFile = (file: Json) => ({ jar, pod: { files: [file] } });
 const withVariable = (variable: Json) => ({ jar, pod: { env: [{ name: "A", ...variable }] } });
 
 const manifest = (spec: Json, name: string) =>
@@ -53,6 +54,9 @@ const rejected: readonly (readonly [description: string, spec: Json, message: st
     withVariable({ valueFrom: {} }),
     "exactly one of secretKeyRef and configMapKeyRef must be given",
   ],
+  ["a file without a source", withFile({ mountPath: "/a" }), "exactly one of configMap and secret must be given"],
+  ["a relative file", withFile({ mountPath: "/a/../etc", secret: keyRef }), "spec.pod.files[0].mountPath"],
+  ["a file that hides the launcher", withFile({ mountPath: "/opt/jet-operator/a", secret: keyRef }), "must not hide"],
   ["memory in GB", { jar, pod: { resources: { limits: { memory: "1GB" } } } }, "spec.pod.resources.limits"],
   ["an unknown guarantee", { jar, config: { processingGuarantee: "EXACTLY_ONCE" } }, '"ExactlyOnce", "AtLeastOnce"'],
   ["no cluster", { jar, cluster: undefined }, "spec.cluster: Required value"],
@@ -80,9 +84,10 @@ describe("the API server", () => {
     const many = <T>(length: number, item: (index: number) => T) => Array.from({ length }, (_, index) => item(index));
     const amounts = Object.fromEntries(many(16, (index) => [`${"a".repeat(250)}.io/${"b".repeat(60)}${index}`, "1Gi"]));
     const env = many(64, (index) => ({ name: `${"A".repeat(250)}${index}`, valueFrom: { secretKeyRef: keyRef } }));
+    const files = many(16, (index) => ({ mountPath: `/${"a".repeat(250)}${index}`, secret: keyRef }));
     const spec = {
       sql: { statement: "a".repeat(16_384), mappings: many(32, () => "a".repeat(4_096)) },
-      pod: { env, resources: { requests: amounts, limits: amounts } },
+      pod: { env, files, resources: { requests: amounts, limits: amounts } },
       upgrade: { dropStateOf: many(64, (index) => `${"a".repeat(510)}${index}`) },
     };
     expect(JSON.parse(await dryRun(spec)).spec).toMatchObject(spec);

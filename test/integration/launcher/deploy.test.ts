@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { stagingMap } from "../../../src/engine/deploy/staging-reports.ts";
-import { refusedUploadBytes } from "../../../src/jetjob/core/plan/checks/upload-fits.ts";
+import { launcherResult } from "../../../src/jetjob/core/model/launcher-result.ts";
 import { eventually } from "../engine/eventually.ts";
 import { enginesToTest } from "../engine/members.ts";
 import { Deployments, deployer, engineJobs, hasSqlJobs, jar, knownValue, signal } from "./deployments.ts";
@@ -37,6 +37,7 @@ describe.each(enginesToTest())("on %s", (version) => {
       jarSha256: sha256,
     });
     expect(prepared.report.vertices).toEqual(["numbers", "filter", "zählen", "mapSink(counts)"]);
+    expect(prepared.report.mainEndedAt).toMatch(/^programs\.Program\.main\(Program\.java:\d+\)$/);
     expect(await rig.command("show arguments")).toBe(`[given=${given.join("|")}]`);
     expect(await rig.list()).toEqual([]);
 
@@ -97,8 +98,8 @@ describe.each(enginesToTest())("on %s", (version) => {
   test("a jar is uploaded only if it fits, and is deleted with its preparation", async () => {
     const spec = { jar: { ...jar, arguments: ["join"] } };
     const staged = await rig.command(`size ${stagingMap}`);
-    const { message } = await rig.reject({ spec, uploadLimit: { roomBytes: 100, share: 1 } });
-    const roomBytes = refusedUploadBytes(message) ?? 0;
+    const refused = await rig.reject({ spec, uploadLimit: { roomBytes: 100, share: 1 } });
+    const roomBytes = launcherResult(refused)?.uploadBytes ?? 0;
     expect(roomBytes).toBeGreaterThan(readFileSync(await programJar()).length);
     expect(await rig.command(`size ${stagingMap}`)).toBe(staged);
 
@@ -126,7 +127,30 @@ describe.each(enginesToTest())("on %s", (version) => {
     expect(exitCode).toBe(1);
     expect(message).toMatch(/main method threw.*IOException: no login with \[redacted\]$/);
     expect(log).toContain("Program.java");
+    expect(log).toMatch(/MainRunner\.java:\d+/);
     expect(log).not.toContain("sesame");
+  });
+
+  const running = (...args: string[]) => ({ spec: { jar: { ...jar, arguments: args } } });
+
+  test("main may shut down all clients and call System.exit(0) after it has defined its job", async () => {
+    const prepared = await rig.prepare(running("exit-with", "0"));
+    expect(prepared.report.mainEndedAt).toBeUndefined();
+    await rig.cancel(await rig.submit(prepared));
+  });
+
+  test("another exit status is reported with the last error line", async () => {
+    const { message } = await rig.reject(running("exit-with", "3"));
+    expect(message).toMatch(/System\.exit\(3\).*: The model is missing\.$/);
+  });
+
+  test("a job that main starts with its own client is named, unlike the jobs from before", async () => {
+    const { host, port } = rig.target.address;
+    const result = await rig.reject(running("own-client", `${host}:${port}`));
+    const started = (await rig.list()).filter(({ endedAt }) => endedAt === undefined).map(({ id }) => id);
+    expect(result.message.match(/\w{4}(-\w{4}){3}/g), result.log).toEqual(started);
+    expect(launcherResult(result)).toEqual({ startedJobs: true });
+    await rig.cancel(started[0]!);
   });
 
   const statement = "SINK INTO sums SELECT v, v FROM TABLE(generate_stream(20)); -- it's the end";

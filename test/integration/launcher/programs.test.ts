@@ -6,7 +6,7 @@ import { type AddressInfo, connect, createServer as createTcpServer } from "node
 import { pipeline } from "node:stream";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { stagingMap } from "../../../src/engine/deploy/staging-reports.ts";
-import { launcherExitCode } from "../../../src/jetjob/core/desired/launcher-command.ts";
+import { launcherExitCode } from "../../../src/jetjob/core/model/launcher-result.ts";
 import { shopJar } from "../archive/shop-classes.ts";
 import { eventually } from "../engine/eventually.ts";
 import { enginesToTest } from "../engine/members.ts";
@@ -98,7 +98,8 @@ describe.each(enginesToTest())("on two members of %s that compress objects and e
     ["a wrong checksum", { sha256: wrongSum }, /checksum .* expected one begins with abababababababab\.$/],
     ["a wrong class", { mainClass: "programs.Absent" }, /no class programs.Absent, which spec.jar.mainClass/],
     ["a class without main", { mainClass: "programs.Program$Library" }, /Program\$Library has no method/],
-    ["System.exit", { arguments: ["exit"] }, /called System.exit/],
+    ["System.exit without a job", { arguments: ["exit"] }, /defined no job/],
+    ["Runtime.exit", { arguments: ["runtime-exit"] }, /Runtime.exit.*System.exit\(0\)/],
     ["no job", { arguments: ["none"] }, /defined no job.*bootstrappedInstance/],
     ["two jobs", { arguments: ["two"] }, /more than one job/],
     ["a call that controls the job", { arguments: ["cancel"] }, /called Job.cancel/],

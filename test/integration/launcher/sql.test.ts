@@ -68,6 +68,17 @@ describe.each([...versions])("SQL on %s", (version) => {
     await rig.cancel(resumed.id);
   });
 
+  test("a batch statement completes with the default settings, and is refused with a guarantee", async () => {
+    const sql = { mappings: [mapping("once")], statement: "INSERT INTO once VALUES (1,1),(2,2)" };
+    const { report } = await rig.prepare({ spec: { sql } });
+    const submission = { ...report, name: "fraud", statement: sql.statement, splitBrainProtection: true };
+    knownValue(await deployer.submitSql(rig.target, { ...submission, marker: "uid/9", snapshot: undefined }, signal));
+    await rig.waitFor("uid/9", "COMPLETED");
+    expect(await rig.command("size once")).toBe("2");
+    const { message } = await rig.reject({ spec: { sql, config: { processingGuarantee: "ExactlyOnce" } } });
+    expect(message).toMatch(/EXACTLY_ONCE.*spec\.config\.processingGuarantee/);
+  });
+
   test("variables are expanded only in literals, and their values stay text", async () => {
     const value = `ü'; DROP VIEW ticks; -- $1 \\ \${PLAIN}`;
     const view = `CREATE OR REPLACE VIEW texts AS /* it's \${ABSENT} */ SELECT 'a''\${LOGIN}|\${PLAIN}' AS "\${ABSENT}"`;

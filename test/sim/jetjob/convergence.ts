@@ -103,7 +103,10 @@ function wouldDropState({ jetJob: { spec }, requests }: JobHistory, job: Job | u
 function leftoverProblem(world: JobWorld, jetJob: JetJob): string | undefined {
   const { name } = jetJob.metadata;
   if (jetJob.status?.rollout) return undefined;
-  const [helper] = childrenOf(world, name, resources.jobs);
+  const helpers = childrenOf(world, name, resources.jobs);
+  // The preparations of the newest job and of a rolled-back one stay for their logs.
+  const helper =
+    helpers.find(({ metadata }) => metadata.labels?.[jobLabel.task] === "copy") ?? helpers[isReady(jetJob) ? 1 : 2];
   if (helper) return `the helper ${helper.metadata.name} is left`;
   const copies = copiesOf(world, name);
   return isReady(jetJob) && copies.length > 1 ? `the copies ${copies.join(", ")} are left` : undefined;

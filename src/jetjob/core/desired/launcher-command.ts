@@ -12,9 +12,6 @@ import { withoutExpansion } from "./helper-pod.ts";
 export const jarDirectory = `${partsDirectory}/job`;
 export const jarFileName = "job.jar";
 
-/** The launcher's exit codes. After `clusterUnavailable`, another attempt with the same program may succeed. */
-export const launcherExitCode = { invalidProgram: 1, uploadTooLarge: 73, clusterUnavailable: 75 } as const;
-
 const maxMainSeconds = 120;
 const guaranteeName = { ExactlyOnce: "EXACTLY_ONCE", AtLeastOnce: "AT_LEAST_ONCE", None: "NONE" } as const;
 
@@ -77,6 +74,7 @@ export function launcherArguments(context: HelperContext, { attempt, program, up
     "snapshot-interval-seconds": snapshotIntervalSeconds,
     variable: variables.map(({ name }) => name),
     secret: variables.filter(({ valueFrom }) => valueFrom?.secretKeyRef).map(({ name }) => name),
+    "secret-path": program.files?.filter(({ secret }) => secret).map(({ mountPath }) => mountPath),
     ...(program.jar && jarOptions(context, program.jar)),
     "upload-room-bytes": uploadLimit?.roomBytes,
     "upload-share": uploadLimit?.share,

@@ -45,9 +45,12 @@ function launcherJob(context: HelperContext, task: LauncherTask, args: string[])
   const { job, cluster } = context;
   const { resources = defaultResources, imagePullSecrets = [] } = job.spec.pod ?? {};
   const { engineImage, userId, parts: memberParts } = memberEnvironment(cluster);
-  const parts = [launcherPart(context), task.program.jar && jarPart(context, task.program.jar), ...memberParts].filter(
-    (part) => part !== undefined,
-  );
+  const parts = [
+    launcherPart(context),
+    task.program.jar && jarPart(context, task.program.jar),
+    ...(task.program.files ?? []).map(filePart),
+    ...memberParts,
+  ].filter((part) => part !== undefined);
   const classPath = parts.flatMap((part) => part.classPath ?? []);
   return helperJob(context, task.task, task.attempt, {
     container: {
@@ -100,6 +103,21 @@ function jarPart({ cluster }: HelperContext, jar: NonNullable<Program["jar"]>): 
     volumes: [{ name: mount.name, emptyDir: {} }],
     mounts,
     initContainers: [{ name: jarContainerName, volumeMounts: [mount], ...fetch }],
+  };
+}
+
+function filePart({ mountPath, configMap, secret }: NonNullable<Program["files"]>[number], index: number): PodPart {
+  const name = `${operatorNamePrefix}file-${index}`;
+  const key = (configMap ?? secret)?.key;
+  // Kubernetes reports a missing key only if it is listed. Otherwise it would mount an empty directory.
+  const items = key === undefined ? {} : { items: [{ key, path: key }] };
+  const source = {
+    ...(configMap && { configMap: { name: configMap.name, ...items } }),
+    ...(secret && { secret: { secretName: secret.name, ...items } }),
+  };
+  return {
+    volumes: [{ name, ...source }],
+    mounts: [{ name, mountPath, readOnly: true, ...(key !== undefined && { subPath: key }) }],
   };
 }
 

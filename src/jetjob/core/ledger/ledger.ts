@@ -5,15 +5,18 @@
 
 import * as z from "zod";
 import { isPlainObject } from "../../../lib/hash.ts";
+import { launcherResultSchema } from "../model/launcher-result.ts";
 import type { Program } from "../model/program.ts";
 
-export const jobLedgerVersion = 1;
+const newestVersion = 2;
 
 /**
- * The version of a ledger with `retainedIn`. Operators that do not know `deletionPolicy: Retain` would cancel the job
- * on deletion, so they must refuse this ledger.
+ * Earlier operators refuse version 2. It is written where they would do harm: they would cancel a job with
+ * `deletionPolicy: Retain` on deletion, and replace a job with `spec.pod.files` by a revision without its files.
  */
-const retainedLedgerVersion = 2;
+export function ledgerVersionFor({ programs, retainedIn }: Pick<JobLedger, "programs" | "retainedIn">): JobLedger["v"] {
+  return retainedIn !== undefined || Object.values(programs).some(({ files }) => files !== undefined) ? 2 : 1;
+}
 
 /** The key of the ConfigMap that holds the ledger as JSON. */
 export const ledgerKey = "ledger";
@@ -26,6 +29,8 @@ export const revisionSchema = z.object({
   jarSha256: z.string().optional(),
   /** The jar's image with its digest, so that a rollback does not depend on the tag. */
   pinnedImage: z.string().optional(),
+  /** The line at which `main` was ended because it waits for the job. */
+  mainEndedAt: z.string().optional(),
   vertices: z.array(z.string()).optional(),
   takesSnapshots: z.boolean().optional(),
 });
@@ -109,6 +114,7 @@ const rolloutSchema = z.object({
     .object({
       reason: z.enum(["PreparationFailed", "CopyFailed", "SubmissionFailed"]),
       message: z.string(),
+      ...launcherResultSchema.shape,
       at: z.string(),
       count: z.int().min(1),
       /** An edit of the spec ends the back-off. */
@@ -125,10 +131,12 @@ const historyEntrySchema = z.object({
   source: z.string().optional(),
   startedFrom: z.string().optional(),
   submittedAt: z.string(),
+  /** The attempt of the helper that prepared the job, whose log has the output of `main`. */
+  preparation: z.int().optional(),
 });
 
 export const ledgerSchema = z.object({
-  v: z.literal([jobLedgerVersion, retainedLedgerVersion]),
+  v: z.literal([1, newestVersion]),
   /** Incremented with each write. */
   epoch: z.int().min(1),
   lastRevision: z.int().min(0),
@@ -205,7 +213,7 @@ export function readJobLedger(text: string | undefined): JobLedgerReading {
     return { kind: "absent" };
   }
   const version = anyLedgerSchema.safeParse(json).data?.v;
-  if (version !== undefined && version > retainedLedgerVersion) return { kind: "tooNew", version };
+  if (version !== undefined && version > newestVersion) return { kind: "tooNew", version };
   const { data } = ledgerSchema.safeParse(json);
   return data ? { kind: "ledger", ledger: data } : { kind: "absent" };
 }
@@ -216,8 +224,8 @@ export function nextLedger(ledger: JobLedger, change: Partial<JobLedger>): JobLe
   const { job, saved, stable, rollout, sent = [] } = next;
   const revisions = [job?.revision, saved?.revision, stable, rollout?.revision, ...sent.map((one) => one.revision)];
   const used = new Set(revisions.map((revision) => revision?.hash));
-  const v = next.retainedIn === undefined ? jobLedgerVersion : retainedLedgerVersion;
-  return { ...next, v, programs: Object.fromEntries(Object.entries(next.programs).filter(([hash]) => used.has(hash))) };
+  const programs = Object.fromEntries(Object.entries(next.programs).filter(([hash]) => used.has(hash)));
+  return { ...next, v: ledgerVersionFor({ ...next, programs }), programs };
 }
 
 type RecordedJobs = Pick<JobLedger, "job" | "saved" | "sent" | "history">;

@@ -11,6 +11,7 @@ import {
 import { withoutSecrets } from "../../../lib/mask-secrets.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import { withoutColorCodes } from "../../../lib/strip-ansi-colors.ts";
+import { launcherResult } from "./launcher-result.ts";
 import type { HelperFacts } from "./observation.ts";
 
 export interface HelperObjects {
@@ -46,7 +47,16 @@ export function helperFacts(jetJob: JetJob, objects: HelperObjects, now: Millis)
     succeeded,
     failure: failure && withoutSecrets(withoutColorCodes(failure)).trim().slice(0, maxMessageLength),
     pinnedImage: pinnedImage(objects),
+    launcherResult: launcherResult(main?.state?.terminated),
+    ...(lingers(objects.pod, main, now) && { lingers: true }),
   };
+}
+
+const sidecarExitMillis: Millis = 60_000;
+
+function lingers(pod: V1Pod | undefined, main: V1ContainerStatus | undefined, now: Millis): boolean {
+  const endedAt = new Date(main?.state?.terminated?.finishedAt ?? now).getTime();
+  return pod?.status?.phase === "Running" && now - endedAt > sidecarExitMillis;
 }
 
 function findFailure({ job, pod, warning }: HelperObjects, ageMillis: Millis): string | undefined {

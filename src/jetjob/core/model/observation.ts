@@ -7,6 +7,7 @@ import type { ClusterForJobs } from "../../../jetcluster/core/model/jobs/cluster
 import type { Millis } from "../../../lib/millis.ts";
 import type { JobStamp } from "../ledger/job-stamp.ts";
 import type { JobLedgerReading } from "../ledger/ledger.ts";
+import type { LauncherResult } from "./launcher-result.ts";
 
 /** Everything that one reconcile of a JetJob observed. It is plain data, and decisions may depend on nothing else. */
 export interface JobObservation {
@@ -132,6 +133,7 @@ export interface Preparation {
   readonly guarantee: "NONE" | "AT_LEAST_ONCE" | "EXACTLY_ONCE";
   readonly snapshotIntervalMillis: Millis;
   readonly jarSha256?: string | undefined;
+  readonly mainEndedAt?: string | undefined;
   readonly sqlState?: readonly ("KeyedWindow" | "UnkeyedWindow" | "Join")[] | undefined;
 }
 
@@ -151,4 +153,7 @@ export interface HelperFacts {
   readonly failure: string | undefined;
   /** The jar's image with the digest that the node pulled. */
   readonly pinnedImage: string | undefined;
+  readonly launcherResult?: LauncherResult | undefined;
+  /** Set if the pod still runs long after its work has ended, as it does with some injected sidecars. */
+  readonly lingers?: boolean;
 }

@@ -6,6 +6,7 @@ export interface Program {
   readonly jar?: JetJobSpec["jar"] | undefined;
   readonly sql?: JetJobSpec["sql"] | undefined;
   readonly env?: NonNullable<JetJobSpec["pod"]>["env"] | undefined;
+  readonly files?: NonNullable<JetJobSpec["pod"]>["files"] | undefined;
   readonly config?: JetJobSpec["config"] | undefined;
 }
 
@@ -16,6 +17,7 @@ export function programOf({ jar, sql, pod, config }: JetJobSpec): Program {
     ...(jar && { jar: { ...source, ...(args.length > 0 && { arguments: args }) } }),
     ...(sql && { sql: sql.mappings?.length ? sql : { statement: sql.statement } }),
     ...(pod?.env?.length ? { env: pod.env } : {}),
+    ...(pod?.files?.length ? { files: pod.files } : {}),
     ...(config && Object.keys(config).length > 0 && { config }),
   };
 }

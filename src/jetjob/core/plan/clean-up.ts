@@ -3,7 +3,7 @@
 import type { Millis } from "../../../lib/millis.ts";
 import { type JobLedger, nextLedger } from "../ledger/ledger.ts";
 import type { JobContext } from "../model/job-context.ts";
-import type { JobObservation } from "../model/observation.ts";
+import type { HelperFacts, JobObservation } from "../model/observation.ts";
 import { predatesRestart, requestedRevision } from "../model/requested-revision.ts";
 import { act, type JobStep, record } from "./step/step.ts";
 
@@ -12,18 +12,21 @@ const copyRetentionMillis: Millis = 24 * 3_600_000;
 
 /**
  * A failed preparation stays until the next attempt, so that its log can be read. A failed copy does not, because its
- * pod may still be writing.
+ * pod may still be writing. The preparations of the newest job and of a rolled-back one stay too, with the output of
+ * `main`.
  */
 export function deleteUnusedHelper(
   { helpers, engine }: Pick<JobObservation, "helpers" | "engine">,
-  { rollout, snapshotRequest }: Pick<JobLedger, "rollout" | "snapshotRequest">,
+  { rollout, snapshotRequest, rejected, history = [] }: Partial<JobLedger>,
 ): JobStep | undefined {
+  const logged = [history[0], history.find(({ revision }) => revision.number === rejected?.revision)];
+  const keepsLog = ({ attempt, lingers }: HelperFacts) =>
+    !lingers && logged.some((job) => job?.preparation === attempt);
   const used: readonly (number | undefined)[] = [rollout?.preparation, rollout?.copy, snapshotRequest?.copy?.attempt];
   const mayBeHanging = !engine.known || engine.jobs.some(({ status }) => status === "COMPLETING");
-  const unused = helpers.find(
-    ({ task, attempt, deleting }) =>
-      !deleting && (attempt === undefined || !(task === "force" ? mayBeHanging : used.includes(attempt))),
-  );
+  const isNeeded = (helper: HelperFacts) =>
+    helper.task === "force" ? mayBeHanging : used.includes(helper.attempt) || keepsLog(helper);
+  const unused = helpers.find((helper) => !helper.deleting && (helper.attempt === undefined || !isNeeded(helper)));
   if (!unused) return undefined;
   const { name, uid, attempt } = unused;
   return act({ kind: "DeleteHelper", name, uid, attempt }, `deleting the Job ${name}`);

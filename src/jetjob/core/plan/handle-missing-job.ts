@@ -6,6 +6,7 @@
 import { isDamagedSnapshotMessage } from "../../../hazelcast/job-status.ts";
 import type { JobLedger } from "../ledger/ledger.ts";
 import { type JobContext, timeOf } from "../model/job-context.ts";
+import { describeEndOfMain } from "../model/launcher-result.ts";
 import { requestedRevision } from "../model/requested-revision.ts";
 import { withDoubtfulStartFrom } from "./checks/start-from-is-new.ts";
 import { nameInUse } from "./identify-job.ts";
@@ -25,7 +26,12 @@ export function handleMissingJob(context: JobContext): JobStep | undefined {
     const ended = rollout?.step === "Verifying" ? finished(context) : { rollout: undefined };
     const change = { ...ended, job: { ...ledger.job, completed: true as const }, stable: undefined };
     const copies = withoutUnfinishedCopy(context);
-    return record(context, { ...change, copies }, `job ${owned.id} has completed`, normal("Completed"));
+    return record(
+      context,
+      { ...change, copies },
+      `job ${owned.id} has completed${describeEndOfMain(ledger.job.revision)}`,
+      normal("Completed"),
+    );
   }
   const restart = rollout?.step === "Verifying" && owned && recoverFromFailedStart({ ...context, rollout }, owned);
   if (restart) return restart;

@@ -1,6 +1,7 @@
 /** Works out whose job has the JetJob's name, and records it in the ledger. */
 
 import { maxRevisions } from "../../../api/jetjob/status.ts";
+import { stagingKey } from "../desired/helper-inputs.ts";
 import { isJobOf, type JobLedger, type OwnedJob, unknownProgram } from "../ledger/ledger.ts";
 import { type JobContext, timeOf } from "../model/job-context.ts";
 import type { EngineJob } from "../model/observation.ts";
@@ -24,8 +25,9 @@ export function recordSubmittedJob(context: JobContext): JobStep | undefined {
   const verifying = { step: "Verifying", stepStartedAt: timeOf(context), lock: undefined } as const;
   const rollout = ledger.rollout && isCurrent ? { ...ledger.rollout, ...verifying } : undefined;
   const wasGivenUp = ledger.rejected?.revision === revision.number;
+  const isOfRollout = rollout && submission.marker === stagingKey(context.jetJob, rollout.preparation);
   const change = {
-    ...owning(context, job, listed),
+    ...owning(context, job, listed, isOfRollout ? rollout.preparation : undefined),
     ...(wasGivenUp && withoutRejection(context)),
     rollout,
     sent: undefined,
@@ -69,7 +71,12 @@ function withoutRollout(context: JobContext): Partial<JobLedger> {
   return { rollout: undefined, sent: undefined, stable: undefined, copies: withoutUnfinishedCopy(context) };
 }
 
-export function owning({ ledger }: JobContext, job: OwnedJob, { submittedAt }: EngineJob): Partial<JobLedger> {
+export function owning(
+  { ledger }: JobContext,
+  job: OwnedJob,
+  { submittedAt }: EngineJob,
+  preparation?: number,
+): Partial<JobLedger> {
   const { vertices: _, ...revision } = job.revision;
   const program = ledger.programs[revision.hash];
   const entry = {
@@ -78,6 +85,7 @@ export function owning({ ledger }: JobContext, job: OwnedJob, { submittedAt }: E
     source: program && describeSource(program),
     startedFrom: job.startedFrom,
     submittedAt: new Date(submittedAt).toISOString(),
+    preparation,
   };
   return { job, saved: undefined, history: [entry, ...(ledger.history ?? [])].slice(0, maxRevisions) };
 }

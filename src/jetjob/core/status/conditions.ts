@@ -5,6 +5,7 @@ import type { BlockedBy, Condition } from "../../../api/common/shared-status-sch
 import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
 import type { JobPhase } from "../../../api/jetjob/status.ts";
 import { type JobConditionReason, jobBlockReasons } from "../../../api/reasons/job-reasons.ts";
+import { describeEndOfMain } from "../model/launcher-result.ts";
 import { describeRestore } from "../plan/record-restore.ts";
 import type { JobStep } from "../plan/step/step.ts";
 import { seriesMillis } from "../plan/suspend-and-resume.ts";
@@ -45,7 +46,10 @@ function ready(inputs: ConditionInputs): Result {
           `Revision ${ledger.job?.revision.number} is running.${restore} ${describeMissingInput(flow) ?? ""}`.trimEnd(),
       };
     }
-    if (phase === "Completed") return { status: "False", reason: phase, message: "The job has completed." };
+    if (phase === "Completed") {
+      const message = `The job has completed${describeEndOfMain(ledger.job?.revision)}.`;
+      return { status: "False", reason: phase, message };
+    }
     const cause = blockedBy === "ClusterStopped" ? blocker?.observed : "spec.suspend is set";
     return { status: "False", reason: phase, message: `The job is suspended, because ${cause}.` };
   }

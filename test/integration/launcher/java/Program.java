@@ -1,5 +1,7 @@
 package programs;
 
+import com.hazelcast.client.HazelcastClient;
+import com.hazelcast.client.config.ClientConfig;
 import com.hazelcast.jet.Jet;
 import com.hazelcast.jet.JetInstance;
 import com.hazelcast.jet.Job;
@@ -13,6 +15,8 @@ import com.hazelcast.jet.pipeline.SourceBuilder;
 import com.hazelcast.jet.pipeline.Sources;
 import java.io.IOException;
 import java.io.Serializable;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
 
@@ -52,6 +56,34 @@ public final class Program {
                 jet.getMap("arguments").put("given", Class.forName(args[1]).getName());
                 jet.newJob(counting(null), config);
                 break;
+            case "exit-with":
+                Runtime.getRuntime().addShutdownHook(new Thread(jet.newJob(counting(null), config)::cancel));
+                System.err.println("The model is missing.");
+                System.out.println("Goodbye.");
+                HazelcastClient.shutdownAll();
+                System.exit(Integer.parseInt(args[1]));
+                break;
+            case "load-then-stream":
+                Pipeline load = Pipeline.create();
+                load.readFrom(Sources.map("arguments")).writeTo(Sinks.map("reference"));
+                jet.newJob(load).join();
+                jet.newJob(counting(null), config);
+                break;
+            case "read-files":
+                String model = Files.readString(Path.of(args[1]));
+                System.err.println("The model " + model + " rejects " + Files.readString(Path.of(args[2])));
+                break;
+            case "jdbc":
+                Pipeline toDatabase = Pipeline.create();
+                toDatabase.readFrom(Sources.map("counts")).writeTo(Sinks.jdbc("SELECT 1", "jdbc:none", (row, item) -> { }));
+                jet.newJob(toDatabase, config.setProcessingGuarantee(ProcessingGuarantee.EXACTLY_ONCE));
+                break;
+            case "own-client":
+                submitWithOwnClient(args[1]);
+                break;
+            case "sql":
+                for (int i = 1; i < args.length; i++) jet.getSql().execute(args[i]).close();
+                break;
             default:
                 misbehave(args[0], jet, config);
         }
@@ -63,6 +95,9 @@ public final class Program {
                 throw new IllegalStateException("outer", new IOException("no login with " + System.getenv("LOGIN")));
             case "exit":
                 System.exit(0);
+                break;
+            case "runtime-exit":
+                Runtime.getRuntime().exit(0);
                 break;
             case "halt":
                 System.out.println(System.getenv("LOGIN"));
@@ -100,6 +135,13 @@ public final class Program {
             default:
                 // The program defines no job.
         }
+    }
+
+    private static void submitWithOwnClient(String address) {
+        ClientConfig client = new ClientConfig().setClusterName("orders");
+        client.getNetworkConfig().addAddress(address).getAutoDetectionConfig().setEnabled(false);
+        Jet.newJetClient(client).newJob(counting(null), new JobConfig().addClass(Program.class));
+        HazelcastClient.shutdownAll();
     }
 
     /** Uses reflection, because the program is compiled against Jet 4.5. */

@@ -8,6 +8,7 @@ import type { JobLedger } from "../../../../src/jetjob/core/ledger/ledger.ts";
 import type {
   ClusterFacts,
   EngineJob,
+  HelperFacts,
   JobDetails,
   JobObservation,
   KnownEngine,
@@ -39,6 +40,8 @@ export interface Change {
   readonly details?: Partial<JobDetails>;
   readonly preparation?: Partial<Preparation>;
   readonly helperFailure?: string;
+  /** Applies to the newest helper. */
+  readonly helper?: Partial<HelperFacts>;
   readonly seconds?: number;
   readonly observation?: Partial<JobObservation>;
 }
@@ -101,7 +104,9 @@ function applyChange(before: JobObservation, change: Change): JobObservation {
     cluster: before.cluster && { ...before.cluster, ...change.cluster },
     engine: before.engine.known ? editEngine({ ...before.engine, ...change.engine }, change) : before.engine,
     helpers: before.helpers.map((helper, at) =>
-      change.helperFailure && at === before.helpers.length - 1 ? { ...helper, failure: change.helperFailure } : helper,
+      at === before.helpers.length - 1
+        ? { ...helper, failure: change.helperFailure ?? helper.failure, ...change.helper }
+        : helper,
     ),
     ...change.observation,
   };

@@ -35,7 +35,7 @@ function volumeSource({ configMap, persistentVolumeClaim: claim }: Source): Omit
 /**
  * Downloads a jar. The file gets a name that Java loads only after its checksum is verified. The download runs in the
  * background, so that the shell can handle SIGTERM. The public Jet 4.5 image has neither curl nor wget, so it uses the
- * Java downloader in src/member/download.
+ * Java downloader in src/downloader.
  */
 const downloadScript = `
 if type curl >/dev/null 2>&1; then

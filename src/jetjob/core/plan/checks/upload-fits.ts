@@ -24,12 +24,6 @@ export function uploadLimit(context: RolloutContext): UploadLimit | undefined {
   return { roomBytes: roomOf(member), share: Math.min(1, (memory.backupCount + 1) / size) };
 }
 
-/** Reads the size from the message of a preparation that `UploadCheck.java` has ended. */
-export function refusedUploadBytes(failure: string): number | undefined {
-  const [, bytes] = /^The upload needs (\d{1,15}) bytes of a member's heap\.$/.exec(failure) ?? [];
-  return bytes === undefined ? undefined : Number(bytes);
-}
-
 export function uploadFits(context: RolloutContext, bytes: number): JobBlocker | undefined {
   const { jetJob, cluster } = context;
   const member = fullestMember(context);

@@ -10,7 +10,7 @@ import type { Program } from "../../model/program.ts";
 import { heldByCluster } from "../checks/cluster-available.ts";
 import { awaitTransition } from "../checks/job-in-transition.ts";
 import { stateFitsRevision } from "../checks/state-fits-revision.ts";
-import { refusedUploadBytes, uploadFits, uploadLimit } from "../checks/upload-fits.ts";
+import { uploadFits, uploadLimit } from "../checks/upload-fits.ts";
 import { jobLogsCommand } from "../step/kubectl-commands.ts";
 import { act, inProgress, type JobBlocker, type JobStep, record, waitFor, warning } from "../step/step.ts";
 import { awaitLateSnapshot, endHangingJob, isHanging } from "../stop-job.ts";
@@ -74,14 +74,13 @@ function prepareAgain(context: RolloutContext): JobStep {
 }
 
 /** A refused upload is repeated as soon as there is room or the risk is accepted. */
-function retryUpload(context: RolloutContext, { message }: RolloutFailure): JobStep | undefined {
-  if (refusedUploadBytes(message) === undefined || uploadRefusal(context, message)) return undefined;
+function retryUpload(context: RolloutContext, failure: RolloutFailure): JobStep | undefined {
+  if (failure.uploadBytes === undefined || uploadRefusal(context, failure)) return undefined;
   return prepareAgain({ ...context, rollout: { ...context.rollout, failure: undefined } });
 }
 
-function uploadRefusal(context: RolloutContext, failure: string): JobBlocker | undefined {
-  const bytes = refusedUploadBytes(failure);
-  return bytes === undefined ? undefined : uploadFits(context, bytes);
+function uploadRefusal(context: RolloutContext, { uploadBytes }: RolloutFailure): JobBlocker | undefined {
+  return uploadBytes === undefined ? undefined : uploadFits(context, uploadBytes);
 }
 
 /** A revision that has run before is prepared from the same jar, even if its tag or ConfigMap has changed since. */
@@ -96,16 +95,33 @@ function pinnedProgram({ ledger, rollout: { revision, kind } }: RolloutContext):
 }
 
 function recordFailure(context: RolloutContext, cause: string): JobStep {
-  const rollout = { ...context.rollout, lock: undefined, failure: newFailure(context, "PreparationFailed", cause) };
-  const message = `revision ${rollout.revision.number} could not be prepared: ${uploadRefusal(context, cause)?.observed ?? cause}`;
+  const result = findHelper(context, context.rollout.preparation)?.launcherResult;
+  const text =
+    result?.uploadBytes === undefined ? cause : `The upload needs ${result.uploadBytes} bytes of a member's heap.`;
+  const failure = { ...newFailure(context, "PreparationFailed", text), ...result };
+  const rollout = { ...context.rollout, lock: undefined, failure };
+  const message = `revision ${rollout.revision.number} could not be prepared: ${uploadRefusal(context, failure)?.observed ?? text}`;
   return rollBackIfIdle(context, message) ?? record(context, { rollout }, message, warning("PreparationFailed"));
 }
 
 /** @returns undefined once the back-off has ended, or the spec has been edited. */
 function waitForRetry(context: RolloutContext, failure: RolloutFailure): JobStep | undefined {
+  if (context.jetJob.metadata.generation !== failure.generation) return undefined;
+  if (failure.startedJobs) return waitFor(unmanagedJobs(context, failure));
   const at = retryTime(failure);
-  if (context.now >= at || context.jetJob.metadata.generation !== failure.generation) return undefined;
+  if (context.now >= at) return undefined;
   return waitFor(describeFailure(context, failure, `the operator tries again at ${toApiTimestamp(at)}`));
+}
+
+function unmanagedJobs({ jetJob }: RolloutContext, { message }: RolloutFailure): JobBlocker {
+  return {
+    check: "PreparationFailed",
+    observed: message,
+    needed: "a program that leaves starting its job to the operator",
+    remedy:
+      "cancel those jobs with hz-cli, and submit through bootstrappedInstance() or move the SQL to spec.sql; the operator does not try again until the spec changes, because each attempt would start more jobs",
+    command: jobLogsCommand(jetJob),
+  };
 }
 
 const failureTexts: Record<RolloutFailure["reason"], { readonly needed: string; readonly remedy: string }> = {
@@ -117,8 +133,9 @@ const failureTexts: Record<RolloutFailure["reason"], { readonly needed: string; 
   SubmissionFailed: { needed: "a job that the members accept", remedy: "correct the program" },
 };
 
-function describeFailure(context: RolloutContext, { reason, message }: RolloutFailure, retry: string): JobBlocker {
-  const refusal = uploadRefusal(context, message);
+function describeFailure(context: RolloutContext, failure: RolloutFailure, retry: string): JobBlocker {
+  const { reason, message } = failure;
+  const refusal = uploadRefusal(context, failure);
   if (refusal) return refusal;
   const { needed, remedy } = failureTexts[reason];
   // The pod of a failed copy is deleted at once, so it has no log. The message has its error.
@@ -182,8 +199,18 @@ export function awaitCopyPodTermination({ name }: HelperFacts): JobStep {
   return inProgress("Copying", observed, "the termination of the previous snapshot copy pod");
 }
 
-function preparedRevision(context: RolloutContext, { vertices, jarSha256, guarantee }: Preparation): Revision {
+function preparedRevision(
+  context: RolloutContext,
+  { vertices, jarSha256, guarantee, mainEndedAt }: Preparation,
+): Revision {
   const { revision, preparation } = context.rollout;
   const pinnedImage = findHelper(context, preparation)?.pinnedImage ?? revision.pinnedImage;
-  return { ...revision, vertices: [...vertices], jarSha256, pinnedImage, takesSnapshots: guarantee !== "NONE" };
+  return {
+    ...revision,
+    vertices: [...vertices],
+    jarSha256,
+    pinnedImage,
+    mainEndedAt,
+    takesSnapshots: guarantee !== "NONE",
+  };
 }

@@ -21,7 +21,7 @@ test("copies the snapshot without touching the job, and lists it only when it is
     snapshotCopies: ["fraud.monday"],
     snapshotRequest: { result: "Succeeded" },
   });
-  expect(copied.helpers).toEqual([]);
+  expect(copied.helpers).toMatchObject([{ task: "prepare" }]);
 });
 
 test("keeps the copy through upgrades and the loss of the ledger", () => {
@@ -43,7 +43,7 @@ test("deletes what a failed pod has left, and tries again only for a new request
     result: "Failed",
     message: expect.stringContaining("no room"),
   });
-  expect(settle(failed, request("create:monday:2")).helpers).toHaveLength(1);
+  expect(settle(failed, request("create:monday:2")).helpers).toMatchObject([{ task: "prepare" }, { task: "copy" }]);
 });
 
 test.each([

@@ -49,7 +49,7 @@ test("names what each step waits for, so that the text is clear on its own", () 
 
 test("suggests the log of a failed preparation, but not that of a failed copy, whose pod is gone", () => {
   expect(statusOf(blocked("PreparationFailed")).blockedBy?.[0]?.command).toContain("logs");
-  expect(blocked("CopyFailed").helpers.map(({ task }) => task)).toEqual(["prepare"]);
+  expect(blocked("CopyFailed").helpers.map(({ task }) => task)).toEqual(["prepare", "prepare"]);
   expect(statusOf(blocked("CopyFailed")).blockedBy?.[0]).not.toHaveProperty("command");
 });
 

@@ -19,7 +19,7 @@ function limitOf(from: JobObservation, ...changes: Change[]) {
 }
 
 const refused = settle(preparing, using(250e6), {
-  helperFailure: "The upload needs 120000000 bytes of a member's heap.",
+  helper: { failure: "refused", launcherResult: { uploadBytes: 120e6 } },
 });
 
 test("limits the upload to the room in the fullest member", () => {

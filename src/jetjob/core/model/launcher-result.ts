@@ -1,0 +1,41 @@
+/** Interprets how the launcher has ended. `Failure.java` is the other side of this contract. */
+
+import type { V1ContainerStateTerminated } from "@kubernetes/client-node";
+import * as z from "zod";
+
+/** After `clusterUnavailable`, another attempt with the same program may succeed. */
+export const launcherExitCode = {
+  invalidProgram: 1,
+  uploadTooLarge: 73,
+  clusterUnavailable: 75,
+  unmanagedJobs: 78,
+} as const;
+
+/** What the planner needs to know about a failed preparation besides its message. */
+export const launcherResultSchema = z.object({
+  /** The heap that a refused upload needs in each member. */
+  uploadBytes: z.int().min(0).optional(),
+  /** Set if `main` has started jobs by itself. The preparation is then not repeated until the spec changes. */
+  startedJobs: z.literal(true).optional(),
+});
+
+export type LauncherResult = z.output<typeof launcherResultSchema>;
+
+export function launcherResult(
+  ended: Pick<V1ContainerStateTerminated, "exitCode" | "message"> | undefined,
+): LauncherResult | undefined {
+  if (ended?.exitCode === launcherExitCode.unmanagedJobs) return { startedJobs: true };
+  if (ended?.exitCode !== launcherExitCode.uploadTooLarge) return undefined;
+  try {
+    return launcherResultSchema.parse(JSON.parse(ended.message ?? ""));
+  } catch {
+    // The pod of an earlier operator reports a sentence, which is shown like any other failure.
+    return undefined;
+  }
+}
+
+/** Continues the message that a job has completed, because the user may expect the program to go on. */
+export function describeEndOfMain(revision: { readonly mainEndedAt?: string | undefined } | undefined): string {
+  if (revision?.mainEndedAt === undefined) return "";
+  return `. The main method was ended at ${revision.mainEndedAt}, where it waits for this job, so the code after that call did not run. If it submits another job, give that job its own JetJob`;
+}

@@ -1,0 +1,222 @@
+package jetlauncher;
+
+import static java.util.Arrays.asList;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.Paths;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.AbstractInsnNode;
+import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.FieldInsnNode;
+import org.objectweb.asm.tree.MethodInsnNode;
+import org.objectweb.asm.tree.MethodNode;
+
+/** The compiler sees only the oldest engine. These tests load the compiled classes with each engine in pom.xml. */
+class EngineCompatibilityTest {
+    private static final Path CLASSES = Paths.get("target/classes");
+    private static final List<Engine> ENGINES = new ArrayList<>();
+    /** The engine calls these only to list jobs or to run a light job, and the recorder intercepts both earlier. */
+    private static final List<String> UNREACHED = asList(
+            "getAllJobs()", "getJobByName(String)", "getJobsById(Long)", "getMasterId()", "newJobProxy(long, Object)");
+
+    static List<Engine> engines() throws IOException {
+        if (!ENGINES.isEmpty()) return ENGINES;
+        File[] jars = new File("target/engines").listFiles();
+        if (jars == null) throw new IOException("Run mvn test once, which downloads the engines.");
+        for (File jar : new TreeSet<>(asList(jars))) ENGINES.add(new Engine(jar));
+        return ENGINES;
+    }
+
+    @ParameterizedTest
+    @MethodSource("engines")
+    void everyAbstractMethodIsImplemented(Engine engine) throws Exception {
+        Set<String> missing = new TreeSet<>();
+        for (ClassNode own : ownClasses()) {
+            List<Method> methods = allMethods(engine.load(own.name));
+            Set<String> implemented = methods.stream()
+                    .filter(method -> !Modifier.isAbstract(method.getModifiers()))
+                    .map(EngineCompatibilityTest::key)
+                    .collect(Collectors.toSet());
+            for (Method method : methods) {
+                if (!implemented.contains(key(method))) missing.add(signature(method));
+            }
+        }
+        missing.removeAll(UNREACHED);
+        assertEquals(Collections.emptySet(), missing);
+    }
+
+    @Test
+    void everyPublicMethodOfTheRecorderOverridesOneInTheExpectedVersions() throws Exception {
+        Set<String> versionSpecific = new TreeSet<>();
+        for (Method method : JobRecorder.class.getDeclaredMethods()) {
+            if (!Modifier.isPublic(method.getModifiers())) continue;
+            Set<String> versions = new TreeSet<>();
+            for (Engine engine : engines()) {
+                Class<?> parent = engine.load("jetlauncher.JobRecorder").getSuperclass();
+                if (allMethods(parent).stream()
+                        .anyMatch(other -> !Modifier.isPrivate(other.getModifiers())
+                                && key(other).equals(key(method)))) versions.add(engine.version);
+            }
+            if (versions.size() < engines().size()) versionSpecific.add(signature(method) + " " + versions);
+        }
+        List<String> expected = asList(
+                "getJobIdsByName(String) [4.5]",
+                "getJobsInt(String, Long) [5.2, 5.3, 5.4, 5.5]",
+                "newJobProxy(long) [4.5]",
+                "newJobProxy(long, Object, JobConfig) [4.5]",
+                "newJobProxy(long, boolean, Object, JobConfig) [5.2, 5.3]",
+                "newJobProxy(long, boolean, Object, JobConfig, Subject) [5.4, 5.5, 5.6, 5.7]");
+        assertEquals(new TreeSet<>(expected), versionSpecific);
+    }
+
+    @ParameterizedTest
+    @MethodSource("engines")
+    void everyMethodAndFieldThatIsUsedExists(Engine engine) throws Exception {
+        Set<String> missing = new TreeSet<>();
+        for (ClassNode own : ownClasses()) {
+            for (MethodNode method : own.methods) {
+                for (AbstractInsnNode instruction : method.instructions) {
+                    if (instruction instanceof MethodInsnNode) {
+                        MethodInsnNode call = (MethodInsnNode) instruction;
+                        if (engine.lacks(call.owner, call.name + call.desc)) missing.add(call.owner + "." + call.name);
+                    } else if (instruction instanceof FieldInsnNode) {
+                        FieldInsnNode field = (FieldInsnNode) instruction;
+                        if (engine.lacks(field.owner, field.name + field.desc))
+                            missing.add(field.owner + "." + field.name);
+                    }
+                }
+            }
+        }
+        assertEquals(Collections.emptySet(), missing);
+    }
+
+    @ParameterizedTest
+    @MethodSource("engines")
+    void everyReflectiveLookupSucceeds(Engine engine) throws Exception {
+        for (Method lookup : engine.load("jetlauncher.EngineInternals").getDeclaredMethods()) {
+            lookup.setAccessible(true);
+            if (lookup.getParameterCount() == 0) {
+                assertTrue(lookup.invoke(null) != null, lookup.getName());
+            } else if (!engine.version.startsWith("4.")) {
+                assertEquals(
+                        false,
+                        lookup.invoke(
+                                null,
+                                lookup.getParameterTypes()[0].getConstructor().newInstance()));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "JetServiceBackend, getJobCoordinationService/0 getJobExecutionService/0",
+        "JobCoordinationService, getMasterContext/1",
+        "JobExecutionService, getExecutionContexts/0",
+        "JobExecutionRecord, snapshotId/0",
+        "MasterContext, jobContext/0 lock/0 unlock/0 jobExecutionRecord/0 snapshotContext/0",
+        "MasterJobContext, requestedTerminationMode/0 handleTermination/1",
+        "MasterSnapshotContext, onExecutionTerminated/0",
+        "deployment.JetClassLoader, jobId",
+        "execution.ExecutionContext, jobId cancellationFuture",
+        "util.Util, getNodeEngine/1"
+    })
+    void theInternalsOfAForcedSuspensionExistFrom53On(String owner, String members) throws Exception {
+        for (Engine engine : engines()) {
+            if (asList("4.5", "5.2").contains(engine.version)) continue;
+            Class<?> type = engine.load("com.hazelcast.jet.impl." + owner);
+            Set<String> missing = new TreeSet<>(asList(members.split(" ")));
+            for (Method method : allMethods(type)) missing.remove(method.getName() + "/" + method.getParameterCount());
+            for (Field field : type.getDeclaredFields()) missing.remove(field.getName());
+            assertEquals(Collections.emptySet(), missing, engine.version);
+        }
+    }
+
+    private static List<ClassNode> ownClasses() throws IOException {
+        List<ClassNode> classes = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(CLASSES)) {
+            for (Path file :
+                    files.filter(path -> path.toString().endsWith(".class")).collect(Collectors.toList())) {
+                ClassNode node = new ClassNode();
+                new ClassReader(Files.readAllBytes(file)).accept(node, 0);
+                classes.add(node);
+            }
+        }
+        assertFalse(classes.isEmpty());
+        return classes;
+    }
+
+    private static List<Method> allMethods(Class<?> type) {
+        List<Method> methods = new ArrayList<>(asList(type.getMethods()));
+        for (Class<?> owner = type; owner != null; owner = owner.getSuperclass())
+            methods.addAll(asList(owner.getDeclaredMethods()));
+        return methods;
+    }
+
+    /** The JVM matches methods by their return type too. */
+    private static String key(Method method) {
+        return method.getName() + Type.getMethodDescriptor(method);
+    }
+
+    private static String signature(Method method) {
+        return Arrays.stream(method.getParameterTypes())
+                .map(Class::getSimpleName)
+                .collect(Collectors.joining(", ", method.getName() + "(", ")"));
+    }
+
+    static final class Engine {
+        final String version;
+        private final ClassLoader loader;
+
+        Engine(File jar) throws IOException {
+            version = jar.getName().replaceAll("^\\D+|\\.\\d+\\.jar$", "");
+            URL[] classPath = {CLASSES.toUri().toURL(), jar.toURI().toURL()};
+            loader = new URLClassLoader(
+                    classPath, ClassLoader.getSystemClassLoader().getParent());
+        }
+
+        Class<?> load(String name) throws ClassNotFoundException {
+            return Class.forName(name.replace('/', '.'), false, loader);
+        }
+
+        boolean lacks(String owner, String member) throws ClassNotFoundException {
+            if (!owner.startsWith("com/hazelcast/")) return false;
+            Class<?> type = load(owner);
+            Set<String> members =
+                    allMethods(type).stream().map(EngineCompatibilityTest::key).collect(Collectors.toSet());
+            for (Constructor<?> constructor : type.getDeclaredConstructors())
+                members.add("<init>" + Type.getConstructorDescriptor(constructor));
+            for (Field field : type.getFields()) members.add(field.getName() + Type.getDescriptor(field.getType()));
+            return !members.contains(member);
+        }
+
+        @Override
+        public String toString() {
+            return version;
+        }
+    }
+}
