@@ -64,8 +64,11 @@ export async function detectBlockedJobs(
 
 function continueWatch(before: Watch | undefined, job: WatchedJob, now: number): Watch {
   if (!before) return { job, since: job.isOverdue ? Number.MIN_SAFE_INTEGER : now, lateForChanges: 0 };
-  if (before.job.status === job.status && before.job.recordedAt === job.recordedAt) return before;
-  const lacksSnapshot = job.intervalMillis !== undefined && before.job.snapshot?.endedAt === job.snapshot?.endedAt;
+  const hasSameSnapshot = before.job.snapshot?.endedAt === job.snapshot?.endedAt;
+  // While a canceled execution waits for a stage, the master records a failed snapshot in each interval.
+  const isUnchanged = job.status === "COMPLETING" ? hasSameSnapshot : before.job.recordedAt === job.recordedAt;
+  if (before.job.status === job.status && isUnchanged) return before;
+  const lacksSnapshot = job.intervalMillis !== undefined && hasSameSnapshot;
   return { job, since: now, lateForChanges: lacksSnapshot ? before.lateForChanges - 1 : 0 };
 }
 
@@ -81,7 +84,8 @@ function expectedMillis(job: WatchedJob): number {
 
 function compareEntries(watch: Watch, entries: number | undefined, now: number): SnapshotDelay {
   if (entries === undefined) return "Late";
-  if (watch.stored?.entries !== entries) watch.stored = { entries, since: now };
+  // A failed snapshot stores its summary for a moment, which is no progress.
+  if (!watch.stored || Math.abs(entries - watch.stored.entries) > 1) watch.stored = { entries, since: now };
   // Under backpressure, a healthy snapshot stores nothing while it waits behind the items in the queues.
   if (now - watch.stored.since < Math.max(minBlockedMillis, 5 * lastDurationMillis(watch.job))) return "Late";
   watch.lateForChanges = changesOfRestart;

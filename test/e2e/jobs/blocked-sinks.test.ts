@@ -65,7 +65,7 @@ beforeAll(async () => {
 });
 afterAll(() => operator?.end());
 
-test("upgrades a job whose sink retries, and suspends one whose sink has just stopped returning", async () => {
+test("upgrades a job whose sink retries, and suspends one whose sink does not return", async () => {
   const members = await podUids(cluster);
   await setOutage(upgraded, "v1", "retry");
   await setOutage(deleted, "v1", "wait");

@@ -41,6 +41,11 @@ test.each<[string, Poll[], string]>([
   ["stores nothing for a minute", pollsAt([0, 15, 16, 75, 76]), "- - Late Late Blocked"],
   ["was overdue before the operator started", pollsAt([0, 60], { isOverdue: true }), "Late Blocked"],
   ["looks overdue because of a wrong clock", [0, 10].map((at) => [at, { isOverdue: true, recordedAt: at }]), "Late -"],
+  [
+    "only fails its snapshots while it ends",
+    [0, 6, 35, 66].map((at) => [at, { status: "COMPLETING", recordedAt: at }, 7 + (at % 2)]),
+    "- Late Late Blocked",
+  ],
   ["never had a snapshot", pollsAt([0, 16, 76], { snapshot: undefined }), "- Late Blocked"],
   [
     "hangs in its final snapshot",
