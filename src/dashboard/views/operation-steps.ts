@@ -3,20 +3,20 @@
 import type { JetCluster, JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
 import { keepsStateOnMemberVolumes, usesArchive } from "../../api/jetcluster/spec/lossless-restart.ts";
 import type { JetJobStatus } from "../../api/jetjob/jet-job.ts";
+import type { OperationStep as StepName } from "../../jetcluster/core/ledger/operation.ts";
 import type { OperationStep, OperationView, Progress } from "../api-types.ts";
 import type { Presenter } from "./presenter.ts";
 
 type Operation = NonNullable<JetClusterStatus["operation"]>;
 type Rollout = NonNullable<JetJobStatus["rollout"]>;
 
-const stepTitles: Readonly<Record<string, string>> = {
-  Joining: "Start the members and wait until they join",
-  Rebalancing: "Rebalance the partitions and their backups",
+const stepTitles: Readonly<Record<StepName, string>> = {
+  Joining: "Start the members and wait until they hold their partitions",
   Withdrawing: "Remove the members that did not join",
   SuspendingJobs: "Suspend the jobs that need it",
   Leaving: "Remove the members one at a time",
   Replacing: "Replace the members one at a time",
-  Finishing: "Restore the partition backups and resume the jobs",
+  RefreshingQuorum: "Lower the quorum of protected jobs",
   Preparing: "Prepare the archive volume",
   Quiescing: "Stop all changes to the data",
   Saving: "Save and verify the archive",
@@ -49,8 +49,7 @@ export function operationTitle(operation: Operation): string {
 
 export function operationView(cluster: JetCluster, operation: Operation, { mask }: Presenter): OperationView {
   const members = memberProgress(cluster.status ?? {}, operation);
-  const current = currentStep(cluster.status ?? {}, operation, members);
-  const { progress: archive, waitingFor, stepStartedAt: since, startedAt } = operation;
+  const { step: current, progress: archive, waitingFor, stepStartedAt: since, startedAt } = operation;
   const progress = archive
     ? { done: archive.entries, total: archive.entriesTotal, unit: "entries", secondsLeft: archive.secondsLeft }
     : ["Joining", "Leaving", "Replacing"].includes(current)
@@ -61,16 +60,17 @@ export function operationView(cluster: JetCluster, operation: Operation, { mask 
   return { title: operationTitle(operation), startedAt, steps };
 }
 
-function plannedSteps(cluster: JetCluster, operation: Operation): readonly string[] {
+function plannedSteps(cluster: JetCluster, operation: Operation): readonly StepName[] {
   const [archives, persists] = [usesArchive({ cluster }), keepsStateOnMemberVolumes({ cluster })];
+  const refresh = operation.step === "RefreshingQuorum" ? (["RefreshingQuorum"] as const) : [];
   switch (operation.kind) {
     case "Form":
     case "Grow":
-      return ["Joining", "Rebalancing"];
+      return ["Joining"];
     case "Shrink":
-      return ["SuspendingJobs", "Leaving", "Finishing"];
+      return ["SuspendingJobs", "Leaving", ...refresh, "ResumingJobs"];
     case "Roll":
-      return ["SuspendingJobs", "Replacing", "Finishing"];
+      return ["SuspendingJobs", "Replacing", ...refresh, "ResumingJobs"];
     case "Stop":
       if (isAbortedStop(operation)) return ["Reactivating", "ResumingJobs"];
       if (archives) return ["Preparing", "SuspendingJobs", "Quiescing", "Saving", "Halting"];
@@ -93,16 +93,6 @@ function memberProgress(status: JetClusterStatus, { kind, from = 0, to = 0 }: Op
   });
   if (kind === "Shrink") return progress(from - (status.members?.length ?? 0), from - to);
   return progress(kind === "Roll" ? (status.updatedMembers ?? 0) : joinedCount(status), to);
-}
-
-/** The step of a membership change does not advance in the status, so it is derived from the members. */
-function currentStep(status: JetClusterStatus, { kind, step, to = 0 }: Operation, { done, total }: Progress): string {
-  if (kind === "Form" || kind === "Grow") return step === "Joining" && done === total ? "Rebalancing" : step;
-  if (kind !== "Shrink" && kind !== "Roll") return step;
-  const joined = joinedCount(status);
-  if (step === "RefreshingQuorum" || step === "ResumingJobs" || (done === total && joined >= to)) return "Finishing";
-  if (step === "SuspendingJobs" && done === 0 && joined === status.members?.length) return step;
-  return kind === "Shrink" ? "Leaving" : "Replacing";
 }
 
 export function rolloutTitle({ kind, revision }: Rollout): string {

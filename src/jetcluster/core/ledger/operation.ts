@@ -27,7 +27,7 @@ const stepsByKind = {
 
 /**
  * The steps that only Grow, Shrink and Roll have. They are described in
- * src/jetcluster/core/ledger/convert-legacy-operation.ts.
+ * src/jetcluster/core/status/operation-status.ts.
  */
 const legacySteps = ["Withdrawing", "Leaving", "Replacing", "RefreshingQuorum"] as const;
 
@@ -137,6 +137,9 @@ export const finishedOperationSchema = z.object({
 
 /** An operation as the first release defines it, which includes membership changes. */
 export type OperationRecord = z.output<typeof operationRecordSchema>;
+
+/** The values of `status.operation.step`. */
+export type OperationStep = z.output<typeof operationStepSchema>;
 
 export type OperationKind = z.output<typeof operationKindSchema>;
 

@@ -2,10 +2,17 @@
 
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
+import { majorityOf } from "../../../hazelcast/majority-arithmetic.ts";
 import { truncateText } from "../../../lib/truncate-text-and-format-time.ts";
-import type { Ledger } from "../ledger/ledger.ts";
+import type { Ledger, MembershipChange } from "../ledger/ledger.ts";
+import type { OperationRecord, OperationStep } from "../ledger/operation.ts";
 import { operationStartTime } from "../ledger/transition-helpers.ts";
 import { secondsLeft } from "../model/archive/archive-job-progress.ts";
+import type { ClusterContext } from "../model/cluster-context.ts";
+import { jobById } from "../model/jobs/job-status-queries.ts";
+import { outdatedPods } from "../plan/checks/choose-next-outdated-pod.ts";
+import { isHealthy } from "../plan/checks/cluster-health.ts";
+import type { Effect } from "../plan/step/step.ts";
 import type { Assessment } from "./condition-inputs.ts";
 
 export function operationStatus(assessment: Assessment): Pick<JetClusterStatus, "operation" | "lastOperation"> {
@@ -18,9 +25,8 @@ export function operationStatus(assessment: Assessment): Pick<JetClusterStatus, 
         kind: running.kind,
         from: running.from,
         to: running.to,
-        step: jobStepName(assessment) ?? running.step,
+        ...stepStatus(assessment, running),
         startedAt: operationStartTime(running),
-        stepStartedAt: running.startedAt,
         ...(first && { waitingFor: truncateText(`${first.check}: ${first.observed}`, statusLimit.text) }),
         ...progressStatus(assessment),
       },
@@ -29,18 +35,67 @@ export function operationStatus(assessment: Assessment): Pick<JetClusterStatus, 
   };
 }
 
+/** A derived step starts when the status first reports it, and again with each progress that the ledger records. */
+function stepStatus(assessment: Assessment, running: OperationRecord) {
+  const step = operationStep(assessment, running);
+  const { startedAt: recordedAt } = running;
+  const previous = assessment.cluster.status?.operation;
+  if (!assessment.ledger?.changing || previous?.startedAt !== operationStartTime(running))
+    return { step, stepStartedAt: recordedAt };
+  const reportedAt =
+    previous.step === step ? (previous.stepStartedAt ?? recordedAt) : new Date(assessment.context.now).toISOString();
+  return { step, stepStartedAt: reportedAt > recordedAt ? reportedAt : recordedAt };
+}
+
 /**
- * Derives the step name from the planned effect, because the ledger does not record whether a membership change is
- * suspending jobs, refreshing their quorum or resuming them.
+ * The ledger records no step for a membership change, so it is derived from the members, the jobs and the next effect.
+ * A scale-up is Joining, or Withdrawing if it is reverted. A scale-down and a rolling update go through SuspendingJobs,
+ * Leaving or Replacing, RefreshingQuorum and ResumingJobs, and skip the steps that no job needs.
  */
-function jobStepName({ ledger, step }: Assessment): string | undefined {
-  if (!ledger?.changing || step.kind !== "effect") return undefined;
-  const stepByEffectKind: Partial<Record<typeof step.effect.kind, string>> = {
-    SuspendJob: "SuspendingJobs",
-    SetJobProtection: "RefreshingQuorum",
-    ResumeJob: "ResumingJobs",
+function operationStep({ context, ledger, step }: Assessment, running: OperationRecord): OperationStep {
+  if (!ledger?.changing) return running.step;
+  const { changing } = ledger;
+  if (running.kind === "Grow") return ledger.quorumBase > changing.replicas ? "Withdrawing" : "Joining";
+  const planned = step.kind === "effect" ? stepOfEffect(step.effect, changing) : undefined;
+  const memberStep = running.kind === "Shrink" ? "Leaving" : changing.rollout && "Replacing";
+  return planned ?? observedStep(context, changing, memberStep);
+}
+
+function stepOfEffect(effect: Effect, { suspended }: MembershipChange): OperationStep | undefined {
+  const listsJobs = !suspended && effect.kind === "WriteLedger" && effect.ledger.changing?.suspended;
+  if (effect.kind === "SuspendJob" || listsJobs) return "SuspendingJobs";
+  if (effect.kind === "SetJobProtection") return "RefreshingQuorum";
+  const endsAfterResuming = suspended && effect.kind === "WriteLedger" && !effect.ledger.changing;
+  return effect.kind === "ResumeJob" || endsAfterResuming ? "ResumingJobs" : undefined;
+}
+
+/** @param memberStep undefined if the change only refreshes quorums */
+function observedStep(
+  context: ClusterContext,
+  changing: MembershipChange,
+  memberStep: OperationStep | undefined,
+): OperationStep {
+  const { suspended = [], to, replicas } = changing;
+  const isActive = ({ id }: { readonly id: string }) => {
+    const status = jobById(context, id)?.status;
+    return status === "STARTING" || status === "RUNNING" || status === "COMPLETING";
   };
-  return stepByEffectKind[step.effect.kind];
+  const hasMembersLeft = memberStep === "Leaving" ? to < replicas : outdatedPods(context).length > 0;
+  if (memberStep && hasMembersLeft) {
+    return isHealthy(context) && suspended.some(isActive) ? "SuspendingJobs" : memberStep;
+  }
+  // The last member's step lasts until the partition backups are restored.
+  const hasReachedJobs = suspended.length > 0 && (isHealthy(context) || suspended.some(isActive));
+  if (memberStep && !hasReachedJobs) return memberStep;
+  const unrefreshed = suspended.filter(({ id, refresh }) => refresh && needsRefresh(context, id));
+  if (unrefreshed.length === 0) return "ResumingJobs";
+  return unrefreshed.some(isActive) ? "SuspendingJobs" : "RefreshingQuorum";
+}
+
+function needsRefresh(context: ClusterContext, id: string): boolean {
+  const job = jobById(context, id);
+  if (!job) return !context.jobs?.known;
+  return job.protected === false || job.quorum === undefined || job.quorum > majorityOf(context.replicas);
 }
 
 function progressStatus({ context: { archiveProgress } }: Assessment) {

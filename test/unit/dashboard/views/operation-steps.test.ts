@@ -11,12 +11,13 @@ const outline = ({ steps }: OperationView) =>
 
 // The cluster has three joined members.
 test.each<[string, string, number, number, JetClusterStatus, string]>([
-  ["Grow", "Joining", 3, 5, {}, "3/5 pending"],
-  ["Grow", "Joining", 1, 3, {}, "done current"],
+  ["Grow", "Joining", 3, 5, {}, "3/5"],
+  ["Grow", "Joining", 1, 3, {}, "3/3"],
   ["Shrink", "SuspendingJobs", 3, 1, {}, "current pending pending"],
   ["Shrink", "Leaving", 5, 1, {}, "done 2/4 pending"],
-  ["Shrink", "Leaving", 5, 3, {}, "done done current"],
-  ["Roll", "SuspendingJobs", 3, 3, { updatedMembers: 1 }, "done 1/3 pending"],
+  ["Shrink", "RefreshingQuorum", 5, 3, {}, "done done current pending"],
+  ["Shrink", "ResumingJobs", 5, 3, {}, "done done current"],
+  ["Roll", "Replacing", 3, 3, { updatedMembers: 1 }, "done 1/3 pending"],
   ["Stop", "Quiescing", 3, 0, {}, "done done current pending pending"],
   ["Stop", "Reactivating", 3, 0, {}, "current pending"],
   ["Start", "Releasing", 0, 3, {}, "done done done current"],
