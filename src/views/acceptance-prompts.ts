@@ -1,7 +1,6 @@
 import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
-import { annotation } from "../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../api/jetjob/jet-job.ts";
-import type { AcceptedAction } from "../jetcluster/core/model/spec/risk-acceptance-annotation.ts";
+import { type AcceptedAction, acceptValueCommand } from "../jetcluster/core/model/spec/risk-acceptance-annotation.ts";
 import type { JobAcceptedAction } from "../jetjob/core/model/requested-revision.ts";
 
 /** The description of each action, shown to the user who is about to accept it. */
@@ -39,7 +38,7 @@ export function offeredAcceptances({ metadata, status }: JetCluster, explainedBy
 const isAction = (text: string): text is AcceptedAction => Object.hasOwn(actionDescriptions, text);
 
 export function acceptanceCommand({ metadata }: JetCluster, { value }: OfferedAcceptance): string {
-  return `kubectl annotate --overwrite -n ${metadata.namespace} jetcluster ${metadata.name} ${annotation.accept}=${value}`;
+  return acceptValueCommand(metadata, value);
 }
 
 export const jobActionDescriptions: Record<JobAcceptedAction, string> = {

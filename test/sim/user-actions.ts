@@ -174,7 +174,11 @@ export const acceptLoss = (timing?: Partial<Pick<UserAction, "when" | "pause">>)
           ...o.metadata,
           annotations: {
             ...o.metadata.annotations,
-            [annotation.accept]: acceptanceValue(o.metadata as { uid: string }, world.ledger?.accepted, "lose-data"),
+            [annotation.accept]: acceptanceValue(
+              o as { metadata: { uid: string } },
+              world.ledger?.accepted,
+              "lose-data",
+            ),
           },
         },
       }));

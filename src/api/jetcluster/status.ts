@@ -258,6 +258,11 @@ export const status = z
       .max(statusLimit.blockedBy)
       .meta({ ...atomic, description: "What the operator asks you to accept." })
       .exactOptional(),
+    usedAcceptances: z
+      .array(name())
+      .max(statusLimit.blockedBy)
+      .meta({ ...atomic, description: "The last used accept value of each action since the spec was edited." })
+      .exactOptional(),
     memory: memoryStatus.exactOptional(),
     notKept: z
       .array(notKept)

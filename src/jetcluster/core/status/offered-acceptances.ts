@@ -4,7 +4,7 @@ import { isRunningOrStarting, unfinishedJobs } from "../model/jobs/job-status-qu
 import { jobsForUserToSubmit } from "../model/jobs/managed-jobs.ts";
 import { hasLoss } from "../model/loss/list-unresolved-losses.ts";
 import { isTooFullToEvict } from "../model/membership/allowed-pod-evictions.ts";
-import { type AcceptedAction, requiredAcceptValue } from "../model/spec/risk-acceptance-annotation.ts";
+import { type AcceptedAction, requiredAcceptValue, usedAcceptances } from "../model/spec/risk-acceptance-annotation.ts";
 import { resumeBlocker, suspendedWaitingJobs } from "../plan/checks/job-may-resume.ts";
 import type { Assessment } from "./condition-inputs.ts";
 import { isRestoreOffered, reportedLoss } from "./conditions/state-lost.ts";
@@ -13,7 +13,7 @@ import { isRestoreOffered, reportedLoss } from "./conditions/state-lost.ts";
  * Builds `status.acceptances`: the risky actions and losses that the user can accept now by setting the accept
  * annotation. Each entry names the failed check or the condition that explains it.
  */
-export function acceptancesStatus(assessment: Assessment): Pick<JetClusterStatus, "acceptances"> {
+export function acceptancesStatus(assessment: Assessment): Pick<JetClusterStatus, "acceptances" | "usedAcceptances"> {
   const offers = [
     ...assessment.blockers.map(({ check, accepts = [] }) => [check, accepts] as const),
     ["StateLost", reportedLoss(assessment)?.blocker.accepts ?? []] as const,
@@ -27,7 +27,8 @@ export function acceptancesStatus(assessment: Assessment): Pick<JetClusterStatus
       explainedBy,
     })),
   );
-  return acceptances.length > 0 ? { acceptances } : {};
+  const used = usedAcceptances(assessment.context);
+  return { ...(acceptances.length > 0 && { acceptances }), ...(used.length > 0 && { usedAcceptances: used }) };
 }
 
 function acceptancesForJobs(assessment: Assessment): AcceptedAction[] {

@@ -15,7 +15,7 @@ import { observedLedger } from "../observed-ledger.ts";
 import { belongsTo } from "../pods/belongs-to-jetcluster.ts";
 import { podFacts, statefulSetFacts } from "../pods/kubernetes-objects-to-facts.ts";
 import { minorVersion } from "../spec/compare-minor-versions.ts";
-import { acceptanceValue } from "../spec/risk-acceptance-annotation.ts";
+import { acceptanceValue, acceptValueCommand } from "../spec/risk-acceptance-annotation.ts";
 import { runningClusterName } from "../spec/stop-or-restart-needed.ts";
 
 export interface ClusterUnavailable {
@@ -115,9 +115,7 @@ function describeRestore(cluster: JetCluster, ledger: Ledger): RestoreForJobs {
   const isUnderWay = ledger.pendingRestore && (ledger.operation ?? ledger.stopped);
   if (isUnderWay || expectsAutomaticRestore(cluster, ledger)) return { ...last, isRestoring: true };
   if (!archive || !usesArchive({ cluster }) || !hasLossSince(ledger, archive.at)) return { ...last };
-  const { namespace, name } = cluster.metadata;
-  const value = acceptanceValue(cluster.metadata, ledger.accepted, "restore-archive");
-  const command = `kubectl annotate --overwrite -n ${namespace} jetcluster ${name} ${annotation.accept}=${value}`;
+  const command = acceptValueCommand(cluster.metadata, acceptanceValue(cluster, ledger.accepted, "restore-archive"));
   return { ...last, restoreOffer: { copy: archiveName(archive), stateAt: archive.at, command } };
 }
 

@@ -28,20 +28,46 @@ export type AcceptedAction = (typeof acceptableActions)[number];
  * a leftover annotation cannot accept something that the user has not seen.
  */
 export function acceptanceValue(
-  { uid, generation }: { readonly uid: string; readonly generation?: number | undefined },
-  used: string | undefined,
+  cluster: AcceptingCluster,
+  lastUsed: string | undefined,
   action: AcceptedAction,
 ): string {
-  const text = `${uid}/${generation}/${action}`;
-  if (used === text) return `${text}/2`;
-  const times = used?.startsWith(`${text}/`) ? Number(used.slice(text.length + 1)) : 0;
-  return times > 0 ? `${text}/${times + 1}` : text;
+  return nthValue(cluster, action, timesUsed(cluster, lastUsed, action) + 1);
+}
+
+interface AcceptingCluster {
+  readonly metadata: { readonly uid: string; readonly generation?: number | undefined };
+  readonly status?: { readonly usedAcceptances?: readonly string[] };
+}
+
+function nthValue({ metadata: { uid, generation } }: AcceptingCluster, action: AcceptedAction, count: number): string {
+  return `${uid}/${generation}/${action}${count > 1 ? `/${count}` : ""}`;
+}
+
+function timesUsed(cluster: AcceptingCluster, lastUsed: string | undefined, action: AcceptedAction): number {
+  const first = nthValue(cluster, action, 1);
+  const counts = [lastUsed, ...(cluster.status?.usedAcceptances ?? [])].map((used) => {
+    if (used === first) return 1;
+    return used?.startsWith(`${first}/`) ? Number(used.slice(first.length + 1)) : 0;
+  });
+  return Math.max(0, ...counts.filter(Number.isSafeInteger));
+}
+
+/**
+ * Returns the last used value of each action in this generation. The ledger has only the last value of all, so the
+ * status keeps the others. The status that asks for the next acceptance therefore also records the previous one.
+ */
+export function usedAcceptances(observation: Observation): string[] {
+  return acceptableActions.flatMap((action) => {
+    const count = timesUsed(observation.cluster, observedLedger(observation)?.accepted, action);
+    return count > 0 ? [nthValue(observation.cluster, action, count)] : [];
+  });
 }
 
 /** Returns the annotation value that currently accepts the action. See `acceptanceValue`. */
 export function requiredAcceptValue(observation: Observation, action: AcceptedAction): string {
   const used = observedLedger(observation)?.accepted;
-  return acceptanceValue(observation.cluster.metadata, used, action);
+  return acceptanceValue(observation.cluster, used, action);
 }
 
 export function userAccepted(observation: Observation, action: AcceptedAction): boolean {
@@ -83,6 +109,10 @@ export function consumeExistingAcceptance(observation: Observation): { readonly 
 
 /** Returns the kubectl command that accepts the action, for use in remedies. */
 export function acceptCommand(observation: Observation, action: AcceptedAction): string {
-  const { name, namespace } = observation.cluster.metadata;
-  return `kubectl annotate --overwrite -n ${namespace} jetcluster ${name} ${annotation.accept}=${requiredAcceptValue(observation, action)}`;
+  return acceptValueCommand(observation.cluster.metadata, requiredAcceptValue(observation, action));
+}
+
+/** Every message builds its accept command here, so that the plugin can find it and offer its own shorter one. */
+export function acceptValueCommand({ namespace, name }: Observation["cluster"]["metadata"], value: string): string {
+  return `kubectl annotate --overwrite -n ${namespace} jetcluster ${name} ${annotation.accept}=${value}`;
 }

@@ -258,7 +258,7 @@ function ledgerAfter(scenario: Case): Ledger {
 }
 
 test("a consumed acceptance stays consumed when the ledger is lost with the StatefulSet", () => {
-  const accepted = acceptanceValue({ uid: clusterUid, generation: 1 }, undefined, "restore-archive");
+  const accepted = acceptanceValue({ metadata: { uid: clusterUid, generation: 1 } }, undefined, "restore-archive");
   const left = { metadata: { finalizers: [finalizer], annotations: { [annotation.accept]: accepted } } };
   expect(ledgerAfter(withoutStatefulSet(formedLedger(3, { archive: savedArchive, accepted }), left)).accepted).toBe(
     accepted,
