@@ -3,7 +3,8 @@ import type { KubeConfig } from "@kubernetes/client-node";
 import { operatorVersion } from "../config/version.ts";
 import { createKubeClient, type KubeClient } from "../kube/client/client.ts";
 import { createPodLogs, type PodLogs } from "../kube/client/pod-logs.ts";
-import type { CommandFormatter } from "../views/suggested-commands.ts";
+import { shellQuote } from "../lib/shell-quote.ts";
+import { type CommandFormatter, createCommandFormatter } from "../views/suggested-commands.ts";
 
 /** The options that select the API server and the namespace. */
 export interface Target {
@@ -28,27 +29,17 @@ export function openSession(config: KubeConfig, target: Target, pause: Session["
   const userAgent = `kubectl-jet/${operatorVersion}`;
   const client = createKubeClient({ config, userAgent });
   const logs = createPodLogs({ config, userAgent });
-  const flags = connectionFlags(target);
   return {
     ...{ config, client, logs, pause },
     namespace: target.namespace ?? config.getContextObject(config.getCurrentContext())?.namespace ?? "default",
-    kubectl: (command) => (flags === "" ? command : command.replace(kubectlWord, (start) => start + flags)),
-    plugin: (rest) => `kubectl jet ${rest}${flags}`,
+    ...createCommandFormatter(connectionFlags(target)),
     async close() {
       await Promise.all([client.close(), logs.close()]);
     },
   };
 }
 
-/** The word after which the flags belong. kubectl rejects them before the name of a plugin. */
-const kubectlWord = /\bkubectl(?: jet)?(?= [a-z])/g;
-
 function connectionFlags({ context, kubeconfig }: Target): string {
   const given = [["--kubeconfig", kubeconfig] as const, ["--context", context] as const];
   return given.map(([flag, value]) => (value === undefined ? "" : ` ${flag}=${shellQuote(value)}`)).join("");
-}
-
-/** Quotes a word for a POSIX shell. */
-function shellQuote(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

@@ -14,6 +14,8 @@ interface Unknown {
   readonly why: UnknownCause;
   /** The simple class name of the engine's exception, if it returned one. */
   readonly exception?: string;
+  /** Set by the REST client if nothing accepted the connection. A frozen or exiting member still accepts it. */
+  readonly notConnected?: true;
 }
 
 /**
@@ -31,6 +33,10 @@ export function known<T>(value: T): Answer<T> {
 
 export function unknown(why: UnknownCause, detail: string): Unknown {
   return { known: false, reason: `${why}: ${detail}`, why };
+}
+
+export function notConnected(detail: string): Unknown {
+  return { ...unknown("NoAnswer", detail), notConnected: true };
 }
 
 const excerptLimit = 200;

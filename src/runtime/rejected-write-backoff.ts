@@ -14,11 +14,15 @@ interface WriteTarget {
 }
 
 export interface RejectedWrite extends WriteTarget {
+  /** The item that was rejected, if the write can concern several. */
+  readonly subject?: string;
   readonly message: string;
 }
 
 /** A rejection that does not come from the API server, but is reported and retried in the same way. */
-export class WriteRejectedError extends Error {}
+export class WriteRejectedError extends Error {
+  subject: RejectedWrite["subject"];
+}
 
 /** The first delay before a rejected write is retried. It doubles with each attempt. */
 const initialBackoffMillis = 2_000;
@@ -99,7 +103,7 @@ export function createRejectedWrites(
           } catch (error) {
             const message = rejectionMessage(target, error);
             if (message === undefined) throw error;
-            const rejection = { ...target, message };
+            const rejection = { ...target, ...subjectOf(error), message };
             if (message !== last?.rejection.message) onRejected(rejection);
             const attempts = (last?.attempts ?? 0) + 1;
             after.push({ ...context, now: context.now + elapsed() - began, rejection, attempts });
@@ -118,6 +122,9 @@ export function createRejectedWrites(
     },
   };
 }
+
+const subjectOf = (error: unknown) =>
+  error instanceof WriteRejectedError && error.subject !== undefined && { subject: error.subject };
 
 const writeId = ({ object, effect }: WriteTarget) => `${object} ${effect ?? ""}`;
 

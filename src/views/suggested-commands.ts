@@ -1,4 +1,7 @@
-/** Adapts the commands that the status suggests to the user's session. */
+/**
+ * Adapts the commands that the status suggests to the user's session. All rewriting of commands happens here. It relies
+ * on kubectl's syntax and on the offered acceptances, and never on the words around a command.
+ */
 
 import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../api/jetjob/jet-job.ts";
@@ -17,6 +20,17 @@ export interface CommandFormatter {
    * @param rest the command and its arguments, such as `stop orders`
    */
   plugin(rest: string): string;
+}
+
+/** The word after which the flags belong. kubectl rejects them before the name of a plugin. */
+const kubectlWord = /\bkubectl(?: jet)?(?= [a-z])/g;
+
+/** @param flags the connection flags, each with a leading space */
+export function createCommandFormatter(flags: string): CommandFormatter {
+  return {
+    kubectl: (command) => command.replace(kubectlWord, (start) => start + flags),
+    plugin: (rest) => `kubectl jet ${rest}${flags}`,
+  };
 }
 
 /**
@@ -59,6 +73,15 @@ export function withConnectionFlags(
   // A command contains no job names, so a job must not be able to exempt it from the flags. Its patch is only data.
   const rewriteCommand = (command: string) => command.replace(/^.*?(?= --patch=|$)/s, (head) => session.kubectl(head));
   return mapObstacleTexts(obstacle, createCommandRewriter(session, object), rewriteCommand);
+}
+
+/**
+ * Leaves out a command for the object itself, and the alternatives, because an edit that is not applied yet is
+ * corrected in the manifest.
+ */
+export function forUnappliedEdit(kind: "jetcluster" | "jetjob", obstacle: Obstacle): Obstacle {
+  const { command, otherCommands: _, since: __, ...rest } = obstacle;
+  return command === undefined || command.includes(` ${kind} `) ? rest : { ...rest, command };
 }
 
 function mapObstacleTexts(

@@ -1,10 +1,9 @@
 import { jetClusterResource } from "../../api/jetcluster/group-version-resource.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import { annotation } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import { buildInitialObservation } from "../../jetcluster/core/forecast/build-initial-observation.ts";
 import { type Forecast, forecast } from "../../jetcluster/core/forecast/predict-operator-steps.ts";
 import { findObstacles, type Obstacle } from "../../views/blockers-and-risks.ts";
-import { withConnectionFlags } from "../../views/suggested-commands.ts";
+import { forUnappliedEdit, withAcceptCommands, withConnectionFlags } from "../../views/suggested-commands.ts";
 import type { Session } from "../api-server-session.ts";
 import { defineCommand } from "../command-definition.ts";
 import { Refused, UsageError } from "../errors.ts";
@@ -108,31 +107,19 @@ interface PlanObstacles {
 
 function obstacles(session: Session, { live, cluster, found }: PlanResult): PlanObstacles {
   const { generation = 0 } = cluster.metadata;
-  const status = { observedGeneration: generation, blockedBy: [...found.waits, ...found.obstacles] };
-  const ahead = findObstacles({ ...cluster, status }).map(({ since: _, ...obstacle }) =>
-    withConnectionFlags(session, cluster, obstacle),
+  const blockedBy = [...found.waits, ...found.obstacles];
+  const predicted = {
+    ...cluster,
+    status: { observedGeneration: generation, blockedBy, acceptances: found.acceptances },
+  };
+  // An annotation that is set in advance would apply to whichever edit comes first. The plugin's accept command is safe,
+  // because it accepts only what the operator has requested.
+  const ahead = findObstacles(predicted).map((obstacle) =>
+    withAcceptCommands(session, predicted, withConnectionFlags(session, predicted, obstacle)),
   );
   return {
     present: live ? findObstacles(live).map((obstacle) => withConnectionFlags(session, live, obstacle)) : [],
-    ahead: ahead.map((obstacle) => forUnappliedEdit(session, cluster, obstacle)),
-  };
-}
-
-/**
- * Adapts an obstacle's commands to an edit that is not applied yet. There is nothing to patch yet, and an acceptance
- * annotation set in advance would apply to whichever edit comes first. The plugin's accept command is shown instead,
- * because it only accepts what the operator has requested.
- */
-function forUnappliedEdit(session: Session, { metadata }: JetCluster, obstacle: Obstacle): Obstacle {
-  const { command, otherCommands: _, remedy, ...said } = obstacle;
-  const accepts = new RegExp(`kubectl (?:(?!kubectl )[^;])* ${annotation.accept}=${metadata.uid}/\\d+/([a-z-]+)`, "g");
-  const accept = (_: string, action: string) =>
-    session.plugin(`accept ${metadata.name} ${action} -n ${metadata.namespace}`);
-  const rewrittenCommand = command?.replace(accepts, accept);
-  return {
-    ...said,
-    ...(remedy !== undefined && { remedy: remedy.replace(accepts, accept) }),
-    ...(rewrittenCommand !== undefined && !rewrittenCommand.includes(" jetcluster ") && { command: rewrittenCommand }),
+    ahead: ahead.map((obstacle) => forUnappliedEdit("jetcluster", obstacle)),
   };
 }
 

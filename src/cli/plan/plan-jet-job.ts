@@ -14,7 +14,7 @@ import { printableText } from "../../terminal/escape-control-characters.ts";
 import type { Obstacle } from "../../views/blockers-and-risks.ts";
 import { findJetJobObstacles, summarizeJetJobHealth } from "../../views/jet-job-summaries.ts";
 import { summarizeJobPlan } from "../../views/job-plan-summary.ts";
-import { withConnectionFlags } from "../../views/suggested-commands.ts";
+import { forUnappliedEdit, withConnectionFlags } from "../../views/suggested-commands.ts";
 import type { Session } from "../api-server-session.ts";
 import { Refused } from "../errors.ts";
 import { objectTitle } from "../fetch-clusters.ts";
@@ -94,11 +94,10 @@ async function readStatefulSet({ client }: Session, { metadata }: JetCluster): P
   return found && belongsTo(metadata, found) ? found : undefined;
 }
 
-/** A command that patches the JetJob is left out, because the correction belongs in the manifest. */
 function unappliedObstacle(session: Session, job: JetJob, blocker: NonNullable<JobForecast["blocker"]>): Obstacle {
   const { check, observed, needed, remedy, command } = blocker;
-  const isUsable = command !== undefined && !/^kubectl \w+ jetjob /.test(command);
-  return withConnectionFlags(session, job, { check, observed, needed, remedy, ...(isUsable && { command }) });
+  const obstacle = { check, observed, needed, remedy, ...(command !== undefined && { command }) };
+  return forUnappliedEdit("jetjob", withConnectionFlags(session, job, obstacle));
 }
 
 export function jobPlanToJson({ live, job, found, present, ahead }: JobPlan) {

@@ -1,7 +1,7 @@
 import { type ClientRequest, type IncomingMessage, request } from "node:http";
 import { connect, type Socket } from "node:net";
 import type { MemberAddress } from "../allowed-address-policy.ts";
-import { type Answer, known, unknown } from "../known-or-unknown.ts";
+import { type Answer, known, notConnected, unknown } from "../known-or-unknown.ts";
 
 /** The limits of one HTTP exchange. When one is reached, the connection is closed and all resources are released. */
 export interface HttpLimits {
@@ -59,7 +59,7 @@ export function exchange(
     };
     const onAbort = () => settle(abortedResult);
     const connectTimer = setTimeout(
-      () => settle(unknown("NoAnswer", `no connection within ${limits.connectMillis} ms`)),
+      () => settle(notConnected(`no connection within ${limits.connectMillis} ms`)),
       limits.connectMillis,
     );
     const totalTimer = setTimeout(
@@ -165,7 +165,8 @@ function networkErrorResult(error: NodeJS.ErrnoException): Answer<never> {
   const code = error.code ?? "";
   if (code === "HPE_HEADER_OVERFLOW") return unknown("Malformed", "headers too large");
   if (code.startsWith("HPE_")) return unknown("Malformed", "not HTTP");
-  if (code === "ECONNREFUSED") return unknown("NoAnswer", "connection refused");
+  if (code === "ECONNREFUSED") return notConnected("connection refused");
+  if (code === "EHOSTUNREACH" || code === "ENETUNREACH") return notConnected(code);
   if (code === "ECONNRESET" && error.syscall === undefined) {
     return unknown(
       "NotEnabled",

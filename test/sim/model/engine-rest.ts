@@ -1,4 +1,4 @@
-import { unknown } from "../../../src/engine/known-or-unknown.ts";
+import { notConnected, unknown } from "../../../src/engine/known-or-unknown.ts";
 import type { Answer, EngineRest, MemberAddress } from "../../../src/engine/rest/client.ts";
 import type { ClusterState } from "../../../src/jetcluster/core/model/membership/member-facts.ts";
 import { changeState, type SnapshotTime } from "./change-state.ts";
@@ -23,7 +23,7 @@ export function createSimRest(engine: Engine, faults: RestFaults, snapshotTime: 
     if (faults.unanswered() || !engine.network.reachedByOperator(address.host))
       return noResponse("no answer within 10 s");
     const member = engine.members.find((m) => m.address === address.host && isAlive(m) && m.phase !== "booting");
-    return member ? answer(member) : noResponse("ECONNREFUSED");
+    return member ? answer(member) : notConnected("connection refused");
   };
   return {
     health: (address) =>

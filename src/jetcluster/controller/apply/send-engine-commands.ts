@@ -47,8 +47,9 @@ class EngineUnreachableError extends Error {
 
 /** The engine rejected the command. Status shows the engine's message, and the command is retried with backoff. */
 export class CommandRejectedError extends WriteRejectedError {
-  constructor(command: string, reason: string) {
+  constructor(command: string, reason: string, job?: string) {
     super(`${command}: ${reason}`);
+    this.subject = job;
     this.name = "CommandRejectedError";
   }
 }
@@ -72,13 +73,14 @@ export function createEngineCommands(rest: EngineRest, jobs: EngineJobs): Engine
       const change = { clusterName: runningClusterName(observation), to, deadlineMillis: stateChangeTimeoutMillis };
       const response = await rest.changeState(address, change, signal);
       // Neither a timeout nor a success proves anything. The next observation shows the actual state.
-      if (!response.known && isRejectionReason(response.reason))
+      if (!response.known && response.why === "Refused")
         throw new CommandRejectedError(`cluster state ${to}`, response.reason);
     },
     async suspendJob(observation, { job, through, mode }, signal) {
       requireAccepted(
         `suspend job ${job}`,
         await jobs.suspend(selectCommandTarget(observation, through), job, signal, mode),
+        job,
       );
     },
     async resumeJob(observation, job, signal) {
@@ -118,11 +120,9 @@ function selectCommandTarget(observation: Observation, through?: string) {
   return target;
 }
 
-function requireAccepted(command: string, response: Answer<unknown>): void {
+function requireAccepted(command: string, response: Answer<unknown>, job?: string): void {
   if (response.known) return;
-  throw isRejectionReason(response.reason)
-    ? new CommandRejectedError(command, response.reason)
+  throw response.why === "Refused"
+    ? new CommandRejectedError(command, response.reason, job)
     : new EngineUnreachableError(command, response.reason);
 }
-
-const isRejectionReason = (reason: string) => reason.startsWith("Refused");

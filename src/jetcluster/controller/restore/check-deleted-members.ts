@@ -19,9 +19,6 @@ export interface DeletedMemberClients {
 
 const outOfServiceTaint = "node.kubernetes.io/out-of-service";
 
-/** The failures in which nothing accepted the connection. A frozen or exiting member still accepts it. */
-const notConnected = /^NoAnswer: (connection refused|no connection within|ECONNREFUSED|E(HOST|NET)UNREACH)/;
-
 export function checkDeletedMembers(
   clients: DeletedMemberClients,
   observation: Pick<Observation, "cluster" | "statefulSet" | "pods">,
@@ -47,7 +44,7 @@ export function checkDeletedMembers(
 /** The address may belong to another member by now, so a response counts only if it has the old member's UUID. */
 async function answers({ rest }: DeletedMemberClients, member: MemberPod, signal: AbortSignal): Promise<boolean> {
   const view = await rest.view({ host: member.address, port: port.member }, signal);
-  return view.known ? view.value.members.some(({ uuid }) => uuid === member.uuid) : !notConnected.test(view.reason);
+  return view.known ? view.value.members.some(({ uuid }) => uuid === member.uuid) : !view.notConnected;
 }
 
 async function readNodeState(

@@ -1,4 +1,4 @@
-import type { BlockedBy } from "../../../api/jetcluster/jet-cluster.ts";
+import type { BlockedBy, JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import { clientAccess } from "../model/membership/when-clients-may-connect.ts";
 import type { Observation } from "../model/observation.ts";
@@ -10,6 +10,8 @@ import { buildStatus } from "../status/status.ts";
 import { describeStep, type ForecastStep, type OpenWindow } from "./describe-step.ts";
 import { listUncertainties } from "./list-uncertainties.ts";
 import { afterWaiting, applyEffect } from "./simulate-effects.ts";
+
+type Acceptances = NonNullable<JetClusterStatus["acceptances"]>;
 
 export interface Forecast {
   readonly steps: readonly ForecastStep[];
@@ -23,6 +25,8 @@ export interface Forecast {
    */
   readonly ends: "Done" | "Blocked" | "Waits" | "NeverBegins";
   readonly obstacles: readonly BlockedBy[];
+  /** What the status will offer to accept with those waits and obstacles. */
+  readonly acceptances: Acceptances;
   /** Whether clients are blocked at the end, as they are when the cluster is stopped. */
   readonly clientsOut: boolean;
   /**
@@ -52,6 +56,7 @@ export function forecast(present: Observation): Forecast {
     seen: present,
     steps: [],
     waits: [],
+    acceptances: [],
     window: undefined,
     before: undefined,
     hasWaited: false,
@@ -60,13 +65,14 @@ export function forecast(present: Observation): Forecast {
     const step = plan(simulation.seen);
     const ends = detectEnd(simulation, step);
     if (ends) {
-      const obstacles = ends === "Done" ? [] : reportedBlockers(simulation.seen, step);
-      const { steps, waits, seen } = simulation;
+      const obstacles = ends === "Done" ? [] : reportBlockers(simulation, step);
+      const { steps, waits, acceptances, seen } = simulation;
       return {
         steps,
         waits,
         ends,
         obstacles,
+        acceptances,
         clientsOut: areClientsBlocked(seen),
         notKnown: listUncertainties(present, steps),
       };
@@ -82,6 +88,7 @@ interface SimulationState {
   seen: Observation;
   readonly steps: ForecastStep[];
   readonly waits: BlockedBy[];
+  readonly acceptances: Acceptances;
   /** The maintenance window that has opened since the last step. */
   window: OpenWindow | undefined;
   before: Step | undefined;
@@ -107,8 +114,11 @@ function detectEnd({ before, hasWaited }: SimulationState, step: Step): Forecast
   }
 }
 
-function reportedBlockers(seen: Observation, step: Step): readonly BlockedBy[] {
-  return buildStatus(assess(seen, step)).blockedBy ?? [];
+/** Returns the blockers that the status would show, and collects the acceptances that it would offer. */
+function reportBlockers({ seen, acceptances }: SimulationState, step: Step): readonly BlockedBy[] {
+  const status = buildStatus(assess(seen, step));
+  acceptances.push(...(status.acceptances ?? []));
+  return status.blockedBy ?? [];
 }
 
 function areClientsBlocked({ statefulSet }: Observation): boolean {
@@ -127,7 +137,7 @@ function advanceSimulation(simulation: SimulationState, step: Step): void {
     simulation.seen = { ...next, now: seen.now + stepMillis };
   } else if (step.kind === "wait") {
     const isRepeatedWait = isSameWait(simulation.before, step);
-    if (step.for.command !== undefined && !isRepeatedWait) simulation.waits.push(...reportedBlockers(seen, step));
+    if (step.for.command !== undefined && !isRepeatedWait) simulation.waits.push(...reportBlockers(simulation, step));
     simulation.seen = { ...afterWaiting(seen), now: seen.now + (isRepeatedWait ? retryMillis : stepMillis) };
     simulation.hasWaited = isRepeatedWait;
   } else if (step.kind === "done") {

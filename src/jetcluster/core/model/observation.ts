@@ -101,6 +101,8 @@ export interface RejectedRequest {
   readonly object: string;
   /** The kind of the rejected effect. Absent for a child object that is applied regardless of the plan. */
   readonly effect?: string;
+  /** The ID of the job that the engine refused to suspend. */
+  readonly subject?: string;
   /** The error message of the API server or the engine. */
   readonly message: string;
 }

@@ -1,6 +1,7 @@
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { childNames, port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { shellQuote } from "../../../lib/shell-quote.ts";
 import { unnamedJobsSuffix } from "../ledger/start-transitions.ts";
 import type { ClusterContext } from "../model/cluster-context.ts";
 import { withInitialSnapshot } from "../model/jobs/create-job-sql-statements.ts";
@@ -52,9 +53,4 @@ function submitCommand(context: ClusterContext, job: string, snapshot: string | 
   const target = `${runningClusterName(context)}@${childNames(name).clientService}.${namespace}:${port.member}`;
   const flags = [`--targets=${target}`, `--name=${job}`, ...(snapshot === undefined ? [] : [`--snapshot=${snapshot}`])];
   return [engineCliName(context), "submit", ...flags.map(shellQuote), "JAR"].join(" ");
-}
-
-/** Quotes an argument, because job names are arbitrary and the user pastes the command into a shell. */
-function shellQuote(word: string): string {
-  return /^[\w@=:.-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

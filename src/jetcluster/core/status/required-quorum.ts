@@ -9,6 +9,8 @@ export interface Quorum {
   readonly needed: number;
   /** The job or protection rule that needs more than a majority, if any. */
   readonly neededBy?: string;
+  /** Whether `neededBy` is a job. */
+  readonly isForJob?: boolean;
 }
 
 /**
@@ -25,12 +27,20 @@ export function requiredQuorum(base: number, context: ClusterContext): Quorum {
       needed: job.quorum ?? 0,
       neededBy: `job ${nameAndId(job)}`,
       order: job.id,
+      isForJob: true,
     })),
     ...(protection
-      ? [{ needed: protection.minimum, neededBy: `split-brain protection ${protection.name}`, order: "" }]
+      ? [
+          {
+            needed: protection.minimum,
+            neededBy: `split-brain protection ${protection.name}`,
+            order: "",
+            isForJob: false,
+          },
+        ]
       : []),
   ];
   const [highest] = demands.sort((a, b) => b.needed - a.needed || (a.order < b.order ? -1 : 1));
   if (!highest || highest.needed <= majorityOf(base)) return { base, needed: majorityOf(base) };
-  return { base, needed: highest.needed, neededBy: highest.neededBy };
+  return { base, needed: highest.needed, neededBy: highest.neededBy, isForJob: highest.isForJob };
 }

@@ -94,7 +94,8 @@ export function buildStatus(assessment: Assessment): JetClusterStatus {
     ...(clusterState !== undefined && { clusterState }),
     ...(assessment.quorum && {
       quorum: {
-        ...assessment.quorum,
+        base: assessment.quorum.base,
+        needed: assessment.quorum.needed,
         ...(assessment.quorum.neededBy && { neededBy: truncateText(assessment.quorum.neededBy, statusLimit.name) }),
         live: assessment.live,
       },

@@ -48,6 +48,7 @@ describe("the result is unknown for", () => {
     await using unresponsive = await unresponsivePort();
     const shortTimeoutClient = createEngineRest({ addresses, limits: { connectMillis: 400, totalMillis: 60_000 } });
     expect(await shortTimeoutClient.health({ host: "127.0.0.1", port: unresponsive.port }, signal)).toMatchObject({
+      notConnected: true,
       known: false,
       reason: expect.stringMatching(/^NoAnswer: .*\b400 ms\b/),
     });

@@ -46,9 +46,7 @@ export function isMeantToRun(context: LedgerContext, { id, status }: JobFacts): 
   const isOurs = context.ledger.operation?.jobs?.some((job) => job.id === id);
   if (isOurs || context.ledger.jobs?.waiting.some((job) => job.id === id && wasSuspensionRequestedByStop(job)))
     return true;
-  const refusal = context.rejectedRequests.find(
-    ({ effect: what, message }) => what === "SuspendJob" && message.includes(id),
-  );
+  const refusal = context.rejectedRequests.find(({ effect, subject }) => effect === "SuspendJob" && subject === id);
   return refusal && / in mode: ?RESTART/.test(refusal.message);
 }
 

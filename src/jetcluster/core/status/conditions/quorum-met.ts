@@ -3,6 +3,7 @@ import { formatCount } from "../../../../lib/format-numbers.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
 import { type Assessment, unknownIfStopped } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
+import type { Quorum } from "../required-quorum.ts";
 
 const checkPods = "Check the pods that are not ready, and the network between them.";
 
@@ -21,16 +22,16 @@ export function quorumMet(assessment: Assessment): ConditionResult {
   const message =
     neededBy === undefined
       ? `${connected}; ${needed} ${needed === 1 ? "is" : "are"} needed (more than half).`
-      : `${connected}; ${neededBy} needs ${needed}, which is more than a majority of ${majorityOf(base)}. ${quorumRemedy(assessment, neededBy, needed)}`;
+      : `${connected}; ${neededBy} needs ${needed}, which is more than a majority of ${majorityOf(base)}. ${quorumRemedy(assessment, assessment.quorum)}`;
   if (assessment.live >= needed) return { type, status: "True", reason: "Quorum", message };
   if (assessment.views.unknown.length > 0) return { type, status: "Unknown", reason: "MembersUnknown", message };
   const effect = neededBy === undefined ? "Jobs with split-brain protection do not run." : "It is unavailable now.";
   return { type, status: "False", reason: "QuorumLost", message: `${message} ${effect} ${checkPods}` };
 }
 
-function quorumRemedy({ context, cluster }: Assessment, neededBy: string, needed: number): string {
+function quorumRemedy({ context, cluster }: Assessment, { needed, isForJob }: Quorum): string {
   const grow = `scale up to ${roundUpToOdd(2 * needed - 1)} members`;
-  if (!neededBy.startsWith("job ")) return `To tolerate more failures, lower its minimum-cluster-size or ${grow}.`;
+  if (!isForJob) return `To tolerate more failures, lower its minimum-cluster-size or ${grow}.`;
   if (!runningEngine(context).jobConfigUpdate) return `To tolerate more failures, resubmit the job or ${grow}.`;
   const how =
     cluster.spec.jobs.quorumRefresh === "Automatic"

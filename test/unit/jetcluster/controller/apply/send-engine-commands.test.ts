@@ -43,6 +43,15 @@ test("reports a rejected job command, and retries one that got no response", asy
   await expect(resume(unknown("NoAnswer", "connection refused"))).rejects.not.toThrow(CommandRejectedError);
 });
 
+test("records which job the engine refused to suspend", async () => {
+  const commands = createEngineCommands({} as EngineRest, { suspend: async () => refused } as unknown as EngineJobs);
+  const writes = createRejectedWrites(() => undefined).begin("effect", { now: 0, generation: 1 });
+  await writes.attempt({ object: "Engine/orders" }, () =>
+    commands.suspendJob(observe({ size: 3 }), { job: "r" }, signal),
+  );
+  expect(writes.rejected()).toMatchObject([{ subject: "r" }]);
+});
+
 test("ignores a missing or successful response to a state change, because the state is verified by observation", async () => {
   await requestPassive(unknown("NoAnswer", "no complete answer within 10000 ms"));
   await requestPassive(known({ changed: true, state: "PASSIVE" }));

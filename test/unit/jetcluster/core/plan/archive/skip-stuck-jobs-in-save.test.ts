@@ -209,6 +209,7 @@ describe("a job that was already terminating before the stop tried to suspend it
       {
         object: "Engine/orders",
         effect: "SuspendJob",
+        subject: "b",
         message: `suspend job b: Refused: IllegalStateException: Cannot SUSPEND_GRACEFUL: Job is already terminating in mode: ${mode}`,
       },
     ],
