@@ -264,13 +264,13 @@ spec:
                   default: false
                 version:
                   type: string
-                  description: "Hazelcast version: 4.5.x for standalone Jet, or 5.2.0 and later for Hazelcast Platform. If omitted, the cluster is created with the newest version that the operator supports and stays on it. A patch version change triggers a rolling update. A minor version change, including 4.5 to 5.x, restarts all members together: maps and job state are kept, but you must resubmit the jobs (see docs/upgrade.md). Version 4.5 cannot read data saved by 5.x."
+                  description: "Hazelcast version: 4.5.x for standalone Jet, or 5.x from 5.2.0 for Hazelcast Platform. If omitted, the cluster is created with the newest version that the operator supports and stays on it. A patch version change triggers a rolling update. A minor version change, including 4.5 to 5.x, restarts all members together: maps and job state are kept, but you must resubmit the jobs (see docs/upgrade.md). Version 4.5 cannot read data saved by 5.x."
                   pattern: ^(4\.5|5\.([2-9]|[1-9][0-9]))\.[0-9]{1,3}$
                   minLength: 1
                   maxLength: 16
                   x-kubernetes-validations:
                     - rule: self.matches(r'^(4\.5|5\.([2-9]|[1-9][0-9]))\.[0-9]{1,3}$')
-                      message: must have three numbers, such as 5.7.0, and be 5.2.0 or newer, or a 4.5
+                      message: must have three numbers, such as 5.7.0, and be 4.5.x, or at least 5.2.0 and below 6.0.0
                 image:
                   type: object
                   description: Hazelcast container image. Changing it triggers a rolling update.
@@ -4119,6 +4119,14 @@ spec:
                         type: string
                         description: The check in blockedBy, or the condition, that explains it.
                         maxLength: 128
+                usedAcceptances:
+                  type: array
+                  description: The last used accept value of each action since the spec was edited.
+                  maxItems: 64
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: string
+                    maxLength: 1024
                 memory:
                   type: object
                   description: The last measurement of the members' heaps. Small changes do not update it.

@@ -43,6 +43,7 @@ export const fullOnlyFiles = [
     "archive/clients",
     "archive/contents",
     "archive/engine-upgrade",
+    "archive/image-check",
     "archive/kills",
     "archive/losses",
     "archive/restore-repair",

@@ -31,6 +31,7 @@ const jobs = [
 ];
 const upgrade = edit({ version: "5.7.0" }, { when: allJobsRun });
 const isStarting = ({ ledger }: World) => ledger?.operation?.kind === "Start";
+const isRestartRefused = ({ cluster }: World) => cluster?.status?.blockedBy?.[0]?.check === "RestartWaits";
 const hasBackup = (rested: readonly string[]) =>
   immediateAction("has a backup of 5.5.0 in a bucket", ({ archiveTruth, bucket, timeline }) =>
     archiveTruth.beginsWith(bucket.fill("5.5.0", rested, timeline.now - 3_600_000)),
@@ -70,12 +71,25 @@ export const moveWorkloads: readonly Workload[] = [
   { name: "upgrade: from 5.5", spec: { ...archived, version: "5.5.0" }, acts: [...jobs, upgrade] },
   { name: "upgrade: from 4.5", spec: { ...archived, version: "4.5.4" }, acts: [...jobs, upgrade] },
   {
+    name: "upgrade: a version without an image is refused, and is corrected",
+    spec: { ...archived, version: "5.5.0" },
+    acts: [
+      immediateAction("has no image of 5.9.0", ({ kubelet, archivePods }) => {
+        kubelet.unavailable = "5.9.0";
+        archivePods.missingVersion = "5.9.0";
+      }),
+      ...jobs,
+      edit({ version: "5.9.0" }, { when: allJobsRun }),
+      edit({ version: "5.7.0" }, { when: isRestartRefused }),
+    ],
+  },
+  {
     name: "upgrade: the new version does not start, and is reverted",
     spec: { ...archived, version: "5.5.0" },
     acts: [
       ...jobs,
       suspendJob("protected", { when: allJobsRun }),
-      immediateAction("has no image of 5.7.0", ({ kubelet }) => {
+      immediateAction("has no room for members of 5.7.0", ({ kubelet }) => {
         kubelet.unavailable = "5.7.0";
       }),
       edit({ version: "5.7.0" }),

@@ -19,6 +19,9 @@ export const namePattern = "^[a-z]([-a-z0-9]*[a-z0-9])?$";
  */
 export const versionPattern = "^(4\\.5|5\\.([2-9]|[1-9][0-9]))\\.[0-9]{1,3}$";
 
+/** Describes `versionPattern` in messages. */
+export const acceptedVersions = "4.5.x, or at least 5.2.0 and below 6.0.0";
+
 /** Size limits for status fields. The API server rejects longer values, so the operator truncates them. */
 export const statusLimit = {
   /** Names and addresses. This includes job names, which Hazelcast does not limit. */

@@ -20,7 +20,8 @@ export const blockReasons = {
   },
   ArchiveNotReady: {
     resolution: "Transient",
-    meaning: "The archive Job has not started, or has not yet mounted the volume and reached every member.",
+    meaning:
+      "The archive Job has not started, is trying a new engine image, or has not yet mounted the volume and reached every member.",
     advice:
       "Describe its pod. The namespace must be able to [pull the operator's image](install.md#the-image), and the " +
       "pod must be [schedulable](members.md#scheduling).",
@@ -262,9 +263,12 @@ export const blockReasons = {
       "After a `SerializationException`, revert `spec.config.hazelcast.serialization`. Otherwise cancel the job, or revert the scale-down.",
   },
   RestartWaits: {
-    resolution: "NeedsUser",
-    meaning: "The spec requires a full restart, but some pods cannot run.",
-    advice: "Revert the fields that need the full restart, fix the pods, then apply those fields again.",
+    resolution: "RefusedEdit",
+    meaning:
+      "The spec requires a full restart, but the new engine image or some pods cannot run. Nothing has been stopped.",
+    advice:
+      "Correct the version or the image. If members cannot run, revert the fields that need the full restart, " +
+      "fix the pods, then apply those fields again.",
   },
   RestoreFailed: {
     resolution: "NeedsUser",

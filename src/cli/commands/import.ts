@@ -1,4 +1,4 @@
-import { versionPattern } from "../../api/common/validation-limits.ts";
+import { acceptedVersions, versionPattern } from "../../api/common/validation-limits.ts";
 import { newestVersion } from "../../jetcluster/core/model/spec/engine-capabilities.ts";
 import { printableText } from "../../terminal/escape-control-characters.ts";
 import { parseClusterName } from "../arguments.ts";
@@ -55,7 +55,7 @@ FILE can have up to ${maxMebibytes} MiB; - reads standard input.`,
 
 function checkedVersion(version: string | undefined): string | undefined {
   if (version === undefined || new RegExp(versionPattern).test(version)) return version;
-  throw new UsageError(`invalid --engine-version "${version}": expected 4.5.x, or 5.2.0 and newer, as X.Y.Z`);
+  throw new UsageError(`invalid --engine-version "${version}": expected ${acceptedVersions}, as X.Y.Z`);
 }
 
 const formatNote = ({ kind, key, text }: Note) => `${kind.padEnd(7)} ${printableText(`${key}: ${text}`)}\n`;

@@ -115,7 +115,7 @@ function obstacles(session: Session, { live, cluster, found }: PlanResult): Plan
   // An annotation that is set in advance would apply to whichever edit comes first. The plugin's accept command is safe,
   // because it accepts only what the operator has requested.
   const ahead = findObstacles(predicted).map((obstacle) =>
-    withAcceptCommands(session, predicted, withConnectionFlags(session, predicted, obstacle)),
+    withAcceptCommands(session, predicted, withConnectionFlags(session, cluster, obstacle)),
   );
   return {
     present: live ? findObstacles(live).map((obstacle) => withConnectionFlags(session, live, obstacle)) : [],

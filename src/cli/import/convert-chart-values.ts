@@ -1,4 +1,4 @@
-import { maxReplicas, versionPattern } from "../../api/common/validation-limits.ts";
+import { acceptedVersions, maxReplicas, versionPattern } from "../../api/common/validation-limits.ts";
 import { importEnvironment, importJavaOptions } from "./convert-chart-jvm-options.ts";
 import { importPod } from "./convert-chart-pod-settings.ts";
 import type { Draft } from "./draft-spec-with-notes.ts";
@@ -139,7 +139,7 @@ function importTag(tag: string, image: "public" | "own", draft: Draft): void {
   } else if (image === "own" || (draft.get("version") === version && tag !== version)) {
     draft.move("image.tag", "image.tag", tag);
   } else if (!isSupported) {
-    const accepted = "4.5.x, or 5.2.0 and newer, with all three numbers";
+    const accepted = `${acceptedVersions}, with all three numbers`;
     draft.note(
       "warning",
       "image.tag",

@@ -104,11 +104,11 @@ describe.each(["4.5.4", "5.5.0"] as const)("from %s", (old) => {
   }, 900_000);
 
   test("restores the previous state when a version that does not start is reverted", async () => {
-    // No node has the image of this version.
-    await cluster.apply(spec("5.6.0", { image: { pullPolicy: "Never" } }));
-    await acceptUpgrade("5.6.0");
-    await cluster.waitFor("pods without an image", ({ status }) =>
-      (status?.blockedBy ?? []).some(({ observed }) => observed.includes("ErrImageNeverPull")),
+    // The image passes its check, but no node has room for the members.
+    await cluster.apply(spec("5.7.0", { resources: { requests: { cpu: "1000" } } }));
+    await acceptUpgrade("5.7.0");
+    await cluster.waitFor("unschedulable pods", ({ status }) =>
+      (status?.blockedBy ?? []).some(({ observed }) => observed.includes("Insufficient cpu")),
     );
     await cluster.apply(spec(old));
     const { status } = await cluster.ready(3);

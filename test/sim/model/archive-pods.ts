@@ -8,6 +8,7 @@ import type { ApiServer, StoredObject } from "./api-server.ts";
 import type { ArchiveProgram } from "./archive-program.ts";
 import type { ArchiveVolume } from "./archive-volume.ts";
 import type { DownloadTask } from "./bucket.ts";
+import { podEngineVersion } from "./engine-versions.ts";
 import type { Random } from "./random.ts";
 import type { Timeline } from "./timeline.ts";
 
@@ -36,6 +37,8 @@ interface Running {
  * reports the termination message.
  */
 export class ArchivePods {
+  /** The image of this engine version cannot be pulled. */
+  missingVersion: string | undefined;
   readonly #api: ApiServer;
   readonly #timeline: Timeline;
   readonly #random: Random;
@@ -101,11 +104,21 @@ export class ArchivePods {
     this.#timeline.after(this.#random.between(300, 3_000), () => {
       const now = this.#now(pod);
       if (!now || now.metadata.deletionTimestamp !== undefined) return;
+      if (!(pod.spec as unknown as PodSpec).volumes) return this.#checkImage(pod);
       const claim = this.#api.get(resources.persistentVolumeClaims, mountedPvcName(pod));
       if (claim?.status?.phase !== "Bound") return this.#schedule(pod);
       this.#setStatus(pod, { phase: "Running", conditions: [{ type: "Ready", status: "False" }] });
       this.#run(pod, this.#volumeOf(claim.metadata.uid ?? ""));
     });
+  }
+
+  #checkImage(pod: StoredObject): void {
+    const containerStatuses = [{ name: archiveContainerName, state: { waiting: { reason: "ImagePullBackOff" } } }];
+    const isMissing = podEngineVersion(pod) === this.missingVersion;
+    this.#setStatus(
+      pod,
+      isMissing ? { phase: "Pending", containerStatuses } : terminatedPodStatus({ exitCode: 0 }, this.#timeline.now),
+    );
   }
 
   #run(pod: StoredObject, volume: ArchiveVolume): void {
@@ -209,7 +222,7 @@ function parseProgramArguments(subcommand: string, argv: readonly string[]): Tas
 
 interface PodSpec {
   readonly containers: readonly { readonly args: readonly string[] }[];
-  readonly volumes: readonly { readonly persistentVolumeClaim?: { readonly claimName: string } }[];
+  readonly volumes?: readonly { readonly persistentVolumeClaim?: { readonly claimName: string } }[];
 }
 
 function firstContainer(pod: StoredObject): PodSpec["containers"][number] {
@@ -219,6 +232,6 @@ function firstContainer(pod: StoredObject): PodSpec["containers"][number] {
 }
 
 function mountedPvcName(pod: StoredObject): string {
-  const claims = (pod.spec as unknown as PodSpec).volumes.flatMap((each) => each.persistentVolumeClaim ?? []);
-  return claims[0]?.claimName ?? "";
+  const claims = (pod.spec as unknown as PodSpec).volumes?.flatMap((each) => each.persistentVolumeClaim ?? []);
+  return claims?.[0]?.claimName ?? "";
 }

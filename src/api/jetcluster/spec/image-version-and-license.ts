@@ -1,14 +1,14 @@
 import * as z from "zod";
 import { dataKey, objectName, rules, text } from "../../common/reusable-field-schemas.ts";
-import { versionPattern } from "../../common/validation-limits.ts";
+import { acceptedVersions, versionPattern } from "../../common/validation-limits.ts";
 
 export const engineVersion = text(16, versionPattern).meta({
   description:
-    "Hazelcast version: 4.5.x for standalone Jet, or 5.2.0 and later for Hazelcast Platform. If omitted, the cluster is created with the newest version that the operator supports and stays on it. A patch version change triggers a rolling update. A minor version change, including 4.5 to 5.x, restarts all members together: maps and job state are kept, but you must resubmit the jobs (see docs/upgrade.md). Version 4.5 cannot read data saved by 5.x.",
+    "Hazelcast version: 4.5.x for standalone Jet, or 5.x from 5.2.0 for Hazelcast Platform. If omitted, the cluster is created with the newest version that the operator supports and stays on it. A patch version change triggers a rolling update. A minor version change, including 4.5 to 5.x, restarts all members together: maps and job state are kept, but you must resubmit the jobs (see docs/upgrade.md). Version 4.5 cannot read data saved by 5.x.",
   // The rule repeats the pattern to give a readable message, for example when a user writes 5.7.
   ...rules({
     rule: `self.matches(r'${versionPattern}')`,
-    message: "must have three numbers, such as 5.7.0, and be 5.2.0 or newer, or a 4.5",
+    message: `must have three numbers, such as 5.7.0, and be ${acceptedVersions}`,
   }),
 });
 

@@ -10,7 +10,7 @@ import type { Engine } from "../../core/model/spec/engine-capabilities.ts";
 
 export type Hashes = Pick<
   Observation,
-  "specHash" | "restartHash" | "templateHash" | "sharedChanges" | "savedWith" | "config"
+  "specHash" | "restartHash" | "templateHash" | "engineImage" | "sharedChanges" | "savedWith" | "config"
 >;
 
 /** Computes the hashes. See src/jetcluster/core/desired/hashes-and-config-changes.ts. */

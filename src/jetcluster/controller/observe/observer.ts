@@ -6,6 +6,7 @@ import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { splitKey } from "../../../kube/resource-types.ts";
 import { isChangingFormedCluster, isLedgerIdle } from "../../core/ledger/ledger.ts";
+import { isImageCheck } from "../../core/model/archive/find-archive-job.ts";
 import { jobsWithoutDryRuns } from "../../core/model/jobs/managed-jobs.ts";
 import { jobsToSample } from "../../core/model/load/load-history.ts";
 import { membershipViews, undividedView } from "../../core/model/membership/group-members-by-view.ts";
@@ -118,7 +119,8 @@ async function observeCluster(
   }
   const cached = readCaches(deps, state, cluster);
   const deletedMembers = await checkDeletedMembers(deps.deletedMembers, cached, signal);
-  const progressRequest = deps.progress.observe(state, cached.archive?.work, signal);
+  const { work } = cached.archive ?? {};
+  const progressRequest = deps.progress.observe(state, isImageCheck(work) ? undefined : work, signal);
   const { members, jobs, sides } = await queryEngine(deps, state, cached, signal);
   const markers = await deps.markers.observe(state, { ...cached, members, jobs } as Observation, signal);
   const namespaceTerminating = deletionTimestamp !== undefined && (await deps.namespaceTerminating(namespace, signal));

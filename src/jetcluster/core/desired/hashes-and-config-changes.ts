@@ -5,12 +5,13 @@ import type { DesiredContext, OperatorSettings } from "./desired-state-inputs.ts
 import { parseEngineFiles, serializationSettings, sharedChanges } from "./engine-config/detect-full-restart-changes.ts";
 import { configFacts } from "./engine-config/extract-safety-settings.ts";
 import { type EngineFiles, engineFiles } from "./engine-config/render-config-files.ts";
+import { engineImageReference } from "./pod/engine-container.ts";
 import { templateHash } from "./pod/pod-template.ts";
 import { restartHash, specHash } from "./spec-and-restart-hashes.ts";
 
 export type DesiredHashes = Pick<
   Observation,
-  "specHash" | "restartHash" | "templateHash" | "sharedChanges" | "savedWith" | "config"
+  "specHash" | "restartHash" | "templateHash" | "engineImage" | "sharedChanges" | "savedWith" | "config"
 >;
 
 /**
@@ -38,6 +39,7 @@ export function desiredHashes(
     specHash: specHash(context),
     restartHash: restartHash(context),
     templateHash: templateHash(context),
+    engineImage: engineImageReference(context),
     sharedChanges: sharedChanges(runningConfig ?? {}, desiredConfig),
     savedWith: {
       running: runningConfig && serializationSettings(runningConfig),

@@ -21,6 +21,7 @@ export interface StatefulSetFacts {
   /** The map stores in the members' configuration. */
   readonly mapStores: MapStores | undefined;
   readonly templateHash: string | undefined;
+  readonly engineImage?: string | undefined;
 }
 
 export interface BudgetFacts {

@@ -94,6 +94,8 @@ export interface Observation {
   readonly config?: { readonly running: ConfigFacts | undefined; readonly desired: ConfigFacts | undefined };
   /** The hash of the pod template that this operator version would write. */
   readonly templateHash: string;
+  /** The engine image that the spec requests. */
+  readonly engineImage?: string;
 }
 
 export interface RejectedRequest {

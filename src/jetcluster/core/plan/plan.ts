@@ -15,6 +15,7 @@ import { resumeNextWaitingJob } from "./jobs/resume-jobs-after-member-loss.ts";
 import { trackJetJobsToResubmit } from "./jobs/track-jet-jobs-to-resubmit.ts";
 import { applySpecChanges } from "./lifecycle/apply-spec-changes.ts";
 import { bootstrap } from "./lifecycle/bootstrap.ts";
+import { deleteUnwantedImageCheck } from "./lifecycle/check-new-image.ts";
 import { postponeChange } from "./lifecycle/choose-restart-or-rolling-update.ts";
 import { finishDeletion, syncFinalizer } from "./lifecycle/deletion.ts";
 import { recordMemoryRisk } from "./lifecycle/record-memory-risk.ts";
@@ -49,6 +50,7 @@ const rules: readonly Rule[] = [
     // These rules apply even during an operation. They record lost members and jobs, whatever the cause.
     enforceReplicas,
     deleteUnwantedArchiveJob,
+    deleteUnwantedImageCheck,
     detectPartialLoss,
     detectLostPartitions,
     releaseJobLock,

@@ -31,7 +31,10 @@ const reasonByEffectKind: {
   SuspendJob: () => "SuspendJob",
   ResumeJob: () => "ResumeJob",
   SetJobProtection: () => "SetJobProtection",
-  CreateArchiveJob: ({ task }) => (task.kind === "save" ? "BackupStarted" : "RestoreStarted"),
+  CreateArchiveJob: ({ task }) => {
+    if (task.kind === "image") return undefined;
+    return task.kind === "save" ? "BackupStarted" : "RestoreStarted";
+  },
   DeleteArchiveJob: () => undefined,
   AddFinalizer: () => undefined,
   RemoveFinalizer: () => undefined,

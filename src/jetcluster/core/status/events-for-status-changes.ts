@@ -9,7 +9,7 @@ export interface StatusEvent {
 }
 
 /** Reasons for which Ready is expected to be False although no operation is in progress. */
-const routineWaitReasons = ["Suspended", "BudgetOpen", "Starting", "ArchiveBusy", "MemoryUnchecked"];
+const routineWaitReasons = ["Suspended", "BudgetOpen", "Starting", "ArchiveBusy", "ArchiveNotReady", "MemoryUnchecked"];
 
 /** Returns the events for a status update: every change of Ready, a stalled operation, and new risks. */
 export function eventsForStatusChange(before: JetClusterStatus | undefined, after: JetClusterStatus): StatusEvent[] {

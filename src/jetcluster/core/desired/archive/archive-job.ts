@@ -14,6 +14,7 @@ import type { DesiredContext } from "../desired-state-inputs.ts";
 import { childMetadata } from "../labels-annotations-and-owner.ts";
 import { podAdmission, podAdmissionHash } from "../pod/shared-scheduling-and-security.ts";
 import { type ArchiveStep, archiveDirectory, archivePod, backupDirectory } from "./archive-pod.ts";
+import { imageCheckPod } from "./image-check-pod.ts";
 import { downloadStep, pinArguments } from "./pin-and-download-requested-backup.ts";
 import { storageArguments } from "./s3-arguments-and-mounts.ts";
 
@@ -72,8 +73,9 @@ export interface ArchiveTask {
 const suspendWaitSeconds = 86_400;
 
 /**
- * Builds the Kubernetes Job that saves to the archive volume or restores from it. The Job runs the operator's own image
- * and has no Kubernetes permissions. It is not retried, because the planner decides what happens after a failure.
+ * Builds the Kubernetes Job that saves to the archive volume or restores from it. Except for an image check, it runs
+ * the operator's own image. It has no Kubernetes permissions. It is not retried, because the planner decides
+ * what happens after a failure.
  */
 export function archiveJob(context: DesiredContext, task: ArchiveTask): V1Job {
   const { cluster } = context;
@@ -97,7 +99,7 @@ export function archiveJob(context: DesiredContext, task: ArchiveTask): V1Job {
       completions: 1,
       parallelism: 1,
       activeDeadlineSeconds: archive.deadlineSeconds + (task.kind === "save" ? suspendWaitSeconds : 0),
-      template: archivePod(context, buildStep(context, task)),
+      template: task.kind === "image" ? imageCheckPod(context) : archivePod(context, buildStep(context, task)),
     },
   };
 }

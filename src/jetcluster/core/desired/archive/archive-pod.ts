@@ -34,21 +34,21 @@ export function archivePod(
   context: DesiredContext,
   ...steps: readonly [...ArchiveStep[], ArchiveStep]
 ): V1PodTemplateSpec {
-  const { cluster } = context;
+  return { metadata: archivePodMetadata(context), spec: podSpec(context, steps) };
+}
+
+export function archivePodMetadata({ cluster }: DesiredContext): NonNullable<V1PodTemplateSpec["metadata"]> {
   const { labels } = podAdmission(cluster.spec);
   return {
-    metadata: {
-      annotations: shortLivedPodAnnotations(cluster.spec),
-      // Omit the cluster label, because every selector treats a pod with that label as a member.
-      labels: {
-        ...labels,
-        [label.name]: "hazelcast-jet",
-        [label.component]: "archive",
-        [label.managedBy]: managedBy,
-        [label.archiveOf]: cluster.metadata.name,
-      },
+    annotations: shortLivedPodAnnotations(cluster.spec),
+    // Omit the cluster label, because every selector treats a pod with that label as a member.
+    labels: {
+      ...labels,
+      [label.name]: "hazelcast-jet",
+      [label.component]: "archive",
+      [label.managedBy]: managedBy,
+      [label.archiveOf]: cluster.metadata.name,
     },
-    spec: podSpec(context, steps),
   };
 }
 

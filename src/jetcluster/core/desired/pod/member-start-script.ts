@@ -14,7 +14,7 @@ import { waitForOwnAddress } from "./wait-for-own-address.ts";
  * The images' start scripts, which end by running Java. They are called directly, because SIGTERM can get lost in the
  * shell of the 4.x image's own command.
  */
-const startScript = { platform: ["hz", "start"], jet: ["jet-start"] };
+export const startScript = { platform: ["hz", "start"], jet: ["jet-start"] };
 
 /**
  * Prevents a restarted container from joining a PASSIVE or FROZEN cluster. The engine would admit it at its old address

@@ -111,7 +111,7 @@ function withoutRoot<T extends { runAsUser?: number }>(context: T): T | Omit<T, 
   return runAsUser === 0 ? rest : context;
 }
 
-function pick<T extends object, K extends keyof T>(source: T, fields: readonly K[]): Pick<T, K> {
+export function pick<T extends object, K extends keyof T>(source: T, fields: readonly K[]): Pick<T, K> {
   const present = fields.filter((field) => source[field] !== undefined);
   return Object.fromEntries(present.map((field) => [field, source[field]])) as Pick<T, K>;
 }

@@ -26,6 +26,8 @@ export function isArchiveBeingChecked({ archive }: ClusterContext): boolean {
   return archive?.work?.run?.startsWith("check/") ?? false;
 }
 
+export const isImageCheck = (work: ArchiveJobFacts | undefined): boolean => work?.run?.startsWith("image/") ?? false;
+
 export const saveTask = ({ archive = "", from }: StopOperation): ArchiveAttempt => ({
   kind: "save",
   nonce: archive,

@@ -165,7 +165,7 @@ function podWaitingReason(pod: V1Pod | undefined): string | undefined {
   const unscheduled = pod?.status?.conditions?.find((c) => c.type === "PodScheduled" && c.status === "False");
   if (unscheduled) return messageOrReason(unscheduled.reason, unscheduled.message);
   const waiting = archiveContainerStatus(pod)?.state?.waiting;
-  return waiting && waiting.reason !== "ContainerCreating"
+  return waiting && waiting.reason !== "ContainerCreating" && waiting.reason !== "PodInitializing"
     ? messageOrReason(waiting.reason, waiting.message)
     : undefined;
 }

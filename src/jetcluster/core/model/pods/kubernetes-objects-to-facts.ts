@@ -29,6 +29,7 @@ export function statefulSetFacts(statefulSet: Raw<V1StatefulSet>): StatefulSetFa
     restartHash: annotations[annotation.restartHash],
     ipFamily: memberFamily(statefulSet.spec?.template?.metadata),
     clusterName: annotations[annotation.clusterName],
+    engineImage: statefulSet.spec?.template?.spec?.containers.find(({ name }) => name === engineContainerName)?.image,
     mapStores: readMapStores(annotations[annotation.mapStores]),
     templateHash: annotations[annotation.templateHash],
   };

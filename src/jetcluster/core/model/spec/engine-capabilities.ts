@@ -1,4 +1,4 @@
-import { versionPattern } from "../../../../api/common/validation-limits.ts";
+import { acceptedVersions, versionPattern } from "../../../../api/common/validation-limits.ts";
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 
 /** The capabilities of an engine version and edition. Other code checks these flags instead of comparing versions. */
@@ -34,7 +34,7 @@ const supportedVersion = new RegExp(versionPattern);
  */
 export function engineCapabilities(version: string, edition: Engine["edition"]): Engine {
   if (!supportedVersion.test(version)) {
-    throw new RangeError(`engine version "${version}": 4.5.x, or 5.2.x and newer are accepted`);
+    throw new RangeError(`engine version "${version}": must be ${acceptedVersions}`);
   }
   const [major = 0, minor = 0] = version.split(".").map(Number);
   const platform = major >= 5;

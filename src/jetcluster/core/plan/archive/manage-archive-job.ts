@@ -12,7 +12,7 @@ import { describeCommand } from "../../messages/kubectl-commands.ts";
 import { remediesFor, remedyCommandFor } from "../../messages/kubernetes-error-remedies.ts";
 import { formatProgress } from "../../model/archive/archive-job-progress.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
-import { type ArchiveAttempt, isArchiveBeingChecked } from "../../model/archive/find-archive-job.ts";
+import { type ArchiveAttempt, isArchiveBeingChecked, isImageCheck } from "../../model/archive/find-archive-job.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { memberIp } from "../../model/membership/group-members-by-view.ts";
 import type { KnownMember } from "../../model/membership/member-facts.ts";
@@ -36,7 +36,7 @@ export function attemptNonce({ uid, epoch }: Pick<Ledger, "uid" | "epoch">): str
  * may use the volume at a time.
  */
 export function startArchiveJob(context: ClusterContext, work: ArchiveAttempt, message: string): Step {
-  const backupDeletion = deleteBackupJob(context);
+  const backupDeletion = work.kind === "image" ? undefined : deleteBackupJob(context);
   if (backupDeletion) return backupDeletion;
   const existing = context.archive?.work;
   if (!existing) {
@@ -84,6 +84,7 @@ function deleteBackupJob(context: ClusterContext): Step | undefined {
  * as long as the user still wants to restore that archive.
  */
 export function deleteUnwantedArchiveJob(context: LedgerContext): Step | undefined {
+  if (isImageCheck(context.archive?.work)) return undefined;
   const { operation, stopped } = context.ledger;
   const { run, phase } = context.archive?.work ?? {};
   // The user can start a backup at any time, even after the volume was freed for the archive Job.
@@ -128,11 +129,8 @@ const inspectPodRemedy = "check the pod's events and log: kubectl describe job, 
  */
 export function archiveJobNotReady(context: ClusterContext): Blocker {
   const { archive, archiveProgress } = context;
-  const { problem, pod, name, uid } = archive?.work ?? {};
-  const warning = pod
-    ? findWarningEvent(context, `Pod/${pod.name}`, pod.uid)
-    : findWarningEvent(context, `Job/${name}`, uid);
-  const obstacle = problem ?? warning;
+  const warning = archiveJobWarning(context);
+  const obstacle = archive?.work?.problem ?? warning;
   const reading = archiveProgress?.known ? formatProgress(archiveProgress) : undefined;
   if (!obstacle && reading) {
     const needed = "the whole archive read and verified as intact";
@@ -151,6 +149,12 @@ export function archiveJobNotReady(context: ClusterContext): Blocker {
     remedy: obstacle ? `${remedy}; the cluster has not been changed` : "wait: this resolves on its own",
     command: obstacle && diagnosticCommand(context, warning),
   };
+}
+
+/** Returns the reason that Kubernetes reports in events for the archive Job's pod not starting. */
+export function archiveJobWarning(context: ClusterContext): string | undefined {
+  const { pod, name, uid } = context.archive?.work ?? {};
+  return pod ? findWarningEvent(context, `Pod/${pod.name}`, pod.uid) : findWarningEvent(context, `Job/${name}`, uid);
 }
 
 /** @param warning the reason that Kubernetes reports for the pod not starting */

@@ -12,6 +12,7 @@ import { minorVersionCompatible } from "../checks/upgrade/minor-version-compatib
 import { placementKnown } from "../checks/zone-and-address-assigned.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
+import { checkNewImage } from "./check-new-image.ts";
 import { stop } from "./stop.ts";
 
 /**
@@ -24,7 +25,8 @@ export function fullRestart(context: LedgerContext): Step {
     : [];
   const blocker = firstBlocker(context, [ipFamilyAvailable, placementKnown, ...stateGates]);
   if (blocker) return waitOrBlocked(blocker);
-  return recordResubmitAcceptance(context) ?? stop(context, "Restart");
+  const step = stop(context, "Restart");
+  return recordResubmitAcceptance(context) ?? (step.kind === "blocked" ? step : (checkNewImage(context) ?? step));
 }
 
 /**

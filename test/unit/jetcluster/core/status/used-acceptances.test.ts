@@ -16,13 +16,12 @@ const statusOf = (seen: Observation) => buildStatus(assess(seen, plan(seen)));
 
 /** Returns the cluster after the operator has used each acceptance in turn. */
 function afterUsing(...actions: AcceptedAction[]): Case {
-  return actions.reduce<Case>(
-    (before, action) => {
-      const used = { ...before, ledger: formedLedger(3, { accepted: requiredAcceptValue(observe(before), action) }) };
-      return { ...used, status: statusOf(observe(used)) };
-    },
-    { size: 3 },
-  );
+  let scenario: Case = { size: 3 };
+  for (const action of actions) {
+    const ledger = formedLedger(3, { accepted: requiredAcceptValue(observe(scenario), action) });
+    scenario = { size: 3, ledger, status: statusOf(observe({ ...scenario, ledger })) };
+  }
+  return scenario;
 }
 
 test("a used acceptance stays used after another action is accepted", () => {
