@@ -61,7 +61,7 @@ function fakeEngine() {
     const config = {
       name: "j",
       guarantee: "EXACTLY_ONCE" as const,
-      snapshotIntervalMillis: 5_000,
+      snapshotIntervalMillis: 600_000,
       autoScaling: false,
       suspendOnFailure: true,
       splitBrainProtection: false,
@@ -72,7 +72,8 @@ function fakeEngine() {
     };
     return { known: true, value: new Map([["j", found]]) };
   };
-  return { state, jobs: { list, details } as unknown as EngineJobs };
+  const storedEntries = async () => ({ known: true, value: new Map([["j", 1]]) });
+  return { state, jobs: { list, details, storedEntries } as unknown as EngineJobs };
 }
 
 /** Creates a job source whose clock advances by more than a second between two responses. */
@@ -308,6 +309,7 @@ describe("health polling between reconciles", () => {
         details: jobs.details,
         closeConnection: () => void world.closed++,
       },
+      now,
     );
     await observeJob(source, cluster(), first);
     world.now += 2_000;

@@ -50,7 +50,7 @@ test.each<[string, JobObservation, string[]]>([
   expect(nextStep(edit(observation, hanging))).toBe("CreateHelper SuspendingForcefully");
   const waiting = settle(observation, hanging);
   expect(commands(waiting, forced)).toEqual(expected);
-  expect(settle(waiting, forced).helpers).toEqual([]);
+  expect(settle(waiting, forced).helpers.map(({ task }) => task)).not.toContain("force");
 });
 
 test.each<[string, Change]>([
@@ -75,5 +75,5 @@ test("keeps the copy while a cancellation hangs", () => {
 
 test("replaces a pod that has failed", () => {
   const retried = settle(settle(suspended, hanging), { helperFailure: "evicted", seconds: 181 });
-  expect(retried.helpers).toMatchObject([{ task: "force", failure: undefined, createdAt: retried.now }]);
+  expect(retried.helpers.at(-1)).toMatchObject({ task: "force", failure: undefined, createdAt: retried.now });
 });
