@@ -17,7 +17,8 @@ export function removeFinalizerPatch({ metadata }: KubeObject, finalizer: string
 function replaceFinalizers({ uid, finalizers }: KubeObject["metadata"], next: string[]): JsonPatchOperation[] {
   return [
     { op: "test", path: "/metadata/uid", value: uid },
-    ...(finalizers ? [{ op: "test" as const, path: "/metadata/finalizers", value: finalizers }] : []),
+    // Null matches an absent list. A test of the resourceVersion would also fail after every write of the status.
+    { op: "test", path: "/metadata/finalizers", value: finalizers ?? null },
     { op: "add", path: "/metadata/finalizers", value: next },
   ];
 }

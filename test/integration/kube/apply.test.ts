@@ -3,8 +3,9 @@ import { createKubeClient, type KubeClient } from "../../../src/kube/client/clie
 import { type FullyOwnedPaths, ownedFieldsDiffer } from "../../../src/kube/client/compare-owned-fields.ts";
 import { loadKubeConfig } from "../../../src/kube/client/load-kubeconfig.ts";
 import { createApplier } from "../../../src/kube/client/server-side-apply.ts";
-import { ConflictError } from "../../../src/kube/errors.ts";
+import { ConflictError, InvalidError } from "../../../src/kube/errors.ts";
 import { apiVersionOf, type KubeObject, type Resource, resources } from "../../../src/kube/resource-types.ts";
+import { addFinalizerPatch } from "../../../src/runtime/finalizers.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 
 let server: TestApiServer;
@@ -167,5 +168,30 @@ describe("the applier on a real API server", () => {
     const apply = () =>
       client.apply<Child>(objectRefFor(resources.services, desired), desired, { fieldManager: "ours", force: true });
     expect((await apply()).metadata.resourceVersion).toBe((await apply()).metadata.resourceVersion);
+  });
+});
+
+describe("the first finalizer of an object", () => {
+  const options = { fieldManager: "test" };
+
+  async function readBeforeChange(name: string, path: string, value: unknown) {
+    const ref = { resource: resources.configMaps, namespace, name };
+    const stale = await client.create<KubeObject>(ref, child(ref.resource, name, {}), options);
+    const current = await client.jsonPatch<KubeObject>(ref, [{ op: "add", path, value }], options);
+    const addTo = async (read: KubeObject) =>
+      (await client.jsonPatch<KubeObject>(ref, addFinalizerPatch(read, "example.com/own"), options)).metadata
+        .finalizers;
+    return { stale, current, addTo };
+  }
+
+  test("does not erase one that another controller has added since the read", async () => {
+    const { stale, current, addTo } = await readBeforeChange("raced", "/metadata/finalizers", ["example.com/other"]);
+    await expect(addTo(stale)).rejects.toThrow(InvalidError);
+    expect(await addTo(current)).toEqual(["example.com/other", "example.com/own"]);
+  });
+
+  test("is added although another field has changed since the read", async () => {
+    const { stale, addTo } = await readBeforeChange("edited", "/data", { key: "value" });
+    expect(await addTo(stale)).toEqual(["example.com/own"]);
   });
 });
