@@ -2,6 +2,8 @@ import { stringify } from "yaml";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { label } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
+import { jobLabel } from "../../api/jetjob/labels-annotations-and-names.ts";
+import type { Child } from "../../jetcluster/core/desired/list-child-objects.ts";
 import type { LogQuery } from "../../kube/client/pod-logs.ts";
 import { type KubeObject, type Resource, resources } from "../../kube/resource-types.ts";
 import type { Mask } from "../../views/mask-secrets.ts";
@@ -30,15 +32,22 @@ export interface CollectOptions {
   readonly operatorNamespace: string | undefined;
 }
 
-/** The child resources to collect. Secrets and the cluster's ConfigMap are never read. */
-const children = {
-  statefulsets: resources.statefulSets,
-  services: resources.services,
-  persistentvolumeclaims: resources.persistentVolumeClaims,
-  poddisruptionbudgets: resources.podDisruptionBudgets,
-  networkpolicies: resources.networkPolicies,
-  jobs: resources.jobs,
-} as const satisfies Record<string, Resource>;
+type ChildResource = Child["resource"] | "statefulSets" | "persistentVolumeClaims" | "jobs";
+
+/**
+ * The labels that select each kind of child. The type makes a new kind of child a compile error until it is listed.
+ * Secrets and the cluster's ConfigMap are never read.
+ */
+const childLabels: Record<Exclude<ChildResource, "configMaps">, readonly string[]> = {
+  statefulSets: [label.cluster],
+  serviceAccounts: [label.cluster],
+  services: [label.cluster],
+  persistentVolumeClaims: [label.cluster],
+  podDisruptionBudgets: [label.cluster],
+  networkPolicies: [label.cluster],
+  cronJobs: [label.cluster],
+  jobs: [label.cluster, label.archiveOf],
+};
 
 const operatorSelector = "app.kubernetes.io/part-of=jet-operator";
 
@@ -66,8 +75,11 @@ async function addCluster(session: Session, options: CollectOptions, collected: 
   const add = (path: string, value: unknown) => collected.files.set(path, stringify(options.mask.object(value)));
   const attempt = createAttemptRunner(collected);
   add("jetcluster.yaml", cluster);
-  for (const [path, resource] of Object.entries(children)) {
-    await attempt(path, async () => add(`${path}.yaml`, await listChildren(session, resource, cluster)));
+  for (const [kind, labels] of Object.entries(childLabels)) {
+    const resource = resources[kind as ChildResource];
+    await attempt(resource.plural, async () =>
+      add(`${resource.plural}.yaml`, await listChildren(session, resource, cluster, labels)),
+    );
   }
   await attempt("pods", async () => {
     const pods = await listClusterPods(session, namespace, name);
@@ -84,7 +96,11 @@ async function addJetJob(session: Session, options: CollectOptions, collected: R
   const ledger = options.jetJobs.ledgers.get(name);
   add("jetjob.yaml", job);
   if (ledger) add("ledger.yaml", ledger);
-  await createAttemptRunner(collected)(`helper pods of ${name}`, async () => {
+  const attempt = createAttemptRunner(collected);
+  await attempt(`helper Jobs of ${name}`, async () =>
+    add("jobs.yaml", await listChildren(session, resources.jobs, job, [jobLabel.job])),
+  );
+  await attempt(`helper pods of ${name}`, async () => {
     const pods = await listHelperPods(session, job);
     add("pods.yaml", pods);
     // A path in the archive is limited to 100 characters, and the name of a pod begins with the name of its job.
@@ -102,10 +118,18 @@ function createAttemptRunner({ missing }: ReportContents) {
   };
 }
 
-/** Lists the cluster's children of one resource. The Job that saves or restores an archive has a different label. */
-async function listChildren({ client }: Session, resource: Resource, { metadata: { namespace, name } }: JetCluster) {
-  const key = resource === resources.jobs ? label.archiveOf : label.cluster;
-  return (await client.list<KubeObject>(resource, { namespace, labelSelector: `${key}=${name}` })).items;
+/** Lists the objects that have the owner's name in any of the labels, each of them once. */
+async function listChildren(
+  { client }: Session,
+  resource: Resource,
+  { metadata: { namespace, name } }: JetCluster | JetJob,
+  labels: readonly string[],
+): Promise<KubeObject[]> {
+  const lists = await Promise.all(
+    labels.map((key) => client.list<KubeObject>(resource, { namespace, labelSelector: `${key}=${name}` })),
+  );
+  const found = lists.flatMap(({ items }) => items);
+  return [...new Map(found.map((child) => [child.metadata.name, child])).values()];
 }
 
 async function addOperator(session: Session, options: CollectOptions, collected: ReportContents): Promise<void> {

@@ -1,6 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { label } from "../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { jobLabel } from "../../../../src/api/jetjob/labels-annotations-and-names.ts";
 import { cluster } from "../cluster-fixture.ts";
 import { type ApiServer, apiServer } from "../fake-api-server.ts";
 import {
@@ -189,6 +191,24 @@ describe("report", () => {
     for (const kept of ["lastRevision: 4", "json-flat", "printed [redacted]"]) expect(text).toContain(kept);
     expect(secrets.filter((secret) => text.includes(secret))).toEqual([]);
     expect(text).not.toContain("--argument=pa");
+  });
+
+  test("has the CronJob, and each backup, archive and helper Job once", async () => {
+    const child = (name: string, labels: Record<string, string>) => ({
+      metadata: { name, namespace: "shop", resourceVersion: "1", labels },
+      spec: { template: { spec: { containers: [{ args: ["--argument=private"] }] } } },
+    });
+    api.objects["cronjobs"] = [child("child-schedule", { [label.cluster]: "orders" })];
+    api.objects["jobs"] = [
+      child("child-backup", { [label.cluster]: "orders" }),
+      child("child-archive", { [label.cluster]: "orders", [label.archiveOf]: "orders" }),
+      child("child-listing", { [label.archiveOf]: "orders" }),
+      child("child-helper", { [jobLabel.job]: "fraud" }),
+      child("child-foreign", { [label.cluster]: "other" }),
+    ];
+    const { text } = await report("orders");
+    expect(text.match(/(?<=name: child-)\w+/g)?.sort()).toEqual(["archive", "backup", "helper", "listing", "schedule"]);
+    expect(text).not.toContain("private");
   });
 
   test("works for a JetJob whose cluster does not exist", async () => {
