@@ -4,8 +4,15 @@
  * which of its waits may take long.
  */
 
+import type { PlannedStep } from "./planned-step.ts";
+
 /** A planned step. `Rest` means that nothing is to be done, or that only the user can do it. */
 export type TrackedStep = { readonly kind: "Rest" } | { readonly kind: "Effect" | "Wait"; readonly name: string };
+
+export function trackedStep(step: PlannedStep): TrackedStep {
+  if (step.kind === "effect") return { kind: "Effect", name: step.message };
+  return step.kind === "wait" ? { kind: "Wait", name: step.for.check } : { kind: "Rest" };
+}
 
 export interface Stall {
   readonly cause: "Failing" | "Repeating";

@@ -4,6 +4,7 @@
  */
 import type { CoreV1Event } from "@kubernetes/client-node";
 import type { KubeClient } from "../kube/client/client.ts";
+import { ApiError, TransportError } from "../kube/errors.ts";
 import { resources } from "../kube/resource-types.ts";
 
 /** A repeated event keeps its name, so even an unhealthy cluster has only a few. */
@@ -17,8 +18,54 @@ export interface InvolvedObject {
   readonly uid?: string;
 }
 
+/** The API server scans all events of a namespace for each query, and the explanation of a wait rarely changes. */
+const readIntervalMillis = 20_000;
+
+/** What was concluded from events, and the monotonic time at which they were read. */
+export interface EventReading<T> {
+  readonly readAt: number;
+  readonly facts: T;
+}
+
 /** Lists the events of an object, newest first. */
-export async function listObjectEvents(
+export type EventLister = (involved: InvolvedObject) => Promise<CoreV1Event[]>;
+
+interface EventQuery<T> {
+  readonly client: KubeClient;
+  readonly namespace: string;
+  readonly signal: AbortSignal;
+  readonly last: EventReading<T> | undefined;
+  /** Monotonic time in milliseconds. */
+  readonly now: number;
+}
+
+export function millisUntilReread({ readAt }: EventReading<unknown>, now: number): number {
+  return Math.max(0, readAt + readIntervalMillis - now);
+}
+
+/**
+ * Returns the last reading while it is recent, and otherwise a new one. Events are only an explanation, so neither a
+ * missing permission nor a busy API server fails the reconcile. After such an error, all lists of this reading are empty.
+ */
+export async function readEventsIfDue<T>(
+  { client, namespace, signal, last, now }: EventQuery<T>,
+  interpret: (list: EventLister) => Promise<T>,
+): Promise<EventReading<T>> {
+  if (last && millisUntilReread(last, now) > 0) return last;
+  let hasFailed = false;
+  const list: EventLister = async (involved) => {
+    try {
+      return hasFailed ? [] : await listObjectEvents(client, namespace, involved, signal);
+    } catch (error) {
+      if (!(error instanceof ApiError || error instanceof TransportError)) throw error;
+      hasFailed = true;
+      return [];
+    }
+  };
+  return { readAt: now, facts: await interpret(list) };
+}
+
+async function listObjectEvents(
   client: KubeClient,
   namespace: string,
   involved: InvolvedObject,

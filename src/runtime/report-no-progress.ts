@@ -6,8 +6,9 @@ import type { ReconcileResult } from "../kube/queue/reconcile-workers.ts";
 import type { KubeObject } from "../kube/resource-types.ts";
 import { withoutSecrets } from "../lib/mask-secrets.ts";
 import { sameJson } from "../lib/same-json.ts";
+import { toApiTimestamp } from "../lib/truncate-text-and-format-time.ts";
+import type { PerObjectState } from "./per-object-state.ts";
 import type { ProgressTracker, Stall } from "./progress-tracker.ts";
-import type { RejectedWrites } from "./rejected-write-backoff.ts";
 import { type StatusWriteOptions, writeStatus } from "./status-writer.ts";
 
 interface Status {
@@ -43,7 +44,7 @@ export function withProgress<S extends Status>(object: Reconciled, status: S, pr
 
 function describe(stall: Stall) {
   const observed = withoutSecrets(stall.observed).slice(0, statusLimit.text).toWellFormed();
-  const since = new Date(stall.since).toISOString().replace(/\.\d+Z$/, "Z");
+  const since = toApiTimestamp(stall.since);
   return { observed, since, message: `No progress: ${observed}.` };
 }
 
@@ -79,10 +80,9 @@ function withCondition<S extends Status>(
   return { ...status, conditions: index < 0 ? [...conditions, entry] : conditions.with(index, entry) };
 }
 
-interface Tracked<T extends Reconciled> extends Omit<StatusWriteOptions<T>, "writes" | "published"> {
+interface Tracked<T extends Reconciled> extends Omit<StatusWriteOptions<T>, "writes" | "published" | "cache"> {
   readonly object: T;
-  readonly progress: ProgressTracker;
-  readonly rejectedWrites: RejectedWrites;
+  readonly state: PerObjectState<T>;
   readonly onWritten: (written: T) => void;
 }
 
@@ -94,7 +94,8 @@ export async function trackFailures<T extends Reconciled, R extends ReconcileRes
   tracked: Tracked<T>,
   reconcile: () => Promise<R>,
 ): Promise<R | ReconcileResult> {
-  const { progress, signal } = tracked;
+  const { state, signal } = tracked;
+  const progress = state.progressTracker;
   progress.began();
   try {
     const result = await reconcile();
@@ -116,7 +117,8 @@ export async function trackFailures<T extends Reconciled, R extends ReconcileRes
 }
 
 async function reportFailures<T extends Reconciled>(tracked: Tracked<T>, stall: Stall): Promise<void> {
-  const { client, resource, events, object, progress } = tracked;
+  const { client, resource, events, object } = tracked;
+  const { progressTracker: progress, statusCache: cache, rejectedWrites } = tracked.state;
   const { namespace, name, uid } = object.metadata;
   // The cache may lack the status that this reconcile has just written.
   const live = await client.get<T>({ resource, namespace, name });
@@ -132,7 +134,7 @@ async function reportFailures<T extends Reconciled>(tracked: Tracked<T>, stall: 
     events.record({ involved: object, type: "Warning", reason, message: describe(stall).message });
   // The reconcile's deadline may have passed. The client's own timeout still applies.
   const { signal } = new AbortController();
-  const writes = tracked.rejectedWrites.begin("status", { now: progress.now(), generation: live.metadata.generation });
-  const written = await writeStatus(live, status, { ...tracked, published: live.status, writes, signal });
+  const writes = rejectedWrites.begin("status", { now: progress.now(), generation: live.metadata.generation });
+  const written = await writeStatus(live, status, { ...tracked, cache, published: live.status, writes, signal });
   if (written) tracked.onWritten(written);
 }

@@ -9,11 +9,11 @@ import type { Children } from "../../src/jetcluster/controller/apply/apply-child
 import { ensurePvcs } from "../../src/jetcluster/controller/apply/reconcile-pvcs.ts";
 import { newDriftCache, revertManualChanges } from "../../src/jetcluster/controller/apply/revert-stateful-set-drift.ts";
 import { createJetClusterController, type JetClusterController } from "../../src/jetcluster/controller/controller.ts";
-import { idlePollMillis } from "../../src/jetcluster/controller/health-poller.ts";
 import type { Caches } from "../../src/jetcluster/controller/informer-caches.ts";
 import { hashKey } from "../../src/jetcluster/controller/observe/desired-hashes-cache.ts";
 import { createWarningEventSource } from "../../src/jetcluster/controller/observe/read-warning-events.ts";
 import { enqueueOptions, type Urgency } from "../../src/jetcluster/controller/predicates.ts";
+import { idlePollMillis } from "../../src/jetcluster/controller/timing.ts";
 import { clustersAffectedBy, watchJetJobs } from "../../src/jetcluster/controller/watch-jet-jobs.ts";
 import { backupCronJob } from "../../src/jetcluster/core/desired/archive/backup-cron-job.ts";
 import type { OperatorSettings } from "../../src/jetcluster/core/desired/desired-state-inputs.ts";

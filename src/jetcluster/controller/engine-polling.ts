@@ -5,22 +5,13 @@
 
 import type { BlockReason } from "../../api/reasons/cluster-block-reasons.ts";
 import type { Millis } from "../../lib/millis.ts";
+import { pollInterval } from "../../runtime/poll-interval.ts";
 import { isChangingFormedCluster, isLedgerIdle } from "../core/ledger/ledger.ts";
 import { unfinishedJobs } from "../core/model/jobs/job-status-queries.ts";
 import type { Observation } from "../core/model/observation.ts";
 import { observedLedger } from "../core/model/observed-ledger.ts";
 import { type Blocker, type Effect, targetJobIds } from "../core/plan/step/step.ts";
-
-/** The requeue delay while an operation is in progress and nothing calls for a shorter one. */
-export const progressRequeueMillis = 1_500;
-
-const afterCommandMillis = 10;
-const minPollMillis = 50;
-const jobStartMillis = 5_000;
-/** Members that are starting or migrating partitions need seconds, and each poll takes CPU time from them. */
-const minMemberPollMillis = 200;
-/** A wait is polled at this fraction of its duration so far, so a long wait costs few polls and ends at most 5% late. */
-const pollFraction = 1 / 20;
+import { afterCommandMillis, commandPolling, jobStartMillis, memberPolling, progressRequeueMillis } from "./timing.ts";
 
 export interface EnginePollingState {
   /** When each wait began, since the last effect that made progress. */
@@ -52,9 +43,10 @@ export function pollDelayForWait(state: EnginePollingState, observation: Observa
   state.waitingSince ??= new Map();
   const since = state.waitingSince.get(wait) ?? observation.now;
   state.waitingSince.set(wait, since);
-  const delay = Math.round(Math.abs(observation.now - since) * pollFraction);
-  const minMillis = commandChecks.includes(check) ? minPollMillis : minMemberPollMillis;
-  return Math.min(Math.max(delay, minMillis), progressRequeueMillis);
+  return pollInterval(
+    commandChecks.includes(check) ? commandPolling : memberPolling,
+    Math.abs(observation.now - since),
+  );
 }
 
 function isWaitForEngine(observation: Observation, check: BlockReason): boolean {
@@ -89,7 +81,7 @@ export function pollDelayForHeldCommand(state: EnginePollingState, effect: Effec
   const sentTimes = spacingKeys(effect).flatMap((key) => state.commandsSentAt?.get(key) ?? []);
   const age = Math.min(...sentTimes.map((at) => Math.abs(now - at)));
   if (age >= progressRequeueMillis) return undefined;
-  return Math.min(Math.max(age, minPollMillis), progressRequeueMillis - age);
+  return pollInterval({ ...commandPolling, share: 1, maxMillis: progressRequeueMillis - age }, age);
 }
 
 /**
@@ -109,7 +101,7 @@ export function pollDelayForResumedJobs(
     ({ status }) => status === "NOT_RUNNING" || status === "STARTING",
   );
   return endsOperation && isStarting && isChangingFormedCluster(observedLedger(observation))
-    ? minPollMillis
+    ? commandPolling.minMillis
     : undefined;
 }
 

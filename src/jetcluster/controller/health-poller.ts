@@ -3,9 +3,8 @@ import { type Clock, sleep } from "../../kube/clock.ts";
 import type { Reconcile, ReconcileResult } from "../../kube/queue/reconcile-workers.ts";
 import type { Observer } from "./observe/observer.ts";
 import type { ClusterStates, PerClusterState } from "./per-cluster-state.ts";
+import { idlePollMillis } from "./timing.ts";
 
-/** How often members are polled in steady state. */
-export const idlePollMillis = 10_000;
 /**
  * How many clusters are polled concurrently. Responses that arrive together are processed together, but each poll may
  * need its own connection.

@@ -9,9 +9,10 @@
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { createExpectations, type ExpectationCache, type Expectations } from "../../kube/cache/expectations.ts";
 import type { KubeObject } from "../../kube/resource-types.ts";
+import type { PerObjectState } from "../../runtime/per-object-state.ts";
 import { ProgressTracker } from "../../runtime/progress-tracker.ts";
-import { createRejectedWrites, type RejectedWrite, type RejectedWrites } from "../../runtime/rejected-write-backoff.ts";
-import { createStatusCache, type StatusCache } from "../../runtime/status-writer.ts";
+import { createRejectedWrites, type RejectedWrite } from "../../runtime/rejected-write-backoff.ts";
+import { createStatusCache } from "../../runtime/status-writer.ts";
 import type { EnginePollingState } from "./engine-polling.ts";
 import type { LoadSamplingState } from "./load/sample-job-load.ts";
 import type { MarkerState } from "./loss/check-partition-markers.ts";
@@ -24,7 +25,6 @@ import type { JetJobsState } from "./observe/observe-jet-jobs.ts";
 import type { ProgressState } from "./observe/poll-archive-job-progress.ts";
 import type { MemberState } from "./observe/query-member-health-and-views.ts";
 import type { WarningEventState } from "./observe/read-warning-events.ts";
-import type { StatusDebounceState } from "./status-debounce.ts";
 
 /** The in-memory state of one cluster. Each interface that it extends is declared by the only module that uses it. */
 export interface PerClusterState
@@ -39,12 +39,8 @@ export interface PerClusterState
     HashState,
     JetJobsState,
     EnginePollingState,
-    StatusDebounceState {
-  readonly progressTracker: ProgressTracker;
+    PerObjectState<JetCluster> {
   readonly expectations: Expectations;
-  readonly statusCache: StatusCache<JetCluster>;
-  /** The rejected API server writes and engine commands. They are part of the next observation. */
-  readonly rejectedWrites: RejectedWrites;
   /**
    * The child names that the last reconcile found in use by foreign objects, as `Kind/name`. They are part of the next
    * observation, where they block the planner.

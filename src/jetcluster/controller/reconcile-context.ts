@@ -5,6 +5,7 @@ import type { JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
 import type { KubeClient } from "../../kube/client/client.ts";
 import type { EventRecorder } from "../../kube/events/recorder.ts";
 import type { Logger } from "../../observability/logger.ts";
+import type { ReconcileLog } from "../../runtime/reconcile-log.ts";
 import type { WriteScope, WriteTracker } from "../../runtime/rejected-write-backoff.ts";
 import type { OperatorSettings } from "../core/desired/desired-state-inputs.ts";
 import type { Observation } from "../core/model/observation.ts";
@@ -13,7 +14,6 @@ import type { Children } from "./apply/apply-child-objects.ts";
 import type { EngineCommands } from "./apply/send-engine-commands.ts";
 import type { Observer } from "./observe/observer.ts";
 import type { ClusterStates, PerClusterState } from "./per-cluster-state.ts";
-import type { ReconcileLog } from "./reconcile-log.ts";
 
 export interface ReconcilerDependencies {
   readonly client: KubeClient;

@@ -1,7 +1,12 @@
+import { jetClusterResource } from "../../api/jetcluster/group-version-resource.ts";
 import type { JetCluster, JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
+import { statusFieldManager } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import { blockReasons } from "../../api/reasons/cluster-block-reasons.ts";
 import { livePriority } from "../../kube/queue/workqueue.ts";
-import { withProgress } from "../../runtime/report-no-progress.ts";
+import { trackedStep } from "../../runtime/progress-tracker.ts";
+import { withReconcileLog } from "../../runtime/reconcile-log.ts";
+import { trackFailures, withProgress } from "../../runtime/report-no-progress.ts";
+import { endStatusDelay } from "../../runtime/status-delay.ts";
 import { plan } from "../core/plan/plan.ts";
 import type { Step } from "../core/plan/step/step.ts";
 import { assess } from "../core/status/condition-inputs.ts";
@@ -9,16 +14,12 @@ import { buildStatus } from "../core/status/status.ts";
 import { attemptEffect } from "./apply/run-effect-phase.ts";
 import { ensureChildren } from "./apply/update-children-phase.ts";
 import { publishStatus } from "./apply/write-status-phase.ts";
-import { progressRequeueMillis, resetEnginePolling } from "./engine-polling.ts";
-import { type ClusterReconcileResult, idlePollMillis } from "./health-poller.ts";
+import { resetEnginePolling } from "./engine-polling.ts";
+import type { ClusterReconcileResult } from "./health-poller.ts";
 import type { ReconcileContext, ReconcilerDependencies } from "./reconcile-context.ts";
-import { withReconcileLog } from "./reconcile-log.ts";
 import { computeRequeue } from "./requeue.ts";
 import { debounceStatus, type StatusTiming } from "./status-debounce.ts";
-import { trackClusterFailures, trackedStep } from "./track-progress.ts";
-
-/** The requeue delay while the cache has not yet seen the operator's last write. */
-const staleCacheRequeueMillis = 200;
+import { idlePollMillis, progressRequeueMillis, staleCacheRequeueMillis } from "./timing.ts";
 
 /**
  * Creates the reconcile function. One reconcile observes the cluster, plans a step, writes status if it changed,
@@ -28,7 +29,13 @@ const staleCacheRequeueMillis = 200;
  * @throws the errors of src/kube/errors.ts. The key is then requeued with backoff.
  */
 export function createReconciler(deps: ReconcilerDependencies) {
-  return withReconcileLog(deps.logger, async (key, signal, log) => {
+  const reporting = {
+    client: deps.client,
+    events: deps.events,
+    resource: jetClusterResource,
+    fieldManager: statusFieldManager,
+  };
+  return withReconcileLog<ClusterReconcileResult>(deps.logger, "jetcluster", async (key, signal, log) => {
     const found = deps.observer.cluster(key);
     const state = deps.states.get(key);
     if (!found) {
@@ -46,7 +53,8 @@ export function createReconciler(deps: ReconcilerDependencies) {
       return { requeueAfterMillis: staleCacheRequeueMillis };
     }
     const cluster = state.statusCache.restore(found);
-    return trackClusterFailures(deps, { state, cluster, signal }, async () => {
+    const onWritten = (written: JetCluster) => state.expectations.expect(written);
+    return trackFailures({ ...reporting, object: cluster, state, signal, onWritten }, async () => {
       const observation = await deps.observer.observe(state, cluster, signal);
       return planAndApply(deps, { state, publishedStatus: found.status, observation, signal, log });
     });
@@ -96,7 +104,7 @@ async function applyStep(
 ): Promise<ClusterReconcileResult> {
   const publish = async () => {
     const publishedStatus = await publishStatus(deps, reconcile, status);
-    reconcile.state.statusDelayedSince = undefined;
+    endStatusDelay(reconcile.state);
     return publishedStatus;
   };
   let publishedStatus = timing.write === "Now" ? await publish() : reconcile.publishedStatus;

@@ -4,11 +4,12 @@ import type { Observation } from "../core/model/observation.ts";
 import { observedLedger } from "../core/model/observed-ledger.ts";
 import { withRejectedWrites } from "../core/plan/step/block-on-rejected-writes.ts";
 import type { Step } from "../core/plan/step/step.ts";
-import { pollDelayForWait, progressRequeueMillis } from "./engine-polling.ts";
-import { type ClusterReconcileResult, idlePollMillis } from "./health-poller.ts";
+import { pollDelayForWait } from "./engine-polling.ts";
+import type { ClusterReconcileResult } from "./health-poller.ts";
 import type { Observer } from "./observe/observer.ts";
 import type { PerClusterState } from "./per-cluster-state.ts";
 import { computeResyncInterval } from "./resync-interval.ts";
+import { idlePollMillis, progressRequeueMillis } from "./timing.ts";
 
 interface FinishedReconcile {
   readonly state: PerClusterState;

@@ -5,9 +5,7 @@ import { plan } from "../core/plan/plan.ts";
 import { assess } from "../core/status/condition-inputs.ts";
 import { buildStatus } from "../core/status/status.ts";
 import { isAnyPending, pendingObjects } from "./observe/find-pending-pods-and-pvcs.ts";
-
-const shortResyncMillis = 30_000;
-const longResyncMillis = 600_000;
+import { longResyncMillis, shortResyncMillis } from "./timing.ts";
 
 /**
  * Returns how long an idle cluster can go without a reconcile, provided that its objects, members and jobs do not

@@ -1,18 +1,17 @@
 import type { JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
-import type { Millis } from "../../lib/millis.ts";
 import { sameJson } from "../../lib/same-json.ts";
+import { delayStatus, endStatusDelay, type StatusDelayState } from "../../runtime/status-delay.ts";
 import type { Observation } from "../core/model/observation.ts";
 import { observedLedger } from "../core/model/observed-ledger.ts";
 import { withRejectedWrites } from "../core/plan/step/block-on-rejected-writes.ts";
 import type { Step } from "../core/plan/step/step.ts";
+import { maxStatusDelayMillis } from "./timing.ts";
 
 /**
  * Effects that only write to the API server, so the next reconcile follows as soon as the cache sees the write. Effects
  * that involve members can take much longer.
  */
 const quickEffects: readonly string[] = ["AddFinalizer", "CreateStatefulSet", "WriteLedger"];
-/** The longest time that status may lag, however many quick effects follow each other. */
-const maxStatusDelayMillis = 10_000;
 
 /** When a reconcile writes the status that it has computed. */
 export type StatusTiming =
@@ -25,18 +24,13 @@ export type StatusTiming =
   /** Do not write in this reconcile. Another reconcile must follow within `withinMillis`. */
   | { readonly write: "Later"; readonly withinMillis: number };
 
-export interface StatusDebounceState {
-  /** When a status write was first delayed. Reset it when status has been written. */
-  statusDelayedSince?: Millis | undefined;
-}
-
 /**
  * Delays status writes, because a starting cluster would otherwise write its status at each of a dozen steps. The first
  * status of a new cluster is written immediately, since a webhook may hold up the writes that follow. Anything that
  * happens to a Ready cluster is also reported immediately.
  */
 export function debounceStatus(
-  state: StatusDebounceState,
+  state: StatusDelayState,
   observation: Observation,
   step: Step,
   status: JetClusterStatus,
@@ -44,11 +38,10 @@ export function debounceStatus(
   const { cluster, now } = observation;
   const write = sameJson(cluster.status, status) ? "Now" : chooseWriteTiming(observation, step, status);
   if (write === "Now") {
-    state.statusDelayedSince = undefined;
+    endStatusDelay(state);
     return { write };
   }
-  state.statusDelayedSince ??= now;
-  const withinMillis = maxStatusDelayMillis - Math.abs(now - state.statusDelayedSince);
+  const withinMillis = delayStatus(state, now, maxStatusDelayMillis);
   if (withinMillis > 0) return write === "Later" ? { write, withinMillis } : { write };
   return { write: "Now" };
 }

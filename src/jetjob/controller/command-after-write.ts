@@ -5,9 +5,7 @@
 
 import type { JobObservation } from "../core/model/observation.ts";
 import type { EffectStep, JobStep } from "../core/plan/step/step.ts";
-
-/** A job that was resumed by hand must not be canceled, so a slow observation or write requires a new observation. */
-const maxAgeMillis = 250;
+import { maxObservationAgeMillis } from "./timing.ts";
 
 export interface ExecutedStep {
   readonly observation: JobObservation;
@@ -21,7 +19,7 @@ export function commandAfterWrite(
   { observation: before, step: executed, ageMillis }: ExecutedStep,
   plan: (observation: JobObservation) => JobStep,
 ): { readonly observation: JobObservation; readonly step: EffectStep } | undefined {
-  if (executed.kind !== "effect" || executed.effect.kind !== "WriteLedger" || ageMillis > maxAgeMillis)
+  if (executed.kind !== "effect" || executed.effect.kind !== "WriteLedger" || ageMillis > maxObservationAgeMillis)
     return undefined;
   const { ledger } = executed.effect;
   const { rollout } = ledger;

@@ -2,31 +2,30 @@ import type { V1ConfigMap } from "@kubernetes/client-node";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import type { BlockedJobWatches } from "../../engine/jobs/detect-blocked-jobs.ts";
 import { keyOf } from "../../kube/resource-types.ts";
+import type { PerObjectState } from "../../runtime/per-object-state.ts";
 import { ProgressTracker } from "../../runtime/progress-tracker.ts";
-import { createRejectedWrites, type RejectedWrites } from "../../runtime/rejected-write-backoff.ts";
-import { createStatusCache, type StatusCache } from "../../runtime/status-writer.ts";
+import type { EventReading } from "../../runtime/read-warning-events.ts";
+import { createRejectedWrites } from "../../runtime/rejected-write-backoff.ts";
+import { createStatusCache } from "../../runtime/status-writer.ts";
 import type { JobObservation } from "../core/model/observation.ts";
 import type { JobControllerDependencies } from "./dependencies.ts";
 import type { SampledJob } from "./observe/sample-job-flow.ts";
 
 /** What the process keeps in memory about one JetJob. All of it may be lost at any time. */
-export interface JobState {
+export interface JobState extends PerObjectState<JetJob> {
   readonly uid: string;
   readonly clusterKey: string;
-  readonly progressTracker: ProgressTracker;
-  readonly statusCache: StatusCache<JetJob>;
-  readonly rejectedWrites: RejectedWrites;
   /** The ledger's ConfigMap as this process wrote it, until the cache has caught up. */
   written?: { readonly configMap: V1ConfigMap; readonly epoch: number; readonly at: number } | undefined;
   /** The JetJob as this process last patched it, and the resource versions that the cache may still show instead. */
   patched?: { readonly jetJob: JetJob; readonly replaces: readonly string[] } | undefined;
   blockedJobWatches?: BlockedJobWatches;
   sampledJob?: SampledJob | undefined;
+  /** The warnings about the helpers that are pending, by the UID of the Job or pod that they concern. */
+  helperWarnings?: ReadonlyMap<string, EventReading<string | undefined>> | undefined;
   refusal?: JobObservation["refusal"];
   /** Identifies the stamp that this process last wrote, and the members that received it. */
   stampHash?: string | undefined;
-  /** The monotonic time since which the status has been out of date. */
-  statusDelayedSince?: number | undefined;
   /** True if the last step expects a change soon. The next reconcile then lists the jobs instead of reusing a list. */
   needsNewJobList?: boolean;
   /** True if the last step expects an effect next. The next reconcile then skips the routine observation. */

@@ -1,9 +1,15 @@
+import { statusFieldManager } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
+import { jetJobResource } from "../../api/jetjob/labels-annotations-and-names.ts";
+import { jobBlockReasons } from "../../api/reasons/job-reasons.ts";
 import { jetJobsOfCluster } from "../../jetcluster/controller/watch-jet-jobs.ts";
 import type { Reconcile, ReconcileResult } from "../../kube/queue/reconcile-workers.ts";
 import { backgroundPriority, livePriority } from "../../kube/queue/workqueue.ts";
 import { keyOf, objectKey, splitKey } from "../../kube/resource-types.ts";
-import { forReconcile } from "../../observability/logger.ts";
+import type { PlannedStep } from "../../runtime/planned-step.ts";
+import { trackedStep } from "../../runtime/progress-tracker.ts";
+import { type ReconcileLog, withReconcileLog } from "../../runtime/reconcile-log.ts";
+import { trackFailures } from "../../runtime/report-no-progress.ts";
 import { planJob } from "../core/plan/plan.ts";
 import type { EffectStep, JobStep } from "../core/plan/step/step.ts";
 import { execute } from "./apply/execute.ts";
@@ -15,9 +21,9 @@ import type { JobControllerDependencies } from "./dependencies.ts";
 import { type ClusterJobLister, createClusterJobLister } from "./observe/list-cluster-jobs.ts";
 import { observe } from "./observe/observer.ts";
 import type { Depth } from "./observe/read-engine-facts.ts";
-import { createJobState, type JobState, newestJetJob } from "./per-job-state.ts";
-import { expectsEffect, idleMillis, pollsWithoutLock, requeueMillis } from "./requeue.ts";
-import { trackedStep, trackJobFailures } from "./track-progress.ts";
+import { createJobState, type JobState, newestJetJob, rememberPatch } from "./per-job-state.ts";
+import { expectsEffect, pollsWithoutLock, requeueMillis } from "./requeue.ts";
+import { idleMillis, rejectedRetryMillis, waitingMillis } from "./timing.ts";
 
 /**
  * Creates the reconcile function of JetJobs. One reconcile observes the job, plans a step, executes its effect
@@ -34,17 +40,29 @@ export function createJobReconciler(deps: JobControllerDependencies): Reconcile 
     deps.onObserved(key, undefined);
     if (jetJobsOfCluster(deps.caches.jetJobs, namespace, cluster).length === 0) lister.forget(clusterKey);
   };
-  return async (key, signal) => {
+  const reporting = {
+    client: deps.client,
+    events: deps.events,
+    resource: jetJobResource,
+    fieldManager: statusFieldManager,
+  };
+  return withReconcileLog<ReconcileResult>(deps.logger, "jetjob", async (key, signal, log) => {
     const [namespace, name] = splitKey(key);
     const cached = deps.caches.jetJobs.get(namespace, name);
     const previous = states.get(key);
     if (previous && previous.uid !== cached?.metadata.uid) forget(key, previous);
-    if (!cached) return {};
+    if (!cached) {
+      log.skipped("JobDeleted");
+      return {};
+    }
     const state = states.get(key) ?? createJobState(deps, cached, objectKey(namespace, cached.spec.cluster));
     states.set(key, state);
-    const request = { found: newestJetJob(state, cached), state, signal };
-    return trackJobFailures(deps, request, () => reconcile(deps, { lister, polling }, request));
-  };
+    const found = newestJetJob(state, cached);
+    const onWritten = (written: JetJob) => rememberPatch(state, found, written);
+    return trackFailures({ ...reporting, object: found, state, signal, onWritten }, () =>
+      reconcile(deps, { lister, polling }, { found, state, signal, log }),
+    );
+  });
 }
 
 /** What the reconciles of all JetJobs share. */
@@ -58,6 +76,7 @@ interface Request {
   readonly found: JetJob;
   readonly state: JobState;
   readonly signal: AbortSignal;
+  readonly log: ReconcileLog;
 }
 
 interface Planned {
@@ -84,7 +103,7 @@ async function reconcile(deps: JobControllerDependencies, shared: Shared, reques
   state.expectsEffect = !isRejected && expectsEffect(observation, step, activity);
   return {
     requeueAfterMillis,
-    priority: step.kind === "effect" || requeueAfterMillis < 1_000 ? livePriority : backgroundPriority,
+    priority: step.kind === "effect" || requeueAfterMillis < waitingMillis ? livePriority : backgroundPriority,
   };
 }
 
@@ -92,14 +111,14 @@ async function reconcile(deps: JobControllerDependencies, shared: Shared, reques
 async function observeAndPlan(
   deps: JobControllerDependencies,
   lister: ClusterJobLister,
-  { found, state, signal }: Request,
+  { found, state, signal, log }: Request,
 ): Promise<Planned> {
   const jetJob = state.statusCache.restore(found);
   const planAt = async (depth: Depth): Promise<Planned> => {
     const observedAt = deps.clock.monotonic();
     const observed = await observe(deps, lister, { jetJob, state, signal, depth });
     return {
-      context: { ...observed, deps, state, signal },
+      context: { ...observed, deps, state, signal, log },
       step: (deps.plan ?? planJob)(observed.observation),
       observedAt,
     };
@@ -126,13 +145,23 @@ async function executePlanned(planned: Planned): Promise<Planned & { readonly is
 async function executeStep({ context, step }: Planned): Promise<"Done" | "Rejected"> {
   const { deps, state, observation } = context;
   const { name, generation } = observation.jetJob.metadata;
-  state.progressTracker.planned(trackedStep(step));
+  const reported = reportedStep(step);
+  context.log.planned(reported);
+  state.progressTracker.planned(trackedStep(reported));
   const writes = state.rejectedWrites.begin("effect", { now: deps.now(), generation });
   if (step.kind === "effect") {
     await writes.attempt({ object: `JetJob/${name}`, effect: step.effect.kind }, () => executeAndRecord(context, step));
   }
   writes.end();
   return writes.rejected().length > 0 ? "Rejected" : "Done";
+}
+
+/** A wait that only the user can end is no lack of progress. */
+function reportedStep(step: JobStep): PlannedStep {
+  if (step.kind !== "wait") return step;
+  const { check } = step.for;
+  const needsUser = check === "ClusterStopped" || jobBlockReasons[check].resolution === "NeedsUser";
+  return needsUser ? { kind: "blocked", by: [step.for] } : step;
 }
 
 /**
@@ -144,14 +173,11 @@ function reportsNewLossOrConflict({ status }: JetJob, step: JobStep): boolean {
   return (check === "StateLost" || check === "NameInUse") && status?.blockedBy?.[0]?.check !== check;
 }
 
-const rejectedRetryMillis = 1_000;
-
 async function executeAndRecord(context: EffectContext, { effect, message, event }: EffectStep): Promise<void> {
-  const { logger, events } = context.deps;
+  const { events } = context.deps;
   const { jetJob } = context.observation;
   await execute(context, effect);
   context.state.lastEffectAt = context.deps.now();
-  const key = keyOf(jetJob);
-  if (logger) forReconcile(logger, "jetjob", key).info(message, { key, effect: effect.kind });
+  context.log.effectExecuted(effect.kind, message);
   if (event) events.record({ involved: jetJob, ...event, action: effect.kind, message });
 }

@@ -1,32 +1,19 @@
 /** Decides when the next reconcile of a JetJob runs, and how deeply it observes. */
 
 import { type JobBlockReason, jobBlockReasons } from "../../api/reasons/job-reasons.ts";
+import { type GrowingInterval, pollInterval } from "../../runtime/poll-interval.ts";
 import type { Rollout } from "../core/ledger/ledger.ts";
 import type { JobObservation } from "../core/model/observation.ts";
 import type { JobEffect, JobStep } from "../core/plan/step/step.ts";
-
-/** A change of the cluster's status also triggers a reconcile, so most changes of a job are noticed sooner. */
-export const idleMillis = 10_000;
-
-const waitingMillis = 1_000;
-
-/** The time that the engine or the cache gets to show an effect, so that the effect is rarely repeated. */
-const afterEffectMillis = 50;
-
-/** A poll interval starts at `minMillis`, and grows so that it prolongs a long wait by at most `share` of it. */
-interface Polling {
-  readonly minMillis: number;
-  readonly share: number;
-}
-
-/** While the job is being replaced, every poll interval adds to the pause of its output. */
-const pausedPolling: Polling = { minMillis: 20, share: 0.02 };
-
-/** A helper pod takes seconds to start, and more frequent polls would compete with it for the CPU. */
-const podPolling: Polling = { minMillis: 50, share: 0.02 };
-
-/** While a job is running, a poll interval adds only to the duration of the rollout. */
-const runningPolling: Polling = { minMillis: 100, share: 0.04 };
+import {
+  afterEffectMillis,
+  deepWaitMillis,
+  idleMillis,
+  pausedPolling,
+  podPolling,
+  runningPolling,
+  waitingMillis,
+} from "./timing.ts";
 
 /** These waits end with a watch event or at a known time, or they are expected to take long. */
 const slowWaits: readonly JobBlockReason[] = ["ClusterBusy", "ClusterStopped", "EngineUpgradePending", "HeldByCluster"];
@@ -49,7 +36,7 @@ export function requeueMillis(observation: JobObservation, step: JobStep, activi
   const polling = rollout && pollingFor(observation, step, activity);
   if (!rollout || !polling) return waitingMillis;
   const waited = observation.now - Math.max(Date.parse(rollout.stepStartedAt), activity.lastEffectAt ?? 0);
-  return Math.min(waitingMillis, Math.max(polling.minMillis, waited * polling.share));
+  return pollInterval(polling, waited);
 }
 
 function millisAfterEffect({ engine }: JobObservation, effect: JobEffect): number {
@@ -60,13 +47,17 @@ function millisAfterEffect({ engine }: JobObservation, effect: JobEffect): numbe
   return canceled && canceled.status === "SUSPENDED" ? 0 : afterEffectMillis;
 }
 
-function pollingFor(observation: JobObservation, step: JobStep, { pollingJobs }: Activity): Polling | undefined {
+function pollingFor(
+  observation: JobObservation,
+  step: JobStep,
+  { pollingJobs }: Activity,
+): GrowingInterval | undefined {
   if (isReplacingJob(observation)) return pausedPolling;
   if (rolloutOf(observation)?.step === "Copying") return podPolling;
   if (!pollsWithoutLock(observation, step)) return undefined;
   const { ledger } = observation;
-  const { minMillis, share } = ledger.kind === "ledger" && ledger.ledger.saved ? podPolling : runningPolling;
-  return { minMillis: minMillis * Math.max(1, pollingJobs), share };
+  const polling = ledger.kind === "ledger" && ledger.ledger.saved ? podPolling : runningPolling;
+  return { ...polling, minMillis: polling.minMillis * Math.max(1, pollingJobs) };
 }
 
 const polledWaits: readonly JobBlockReason[] = ["Preparing", "Verifying", "ClusterUnavailable"];
@@ -95,9 +86,6 @@ const leadingEffects: readonly JobEffect["kind"][] = [
 
 /** Only a deep observation shows that these waits are over. */
 const deepWaits: readonly JobBlockReason[] = ["ClusterUnavailable", "Canceling"];
-
-/** A wait that lasts longer is not about to end, so it must not keep loading the API server and all members. */
-const deepWaitMillis = 3_000;
 
 /** If the next step is probably an effect, a routine observation would only delay the deep one that it needs. */
 export function expectsEffect(observation: JobObservation, step: JobStep, { lastEffectAt = 0 }: Activity): boolean {

@@ -11,13 +11,9 @@ import { observedLedger } from "../../core/model/observed-ledger.ts";
 import { effectTarget } from "../../core/plan/step/block-on-rejected-writes.ts";
 import type { Step } from "../../core/plan/step/step.ts";
 import { eventForEffect } from "../../core/status/events-for-effects.ts";
-import {
-  pollDelayForHeldCommand,
-  pollDelayForResumedJobs,
-  progressRequeueMillis,
-  recordEffect,
-} from "../engine-polling.ts";
+import { pollDelayForHeldCommand, pollDelayForResumedJobs, recordEffect } from "../engine-polling.ts";
 import { beginWrites, type ReconcileContext, type ReconcilerDependencies } from "../reconcile-context.ts";
+import { progressRequeueMillis } from "../timing.ts";
 import { buildDesiredContext } from "./collect-desired-state-inputs.ts";
 import { type ExecutionResult, execute } from "./execute.ts";
 import { StaleObservationError } from "./recheck-preconditions.ts";

@@ -12,6 +12,7 @@ import { runningClusterName } from "../../core/model/spec/stop-or-restart-needed
 import { isExcludedFromSave } from "../../core/plan/checks/archive/save-with-absent-pods.ts";
 import type { RequestedClusterState } from "../../core/plan/step/step.ts";
 import { selectMemberTarget } from "../observe/select-member-to-query.ts";
+import { stateChangeTimeoutMillis } from "../timing.ts";
 
 /**
  * The commands that the reconciler sends to the engine. A response does not prove that a command took effect; only the
@@ -53,13 +54,6 @@ export class CommandRejectedError extends WriteRejectedError {
     this.name = "CommandRejectedError";
   }
 }
-
-/**
- * The timeout for a cluster state change. A change to PASSIVE waits for the jobs' final snapshots without a timeout,
- * and an abandoned call still takes effect later (observed on real engines). The operator therefore stops waiting after
- * this time and polls the state instead.
- */
-const stateChangeTimeoutMillis = 10_000;
 
 export function createEngineCommands(rest: EngineRest, jobs: EngineJobs): EngineCommands {
   return {

@@ -15,6 +15,7 @@ import { observedLedger } from "../../core/model/observed-ledger.ts";
 import { runningClusterName } from "../../core/model/spec/stop-or-restart-needed.ts";
 import { notPaused } from "../../core/plan/checks/preconditions.ts";
 import { selectMemberTarget } from "../observe/select-member-to-query.ts";
+import { markerTiming } from "../timing.ts";
 
 export interface MarkerSource {
   observe(state: MarkerState, observation: Observation, signal: AbortSignal): Promise<MarkerFacts | undefined>;
@@ -35,9 +36,6 @@ interface Result {
   readonly unconfirmed?: string;
 }
 
-const recountMillis = 5_000;
-const rewriteMillis = 30_000;
-
 /** @param now returns monotonic time in milliseconds. */
 export function createMarkerSource(
   client: MarkerClient,
@@ -50,11 +48,11 @@ export function createMarkerSource(
     const answer = await client.write(target, signal);
     if (answer.known) return { facts: { kind: "Written", markers: { clusterId, withMultiMap } } };
     onWriteFailed(key, answer.reason);
-    return { facts: undefined, retryAt: now() + rewriteMillis };
+    return { facts: undefined, retryAt: now() + markerTiming.rewriteMillis };
   };
   const count = async (target: MarkerTarget, before: Result | undefined, signal: AbortSignal): Promise<Result> => {
     const answer = await client.count(target, signal);
-    const retryAt = now() + recountMillis;
+    const retryAt = now() + markerTiming.recountMillis;
     if (!answer.known) return { facts: { kind: "Failed", reason: answer.reason }, retryAt };
     const unconfirmed = JSON.stringify(answer.value);
     if (areMarkersMissing(answer.value) && unconfirmed !== before?.unconfirmed) {

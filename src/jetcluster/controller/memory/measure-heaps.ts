@@ -9,6 +9,7 @@ import { type Answer, known } from "../../../engine/known-or-unknown.ts";
 import type { HeapClient } from "../../../engine/metrics/heap-client.ts";
 import type { HeapSample } from "../../../hazelcast/heap-sample.ts";
 import { estimateMemoryUsage, sum, unexplainedBytes } from "../../core/model/memory/estimate-memory-usage.ts";
+import { collectionTiming } from "../timing.ts";
 import { hasRoom, type MemoryRequest } from "./memory-request.ts";
 
 export interface CollectionState {
@@ -30,11 +31,6 @@ interface Sampled {
   readonly name: string;
   readonly sample: HeapSample;
 }
-
-const firstBackoffMillis = 60_000;
-const maxBackoffMillis = 24 * 3_600_000;
-/** The longest wait while the members run full collections on their own. */
-const pressureBackoffMillis = 600_000;
 
 /** The value is undefined if the members report no heap metrics. */
 export async function measureHeaps(
@@ -58,7 +54,10 @@ export async function measureHeaps(
   state.lastCollection = {
     at: now(),
     key,
-    backoffMillis: last?.key === key ? Math.min(maxBackoffMillis, 2 * last.backoffMillis) : firstBackoffMillis,
+    backoffMillis:
+      last?.key === key
+        ? Math.min(collectionTiming.maxBackoffMillis, 2 * last.backoffMillis)
+        : collectionTiming.firstBackoffMillis,
     fullCollections: countFullCollections(collected ?? sampled.value),
     uncounted: collected ? unexplainedByMember(collected) : uncounted,
   };
@@ -103,9 +102,9 @@ function needsCollection(
   const hasWaited = (most: number) => !previous || now - previous.at >= Math.min(most, previous.backoffMillis);
   // Members that run full collections on their own already have such pauses.
   const count = countFullCollections(sampled);
-  if (count > 0 && count !== last?.fullCollections) return hasWaited(pressureBackoffMillis);
+  if (count > 0 && count !== last?.fullCollections) return hasWaited(collectionTiming.pressureBackoffMillis);
   // The shortage rests on an earlier collection, and the user may have removed that data since.
-  return !hasRoom(request, usage) && hasWaited(maxBackoffMillis);
+  return !hasRoom(request, usage) && hasWaited(collectionTiming.maxBackoffMillis);
 }
 
 function estimate(sampled: readonly Sampled[], uncounted: ReadonlyMap<string, number>): MemoryUsage {

@@ -4,6 +4,7 @@ import { isSimilarUsage } from "../../core/model/memory/estimate-memory-usage.ts
 import type { MemoryFacts } from "../../core/model/memory/memory-facts.ts";
 import { heapSettings, smallestHeapBytes } from "../../core/model/memory/predict-heap-use.ts";
 import { beginBackgroundWork, type WorkOwner } from "../observe/background-work-abort-signal.ts";
+import { heapSampleTiming } from "../timing.ts";
 import { type CollectionState, measureHeaps } from "./measure-heaps.ts";
 import type { MemoryRequest } from "./memory-request.ts";
 
@@ -34,18 +35,15 @@ interface Dependencies {
   readonly onError: (key: string, error: unknown) => void;
 }
 
-/** The interval doubles while nothing changes, because each request writes to every member's log. */
-const minIntervalMillis = 15_000;
-const maxIntervalMillis = 120_000;
-/** Members collect their metrics every five seconds by default. */
-const metricsDelayMillis = 5_500;
-
 export function createMemorySource(deps: Dependencies): MemorySource {
   return {
     observe(state, request) {
       const [last, now] = [state.memory, deps.now()];
       if (state.settledMembers?.key !== request.membersKey) {
-        state.settledMembers = { key: request.membersKey, metricsCurrentAt: last ? now + metricsDelayMillis : now };
+        state.settledMembers = {
+          key: request.membersKey,
+          metricsCurrentAt: last ? now + heapSampleTiming.metricsDelayMillis : now,
+        };
       }
       const isCurrent = last !== undefined && appliesTo(last, request);
       const isDue = !isCurrent || now - last.at >= last.validForMillis;
@@ -56,7 +54,7 @@ export function createMemorySource(deps: Dependencies): MemorySource {
       if (isCurrent) return last.facts;
       const usage = lastUsage(state, request);
       // A recent measurement is good enough for the next member of a change, because it holds for any cluster size.
-      if (request.isChanging && last && now - last.at < maxIntervalMillis) return { usage };
+      if (request.isChanging && last && now - last.at < heapSampleTiming.maxIntervalMillis) return { usage };
       // Members that cannot be measured must not hold up the change that repairs them.
       return request.members.length === 0 ? { usage } : { usage, pending: "the members' heaps are being measured" };
     },
@@ -81,7 +79,9 @@ async function refresh(deps: Dependencies, state: MemoryState, request: MemoryRe
   const facts = answer.known ? { usage } : { usage, pending: `no heap metrics from ${answer.reason}`, hasFailed: true };
   const isUnchanged = last !== undefined && usage === before && facts.pending === last.facts.pending;
   const growsInterval = isUnchanged && facts.pending === undefined;
-  const validForMillis = growsInterval ? Math.min(maxIntervalMillis, 2 * last.validForMillis) : minIntervalMillis;
+  const validForMillis = growsInterval
+    ? Math.min(heapSampleTiming.maxIntervalMillis, 2 * last.validForMillis)
+    : heapSampleTiming.minIntervalMillis;
   state.memory = { at: deps.now(), validForMillis, membersKey: request.membersKey, specKey: request.specKey, facts };
   if (!isUnchanged) deps.onChange(state.key, request.change);
 }

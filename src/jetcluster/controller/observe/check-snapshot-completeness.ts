@@ -15,6 +15,7 @@ import {
   type SnapshotTally,
   tallyApplies,
 } from "../../core/model/jobs/snapshot-completeness.ts";
+import { snapshotCheckTiming } from "../timing.ts";
 import { type BackgroundWork, beginBackgroundWork, type WorkOwner } from "./background-work-abort-signal.ts";
 
 /**
@@ -68,15 +69,6 @@ const maxConcurrentChecks = 8;
  * slow snapshots takes most of an hour.
  */
 const slotsReservedForOthers = 4;
-/** The delay before a job with complete snapshots is checked again, since its state changes over time. */
-const recheckCompleteMillis: Millis = 300_000;
-/** The delay after a check that found missing entries or had no result. */
-const recheckIncompleteMillis: Millis = 30_000;
-/** Jobs with a longer snapshot interval are not checked. */
-const maxSnapshotIntervalMillis: Millis = 600_000;
-/** Time to read the members' metrics before and after the snapshots, with a margin for a busy cluster. */
-const metricsReadMillis: Millis = 45_000;
-const defaultSnapshotIntervalMillis: Millis = 10_000;
 
 /**
  * @param now returns milliseconds since the epoch.
@@ -108,7 +100,9 @@ export function createSnapshotSource(
     }
     if (work.signal.aborted) return;
     const after = completenessFromTally(tracked.tally, now()).kind;
-    tracked.dueAt = now() + (after === "Complete" ? recheckCompleteMillis : recheckIncompleteMillis);
+    tracked.dueAt =
+      now() +
+      (after === "Complete" ? snapshotCheckTiming.recheckCompleteMillis : snapshotCheckTiming.recheckIncompleteMillis);
     if (after !== before) onChange(state.key);
   };
 
@@ -119,8 +113,12 @@ export function createSnapshotSource(
     tracked: TrackedJob,
     signal: AbortSignal,
   ) => {
-    const intervals = (requiredCompleteSnapshots + 2) * (request.intervalMillis ?? defaultSnapshotIntervalMillis);
-    const watch = { snapshots: requiredCompleteSnapshots, watchMillis: intervals + metricsReadMillis };
+    const intervals =
+      (requiredCompleteSnapshots + 2) * (request.intervalMillis ?? snapshotCheckTiming.defaultSnapshotIntervalMillis);
+    const watch = {
+      snapshots: requiredCompleteSnapshots,
+      watchMillis: intervals + snapshotCheckTiming.metricsReadMillis,
+    };
     do {
       const response = await jobs.checkSnapshot(target, request.id, watch, signal);
       if (signal.aborted) return;
@@ -192,7 +190,7 @@ export function createSnapshotSource(
     tracked: TrackedJob,
   ) => {
     const { intervalMillis } = request;
-    if (intervalMillis !== undefined && intervalMillis > maxSnapshotIntervalMillis) {
+    if (intervalMillis !== undefined && intervalMillis > snapshotCheckTiming.maxSnapshotIntervalMillis) {
       tracked.tally = { ...tracked.tally, problem: `its snapshots are ${intervalMillis / 1_000} s apart` };
       return;
     }

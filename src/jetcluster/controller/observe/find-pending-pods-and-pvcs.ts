@@ -3,6 +3,7 @@ import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import { wasKilledBySignal } from "../../core/messages/explain-container-termination.ts";
 import type { Observation } from "../../core/model/observation.ts";
+import { newPvcGraceMillis } from "../timing.ts";
 
 /** The names of a cluster's objects that are missing or not ready. Kubernetes reports the reason only in events. */
 export interface PendingObjects {
@@ -34,11 +35,6 @@ interface UnstartedPod {
   readonly name: string;
   readonly uid: string;
 }
-
-/**
- * How long events are read for a new archive PVC. By then the provisioner has either failed or is waiting for a pod.
- */
-const newPvcGraceMillis = 60_000;
 
 type PendingObjectsInput = Pick<Observation, "now" | "cluster" | "statefulSet" | "pods" | "claims" | "archive">;
 

@@ -12,23 +12,13 @@ import { known } from "../../../engine/known-or-unknown.ts";
 import type { JobsFacts } from "../../core/model/jobs/engine-job-facts.ts";
 import { unfinishedJobs } from "../../core/model/jobs/job-status-queries.ts";
 import type { KnownMember } from "../../core/model/membership/member-facts.ts";
+import { jobListTiming } from "../timing.ts";
 import type { SnapshotCluster, SnapshotSource, SnapshotState } from "./check-snapshot-completeness.ts";
 import { areJobsEquivalent } from "./compare-job-lists.ts";
 import { type JobDetailSources, readJobFacts, unconfirmedJobFacts } from "./read-jet-job-details.ts";
 import { selectMemberTarget } from "./select-member-to-query.ts";
 import { type JobTransitions, withTransitionTimes } from "./track-job-transition-times.ts";
 import { type LastActive, withLastActive } from "./track-last-active-job-snapshot.ts";
-
-/**
- * The maximum age of a cached job list in steady state. While an operation is in progress, every reconcile fetches the
- * list.
- */
-const maxListAgeMillis = 30_000;
-/**
- * The age at which a health poll refreshes the list. Polls are ten seconds apart, so a list of this age would expire
- * before the next one.
- */
-const refreshAfterMillis = 22_000;
 
 export interface JobSource {
   /** Returns the jobs that the engine reports. They are unknown until a second list has confirmed the first. */
@@ -100,7 +90,7 @@ export function createJobSource(
     closeConnection: (state) => closeConnection(deps, state),
     async isUnchanged(state, signal) {
       const before = state.jobList;
-      if (!before || now() - before.at < refreshAfterMillis) return true;
+      if (!before || now() - before.at < jobListTiming.refreshAfterMillis) return true;
       const refreshed = pooledJobs && (await refreshJobFacts({ ...deps, jobs: pooledJobs, state }, before, signal));
       state.lastActiveSnapshots ??= new Map();
       const watched = refreshed && (await withSnapshotDelays(deps, state, before.cluster.target, refreshed, signal));
@@ -111,7 +101,7 @@ export function createJobSource(
     },
     async observe(state, request, signal) {
       const before = state.jobList;
-      const isFresh = before?.members === memberSetKey(request) && now() - before.at < maxListAgeMillis;
+      const isFresh = before?.members === memberSetKey(request) && now() - before.at < jobListTiming.maxListAgeMillis;
       const mayReuse = isFresh && before.facts.known && request.isSteady;
       return mayReuse
         ? withLatestSnapshotChecks(before.facts, state, snapshots)

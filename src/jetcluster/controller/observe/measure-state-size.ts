@@ -9,6 +9,7 @@ import type { KnownMember } from "../../core/model/membership/member-facts.ts";
 import { underReplicatedStructures } from "../../core/model/membership/under-replicated-structures.ts";
 import type { ConfigFacts } from "../../core/model/spec/config-facts.ts";
 import type { Engine } from "../../core/model/spec/engine-capabilities.ts";
+import { stateSizeTiming } from "../timing.ts";
 import { beginBackgroundWork, type WorkOwner } from "./background-work-abort-signal.ts";
 
 /**
@@ -39,13 +40,6 @@ export interface StateSizeRequest {
   /** All members of a complete cluster in steady state. If the list is empty, no measurement starts. */
   readonly members: readonly KnownMember[];
 }
-
-/**
- * The first interval between measurements, which then doubles up to the maximum. It starts short while there is little
- * data, and grows because each request writes three lines to every member's log.
- */
-const initialIntervalMillis = 60_000;
-const maxIntervalMillis = 600_000;
 
 interface CachedMeasurement {
   readonly at: number;
@@ -79,7 +73,9 @@ export function createStateSizeSource(
     const key = requestKey(request);
     const facts = chooseResult(before, found, key);
     const validForMillis =
-      before && found.known ? Math.min(maxIntervalMillis, 2 * before.validForMillis) : initialIntervalMillis;
+      before && found.known
+        ? Math.min(stateSizeTiming.maxIntervalMillis, 2 * before.validForMillis)
+        : stateSizeTiming.initialIntervalMillis;
     state.stateSize = { at: now(), validForMillis, requestKey: key, facts };
     if (facts !== before?.facts || key !== before.requestKey) onChange(state.key);
   };

@@ -1,9 +1,7 @@
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { type JetJobsFacts, jetJobFacts } from "../../core/model/jobs/jet-job-facts.ts";
+import { maxLoadingMillis } from "../timing.ts";
 import { type JetJobCache, jetJobsOfCluster } from "../watch-jet-jobs.ts";
-
-/** How long the planner waits for the first list of JetJobs before it assumes that they cannot be read. */
-const maxLoadingMillis = 30_000;
 
 export interface JetJobsState {
   /** The monotonic time at which a reconcile first found that the JetJobs had not been listed. */

@@ -3,6 +3,7 @@ import { type AddressPolicy, podAddressPolicy } from "../../../engine/allowed-ad
 import { exchange, type HttpLimits } from "../../../engine/rest/send-one-http-request.ts";
 import { type ProgressFacts, readProgress } from "../../core/model/archive/archive-job-progress.ts";
 import type { ArchiveJobFacts } from "../../core/model/archive/archive-pvc-and-job-types.ts";
+import { archiveProgressTiming } from "../timing.ts";
 
 /**
  * Polls the pod of the save or restore Job for its progress. A response is cached for ten seconds, which also limits
@@ -33,18 +34,6 @@ export interface ProgressOptions {
   readonly limits?: Partial<HttpLimits>;
   readonly port?: number;
 }
-
-const cacheTtlMillis = 10_000;
-/**
- * The cache lifetime while the Job reports no progress yet. It can be short, because such a response does not change
- * status.
- */
-const notStartedTtlMillis = 1_000;
-/**
- * How long a pod may be unresponsive before that is reported. It may not be up yet, or may have exited before its
- * status shows it.
- */
-const unresponsiveGraceMillis = 30_000;
 
 const defaultLimits: HttpLimits = {
   connectMillis: 2_000,
@@ -90,12 +79,15 @@ function newCacheEntry(
   before: CachedProgress | undefined,
 ): CachedProgress {
   const unresponsiveSince = response.known ? undefined : (before?.unresponsiveSince ?? at);
-  const isWithinGrace = unresponsiveSince !== undefined && at - unresponsiveSince < unresponsiveGraceMillis;
+  const isWithinGrace =
+    unresponsiveSince !== undefined && at - unresponsiveSince < archiveProgressTiming.unresponsiveGraceMillis;
   return { uid, phase, at, unresponsiveSince, facts: isWithinGrace ? before?.facts : response };
 }
 
 function cacheTtl({ facts, unresponsiveSince }: CachedProgress): number {
-  return unresponsiveSince === undefined && facts?.known && !facts.progress ? notStartedTtlMillis : cacheTtlMillis;
+  return unresponsiveSince === undefined && facts?.known && !facts.progress
+    ? archiveProgressTiming.notStartedTtlMillis
+    : archiveProgressTiming.cacheTtlMillis;
 }
 
 /** Returns the address to poll. A finished Job is not polled, because its termination message has the full result. */

@@ -13,32 +13,9 @@ import type {
 import { memberIp } from "../../core/model/membership/group-members-by-view.ts";
 import type { MemberFacts } from "../../core/model/membership/member-facts.ts";
 import type { PodFacts } from "../../core/model/pods/pod-facts.ts";
+import { memberTiming } from "../timing.ts";
 
-/** How long a response is reused, so that back-to-back reconciles do not query a member twice. */
-const responseTtlMillis = 1_000;
-/** During an operation, a response must expire before the next poll (engine-polling.ts). */
-const responseTtlDuringOperationMillis = 40;
-/**
- * When a health poll times out, the reconcile it triggers reuses that result for this long instead of timing out again.
- * The reconcile may have to wait in the queue first.
- */
-const timeoutReuseMillis = 10_000;
-/** How often the full membership view is read from a member whose health response does not change. */
-const fullQueryIntervalMillis = 60_000;
-
-/**
- * The connect timeout for a member that did not respond last time. Every reconcile waits for it, and a lost node hosts
- * members of many clusters, so a long timeout would delay the other clusters by minutes. It allows for the kernel's
- * second connection attempt after one second.
- */
-const unresponsiveConnectMillis = 1_200;
-
-/**
- * The response timeout, equal to that of the Kubernetes readiness probe. Status keeps its previous content until every
- * member has responded or timed out, so a frozen member is reported as present and safe for this long.
- */
-const responseTimeoutMillis = 5_000;
-const healthPollTimeouts = { totalMillis: responseTimeoutMillis };
+const healthPollTimeouts = { totalMillis: memberTiming.responseTimeoutMillis };
 
 export interface MemberSource {
   /** Returns the current state of each pod's member. Members are queried in parallel, each with its own deadline. */
@@ -190,15 +167,17 @@ async function queryMember(
   signal: AbortSignal,
 ): Promise<CachedResponse> {
   const at = now();
-  if (last?.timeoutUnreported && at - last.at < timeoutReuseMillis)
+  if (last?.timeoutUnreported && at - last.at < memberTiming.timeoutReuseMillis)
     return { ...last, at, fullAt: at, timeoutUnreported: false };
-  const ttlMillis = options.isOperationInProgress ? responseTtlDuringOperationMillis : responseTtlMillis;
+  const ttlMillis = options.isOperationInProgress
+    ? memberTiming.responseTtlDuringOperationMillis
+    : memberTiming.responseTtlMillis;
   if (last && at - last.at < ttlMillis) return last;
   const address: MemberAddress = { host: pod.address ?? "", port: options.port };
   const wasUnresponsive = last?.facts.known === false;
   const timeouts = {
-    totalMillis: responseTimeoutMillis,
-    ...(wasUnresponsive && { connectMillis: unresponsiveConnectMillis }),
+    totalMillis: memberTiming.responseTimeoutMillis,
+    ...(wasUnresponsive && { connectMillis: memberTiming.unresponsiveConnectMillis }),
   };
   const podIdentity = { pod: pod.name, podUid: pod.uid };
   const noResponse = (reason: string): CachedResponse => ({
@@ -214,7 +193,7 @@ async function queryMember(
     last?.isSteady &&
     last.health &&
     isSameHealth(last.health, health.value) &&
-    at - last.fullAt < fullQueryIntervalMillis
+    at - last.fullAt < memberTiming.fullQueryIntervalMillis
   ) {
     return { ...last, at };
   }

@@ -6,6 +6,7 @@ import { NotFoundError } from "../../../kube/errors.ts";
 import { keyOf } from "../../../kube/resource-types.ts";
 import { sameJson } from "../../../lib/same-json.ts";
 import { withProgress } from "../../../runtime/report-no-progress.ts";
+import { delayStatus, endStatusDelay } from "../../../runtime/status-delay.ts";
 import { writeStatus } from "../../../runtime/status-writer.ts";
 import type { JobObservation } from "../../core/model/observation.ts";
 import type { JobStep } from "../../core/plan/step/step.ts";
@@ -13,10 +14,8 @@ import { describeMissingInput } from "../../core/status/flow-status.ts";
 import { buildJobStatus } from "../../core/status/status.ts";
 import { rememberPatch } from "../per-job-state.ts";
 import { isReplacingJob } from "../requeue.ts";
+import { maxStatusDelayMillis } from "../timing.ts";
 import type { EffectContext } from "./write-children.ts";
-
-/** How long a status that is about to be replaced may stay unwritten. */
-const maxDelayMillis = 3_000;
 
 /**
  * Writes the status if it has changed. It is delayed while effects follow each other, and while the job list is being
@@ -29,9 +28,9 @@ export async function publishStatus(context: EffectContext, step: JobStep, publi
   const { jetJob } = observation;
   const status = withProgress(jetJob, buildJobStatus(observation, step), state.progressTracker);
   const isCurrent = sameJson(published, status);
-  state.statusDelayedSince = isCurrent ? undefined : (state.statusDelayedSince ?? deps.clock.monotonic());
-  const delayedMillis = deps.clock.monotonic() - (state.statusDelayedSince ?? Number.NEGATIVE_INFINITY);
-  if (isShortLived(observation, step) && delayedMillis < maxDelayMillis) return;
+  if (isCurrent) endStatusDelay(state);
+  const mayDelay = !isCurrent && delayStatus(state, deps.clock.monotonic(), maxStatusDelayMillis) > 0;
+  if (mayDelay && isShortLived(observation, step)) return;
   deps.onObserved(keyOf(jetJob), { jetJob, status, observation });
   if (isCurrent) return;
   const written = await writeStatus(jetJob, status, {
@@ -47,7 +46,7 @@ export async function publishStatus(context: EffectContext, step: JobStep, publi
     if (!(error instanceof NotFoundError)) throw error;
   });
   if (!written) return;
-  state.statusDelayedSince = undefined;
+  endStatusDelay(state);
   rememberPatch(state, jetJob, written);
   recordStalledEvent(context, status);
   const message = jetJob.status?.flow?.state === "NoInput" ? undefined : describeMissingInput(status.flow);
@@ -63,13 +62,21 @@ export function isShortLived(observation: JobObservation, step: JobStep): boolea
   return check === "ClusterUnavailable" || (isReplacingJob(observation) && replacementWaits.includes(check));
 }
 
+/** The step that recorded such a failure or rollback has already emitted an event. */
+const reasonsWithOwnEvent: readonly JobBlockReason[] = [
+  "CopyFailed",
+  "JobFailed",
+  "PreparationFailed",
+  "RolledBack",
+  "SubmissionFailed",
+];
+
 function recordStalledEvent({ deps, observation: { jetJob } }: EffectContext, status: JetJobStatus): void {
   const stalled = stalledCondition(status);
-  // A failure or a rollback is skipped here, because the step that recorded it has already emitted an event.
   if (
     !stalled ||
     stalled.reason === stalledCondition(jetJob.status)?.reason ||
-    /Failed$|^RolledBack$/.test(stalled.reason)
+    reasonsWithOwnEvent.some((reason) => reason === stalled.reason)
   )
     return;
   deps.events.record({ involved: jetJob, type: "Warning", reason: stalled.reason, message: stalled.message });

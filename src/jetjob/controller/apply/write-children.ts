@@ -9,6 +9,7 @@ import { AlreadyExistsError, ConflictError, NotFoundError } from "../../../kube/
 import { type KubeObject, resources } from "../../../kube/resource-types.ts";
 import { sameJson } from "../../../lib/same-json.ts";
 import { getUncached } from "../../../runtime/ensure-child.ts";
+import type { ReconcileLog } from "../../../runtime/reconcile-log.ts";
 import { WriteRejectedError } from "../../../runtime/rejected-write-backoff.ts";
 import { copyJob } from "../../core/desired/copy-job.ts";
 import type { CopyTask, ForceTask, HelperContext, PrepareTask } from "../../core/desired/helper-inputs.ts";
@@ -25,6 +26,7 @@ export interface EffectContext extends Observed {
   readonly deps: JobControllerDependencies;
   readonly state: JobState;
   readonly signal: AbortSignal;
+  readonly log: ReconcileLog;
 }
 
 /** @throws ConflictError or AlreadyExistsError if the ledger is no longer the one that was observed. */

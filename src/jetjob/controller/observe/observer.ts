@@ -16,6 +16,7 @@ import { getUncached } from "../../../runtime/ensure-child.ts";
 import type { ClusterFacts, EngineFacts, JobObservation } from "../../core/model/observation.ts";
 import type { JobControllerDependencies } from "../dependencies.ts";
 import type { JobState } from "../per-job-state.ts";
+import { sharedListMillis } from "../timing.ts";
 import type { ClusterJobLister, NamedJobs } from "./list-cluster-jobs.ts";
 import { findUnownedConfigMap, readHelpers, readLedgerObject } from "./read-children.ts";
 import { type Depth, readEngineFacts } from "./read-engine-facts.ts";
@@ -37,9 +38,6 @@ export interface ObserveRequest {
   readonly signal: AbortSignal;
 }
 
-/** The JetJobs of an idle cluster share a list that is up to this old. */
-const sharedListMillis = 5_000;
-
 export async function observe(
   deps: JobControllerDependencies,
   lister: ClusterJobLister,
@@ -48,7 +46,7 @@ export async function observe(
   const { jetJob, state, signal } = request;
   const [{ configMap, reading }, helpers] = await Promise.all([
     readLedgerObject(deps, request, signal),
-    readHelpers(deps, jetJob, signal),
+    readHelpers(deps, request, signal),
   ]);
   const jetCluster = deps.caches.jetClusters.get(jetJob.metadata.namespace, jetJob.spec.cluster);
   const { cluster, targets, listed } = await observeCluster(deps, lister, request, jetCluster);

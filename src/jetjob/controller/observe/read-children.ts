@@ -5,7 +5,13 @@ import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import { jobChildNames, jobLabel } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { type KubeObject, keyOf, resources } from "../../../kube/resource-types.ts";
 import { getUncached } from "../../../runtime/ensure-child.ts";
-import { jobPodCreationWarning, listObjectEvents, mountWarning } from "../../../runtime/read-warning-events.ts";
+import {
+  type EventReading,
+  type InvolvedObject,
+  jobPodCreationWarning,
+  mountWarning,
+  readEventsIfDue,
+} from "../../../runtime/read-warning-events.ts";
 import type { JobLedgerReading } from "../../core/ledger/ledger.ts";
 import { readLedgerConfigMap } from "../../core/ledger/read-config-map.ts";
 import { helperFacts } from "../../core/model/helper-facts.ts";
@@ -13,18 +19,13 @@ import type { HelperFacts } from "../../core/model/observation.ts";
 import type { JobControllerDependencies } from "../dependencies.ts";
 import { byJetJob } from "../informer-caches.ts";
 import type { JobState } from "../per-job-state.ts";
+import { explainAfterMillis, ownWriteMillis } from "../timing.ts";
 import type { Depth } from "./read-engine-facts.ts";
 
 export interface LedgerObject {
   readonly configMap: V1ConfigMap | undefined;
   readonly reading: JobLedgerReading;
 }
-
-/**
- * For this long after the controller has written the ledger, it uses the written version instead of an older cached
- * one. If the ConfigMap is deleted in that time, a routine observation notices it only afterward.
- */
-const ownWriteMillis = 10_000;
 
 /**
  * Before an effect, the ledger is read from the API server. An engine command has no precondition, so it must not be
@@ -67,32 +68,39 @@ export function findUnownedConfigMap({ caches }: JobControllerDependencies, jetJ
   );
 }
 
-export function readHelpers(
-  deps: JobControllerDependencies,
-  jetJob: JetJob,
+export async function readHelpers(
+  { caches: { jobs, pods }, client, clock, now }: JobControllerDependencies,
+  { jetJob, state }: { readonly jetJob: JetJob; readonly state: JobState },
   signal: AbortSignal,
 ): Promise<HelperFacts[]> {
-  const { jobs, pods } = deps.caches;
+  const readings = new Map<string, EventReading<string | undefined>>();
+  const readWarning = async (pending: Required<InvolvedObject>) => {
+    const last = state.helperWarnings?.get(pending.uid);
+    const query = { client, namespace: jetJob.metadata.namespace, signal, last, now: clock.monotonic() };
+    const interpretEvents = pending.kind === "Job" ? jobPodCreationWarning : mountWarning;
+    const reading = await readEventsIfDue(query, async (list) => interpretEvents(await list(pending)));
+    readings.set(pending.uid, reading);
+    return reading.facts;
+  };
   const read = async (job: V1Job & KubeObject) => {
     const [pod] = pods.ownedBy(job.metadata.uid ?? "");
-    return helperFacts(jetJob, { job, pod, warning: await readWarning(deps, job, pod, signal) }, deps.now());
+    const pending = findPendingObject(job, pod, now());
+    return helperFacts(jetJob, { job, pod, warning: pending && (await readWarning(pending)) }, now());
   };
-  return Promise.all(jobs.byIndex(byJetJob, keyOf(jetJob)).map(read));
+  const helpers = await Promise.all(jobs.byIndex(byJetJob, keyOf(jetJob)).map(read));
+  state.helperWarnings = readings.size > 0 ? readings : undefined;
+  return helpers;
 }
 
 /** Kubernetes explains a pod that is not created, or whose ConfigMap is missing, only in an event. */
-const explainAfterMillis = 15_000;
-
-async function readWarning(
-  { client, now }: JobControllerDependencies,
+function findPendingObject(
   { metadata, status }: V1Job & KubeObject,
   pod: V1Pod | undefined,
-  signal: AbortSignal,
-): Promise<string | undefined> {
-  const { namespace = "", name, uid = "", creationTimestamp = "" } = metadata;
-  if (now() - Date.parse(creationTimestamp) < explainAfterMillis || status?.conditions?.length) return undefined;
-  if (!pod) return jobPodCreationWarning(await listObjectEvents(client, namespace, { kind: "Job", name, uid }, signal));
+  now: number,
+): Required<InvolvedObject> | undefined {
+  const { name, uid = "", creationTimestamp = "" } = metadata;
+  if (now - Date.parse(creationTimestamp) < explainAfterMillis || status?.conditions?.length) return undefined;
+  if (!pod) return { kind: "Job", name, uid };
   if (pod.status?.phase !== "Pending") return undefined;
-  const involved = { kind: "Pod", name: pod.metadata?.name ?? "", uid: pod.metadata?.uid ?? "" };
-  return mountWarning(await listObjectEvents(client, namespace, involved, signal));
+  return { kind: "Pod", name: pod.metadata?.name ?? "", uid: pod.metadata?.uid ?? "" };
 }

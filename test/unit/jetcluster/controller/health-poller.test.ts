@@ -2,8 +2,8 @@ import { expect, onTestFinished, test } from "vitest";
 import {
   type ClusterReconcileResult,
   createHealthPoller,
-  idlePollMillis,
 } from "../../../../src/jetcluster/controller/health-poller.ts";
+import { idlePollMillis } from "../../../../src/jetcluster/controller/timing.ts";
 import { manualClock, settle } from "../../kube/manual-clock.ts";
 import { emptyStates } from "./state-fixture.ts";
 

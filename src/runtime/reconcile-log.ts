@@ -1,11 +1,11 @@
-import { forReconcile, type Logger } from "../../observability/logger.ts";
-import type { Blocker, Step } from "../core/plan/step/step.ts";
-import type { ClusterReconcileResult } from "./health-poller.ts";
+import type { ReconcileResult } from "../kube/queue/reconcile-workers.ts";
+import { forReconcile, type Logger } from "../observability/logger.ts";
+import type { PlannedStep } from "./planned-step.ts";
 
 /** What a reconcile reports about its progress. */
 export interface ReconcileLog {
-  skipped(cause: "ClusterDeleted" | "CacheStale"): void;
-  planned(step: Step): void;
+  skipped(cause: `${string}Deleted` | "CacheStale"): void;
+  planned(step: PlannedStep): void;
   /** Reports that the effect was executed. This is logged immediately, at the info level. */
   effectExecuted(effect: string, description: string): void;
 }
@@ -17,14 +17,15 @@ interface Summary {
 }
 
 /**
- * Ends every reconcile with one debug line that has its step, its blockers and when the cluster is reconciled again.
+ * Ends every reconcile with one debug line that has its step, its blockers and when the object is reconciled again.
  */
-export function withReconcileLog(
+export function withReconcileLog<R extends ReconcileResult & { readonly resyncAfterMillis?: number }>(
   parent: Logger | undefined,
-  reconcile: (key: string, signal: AbortSignal, log: ReconcileLog) => Promise<ClusterReconcileResult>,
+  controller: string,
+  reconcile: (key: string, signal: AbortSignal, log: ReconcileLog) => Promise<R>,
 ) {
-  return async (key: string, signal: AbortSignal): Promise<ClusterReconcileResult> => {
-    const logger = parent && forReconcile(parent, "jetcluster", key);
+  return async (key: string, signal: AbortSignal): Promise<R> => {
+    const logger = parent && forReconcile(parent, controller, key);
     let summary: Summary = { step: "Observe" };
     const log: ReconcileLog = {
       skipped(cause) {
@@ -37,7 +38,7 @@ export function withReconcileLog(
     };
     try {
       const result = await reconcile(key, signal, log);
-      // An idle cluster is only polled until its next resync.
+      // An idle object may only be polled until its next resync.
       const requeueAfterMillis = result.resyncAfterMillis ?? result.requeueAfterMillis;
       logger?.debug("reconcile finished", { ...summary, requeueAfterMillis });
       return result;
@@ -48,7 +49,7 @@ export function withReconcileLog(
   };
 }
 
-function summarizeStep(step: Step): Summary {
+function summarizeStep(step: PlannedStep): Summary {
   switch (step.kind) {
     case "effect":
       return { step: step.effect.kind };
@@ -63,4 +64,4 @@ function summarizeStep(step: Step): Summary {
   }
 }
 
-const blockerText = ({ check, observed }: Blocker) => `${check}: ${observed}`;
+const blockerText = ({ check, observed }: Record<"check" | "observed", string>) => `${check}: ${observed}`;
