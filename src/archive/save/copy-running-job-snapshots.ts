@@ -90,29 +90,30 @@ export async function copyJobs(
   const pending = new Map<JobId, PendingJob>(
     jobs.map((job) => [job.id, { job, attempts: 0, initialSnapshot: undefined, since: began }]),
   );
-  while (pending.size > 0) {
-    for (const [id, { job, attempts, initialSnapshot, since }] of pending) {
-      const record = await fetchExecutionRecord(maps, id);
-      const found = record && snapshotIdentity(readExecutionRecord(record.value));
-      const isDue = job.status === "SUSPENDED" || performance.now() - since >= times.snapshotWaitMillis;
-      if (record && !isDue && (initialSnapshot === undefined || initialSnapshot === found)) {
-        pending.set(id, { job, attempts, initialSnapshot: found, since });
-        continue;
-      }
-      const outcome =
-        record && (await copyJob(maps, job, { record, copier, checkIntervalMillis: times.check, signal }));
-      pending.delete(id);
-      if (!outcome) continue;
-      if ("archived" in outcome) copied.push(outcome);
-      else if (outcome.reason === "SnapshotIncomplete" && attempts + 1 < maxAttempts) {
-        // The job's next snapshot may be complete.
-        pending.set(id, { job, attempts: attempts + 1, initialSnapshot: undefined, since: performance.now() });
-      } else {
-        const refusal = new ArchiveRefusedError(outcome.reason, outcome.observed, outcome.remedy, id);
-        if (snapshots === "Whole") throw refusal;
-        leftOut.set(id, { name: job.name ?? id, kind: "job", reason: refusal.message });
-      }
+  const copyIfDue = async ({ job, attempts, initialSnapshot, since }: PendingJob) => {
+    const { id } = job;
+    const record = await fetchExecutionRecord(maps, id);
+    const found = record && snapshotIdentity(readExecutionRecord(record.value));
+    const isDue = job.status === "SUSPENDED" || performance.now() - since >= times.snapshotWaitMillis;
+    if (record && !isDue && (initialSnapshot === undefined || initialSnapshot === found)) {
+      pending.set(id, { job, attempts, initialSnapshot: found, since });
+      return;
     }
+    const outcome = record && (await copyJob(maps, job, { record, copier, checkIntervalMillis: times.check, signal }));
+    pending.delete(id);
+    if (!outcome) return;
+    if ("archived" in outcome) copied.push(outcome);
+    else if (outcome.reason === "SnapshotIncomplete" && attempts + 1 < maxAttempts) {
+      // The job's next snapshot may be complete.
+      pending.set(id, { job, attempts: attempts + 1, initialSnapshot: undefined, since: performance.now() });
+    } else {
+      const refusal = new ArchiveRefusedError(outcome.reason, outcome.observed, outcome.remedy, id);
+      if (snapshots === "Whole") throw refusal;
+      leftOut.set(id, { name: job.name ?? id, kind: "job", reason: refusal.message });
+    }
+  };
+  while (pending.size > 0) {
+    for (const waiting of pending.values()) await copyIfDue(waiting);
     if (pending.size > 0) await pause(times.pollMillis, undefined, { signal });
   }
   return { copied, leftOut };

@@ -1,4 +1,4 @@
-import type { ClusterMaps } from "../../engine/maps/client.ts";
+import type { ClusterMaps, RawEntry } from "../../engine/maps/client.ts";
 import { inParallel } from "../async/parallel.ts";
 import type { Throttle } from "./throttle.ts";
 
@@ -42,7 +42,7 @@ export async function mayExpire(
       const { permanent, expiring, expired } = batch;
       if (expiring.length + expired > 0) needsEntryReads = true;
       entries += permanent.length;
-      for (const { key, value } of permanent) bytes += key.length + value.length;
+      bytes += totalBytes(permanent);
       await throttle?.(largeEntryBytes * permanent.length, stop);
       if (needsEntryReads || entries >= perPartition) break;
     }
@@ -51,4 +51,8 @@ export async function mayExpire(
   });
   await inParallel(sampleTasks, partitionsAtOnce, signal);
   return needsEntryReads;
+}
+
+function totalBytes(entries: readonly RawEntry[]): number {
+  return entries.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
 }

@@ -18,13 +18,10 @@ export async function waitForPartitionBackups(
   timeoutMillis = defaultTimeoutMillis,
 ): Promise<void> {
   const deadline = performance.now() + timeoutMillis;
-  const tasks = members.map((address) => async (stop: AbortSignal) => {
+  const waitForMember = async (address: (typeof members)[number], stop: AbortSignal) => {
     for (;;) {
       const health = await rest.health(address, stop);
-      if (health.known && health.value.clusterSize !== members.length) {
-        const sizes = `from ${members.length} to ${health.value.clusterSize}`;
-        throw new Error(`the number of members changed ${sizes} while the snapshot was copied`);
-      }
+      if (health.known) requireSameSize(members.length, health.value.clusterSize);
       if (health.known && health.value.clusterSafe) return;
       if (performance.now() >= deadline) {
         const cause = health.known ? "its partitions are not safe" : health.reason;
@@ -33,6 +30,12 @@ export async function waitForPartitionBackups(
       }
       await pause(pollMillis, undefined, { signal: stop });
     }
-  });
+  };
+  const tasks = members.map((address) => (stop: AbortSignal) => waitForMember(address, stop));
   await inParallel(tasks, tasks.length, signal);
+}
+
+function requireSameSize(before: number, now: number): void {
+  if (now !== before)
+    throw new Error(`the number of members changed from ${before} to ${now} while the snapshot was copied`);
 }

@@ -101,17 +101,10 @@ function readRecords(
 ): NamedMeasurement[] {
   const measurements: NamedMeasurement[] = [];
   const word = () => words.get(reader.int()) ?? "";
-  let [prefix, metric, subject] = ["", "", ""];
-  let tagCount = 0;
+  const descriptor: Descriptor = { prefix: "", metric: "", subject: "", tagCount: 0 };
   for (let left = count; left > 0; left--) {
-    const mask = reader.byte();
-    if ((mask & unchangedBit.prefix) === 0) prefix = word();
-    if ((mask & unchangedBit.metric) === 0) metric = word();
-    if ((mask & unchangedBit.discriminator) === 0) reader.int();
-    if ((mask & unchangedBit.discriminatorValue) === 0) subject = word();
-    if ((mask & unchangedBit.unit) === 0) reader.byte();
-    if ((mask & unchangedBit.targets) === 0) reader.byte();
-    if ((mask & unchangedBit.tagCount) === 0) tagCount = reader.byte();
+    updateDescriptor(descriptor, reader, word);
+    const { prefix, metric, subject, tagCount } = descriptor;
     if (!metricNames.includes(metric)) {
       reader.take(tagCount * tagBytes + valueBytes);
       continue;
@@ -124,6 +117,25 @@ function readRecords(
     measurements.push({ prefix, metric, subject, value, tags });
   }
   return measurements;
+}
+
+interface Descriptor {
+  prefix: string;
+  metric: string;
+  subject: string;
+  tagCount: number;
+}
+
+/** A record has only those fields of its descriptor that differ from the previous record's. */
+function updateDescriptor(descriptor: Descriptor, reader: DataReader, word: () => string): void {
+  const mask = reader.byte();
+  if ((mask & unchangedBit.prefix) === 0) descriptor.prefix = word();
+  if ((mask & unchangedBit.metric) === 0) descriptor.metric = word();
+  if ((mask & unchangedBit.discriminator) === 0) reader.int();
+  if ((mask & unchangedBit.discriminatorValue) === 0) descriptor.subject = word();
+  if ((mask & unchangedBit.unit) === 0) reader.byte();
+  if ((mask & unchangedBit.targets) === 0) reader.byte();
+  if ((mask & unchangedBit.tagCount) === 0) descriptor.tagCount = reader.byte();
 }
 
 function inflate(bytes: Buffer, budget: DecodeBudget): DataReader {

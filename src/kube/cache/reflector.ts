@@ -99,19 +99,28 @@ export async function reflect(options: ReflectorOptions, signal: AbortSignal): P
       if (clock.monotonic() - began >= healthyWatchMillis) backoff.reset();
     } catch (error) {
       if (signal.aborted) return;
-      if (error instanceof ApiError && position.version !== undefined) {
-        rejections.times = rejections.from === position.version ? rejections.times + 1 : 1;
-        rejections.from = position.version;
-      }
-      if (needsRelist(error) || rejections.times >= maxRejectedWatches) {
-        position.version = undefined;
-        rejections.times = 0;
-      }
+      dropUnusablePosition(position, rejections, error);
       if (clock.monotonic() - began >= healthyWatchMillis) backoff.reset();
       const retryMillis = backoff.next();
       options.observer?.failed?.(options.resource.plural, error, retryMillis, options.namespace);
       await sleep(clock, retryMillis, signal).catch(() => undefined);
     }
+  }
+}
+
+/** Makes the reflector list again if its version has expired, or if watches from that version keep being rejected. */
+function dropUnusablePosition(
+  position: WatchPosition,
+  rejections: { from: string; times: number },
+  error: unknown,
+): void {
+  if (error instanceof ApiError && position.version !== undefined) {
+    rejections.times = rejections.from === position.version ? rejections.times + 1 : 1;
+    rejections.from = position.version;
+  }
+  if (needsRelist(error) || rejections.times >= maxRejectedWatches) {
+    position.version = undefined;
+    rejections.times = 0;
   }
 }
 

@@ -117,10 +117,12 @@ export class GroundTruth {
     if (!isMemberPod(commit.object)) return;
     const { timeline } = this.#world;
     if (commit.author === "person" || commit.author === "garbage-collector") this.#world.disturbedAt = timeline.now;
-    if (commit.resource !== resources.statefulSets) {
-      this.#podCommitted(commit);
-      return;
-    }
+    if (commit.resource === resources.statefulSets) this.#statefulSetCommitted(commit);
+    else this.#podCommitted(commit);
+  }
+
+  #statefulSetCommitted(commit: Commit): void {
+    const { timeline } = this.#world;
     const [before, after] = [specReplicas(commit.before), specReplicas(commit.object)];
     const [was, is] = [storedLedger(commit.before)?.operation?.kind, storedLedger(commit.object)?.operation?.kind];
     if (is !== undefined && is !== was) this.operationSince = timeline.now;

@@ -155,20 +155,12 @@ export function createSnapshotSource(
     const stats = record.value?.snapshot?.stats;
     if (request.keepsState === false || !stats) return { kind: "Small", chunks: 0 };
     const size = { chunks: stats.chunks, members };
-    if (before && !request.running) {
-      before.tally = addFinalSnapshot(before.tally, stats.keys);
-      const verdict = completenessFromTally(before.tally, now());
-      if (verdict.kind !== "Complete" || tallyApplies(before.tally, size)) return verdict;
-      return { kind: "Unchecked", chunks: size.chunks, why: "its members have changed", since: now() };
-    }
+    if (before && !request.running) return evaluateFinalSnapshot(before, { ...size, keys: stats.keys }, now());
     if (isSmallSnapshot(size)) {
       stopTracking(trackedJobs, request.id);
       return { kind: "Small", chunks: size.chunks };
     }
-    const same = before && tallyApplies(before.tally, size);
-    if (before && !same) stopTracking(trackedJobs, request.id);
-    const tracked = same ? before : { tally: newTally(size, now()), dueAt: now(), runningCheck: undefined };
-    trackedJobs.set(request.id, tracked);
+    const tracked = trackAtSize(trackedJobs, request.id, size, now());
     if (request.running) startCheckIfDue(state, request, target, tracked);
     return completenessFromTally(tracked.tally, now());
   };
@@ -212,6 +204,33 @@ export function createSnapshotSource(
       return tracked && completenessFromTally(tracked.tally, now());
     },
   };
+}
+
+/** Continues the job's tally if it still applies to a snapshot of this size, and otherwise begins a new one. */
+function trackAtSize(
+  trackedJobs: Map<string, TrackedJob>,
+  id: string,
+  size: Readonly<Record<"chunks" | "members", number>>,
+  now: Millis,
+): TrackedJob {
+  const before = trackedJobs.get(id);
+  if (before && tallyApplies(before.tally, size)) return before;
+  stopTracking(trackedJobs, id);
+  const tracked = { tally: newTally(size, now), dueAt: now, runningCheck: undefined };
+  trackedJobs.set(id, tracked);
+  return tracked;
+}
+
+/** A job that is not running takes no more snapshots, so its verdict rests on the comparisons made while it ran. */
+function evaluateFinalSnapshot(
+  tracked: TrackedJob,
+  { keys, ...size }: Readonly<Record<"chunks" | "members" | "keys", number>>,
+  now: Millis,
+): SnapshotCompleteness {
+  tracked.tally = addFinalSnapshot(tracked.tally, keys);
+  const verdict = completenessFromTally(tracked.tally, now);
+  if (verdict.kind !== "Complete" || tallyApplies(tracked.tally, size)) return verdict;
+  return { kind: "Unchecked", chunks: size.chunks, why: "its members have changed", since: now };
 }
 
 /** Returns whether nothing has ever been read about the job's state. */

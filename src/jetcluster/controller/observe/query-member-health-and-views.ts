@@ -167,12 +167,8 @@ async function queryMember(
   signal: AbortSignal,
 ): Promise<CachedResponse> {
   const at = now();
-  if (last?.timeoutUnreported && at - last.at < memberTiming.timeoutReuseMillis)
-    return { ...last, at, fullAt: at, timeoutUnreported: false };
-  const ttlMillis = options.isOperationInProgress
-    ? memberTiming.responseTtlDuringOperationMillis
-    : memberTiming.responseTtlMillis;
-  if (last && at - last.at < ttlMillis) return last;
+  const reused = last && reuseResponse(last, at, options);
+  if (reused) return reused;
   const address: MemberAddress = { host: pod.address ?? "", port: options.port };
   const wasUnresponsive = last?.facts.known === false;
   const timeouts = {
@@ -210,6 +206,16 @@ async function queryMember(
   const facts = buildMemberFacts(pod, newest.value, view.value, ready?.value);
   const isSteady = facts.known && facts.safe && facts.migrations === 0 && facts.reportsJoined !== false;
   return { address, at, fullAt: at, startedAt: pod.startedAt, isSteady, health: newest.value, facts };
+}
+
+/** Returns undefined if the response is too old to stand for a new one. */
+function reuseResponse(last: CachedResponse, at: number, options: MemberQueryOptions): CachedResponse | undefined {
+  if (last.timeoutUnreported && at - last.at < memberTiming.timeoutReuseMillis)
+    return { ...last, at, fullAt: at, timeoutUnreported: false };
+  const ttlMillis = options.isOperationInProgress
+    ? memberTiming.responseTtlDuringOperationMillis
+    : memberTiming.responseTtlMillis;
+  return at - last.at < ttlMillis ? last : undefined;
 }
 
 type PodIdentity = Pick<MemberFacts, "pod" | "podUid">;

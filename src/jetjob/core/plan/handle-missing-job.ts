@@ -111,14 +111,10 @@ function recordCarriedOverState(context: JobContext): JobStep | undefined {
   const previous = pending ?? ledger.job;
   if (!awaited || previous?.clusterId === engine.clusterId) return undefined;
   if (!previous) return awaited.hasState ? takeOverSnapshot(context) : undefined;
-  // A job that never took a snapshot still has the state that it started from.
-  const startedFrom = pending ? pending.snapshot : ledger.job?.startedFrom;
   if (!awaited.hasState && !pending && hadOwnState(ledger)) return undefined;
   const hasRun = awaited.hasState && (pending !== undefined || ledger.rollout?.step === "Verifying");
-  // The job that a rollback replaces may have started from something other than the stable revision's state.
-  const rollbackStart = ledger.rollout?.kind === "Rollback" ? ledger.rollout.start : undefined;
-  const original = rollbackStart?.kind === "Snapshot" ? rollbackStart.name : startedFrom;
-  const snapshot = awaited.hasState ? name : previous.revision.takesSnapshots === false ? undefined : original;
+  const original = previous.revision.takesSnapshots === false ? undefined : originalSnapshot(context);
+  const snapshot = awaited.hasState ? name : original;
   const change = {
     rollout: undefined,
     ...(awaited.hasState && { usedStartFrom: withUsed(ledger, previous.startFrom) }),
@@ -132,6 +128,15 @@ function recordCarriedOverState(context: JobContext): JobStep | undefined {
   };
   const message = `the cluster now runs ${cluster.version}, so the job is submitted again`;
   return record(context, { ...change, saved }, message, normal("Resubmitting"));
+}
+
+/** A job that never took a snapshot still has the state that it started from. */
+function originalSnapshot(context: JobContext): string | undefined {
+  const { rollout, job } = context.ledger;
+  // The job that a rollback replaces may have started from something other than the stable revision's state.
+  if (rollout?.kind === "Rollback" && rollout.start?.kind === "Snapshot") return rollout.start.name;
+  const pending = pendingSubmission(context);
+  return pending ? pending.snapshot : job?.startedFrom;
 }
 
 /** The engine's report of a damaged snapshot shows that a job had state, even if the job was never verified. */

@@ -1,7 +1,7 @@
 import type { JobPhase } from "../../../api/jetjob/status.ts";
 import type { JobBlockReason } from "../../../api/reasons/job-reasons.ts";
 import { hasEnded } from "../../../hazelcast/job-status.ts";
-import type { JobLedger } from "../ledger/ledger.ts";
+import type { JobLedger, Rollout } from "../ledger/ledger.ts";
 import type { EngineJob, JobObservation } from "../model/observation.ts";
 
 export interface PhaseInputs {
@@ -21,14 +21,16 @@ export function jobPhase(inputs: PhaseInputs): JobPhase {
   if (blockedBy === "ClusterNotFound" || blockedBy === "JetJobsNotAllowed" || blockedBy === "NameInUse")
     return "Pending";
   if (blockedBy === "ClusterStopped" && (job ?? saved)) return job?.completed ? "Completed" : "Suspended";
-  if (rollout) {
-    // A failure with no job running has stopped the output, unlike one that has left the old job untouched.
-    const hasNoJobRunning = rollout.kind === "Rollback" || (saved?.revision !== undefined && !job);
-    if (rollout.failure && hasNoJobRunning && rollout.step === "Preparing") return "Failed";
-    return rollout.kind === "Rollback" ? "RollingBack" : rollout.kind === "Deploy" ? "Deploying" : "Upgrading";
-  }
+  if (rollout) return phaseOfRollout(inputs, rollout);
   if (!job) return spec.suspend ? "Suspended" : saved ? "Upgrading" : "Pending";
   return job.completed ? "Completed" : phaseOfJob(inputs);
+}
+
+function phaseOfRollout({ ledger: { job, saved } }: PhaseInputs, rollout: Rollout): JobPhase {
+  // A failure with no job running has stopped the output, unlike one that has left the old job untouched.
+  const hasNoJobRunning = rollout.kind === "Rollback" || (saved?.revision !== undefined && !job);
+  if (rollout.failure && hasNoJobRunning && rollout.step === "Preparing") return "Failed";
+  return rollout.kind === "Rollback" ? "RollingBack" : rollout.kind === "Deploy" ? "Deploying" : "Upgrading";
 }
 
 function phaseOfJob({ observation, ledger, owned, blockedBy }: PhaseInputs): JobPhase {

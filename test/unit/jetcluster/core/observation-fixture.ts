@@ -132,6 +132,12 @@ export function observe(scenario: Case = {}): Observation {
     rejectedRequests: scenario.refused ?? [],
     warningEvents: scenario.warningEvents ?? [],
     claimsAwaitingPod: scenario.claimsAwaitingPod ?? [],
+    ...buildDesiredState(scenario),
+  };
+}
+
+function buildDesiredState(scenario: Case) {
+  return {
     restartHash: scenario.restartHash ?? "restart",
     sharedChanges: scenario.sharedChanges ?? [],
     savedWith: scenario.savedWith ?? { running: {}, desired: {} },

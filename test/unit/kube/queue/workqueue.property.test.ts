@@ -26,14 +26,15 @@ test("never gives a key to two workers or loses an added key, whatever the order
         working.add(taken);
         pending.delete(taken);
       };
-      for (const step of commands) {
+      const run = async (step: (typeof commands)[number]) => {
         if (step.kind === "add") pending.add(step.key);
         if (step.kind === "add") queue.add(step.key, { priority: step.priority });
         if (step.kind === "later") queue.add(step.key, { afterMillis: step.millis });
         if (step.kind === "work") void queue.next().then(take);
         if (step.kind === "done" && working.delete(step.key)) queue.done(step.key);
         await clock.pass(step.kind === "pass" ? step.millis : 0);
-      }
+      };
+      for (const step of commands) await run(step);
       for (let round = 0; round < 4; round += 1) {
         for (const held of [...working]) {
           working.delete(held);

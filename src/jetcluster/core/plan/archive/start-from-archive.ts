@@ -193,6 +193,16 @@ function runRestoreJob(context: LedgerContext, operation: StartOperation, archiv
   }
   if (work.phase !== "Succeeded")
     return waitOrBlocked(work.phase === "Ready" ? restoreInProgress(context) : archiveJobNotReady(context));
+  return recordRestoreResult(context, operation, archive, work);
+}
+
+/** Records what a successful Job has restored, or restores again if the members do not show it. */
+function recordRestoreResult(
+  context: LedgerContext,
+  operation: StartOperation,
+  archive: Archive,
+  work: ArchiveJobFacts,
+): Step {
   const restored = operation.asSnapshots ? withoutJobs(archive) : withJobs(context, work, archive);
   // Only the Job's result lists what it skipped.
   const lacksResult = !work.result && (operation.asSnapshots || operation.skipsUnrestorable);

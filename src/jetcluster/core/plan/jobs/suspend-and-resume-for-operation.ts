@@ -160,21 +160,27 @@ export function refreshNextQuorum(context: LedgerContext, size: number): Step | 
   if (blocker) return waitOrBlocked(blocker);
   for (const { job, facts } of listed(context)) {
     if (!job.refresh || !facts || (facts.protected && isHanging(context, facts))) continue;
-    const isPending =
-      facts.protected === false || (facts.status !== "NOT_RUNNING" && (facts.quorum ?? 0) > majorityOf(size));
-    const suspension = isPending ? suspendJob(context, facts, size, []) : undefined;
-    if (suspension) return suspension;
-    if (facts.status !== "SUSPENDED") continue;
-    const unread = facts.protected !== false && facts.quorum === undefined;
-    if (unread) return waitOrBlocked(quorumUnknown([facts]));
-    const protection = facts.protected === false ? "On" : "Off";
-    if (protection === "On" || (facts.quorum ?? 0) > majorityOf(size)) {
-      return planEffect(
-        context,
-        { kind: "SetJobProtection", job: job.id, protection },
-        `refreshing the quorum of job ${nameAndId(facts)}: protection ${protection.toLowerCase()}`,
-      );
-    }
+    const step = refreshQuorum(context, facts, size);
+    if (step) return step;
+  }
+  return undefined;
+}
+
+function refreshQuorum(context: LedgerContext, facts: JobFacts, size: number): Step | undefined {
+  const isPending =
+    facts.protected === false || (facts.status !== "NOT_RUNNING" && (facts.quorum ?? 0) > majorityOf(size));
+  const suspension = isPending ? suspendJob(context, facts, size, []) : undefined;
+  if (suspension) return suspension;
+  if (facts.status !== "SUSPENDED") return undefined;
+  const unread = facts.protected !== false && facts.quorum === undefined;
+  if (unread) return waitOrBlocked(quorumUnknown([facts]));
+  const protection = facts.protected === false ? "On" : "Off";
+  if (protection === "On" || (facts.quorum ?? 0) > majorityOf(size)) {
+    return planEffect(
+      context,
+      { kind: "SetJobProtection", job: facts.id, protection },
+      `refreshing the quorum of job ${nameAndId(facts)}: protection ${protection.toLowerCase()}`,
+    );
   }
   return undefined;
 }

@@ -39,9 +39,8 @@ export function syncFinalizer(context: ClusterContext): Step | undefined {
  */
 export function finishDeletion(context: ClusterContext): Step | undefined {
   if (!context.deleting) return undefined;
-  const { ledger, statefulSet, pods } = context;
+  const { ledger, statefulSet } = context;
   const { metadata, spec } = context.cluster;
-  const hasNoMembers = !statefulSet || (statefulSet.replicas === 0 && pods.length === 0);
   if (!metadata.finalizers?.includes(finalizer)) return done;
   // The timeout starts when the operator first sees the deletion, because an operator that was down has not tried to
   // save anything yet.
@@ -49,17 +48,37 @@ export function finishDeletion(context: ClusterContext): Step | undefined {
   const isOverdue = context.now - since > spec.deletion.timeoutSeconds * 1_000;
   const saved = ledger?.operation?.step === "Halting" ? ledger.archive : undefined;
   if (!isOverdue && saved) return undefined;
-  const why = finalizerRemovalReason(context, hasNoMembers || ledger?.stopped !== undefined, isOverdue);
-  // A member that runs a stuck job terminates only when the grace period of its pod expires.
-  const isKept = isOverdue && saved && ledger?.operation?.lossless;
-  const message =
-    why && isKept ? `archive ${saved.generation} is verified, and its members are still terminating` : why;
+  const message = explainFinalizerRemoval(context, { isOverdue, saved });
   if (message === undefined) return undefined;
   const unsaved = isOverdue && hasLedger(context) ? recordUnsavedState(context) : undefined;
   if (unsaved) return unsaved;
   const claimBlocker = context.namespaceTerminating ? undefined : claimsReady(context, isOverdue);
   if (claimBlocker) return waitFor(claimBlocker);
   const unseen = !statefulSet && finalizerRemovalReason(context, false, isOverdue) === undefined;
+  return planFinalizerRemoval(context, { message, unseen });
+}
+
+interface DeletionProgress {
+  readonly isOverdue: boolean;
+  /** The archive of a stop whose members are terminating. */
+  readonly saved: { readonly generation: number } | undefined;
+}
+
+/** Returns undefined while the finalizer must stay. */
+function explainFinalizerRemoval(context: ClusterContext, { isOverdue, saved }: DeletionProgress): string | undefined {
+  const { ledger, statefulSet, pods } = context;
+  const hasNoMembers = !statefulSet || (statefulSet.replicas === 0 && pods.length === 0);
+  const why = finalizerRemovalReason(context, hasNoMembers || ledger?.stopped !== undefined, isOverdue);
+  // A member that runs a stuck job terminates only when the grace period of its pod expires.
+  const isKept = isOverdue && saved && ledger?.operation?.lossless;
+  return why && isKept ? `archive ${saved.generation} is verified, and its members are still terminating` : why;
+}
+
+/** The message and the event name any state that the deletion loses. */
+function planFinalizerRemoval(
+  context: ClusterContext,
+  { message, unseen }: { readonly message: string; readonly unseen: boolean },
+): Step {
   const loss = findLoss(context, "Unsaved");
   const lost = loss && `; what it held is lost with it${describeLostJobs(loss.jobs)}`;
   const finalMessage = `${message}: the JetCluster can be deleted${lost ?? ""}`;

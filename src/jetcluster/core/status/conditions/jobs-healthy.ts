@@ -40,7 +40,6 @@ export function jobsHealthy(assessment: Assessment): ConditionResult {
     if (gone) return { type, status: "False", reason: "JobsVanished", message: `${gone} ${unknown}` };
     return { type, status: "Unknown", reason: "JobsUnknown", message: unknown };
   }
-  const jobs = jobsWithoutDryRuns(context);
   const unhealthy = jobProblems(context);
   const losing = describeIncompleteSnapshots(context);
   const waiting = describeWaitingJobs(assessment);
@@ -52,6 +51,13 @@ export function jobsHealthy(assessment: Assessment): ConditionResult {
   if (waiting.length > 0) return { type, status: "False", reason: "JobsWaiting", message };
   const again = describeJobsToSubmit(assessment);
   if (again) return { type, status: "False", reason: "JobsToSubmit", message: again };
+  return healthyUnlessInDoubt(assessment);
+}
+
+/** No job is known to have a problem. The condition is Unknown if one cannot be ruled out. */
+function healthyUnlessInDoubt(assessment: Assessment): ConditionResult {
+  const { context } = assessment;
+  const jobs = jobsWithoutDryRuns(context);
   const unchecked = jobs
     .filter((job) => job.status === "RUNNING" && isLongUnchecked(job.completeness, context.now))
     .map(nameAndId);

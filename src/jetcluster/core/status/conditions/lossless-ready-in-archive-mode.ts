@@ -24,7 +24,6 @@ const type = "LosslessReady";
 export function archiveReady(assessment: Assessment): ConditionResult {
   const { archive, stateSize } = assessment.context;
   const claim = archive?.claim;
-  const last = assessment.ledger?.lastOperation;
   if (!claim || claim.deleting) {
     const message = claim ? `The claim ${claim.name} is being deleted.` : "There is no claim for archives yet.";
     return { type, status: "False", reason: "ArchiveVolumeMissing", message };
@@ -41,19 +40,8 @@ export function archiveReady(assessment: Assessment): ConditionResult {
     const message = `${foreign.observed}: a stop does not overwrite it. To fix this: ${foreign.remedy}.`;
     return { type, status: "False", reason: foreign.check, message };
   }
-  if (last?.kind === "Stop" && last.result === "Abandoned" && last.message !== undefined) {
-    const isStopPending = isStopRequested(assessment.context) || needsFullRestart(assessment.context);
-    const next = isStopPending ? "The operator tries again every minute." : "The next stop tries again.";
-    const again = assessment.step.kind === "blocked" ? "The next attempt is blocked: see the condition Stalled." : next;
-    return {
-      type,
-      status: "False",
-      reason: "SaveFailed",
-      message: `The last save failed, so no member was stopped: ${last.message}. ${again}`,
-    };
-  }
-  const full = volumeFoundFull(assessment);
-  if (full) return full;
+  const failed = lastSaveFailed(assessment) ?? volumeFoundFull(assessment);
+  if (failed) return failed;
   const before = stateSize ? undefined : previousSizeCondition(assessment);
   if (before) return before;
   const size = stateSize?.known ? stateSize : undefined;
@@ -65,6 +53,20 @@ export function archiveReady(assessment: Assessment): ConditionResult {
     ...describeSaveDuration(assessment, size),
   ].join(" ");
   return { type, status: "True", reason: "ArchiveVolume", message };
+}
+
+function lastSaveFailed(assessment: Assessment): ConditionResult | undefined {
+  const last = assessment.ledger?.lastOperation;
+  if (last?.kind !== "Stop" || last.result !== "Abandoned" || last.message === undefined) return undefined;
+  const isStopPending = isStopRequested(assessment.context) || needsFullRestart(assessment.context);
+  const next = isStopPending ? "The operator tries again every minute." : "The next stop tries again.";
+  const again = assessment.step.kind === "blocked" ? "The next attempt is blocked: see the condition Stalled." : next;
+  return {
+    type,
+    status: "False",
+    reason: "SaveFailed",
+    message: `The last save failed, so no member was stopped: ${last.message}. ${again}`,
+  };
 }
 
 /**

@@ -49,6 +49,11 @@ export function ready(assessment: Assessment): ConditionResult {
       message: "All members are connected for the first time; the operator records them.",
     };
   }
+  return readyWhenHealthy(assessment, context.statefulSet.replicas);
+}
+
+/** A healthy cluster without an operation is ready, unless the planner has yet to fulfill the spec. */
+function readyWhenHealthy(assessment: Assessment, size: number): ConditionResult {
   if (assessment.step.kind === "effect" && !isBookkeepingOnly(assessment)) return aboutToAct(assessment.step);
   const refused = assessment.step.kind === "blocked" ? assessment.step.by[0] : undefined;
   // The cluster is settled and safe, but the planner is waiting, so the spec has not been fulfilled yet.
@@ -68,7 +73,6 @@ export function ready(assessment: Assessment): ConditionResult {
     const message = `All members are connected, but ${loss.observed}. See the condition StateLost.`;
     return { type, status: "True", reason: loss.check, message };
   }
-  const size = context.statefulSet.replicas;
   return {
     type,
     status: "True",

@@ -5,6 +5,7 @@ import type { OperationRecord } from "../../../../../../src/jetcluster/core/ledg
 import { beginArchiveStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import type { PodFacts } from "../../../../../../src/jetcluster/core/model/pods/pod-facts.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
+import type { Effect } from "../../../../../../src/jetcluster/core/plan/step/step.ts";
 import { archiveMode, claim } from "../../archive-fixture.ts";
 import { withOperationRecord } from "../../legacy-ledger-fixture.ts";
 import { type Case, formedLedger, now, observe, uuidAt } from "../../observation-fixture.ts";
@@ -51,15 +52,20 @@ function simulateSteps(scenario: Case, unscheduled: readonly number[] = []): str
     const { effect } = step;
     steps.push(effect.kind === "Scale" ? `Scale ${effect.from}→${effect.to}` : effect.kind);
     if ("ledger" in effect) ({ ledger } = effect);
+    const change = changeOfJobs(effect, scheduled.length);
     if (effect.kind === "Scale") size = effect.to;
-    else if (effect.kind === "SuspendJob") jobs = jobs?.map((job) => ({ ...job, status: "SUSPENDED" as const }));
-    else if (effect.kind === "ResumeJob") jobs = jobs?.map((job) => ({ ...job, status: "RUNNING" as const }));
-    else if (effect.kind === "SetJobProtection") {
-      const on = effect.protection === "On";
-      jobs = jobs?.map((job) => ({ ...job, protected: on, quorum: on ? Math.floor(scheduled.length / 2) + 1 : 0 }));
-    } else if (effect.kind !== "WriteLedger") return steps;
+    else if (change) jobs = jobs?.map((job) => ({ ...job, ...change }));
+    else if (effect.kind !== "WriteLedger") return steps;
   }
   return [...steps, "without an end"];
+}
+
+function changeOfJobs(effect: Effect, members: number) {
+  if (effect.kind === "SuspendJob") return { status: "SUSPENDED" as const };
+  if (effect.kind === "ResumeJob") return { status: "RUNNING" as const };
+  if (effect.kind !== "SetJobProtection") return undefined;
+  const on = effect.protection === "On";
+  return { protected: on, quorum: on ? Math.floor(members / 2) + 1 : 0 };
 }
 
 describe("an unschedulable pod does not prevent saving a cluster that is", () => {
