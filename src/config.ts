@@ -7,6 +7,7 @@ import {
   options,
   type Peer,
 } from "./config/operator-flag-definitions.ts";
+import { deepFreeze } from "./lib/deep-freeze.ts";
 
 /** The operator's startup configuration, validated once and then frozen. Durations are in milliseconds. */
 export interface Config {
@@ -198,9 +199,4 @@ function checkOptionConstraints({ leaderElection, metrics, health }: Config): st
     problems.push(`--health-bind-address port ${health.port}: must differ from the port of --metrics-bind-address`);
   }
   return problems;
-}
-
-function deepFreeze<T extends object>(value: T): T {
-  for (const inner of Object.values(value)) if (typeof inner === "object" && inner !== null) deepFreeze(inner);
-  return Object.freeze(value);
 }

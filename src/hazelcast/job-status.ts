@@ -1,4 +1,11 @@
-/** Interprets the status and the error that the engine reports for a job. */
+/** Interprets what the engine reports about its jobs. */
+
+type JobList<Job> = { readonly known: true; readonly jobs: readonly Job[] } | { readonly known: false };
+
+/** Returns no jobs for an unknown list, so the result does not show that a job is absent. */
+export function knownJobs<Job>(list: JobList<Job> | undefined): readonly Job[] {
+  return list?.known ? list.jobs : [];
+}
 
 export function hasEnded({ status }: { readonly status: string }): boolean {
   return status === "COMPLETED" || status === "FAILED";

@@ -11,5 +11,5 @@ export interface GrowingInterval {
 
 /** If the bounds contradict each other, the upper one applies. */
 export function pollInterval({ minMillis, maxMillis, share }: GrowingInterval, waitedMillis: Millis): Millis {
-  return Math.min(maxMillis, Math.max(minMillis, Math.round(waitedMillis * share)));
+  return Math.min(maxMillis, Math.max(minMillis, waitedMillis * share));
 }

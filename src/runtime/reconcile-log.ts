@@ -19,7 +19,7 @@ interface Summary {
 /**
  * Ends every reconcile with one debug line that has its step, its blockers and when the object is reconciled again.
  */
-export function withReconcileLog<R extends ReconcileResult & { readonly resyncAfterMillis?: number }>(
+export function withReconcileLog<R extends ReconcileResult & { readonly resyncAfterMillis?: number | undefined }>(
   parent: Logger | undefined,
   controller: string,
   reconcile: (key: string, signal: AbortSignal, log: ReconcileLog) => Promise<R>,

@@ -203,7 +203,7 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
     reader: (name) => createMapReader(target(name), batchBytes),
     writer: (name) => createMapWriter(target(name), cluster.limits),
     expiry: (name, options) => mapExpiry({ ...target(name), now, batchBytes, ...options }),
-    expiringMaps: async () => findExpiringMapConfigs(await cachedMemberConfig()),
+    expiringMaps: async () => findExpiringMapConfigs(parseStructureConfigs(await cachedMemberConfig())),
     configs: async () => parseStructureConfigs(await channels.any.request(memberConfig).catch(ifNotTrusted(""))),
     async addConfig(added) {
       await channels.any.request(addConfig(added));

@@ -132,7 +132,7 @@ export function clusterStructures(target: StructuresTarget): ClusterStructures {
     },
     async stores(kind) {
       if (!mayHaveStore(kind)) return {};
-      return findStoreConfigs(await memberConfig(), kind);
+      return findStoreConfigs(parseStructureConfigs(await memberConfig()), kind);
     },
     async createEmpty(structure) {
       const proxy = { service: structureServiceName(structure.kind), name: structure.name };

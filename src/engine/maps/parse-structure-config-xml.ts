@@ -4,7 +4,6 @@ import {
   indexDefinition,
   type StructureConfig,
 } from "../../hazelcast/data-structure-config.ts";
-import { decodeXmlEntities } from "./find-store-and-expiry-configs.ts";
 
 const sectionStart = new RegExp(`<(${dynamicSections.join("|")}) name="([^"]*)">`, "g");
 
@@ -68,4 +67,13 @@ function parseIndex(text: string): IndexDefinition[] {
     ...(uniqueKey !== undefined && { bitmap: { uniqueKey, transformation } }),
   });
   return parsed.success ? [parsed.data] : [];
+}
+
+const entities: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
+
+/** Replaces XML entities with their characters. */
+function decodeXmlEntities(text: string): string {
+  return text.replace(/&(#\d+|[a-z]+);/g, (whole, name: string) =>
+    name.startsWith("#") ? String.fromCodePoint(Number(name.slice(1))) : (entities[name] ?? whole),
+  );
 }

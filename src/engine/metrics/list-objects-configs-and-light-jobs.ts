@@ -47,8 +47,9 @@ export async function readClusterInventory(session: ProtocolSession): Promise<Cl
       service === mapService && name === sqlCatalog ? await session.request(mapSize(name)) : undefined;
     objects.push({ service, name: clientFacingName(name), amount: amount ?? catalogSize });
   }
-  const stores = { queue: findStoreConfigs(config, "queue"), ringbuffer: findStoreConfigs(config, "ringbuffer") };
-  return { objects, lightJobs: light, configs: parseStructureConfigs(config), stores };
+  const configs = parseStructureConfigs(config);
+  const stores = { queue: findStoreConfigs(configs, "queue"), ringbuffer: findStoreConfigs(configs, "ringbuffer") };
+  return { objects, lightJobs: light, configs, stores };
 }
 
 /** Counts the tasks of a scheduled executor, including completed tasks that have not been disposed of. */

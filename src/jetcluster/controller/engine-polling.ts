@@ -43,10 +43,8 @@ export function pollDelayForWait(state: EnginePollingState, observation: Observa
   state.waitingSince ??= new Map();
   const since = state.waitingSince.get(wait) ?? observation.now;
   state.waitingSince.set(wait, since);
-  return pollInterval(
-    commandChecks.includes(check) ? commandPolling : memberPolling,
-    Math.abs(observation.now - since),
-  );
+  const polling = commandChecks.includes(check) ? commandPolling : memberPolling;
+  return Math.round(pollInterval(polling, Math.abs(observation.now - since)));
 }
 
 function isWaitForEngine(observation: Observation, check: BlockReason): boolean {

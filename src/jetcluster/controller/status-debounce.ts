@@ -1,3 +1,4 @@
+import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import type { JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
 import { sameJson } from "../../lib/same-json.ts";
 import { delayStatus, endStatusDelay, type StatusDelayState } from "../../runtime/status-delay.ts";
@@ -65,8 +66,7 @@ function isChildOnlyEdit({ cluster }: Observation, step: Step, status: JetCluste
   return isEdited && step.kind === "done" && findReadyCondition(status)?.status === "True";
 }
 
-const findReadyCondition = (status: JetClusterStatus | undefined) =>
-  status?.conditions?.find(({ type }) => type === "Ready");
+const findReadyCondition = (status: JetClusterStatus | undefined) => findCondition({ status }, "Ready");
 
 function hasWarningsOrPodFailures({ pods, warningEvents }: Observation): boolean {
   return (

@@ -4,6 +4,7 @@ import { createJobDeployer } from "../../engine/deploy/client.ts";
 import { createEngineJobs, createPooledJobsClient, defaultLimits } from "../../engine/jobs/client.ts";
 import { createJobLoadClient } from "../../engine/metrics/job-load-client.ts";
 import { createEngineRest } from "../../engine/rest/client.ts";
+import { knownJobs } from "../../hazelcast/job-status.ts";
 import { settingsFrom } from "../../jetcluster/controller/operator-settings.ts";
 import { systemClock } from "../../kube/clock.ts";
 import { splitKey } from "../../kube/resource-types.ts";
@@ -55,7 +56,7 @@ function metricsRecorder({ registry }: ControllerContext): JobControllerDependen
     const [namespace, name] = splitKey(key);
     if (!observed) return metrics.forget(namespace, name);
     const { jetJob, status, observation } = observed;
-    const listed = observation.engine.known ? observation.engine.jobs : [];
+    const listed = knownJobs(observation.engine);
     const details = listed.find(({ id }) => id === status.jobId)?.details;
     const snapshotIntervalMillis = details?.takesSnapshots ? details.snapshotIntervalMillis : undefined;
     const flow = typeof observation.flow === "object" ? observation.flow : undefined;

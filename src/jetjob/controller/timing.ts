@@ -46,3 +46,19 @@ export const ownWriteMillis = 10_000;
 
 /** The events of a helper are read only after it has been pending for this long. */
 export const explainAfterMillis = 15_000;
+
+/** The samples of a job's item counts. */
+export const flowTiming = {
+  /** Slightly less than the time between two reconciles of an idle JetJob, so that each of them takes a sample. */
+  intervalMillis: 8_000,
+  /** Without a sample for this long, the counts no longer describe the present. */
+  maxAgeMillis: 60_000,
+};
+
+/** The attempts to list a cluster's jobs. */
+export const jobListTiming = {
+  /** No attempt begins after this time, because the status says that the job runs for as long as the list takes. */
+  attemptsMillis: 15_000,
+  /** The pause lets all JetJobs of the cluster report a timeout. It is longer than a status write may be delayed. */
+  timeoutPauseMillis: 6_000,
+};

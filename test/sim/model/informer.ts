@@ -1,6 +1,7 @@
 import type { Informer } from "../../../src/kube/cache/informer.ts";
 import { createStore, type StoreChange } from "../../../src/kube/cache/store.ts";
 import type { KubeObject, Resource } from "../../../src/kube/resource-types.ts";
+import { deepFreeze } from "../../../src/lib/deep-freeze.ts";
 import type { ApiServer, Commit } from "./api-server.ts";
 import type { Timeline } from "./timeline.ts";
 
@@ -16,7 +17,10 @@ export interface LaggingInformer<T> extends Informer<T> {
   close(): void;
 }
 
-/** Creates an informer that uses the real store and is fed by the simulated API server. */
+/**
+ * Creates an informer that uses the real store and is fed by the simulated API server. Its objects are frozen, because
+ * real caches share equal parts between objects, so that a controller which modified one would corrupt others.
+ */
 export function createLaggingInformer<T>(
   api: ApiServer,
   timeline: Timeline,
@@ -27,10 +31,12 @@ export function createLaggingInformer<T>(
   let reached = api.version;
   let due = timeline.now;
   let open = true;
-  store.replace(api.list(resource));
+  store.replace(api.list(resource).map(deepFreeze));
   const deliver = (commit: Commit) => {
     if (!open) return;
-    const change = commit.type === "DELETED" ? store.remove(commit.object) : store.put(commit.object);
+    // The store replaces the spec of the object that it receives.
+    const change = commit.type === "DELETED" ? store.remove(commit.object) : store.put({ ...commit.object });
+    deepFreeze(change?.object);
     reached = Number(commit.object.metadata.resourceVersion);
     if (change) options.onChange(change as StoreChange<KubeObject>);
   };

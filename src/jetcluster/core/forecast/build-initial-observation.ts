@@ -1,4 +1,5 @@
 import type { V1ConfigMap, V1Job, V1PersistentVolumeClaim, V1Pod, V1StatefulSet } from "@kubernetes/client-node";
+import { findCondition } from "../../../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster, JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { keepsStateWhenStopped, usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
@@ -165,7 +166,7 @@ function buildArchiveFacts(
   const claim = claims.find((each) => each.metadata?.name === name);
   const isWanted = usesArchive({ cluster });
   if (!claim && !archiveJob && !isWanted) return undefined;
-  const ready = status?.conditions?.find(({ type }) => type === "LosslessReady");
+  const ready = findCondition({ status }, "LosslessReady");
   const willBeCreated = claim === undefined && isWanted && ledger?.stopped === undefined;
   return {
     withoutImage: ready?.reason === "ArchiveImageMissing",

@@ -3,6 +3,7 @@
  * decisions derive from it. Those values are computed once, when the context is created.
  */
 
+import { knownJobs } from "../../../hazelcast/job-status.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import type { JobFacts } from "./jobs/engine-job-facts.ts";
 import { membershipViews, type Views } from "./membership/group-members-by-view.ts";
@@ -50,7 +51,7 @@ export function clusterContext(observation: Observation): ClusterContext {
     views,
     podSlots: computePodSlots(observation, views),
     membersByPodUid: new Map(members.map((member) => [member.podUid, member])),
-    jobsById: new Map(jobs?.known ? jobs.jobs.map((job) => [job.id, job]) : []),
+    jobsById: new Map(knownJobs(jobs).map((job) => [job.id, job])),
   };
   return context as ClusterContext;
 }

@@ -2,6 +2,7 @@
  * Carries findings over from the previous status while the operator cannot confirm them, for example after it restarts.
  */
 
+import { findCondition } from "../../../api/common/condition-and-blocker-entries.ts";
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import type { ConditionReason, ConditionType } from "../../../api/reasons/cluster-conditions.ts";
@@ -32,7 +33,7 @@ function jobListKey(jobs: readonly { readonly id: string; readonly status?: stri
 
 /** Returns the condition of this type from the previous status, if any. Its reason is passed on unchecked. */
 export function previousCondition({ status }: JetCluster, type: ConditionType): ConditionResult | undefined {
-  const previous = status?.conditions?.find((condition) => condition.type === type);
+  const previous = findCondition({ status }, type);
   return (
     previous && { type, status: previous.status, reason: previous.reason as ConditionReason, message: previous.message }
   );

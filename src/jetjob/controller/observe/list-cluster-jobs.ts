@@ -11,6 +11,7 @@ import { hasEnded } from "../../../hazelcast/job-status.ts";
 import { majorityOf } from "../../../hazelcast/majority-arithmetic.ts";
 import { createSemaphore, type Semaphore } from "../../../lib/semaphore.ts";
 import type { JobControllerDependencies } from "../dependencies.ts";
+import { jobListTiming } from "../timing.ts";
 
 interface ListRequest {
   readonly clusterKey: string;
@@ -104,9 +105,9 @@ async function listAgain(
   memory.lists++;
   const at = deps.clock.monotonic();
   const answer = await listFromMajority(deps, request, memory, signal);
-  if (!answer.known && deps.clock.monotonic() - at >= attemptsMillis) {
+  if (!answer.known && deps.clock.monotonic() - at >= jobListTiming.attemptsMillis) {
     memory.timeouts++;
-    memory.retryAt = deps.clock.monotonic() + timeoutPauseMillis;
+    memory.retryAt = deps.clock.monotonic() + jobListTiming.timeoutPauseMillis;
   }
   const confirmation = answer.known ? confirmJobList(memory.history, answer.value.list, at) : undefined;
   memory.history = confirmation?.history;
@@ -123,19 +124,13 @@ async function listAgain(
 /** A few attempts find the majority or a working member, and keep an unreachable cluster from occupying a worker. */
 const maxAttempts = 4;
 
-/** No attempt begins after this time, because the status says that the job runs for as long as the list takes. */
-const attemptsMillis = 15_000;
-
-/** The pause lets all JetJobs of the cluster report a timeout. It is longer than a status write may be delayed. */
-const timeoutPauseMillis = 6_000;
-
 async function listFromMajority(
   { engine, clock }: JobControllerDependencies,
   { targets, size }: ListRequest,
   { last, timeouts }: ClusterMemory,
   signal: AbortSignal,
 ): Promise<Answer<Pick<Sample, "target" | "list">>> {
-  const deadline = clock.monotonic() + attemptsMillis;
+  const deadline = clock.monotonic() + jobListTiming.attemptsMillis;
   const preferred = last?.sample.known ? last.sample.value.target : undefined;
   // The last member comes first and may come twice, because its pooled connection can have been closed meanwhile.
   const first = targets.filter(({ address }) => address.host === preferred?.address.host);

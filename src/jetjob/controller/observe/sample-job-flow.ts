@@ -8,12 +8,7 @@ import type { JobLoadClient } from "../../../engine/metrics/job-load-client.ts";
 import { type JobFlow, nextJobFlow } from "../../../hazelcast/job-flow.ts";
 import type { JobGraph } from "../../../hazelcast/job-graph.ts";
 import type { FlowFacts } from "../../core/model/observation.ts";
-
-/** Slightly less than the time between two reconciles of an idle JetJob, so that each of them takes a sample. */
-const intervalMillis = 8_000;
-
-/** Without a sample for this long, the counts no longer describe the present. */
-const maxAgeMillis = 60_000;
+import { flowTiming } from "../timing.ts";
 
 export interface SampledJob {
   readonly id: string;
@@ -39,13 +34,13 @@ export function createFlowSampler(
   /** The last request to each cluster. A pooled connection serves one request at a time. */
   const queues = new Map<string, Promise<void>>();
   const enqueue = (clusterKey: string, target: MemberTarget, job: SampledJob) => {
-    const dueAt = monotonic() + intervalMillis;
+    const dueAt = monotonic() + flowTiming.intervalMillis;
     job.dueAt = Number.POSITIVE_INFINITY;
-    const signal = AbortSignal.timeout(maxAgeMillis);
+    const signal = AbortSignal.timeout(flowTiming.maxAgeMillis);
     const request = (queues.get(clusterKey) ?? Promise.resolve())
       .then(async () => {
         const flow = await readFlow(client, target, job, signal);
-        if (flow) Object.assign(job, { flow, expiresAt: monotonic() + maxAgeMillis });
+        if (flow) Object.assign(job, { flow, expiresAt: monotonic() + flowTiming.maxAgeMillis });
       })
       .catch(onError)
       .finally(() => {
@@ -56,7 +51,7 @@ export function createFlowSampler(
   };
   return (state, target, id) => {
     const now = monotonic();
-    if (state.sampledJob?.id !== id) state.sampledJob = { id, dueAt: now, expiresAt: now + maxAgeMillis };
+    if (state.sampledJob?.id !== id) state.sampledJob = { id, dueAt: now, expiresAt: now + flowTiming.maxAgeMillis };
     const job = state.sampledJob;
     if (now >= job.dueAt) enqueue(state.clusterKey, target, job);
     return now > job.expiresAt ? "Unavailable" : (job.flow ?? "Pending");

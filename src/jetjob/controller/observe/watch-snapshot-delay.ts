@@ -1,6 +1,6 @@
 import type { MemberTarget } from "../../../engine/jobs/client.ts";
 import { detectBlockedJobs } from "../../../engine/jobs/detect-blocked-jobs.ts";
-import { hasEnded } from "../../../hazelcast/job-status.ts";
+import { hasEnded, knownJobs } from "../../../hazelcast/job-status.ts";
 import type { EngineFacts } from "../../core/model/observation.ts";
 import type { JobControllerDependencies } from "../dependencies.ts";
 import type { JobState } from "../per-job-state.ts";
@@ -17,7 +17,7 @@ export async function withSnapshotDelay(
   { state, target, signal }: WatchRequest,
   facts: EngineFacts,
 ): Promise<EngineFacts> {
-  const active = facts.known ? facts.jobs.find((job) => !hasEnded(job)) : undefined;
+  const active = knownJobs(facts).find((job) => !hasEnded(job));
   if (!facts.known || !active?.details) return facts;
   const { id, status } = active;
   const { takesSnapshots, snapshotIntervalMillis, recordedAt, snapshot } = active.details;

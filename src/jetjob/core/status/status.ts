@@ -2,6 +2,7 @@ import { blockedByEntry } from "../../../api/common/condition-and-blocker-entrie
 import type { BlockedBy } from "../../../api/common/shared-status-schemas.ts";
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
+import { knownJobs } from "../../../hazelcast/job-status.ts";
 import { toApiTimestamp, truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import type { JobLedger } from "../ledger/ledger.ts";
 import { recoverLedger } from "../ledger/recover-ledger.ts";
@@ -16,7 +17,7 @@ import { jobPhase } from "./phase.ts";
 export function buildJobStatus(observation: JobObservation, step: JobStep): JetJobStatus {
   const { jetJob, engine, now } = observation;
   const ledger = observation.ledger.kind === "ledger" ? observation.ledger.ledger : recoverLedger(jetJob, now);
-  const owned = engine.known ? engine.jobs.find(({ id }) => id === ledger.job?.id) : undefined;
+  const owned = knownJobs(engine).find(({ id }) => id === ledger.job?.id);
   const job = { observation, ledger, owned };
   const blockage = findBlockage(job);
   const blockers = listBlockers(observation, step, progressBlocker(job, blockage));

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { findExpiringMapConfigs, findStoreConfigs } from "../../../../src/engine/maps/find-store-and-expiry-configs.ts";
+import { parseStructureConfigs } from "../../../../src/engine/maps/parse-structure-config-xml.ts";
 
 test("finds queues with a store in a member's configuration, even with special characters in their names", () => {
   const config = `<hazelcast>
@@ -11,7 +12,11 @@ test("finds queues with a store in a member's configuration, even with special c
     <queue name="off"><queue-store enabled="false"/></queue>
     <map name="orders"><map-store enabled="true"/></map>
   </hazelcast>`;
-  expect(findStoreConfigs(config, "queue")).toEqual({ default: false, 'a&"b"*': true, off: false });
+  expect(findStoreConfigs(parseStructureConfigs(config), "queue")).toEqual({
+    default: false,
+    'a&"b"*': true,
+    off: false,
+  });
 });
 
 test("finds maps whose entries expire by default, ignoring near cache expiry", () => {
@@ -22,5 +27,10 @@ test("finds maps whose entries expire by default, ignoring near cache expiry", (
     <map name="brief">${times(10, 0)}</map>
     <map name="idle">${times(0, 10)}</map>
     <map name="near">${times(0, 0)}<near-cache name="x">${times(10, 10)}</near-cache></map>`;
-  expect(findExpiringMapConfigs(config)).toEqual({ default: false, brief: true, idle: true, near: false });
+  expect(findExpiringMapConfigs(parseStructureConfigs(config))).toEqual({
+    default: false,
+    brief: true,
+    idle: true,
+    near: false,
+  });
 });

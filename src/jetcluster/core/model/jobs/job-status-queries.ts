@@ -1,6 +1,6 @@
 /** Selects and classifies the observed Jet jobs by their status, snapshots and quorum. */
 
-import { hasEnded, isDamagedSnapshotMessage } from "../../../../hazelcast/job-status.ts";
+import { hasEnded, isDamagedSnapshotMessage, knownJobs } from "../../../../hazelcast/job-status.ts";
 import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
 import type { Millis } from "../../../../lib/millis.ts";
 import type { ClusterContext } from "../cluster-context.ts";
@@ -12,8 +12,7 @@ import type { JobFacts } from "./engine-job-facts.ts";
  * that status.
  */
 export function unfinishedJobs({ jobs }: Pick<Observation, "jobs">): JobFacts[] {
-  if (!jobs?.known) return [];
-  return jobs.jobs.filter((job) => !hasEnded(job));
+  return knownJobs(jobs).filter((job) => !hasEnded(job));
 }
 
 /**

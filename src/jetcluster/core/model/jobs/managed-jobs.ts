@@ -1,6 +1,7 @@
 /** Relates the engine's jobs to the JetJobs that manage them. */
 
 import { dryRunJobName } from "../../../../api/jetjob/labels-annotations-and-names.ts";
+import { knownJobs } from "../../../../hazelcast/job-status.ts";
 import type { ClusterContext } from "../cluster-context.ts";
 import type { Observation } from "../observation.ts";
 import type { JobFacts } from "./engine-job-facts.ts";
@@ -9,7 +10,7 @@ import { jobById, unfinishedJobs } from "./job-status-queries.ts";
 
 /** Returns the JetJobs that may manage jobs in this cluster. The list is empty while they are unknown. */
 export function knownJetJobs({ cluster, jetJobs }: Observation): readonly JetJobFacts[] {
-  return cluster.spec.jobs.allowJetJobs && jetJobs?.known ? jetJobs.jobs : [];
+  return cluster.spec.jobs.allowJetJobs ? knownJobs(jetJobs) : [];
 }
 
 export function areJetJobsUnknown({ cluster, jetJobs }: Observation): boolean {

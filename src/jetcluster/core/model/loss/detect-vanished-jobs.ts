@@ -1,4 +1,4 @@
-import { hasEnded } from "../../../../hazelcast/job-status.ts";
+import { hasEnded, knownJobs } from "../../../../hazelcast/job-status.ts";
 import type { Millis } from "../../../../lib/millis.ts";
 import type { LedgerJobRecords } from "../../ledger/job-record-schemas.ts";
 import { type ClusterContext, hasLedger, type LedgerContext } from "../cluster-context.ts";
@@ -106,7 +106,7 @@ export function isJobListFromRecordedCluster({ jobs, ledger }: LedgerContext): b
  * results earlier than by default.
  */
 function retainsJobResults({ jobs, cluster }: ClusterContext): boolean {
-  const listed = jobs?.known ? jobs.jobs : [];
+  const listed = knownJobs(jobs);
   const ended = listed.filter(hasEnded).length;
   const properties = Object.keys(cluster.spec.config?.properties ?? {});
   return ended < maxRetainedResults && !properties.some((name) => name.includes("job.results"));

@@ -4,7 +4,7 @@
  * (`stopped`), and since when the member list has been unchanged (`settled`).
  */
 
-import { hasEnded } from "../../../../hazelcast/job-status.ts";
+import { hasEnded, knownJobs } from "../../../../hazelcast/job-status.ts";
 import type { Millis } from "../../../../lib/millis.ts";
 import { sameJson } from "../../../../lib/same-json.ts";
 import type { LedgerJobRecords, WaitingJob } from "../../ledger/job-record-schemas.ts";
@@ -137,7 +137,7 @@ function isStillWaiting(waiting: WaitingJob, context: ClusterContext): boolean {
  */
 function suspendedByLoss(context: LedgerContext, before: LedgerJobRecords, view: View): WaitingJob[] {
   const others = [...before.waiting, ...suspendedJobs(context.ledger)].map((job) => job.id);
-  const jobs = context.jobs?.known ? context.jobs.jobs : [];
+  const jobs = knownJobs(context.jobs);
   return jobs.flatMap((job) => {
     if (job.status !== "SUSPENDED" || job.suspension || job.autoScaling !== false || others.includes(job.id)) return [];
     const listed = before.unscaled?.jobs.includes(job.id) ?? false;
@@ -197,7 +197,7 @@ function interruptedByLoss(
   members: readonly string[],
   view: View,
 ): LedgerJobRecords["unscaled"] {
-  const jobs = context.jobs?.known ? context.jobs.jobs : [];
+  const jobs = knownJobs(context.jobs);
   const moving = jobs.filter(
     (job) => job.autoScaling === false && job.keepsState === true && job.status === "NOT_RUNNING",
   );
@@ -216,7 +216,7 @@ function currentUnscaledJobs(
   view: View,
   isClusterHealthy: boolean,
 ): LedgerJobRecords["unscaled"] {
-  const jobs = context.jobs?.known ? context.jobs.jobs : [];
+  const jobs = knownJobs(context.jobs);
   const withoutAutoScaling = jobs.filter((job) => job.autoScaling === false && job.keepsState === true);
   const hasLostMember = before && isAnyMemberMissing(before.members, view);
   const decided = (job: JobFacts) =>

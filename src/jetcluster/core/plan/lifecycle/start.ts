@@ -1,3 +1,4 @@
+import { findCondition } from "../../../../api/common/condition-and-blocker-entries.ts";
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import type { StartOperation } from "../../ledger/operation.ts";
 import { beginStart, recordStateChanged, recordTemplateVersion } from "../../ledger/start-transitions.ts";
@@ -186,7 +187,7 @@ function restoreRollbackReason(
  * Whether a restore attempt has failed. While the next attempt runs, only the Stalled condition records the failure.
  */
 function hasRestoreFailed({ archive, cluster }: ClusterContext): boolean {
-  const stalled = cluster.status?.conditions?.find(({ type }) => type === "Stalled");
+  const stalled = findCondition(cluster, "Stalled");
   return archive?.work?.phase === "Failed" || stalled?.reason === "RestoreFailed";
 }
 

@@ -1,3 +1,4 @@
+import { knownJobs } from "../../../../hazelcast/job-status.ts";
 import { acknowledgeLostJobs } from "../../ledger/loss-transitions.ts";
 import type { LedgerOperation } from "../../ledger/operation.ts";
 import { acceptSubmitAgain, markAcceptanceUsed, recordResubmitted } from "../../ledger/transitions.ts";
@@ -90,7 +91,7 @@ function isResubmitted(context: LedgerContext, { name, status, snapshot }: JobFa
 function trackResubmittedJobs(context: LedgerContext): Step | undefined {
   const { toSubmit = [] } = context.ledger;
   const { jobs } = context;
-  const submitted = jobs?.known ? jobs.jobs.filter((job) => isResubmitted(context, job)) : [];
+  const submitted = knownJobs(jobs).filter((job) => isResubmitted(context, job));
   const listed = new Set(submitted.map(({ name }) => name));
   const left = toSubmit.filter((name) => !listed.has(name));
   if (left.length === toSubmit.length) return undefined;

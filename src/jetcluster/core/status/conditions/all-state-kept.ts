@@ -1,3 +1,4 @@
+import { findCondition } from "../../../../api/common/condition-and-blocker-entries.ts";
 import { statusLimit } from "../../../../api/common/validation-limits.ts";
 import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts";
 import { matchesAnyPattern } from "../../../../api/jetcluster/maps/match-name-patterns.ts";
@@ -116,7 +117,7 @@ function incompatibleCatalog(context: ClusterContext): UnsavedItem[] {
 }
 
 function wasLossKnown(status: JetClusterStatus | undefined): boolean {
-  const previous = status?.conditions?.find((condition) => condition.type === type);
+  const previous = findCondition({ status }, type);
   return previous !== undefined && !["LossUnknown", "Disabled"].includes(previous.reason);
 }
 

@@ -1,3 +1,4 @@
+import { findCondition } from "../../../../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
 import { showsFullVolume } from "../../../../api/jetcluster/required-archive-free-space.ts";
 import { formatDuration, formatSize } from "../../../../lib/format-numbers.ts";
@@ -87,7 +88,7 @@ function volumeUnavailable(
   if (warningText) return { ...verdict, message: `The claim ${claim.name} gets no volume: ${warningText}` };
   // Events expire after an hour. Keep the previous finding until new events show that the PVC only waits for its first
   // pod.
-  const previous = cluster.status?.conditions?.find((condition) => condition.type === type);
+  const previous = findCondition(cluster, type);
   const stillApplies = previous?.reason === verdict.reason && !context.claimsAwaitingPod.includes(claim.name);
   return stillApplies ? { ...verdict, message: previous.message } : undefined;
 }
@@ -114,7 +115,7 @@ const sizeBasedReasons = ["ArchiveVolume", "ArchiveVolumeTooSmall", "MapsNotArch
  * the members.
  */
 function previousSizeCondition({ cluster }: Assessment): ConditionResult | undefined {
-  const previous = cluster.status?.conditions?.find((condition) => condition.type === type);
+  const previous = findCondition(cluster, type);
   if (
     !previous ||
     previous.observedGeneration !== cluster.metadata.generation ||

@@ -1,4 +1,4 @@
-import { waitDeadlineMillis } from "../../../../api/common/condition-and-blocker-entries.ts";
+import { findCondition, waitDeadlineMillis } from "../../../../api/common/condition-and-blocker-entries.ts";
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { isArchiveBeingChecked } from "../../model/archive/find-archive-job.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
@@ -42,7 +42,7 @@ function previousAttemptFailure({
   if (isStopPending && last?.kind === "Stop" && last.result === "Abandoned" && last.message !== undefined) {
     return { reason: "SaveFailed", message: `The last stop failed and is being retried: ${last.message}.` };
   }
-  const previous = cluster.status?.conditions?.find(({ type }) => type === "Stalled");
+  const previous = findCondition(cluster, "Stalled");
   const tried = ledger?.operation?.step === "Loading" || isArchiveBeingChecked(context);
   const isStillFailing = tried && previous?.status === "True" && previous.reason === "RestoreFailed";
   return isStillFailing ? { reason: "RestoreFailed", message: previous.message } : undefined;

@@ -5,7 +5,7 @@ import type { OperationRecord } from "../../../../../../src/jetcluster/core/ledg
 import { beginArchiveStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import type { PodFacts } from "../../../../../../src/jetcluster/core/model/pods/pod-facts.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
-import type { Effect } from "../../../../../../src/jetcluster/core/plan/step/step.ts";
+import type { Effect, Step } from "../../../../../../src/jetcluster/core/plan/step/step.ts";
 import { archiveMode, claim } from "../../archive-fixture.ts";
 import { withOperationRecord } from "../../legacy-ledger-fixture.ts";
 import { type Case, formedLedger, now, observe, uuidAt } from "../../observation-fixture.ts";
@@ -45,10 +45,7 @@ function simulateSteps(scenario: Case, unscheduled: readonly number[] = []): str
     const scheduled = Array.from({ length: size }, (_, ordinal) => ordinal).filter((o) => !unscheduled.includes(o));
     const pod = Object.fromEntries(unscheduled.filter((o) => o < size).map((o) => [o, unschedulable]));
     const step = plan(observe({ ...scenario, size, ledger, ...(jobs && { jobs }), subclusters: [scheduled], pod }));
-    if (step.kind !== "effect") {
-      const why = step.kind === "wait" ? step.for.check : step.kind === "blocked" ? step.by[0]?.check : "";
-      return [...steps, `${step.kind} ${why}`.trim()];
-    }
+    if (step.kind !== "effect") return [...steps, describeEnd(step)];
     const { effect } = step;
     steps.push(effect.kind === "Scale" ? `Scale ${effect.from}→${effect.to}` : effect.kind);
     if ("ledger" in effect) ({ ledger } = effect);
@@ -58,6 +55,11 @@ function simulateSteps(scenario: Case, unscheduled: readonly number[] = []): str
     else if (effect.kind !== "WriteLedger") return steps;
   }
   return [...steps, "without an end"];
+}
+
+function describeEnd(step: Step): string {
+  if (step.kind === "wait") return `wait ${step.for.check}`;
+  return step.kind === "blocked" ? `blocked ${step.by[0]?.check}` : step.kind;
 }
 
 function changeOfJobs(effect: Effect, members: number) {
