@@ -50,7 +50,7 @@ export const jobColumns: readonly Column<JobRow>[] = [
   data,
   revision,
   restarts,
-  age,
+  { ...age, classes: "column-number widest-only" },
 ];
 
 /** On a cluster's page, the namespace and the cluster are known. */
