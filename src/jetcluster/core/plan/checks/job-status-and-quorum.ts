@@ -83,13 +83,17 @@ export function jobsWouldStrand(
   const stranded = jobsStrandedAtSize(context, target).filter((job) => !saved.has(job.id));
   if (stranded.length === 0) return firstBlocker(context, [quorumsKnownExcept([...saved])]);
   const canRefresh = runningEngine(context).jobConfigUpdate;
+  const isUndecided = ({ status, snapshotDelay }: JobFacts) => status === "COMPLETING" && snapshotDelay !== "Blocked";
+  const maySettle =
+    canRefresh && context.cluster.spec.jobs.quorumRefresh === "Automatic" && stranded.every(isUndecided);
+  const waitFirst = maySettle ? "wait until the jobs run again or count as blocked; otherwise " : "";
   return {
     check: "JobsWouldStrand",
     observed: stranded
       .map((job) => `${nameAndId(job)} cannot restart with fewer than ${formatCount(job.quorum ?? 0, "member")}`)
       .join(", "),
     needed: `jobs that can restart with ${formatCount(target, "member")}`,
-    remedy: `keep at least ${roundUpToOdd(Math.max(...stranded.map((job) => job.quorum ?? 0)))} members, or cancel the jobs${
+    remedy: `${waitFirst}keep at least ${roundUpToOdd(Math.max(...stranded.map((job) => job.quorum ?? 0)))} members, or cancel the jobs${
       canRefresh
         ? ", or set spec.jobs.quorumRefresh to Automatic while they run: the operator then adapts them to the new size"
         : ""
