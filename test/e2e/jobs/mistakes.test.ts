@@ -112,11 +112,6 @@ const mistakes: readonly Mistake[] = [
     spec: (name) => ({ ...behaving("MainHangs")(name), upgrade: { progressDeadlineSeconds: 180 } }),
     mentions: /main|in time/,
   },
-  {
-    name: "wrong-image",
-    spec: sourced(() => ({ ...fromImage, image: `${serverAddress}/absent:1` })),
-    mentions: "absent",
-  },
   { name: "wrong-path", spec: sourced(() => ({ ...fromImage, path: "/jobs/absent.jar" })), mentions: "absent.jar" },
   { name: "wrong-checksum", spec: sourced(() => ({ url, sha256: "0".repeat(64) })), mentions: "sha256" },
   {
@@ -140,6 +135,15 @@ describe.concurrent("with several JetJobs in one cluster", testOptions, () => {
     await expectExactlyOnce(reader, name, ["v1"]);
     await job.apply(versionedSpec(name, { version: "v1" }));
     expect((await job.ready()).status?.jobId).toBe(refused.status?.jobId);
+    await job.remove();
+  });
+
+  test("retries a pull that fails, and leaves the running job untouched", async () => {
+    const job = await deploy("no-registry");
+    await job.apply(withSource(job.name, "bad", { ...fromImage, image: `${serverAddress}/absent:1` }));
+    await job.waitFor("the failed pull", ({ status }) => status?.blockedBy?.[0]?.observed.includes("absent") === true);
+    expect((await job.read()).status).toMatchObject({ revision: 1, jobStatus: "RUNNING" });
+    await expectExactlyOnce(reader, job.name, ["v1"]);
     await job.remove();
   });
 

@@ -121,6 +121,8 @@ const rolloutSchema = z.object({
       generation: z.int().optional(),
       /** The preparation that was current at the failure. */
       preparation: z.int(),
+      /** Set if the revision is not at fault. Until this time, the retries count as progress. */
+      transientUntil: z.string().optional(),
     })
     .optional(),
 });
@@ -226,6 +228,11 @@ export function nextLedger(ledger: JobLedger, change: Partial<JobLedger>): JobLe
   const used = new Set(revisions.map((revision) => revision?.hash));
   const programs = Object.fromEntries(Object.entries(next.programs).filter(([hash]) => used.has(hash)));
   return { ...next, v: ledgerVersionFor({ ...next, programs }), programs };
+}
+
+/** Returns whether the failure is still expected to clear without the user. */
+export function isStillTransient({ transientUntil }: RolloutFailure, now: number): boolean {
+  return transientUntil !== undefined && now < Date.parse(transientUntil);
 }
 
 type RecordedJobs = Pick<JobLedger, "job" | "saved" | "sent" | "history">;

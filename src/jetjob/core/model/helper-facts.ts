@@ -21,11 +21,26 @@ export interface HelperObjects {
   readonly warning: string | undefined;
 }
 
+interface Failure {
+  readonly message: string;
+  readonly isTransient: boolean;
+}
+
 /** A pod that is not scheduled or created counts as failed after this long, which gives an autoscaler time to react. */
 const pendingGraceMillis: Millis = 120_000;
 
-/** The reasons for which a container waits that do not go away without a change. */
+/** The reasons for which a container waits after an attempt to start it has failed. */
 const failedWaitingReasons = /^(ErrImage|ImagePullBackOff|InvalidImageName|CreateContainer\w*Error|RunContainerError)/;
+
+/** How containerd and CRI-O report the answer of a registry that does not have the image. */
+const unknownImage = /not found$|manifest unknown|name unknown/i;
+
+/** How the kubelet and the download tools report a server that is unreachable or overloaded. */
+const outage =
+  /timed out|deadline exceeded|connection re(fused|set)|(failed|unable) to (connect|resolve)|not resolve|bad address|UnknownHost|\s(429|50[0234])\b/i;
+
+/** EX_TEMPFAIL, SIGKILL and SIGTERM. */
+const transientExitCodes = [75, 137, 143];
 
 const maxMessageLength = 1_500;
 
@@ -45,7 +60,8 @@ export function helperFacts(jetJob: JetJob, objects: HelperObjects, now: Millis)
     deleting: metadata.deletionTimestamp !== undefined,
     createdAt,
     succeeded,
-    failure: failure && withoutSecrets(withoutColorCodes(failure)).trim().slice(0, maxMessageLength),
+    failure: failure && withoutSecrets(withoutColorCodes(failure.message)).trim().slice(0, maxMessageLength),
+    ...(failure?.isTransient && { isTransient: true }),
     pinnedImage: pinnedImage(objects),
     launcherResult: launcherResult(main?.state?.terminated),
     ...(lingers(objects.pod, main, now) && { lingers: true }),
@@ -59,11 +75,28 @@ function lingers(pod: V1Pod | undefined, main: V1ContainerStatus | undefined, no
   return pod?.status?.phase === "Running" && now - endedAt > sidecarExitMillis;
 }
 
-function findFailure({ job, pod, warning }: HelperObjects, ageMillis: Millis): string | undefined {
+function findFailure(objects: HelperObjects, ageMillis: Millis): Failure | undefined {
+  const { pod } = objects;
+  // A disruption also makes the containers fail, so it is checked first.
+  const disruption = pod && podDisruption(pod);
+  if (disruption !== undefined) return { message: disruption, isTransient: true };
   const statuses = [...(pod?.status?.initContainerStatuses ?? []), ...(pod?.status?.containerStatuses ?? [])];
-  const ofContainer = statuses.map(containerFailure).find((failure) => failure !== undefined);
-  if (ofContainer !== undefined) return ofContainer;
-  if (pod?.status?.phase === "Failed") return `the pod failed: ${pod.status.message ?? pod.status.reason ?? "unknown"}`;
+  const ofContainer = statuses.map((status) => startFailure(status) ?? exitFailure(status)).find(Boolean);
+  if (ofContainer) return ofContainer;
+  const message = podOrJobFailure(objects, ageMillis);
+  return message === undefined ? undefined : { message, isTransient: true };
+}
+
+/** A failed pod has a reason of its own only if the kubelet has evicted or rejected it. */
+function podDisruption({ metadata, status }: V1Pod): string | undefined {
+  if (status?.phase === "Failed" && status.reason) return `the pod failed: ${status.message ?? status.reason}`;
+  const disruption = status?.conditions?.find((each) => each.type === "DisruptionTarget" && each.status === "True");
+  if (disruption) return `the pod was evicted: ${disruption.message ?? disruption.reason}`;
+  return metadata?.deletionTimestamp ? "the pod was deleted" : undefined;
+}
+
+function podOrJobFailure({ job, pod, warning }: HelperObjects, ageMillis: Millis): string | undefined {
+  if (pod?.status?.phase === "Failed") return `the pod failed: ${pod.status.message ?? "unknown"}`;
   const failed = job.status?.conditions?.find(({ type, status }) => type === "Failed" && status === "True");
   // The Job's status can arrive before the pod's, which has the cause.
   if (failed && (!pod || failed.reason !== "BackoffLimitExceeded" || ageMillis > pendingGraceMillis)) {
@@ -78,16 +111,25 @@ function findFailure({ job, pod, warning }: HelperObjects, ageMillis: Millis): s
     : undefined;
 }
 
-function containerFailure({ name, image, state }: V1ContainerStatus): string | undefined {
-  const { waiting, terminated } = state ?? {};
-  if (waiting?.reason !== undefined && failedWaitingReasons.test(waiting.reason)) {
-    const subject = waiting.reason.includes("Image") ? `the image ${image} cannot be pulled` : "the pod cannot start";
-    return `${subject}: ${waiting.message ?? waiting.reason}`;
-  }
-  if (!terminated || terminated.exitCode === 0) return undefined;
-  if (terminated.reason === "OOMKilled") return "the pod ran out of memory (OOMKilled)";
-  const cause = terminated.message?.trim() || `the container ${name} ended with exit code ${terminated.exitCode}`;
-  return name === jarContainerName ? `the jar could not be fetched: ${cause}` : cause;
+function startFailure({ name, image, state }: V1ContainerStatus): Failure | undefined {
+  const { reason = "", message = reason } = state?.waiting ?? {};
+  if (!failedWaitingReasons.test(reason)) return undefined;
+  if (!reason.includes("Image"))
+    return { message: `the pod cannot start: ${message}`, isTransient: outage.test(message) };
+  // The other images belong to the cluster, so every revision needs them.
+  const isWrongImage = name === jarContainerName && (reason === "InvalidImageName" || unknownImage.test(message));
+  return { message: `the image ${image} cannot be pulled: ${message}`, isTransient: !isWrongImage };
+}
+
+function exitFailure({ name, state }: V1ContainerStatus): Failure | undefined {
+  const { exitCode = 0, reason, message } = state?.terminated ?? {};
+  if (exitCode === 0) return undefined;
+  if (reason === "OOMKilled") return { message: "the pod ran out of memory (OOMKilled)", isTransient: false };
+  const cause = message?.trim() || `the container ${name} ended with exit code ${exitCode}`;
+  return {
+    message: name === jarContainerName ? `the jar could not be fetched: ${cause}` : cause,
+    isTransient: transientExitCodes.includes(exitCode) || (name !== helperContainerName && outage.test(cause)),
+  };
 }
 
 /**

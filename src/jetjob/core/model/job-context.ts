@@ -47,6 +47,11 @@ export function availableMillisSince({ now, engine }: JobContext, time: string):
   return now - Math.max(Date.parse(time), engine.stableSince);
 }
 
+/** A rollback whose jar was overwritten continues as a new revision, for which this is false. */
+export function returnsToStableRevision({ rollout, ledger }: RolloutContext): boolean {
+  return rollout.kind === "Rollback" && rollout.revision.number <= (ledger.stable?.number ?? rollout.revision.number);
+}
+
 export function findHelper({ helpers }: JobContext, attempt: number | undefined): HelperFacts | undefined {
   return attempt === undefined ? undefined : helpers.find((helper) => helper.attempt === attempt);
 }

@@ -151,6 +151,8 @@ export interface HelperFacts {
   readonly succeeded: boolean;
   /** Why the helper has failed or cannot start. */
   readonly failure: string | undefined;
+  /** Set if the failure says nothing about the revision, as with a quota, an eviction or a registry outage. */
+  readonly isTransient?: true;
   /** The jar's image with the digest that the node pulled. */
   readonly pinnedImage: string | undefined;
   readonly launcherResult?: LauncherResult | undefined;

@@ -1,7 +1,7 @@
 import type { JobPhase } from "../../../api/jetjob/status.ts";
 import type { JobBlockReason } from "../../../api/reasons/job-reasons.ts";
 import { hasEnded } from "../../../hazelcast/job-status.ts";
-import type { JobLedger, Rollout } from "../ledger/ledger.ts";
+import { isStillTransient, type JobLedger, type Rollout } from "../ledger/ledger.ts";
 import type { EngineJob, JobObservation } from "../model/observation.ts";
 
 export interface PhaseInputs {
@@ -26,10 +26,11 @@ export function jobPhase(inputs: PhaseInputs): JobPhase {
   return job.completed ? "Completed" : phaseOfJob(inputs);
 }
 
-function phaseOfRollout({ ledger: { job, saved } }: PhaseInputs, rollout: Rollout): JobPhase {
+function phaseOfRollout({ observation, ledger: { job, saved } }: PhaseInputs, rollout: Rollout): JobPhase {
   // A failure with no job running has stopped the output, unlike one that has left the old job untouched.
   const hasNoJobRunning = rollout.kind === "Rollback" || (saved?.revision !== undefined && !job);
-  if (rollout.failure && hasNoJobRunning && rollout.step === "Preparing") return "Failed";
+  const hasFailed = rollout.failure && !isStillTransient(rollout.failure, observation.now);
+  if (hasFailed && hasNoJobRunning && rollout.step === "Preparing") return "Failed";
   return rollout.kind === "Rollback" ? "RollingBack" : rollout.kind === "Deploy" ? "Deploying" : "Upgrading";
 }
 

@@ -9,7 +9,7 @@ import type { JobEffect } from "../../../../src/jetjob/core/plan/step/step.ts";
 import { type Change, canceled, edit, ledgerOf, nextStep, runningJob, snapshot } from "./job-fixture.ts";
 
 /** Takes one step. It returns undefined if nothing happens without the user. */
-function advance(observation: JobObservation): JobObservation | undefined {
+export function advance(observation: JobObservation): JobObservation | undefined {
   const step = planJob(observation);
   if (step.kind === "done") return undefined;
   const change = step.kind === "wait" ? endWait(observation, step.for.check) : applyEffect(observation, step.effect);

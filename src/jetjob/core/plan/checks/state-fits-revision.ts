@@ -4,7 +4,7 @@
  */
 
 import type { Revision } from "../../ledger/ledger.ts";
-import { type RolloutContext, snapshotToCheck } from "../../model/job-context.ts";
+import { type RolloutContext, returnsToStableRevision, snapshotToCheck } from "../../model/job-context.ts";
 import type { Preparation } from "../../model/observation.ts";
 import { acceptanceValue, isAccepted } from "../../model/requested-revision.ts";
 import { offerAcceptance, patchJobCommand } from "../step/kubectl-commands.ts";
@@ -15,7 +15,7 @@ import { snapshotsComplete, snapshotUndamaged, startSnapshotComplete } from "./s
 export function stateFitsRevision(context: RolloutContext, preparation: Preparation): JobBlocker | undefined {
   const { rollout, active } = context;
   const missing = startSnapshotExists(context) ?? startSnapshotComplete(context);
-  if (missing || rollout.start.kind === "Empty" || rollout.kind === "Rollback") return missing;
+  if (missing || rollout.start.kind === "Empty" || returnsToStableRevision(context)) return missing;
   const old = rollout.start.kind === "Current" ? active : undefined;
   return (
     keepsGuarantee(context, preparation) ??

@@ -7,7 +7,7 @@ import { maxHeapShare, memoryLimitFor } from "../../../../hazelcast/heap-capacit
 import { patchCommand } from "../../../../jetcluster/core/messages/kubectl-commands.ts";
 import { formatSize } from "../../../../lib/format-numbers.ts";
 import type { UploadLimit } from "../../desired/helper-inputs.ts";
-import type { RolloutContext } from "../../model/job-context.ts";
+import { type RolloutContext, returnsToStableRevision } from "../../model/job-context.ts";
 import type { MemberHeap } from "../../model/observation.ts";
 import { acceptanceValue, isAccepted, withAcceptance } from "../../model/requested-revision.ts";
 import type { JobBlocker } from "../step/step.ts";
@@ -19,7 +19,7 @@ const negligibleHeapShare = 0.01;
 export function uploadLimit(context: RolloutContext): UploadLimit | undefined {
   const { memory, size = 1 } = context.cluster;
   const member = fullestMember(context);
-  if (!memory || !member || context.rollout.kind === "Rollback" || isAccepted(context.jetJob, acceptance(context)))
+  if (!memory || !member || returnsToStableRevision(context) || isAccepted(context.jetJob, acceptance(context)))
     return undefined;
   return { roomBytes: roomOf(member), share: Math.min(1, (memory.backupCount + 1) / size) };
 }

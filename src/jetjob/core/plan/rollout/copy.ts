@@ -1,6 +1,7 @@
 /** Suspends the old job and copies its last snapshot, because the engine deletes the snapshots of a canceled job. */
 
 import { snapshotCopyName } from "../../../../api/jetjob/labels-annotations-and-names.ts";
+import { isStillTransient } from "../../ledger/ledger.ts";
 import { availableMillisSince, findHelper, type RolloutContext } from "../../model/job-context.ts";
 import type { EngineJob } from "../../model/observation.ts";
 import { stateFitsRevision } from "../checks/state-fits-revision.ts";
@@ -88,9 +89,10 @@ function proceedWithoutCopy(context: RolloutContext, job: EngineJob): EffectStep
  */
 function fail(context: RolloutContext, job: EngineJob, cause: string): JobStep {
   const message = `the job's snapshot could not be copied: ${cause}`;
-  if (context.rollout.start.kind !== "Current" && context.rollout.failure?.reason === "CopyFailed") {
+  const failure = newFailure(context, "CopyFailed", message);
+  const keepsFailing = context.rollout.failure?.reason === "CopyFailed" && !isStillTransient(failure, context.now);
+  if (context.rollout.start.kind !== "Current" && keepsFailing) {
     return { ...proceedWithoutCopy(context, job), message, event: warning("CopyFailed") };
   }
-  const failure = newFailure(context, "CopyFailed", message);
   return record(context, backToPreparing(context, { failure }), message, warning("CopyFailed"));
 }

@@ -3,23 +3,32 @@
 import { snapshotCopyName } from "../../../../api/jetjob/labels-annotations-and-names.ts";
 import { toApiTimestamp } from "../../../../lib/truncate-text-and-format-time.ts";
 import { stagingKey } from "../../desired/helper-inputs.ts";
-import type { Revision, RolloutFailure } from "../../ledger/ledger.ts";
+import { isStillTransient, type Revision, type RolloutFailure } from "../../ledger/ledger.ts";
 import { findHelper, type RolloutContext, timeOf } from "../../model/job-context.ts";
 import type { EngineJob, HelperFacts, Preparation } from "../../model/observation.ts";
-import type { Program } from "../../model/program.ts";
 import { heldByCluster } from "../checks/cluster-available.ts";
 import { awaitTransition } from "../checks/job-in-transition.ts";
 import { stateFitsRevision } from "../checks/state-fits-revision.ts";
 import { uploadFits, uploadLimit } from "../checks/upload-fits.ts";
 import { jobLogsCommand } from "../step/kubectl-commands.ts";
-import { act, inProgress, type JobBlocker, type JobStep, record, waitFor, warning } from "../step/step.ts";
 import { awaitLateSnapshot, endHangingJob, isHanging } from "../stop-job.ts";
+import {
+  act,
+  type EffectStep,
+  inProgress,
+  type JobBlocker,
+  type JobStep,
+  record,
+  waitFor,
+  warning,
+} from "../step/step.ts";
 import { dropOutdatedRollout } from "./begin.ts";
 import { acquireLock, releaseLock } from "./lock.ts";
+import { pinnedJarRemedy, pinnedProgram, unpinRevertedRollback, warnOfOverwrittenJar } from "./pinned-jar.ts";
 import { atStep, helperDeadlineMillis, newFailure, nextAttempt, retryTime, rollBackIfIdle } from "./transitions.ts";
 
 export function prepare(context: RolloutContext): JobStep {
-  const outdated = dropOutdatedRollout(context);
+  const outdated = dropOutdatedRollout(context) ?? unpinRevertedRollback(context);
   if (outdated) return outdated;
   const preparation = unusedPreparation(context);
   const step = preparation ? proceedIfReady(context, preparation) : runPreparation(context);
@@ -48,8 +57,7 @@ function runPreparation(context: RolloutContext): JobStep {
   const isOverdue = helper !== undefined && now - helper.createdAt > helperDeadlineMillis(context);
   const isUsedUp = helper?.succeeded || engine.preparation !== undefined || wasSent(context);
   const hasRecovered = helper !== undefined && !isUsedUp && helper.failure === undefined && !isOverdue;
-  if (failure?.preparation === attempt && !hasRecovered)
-    return retryUpload(context, failure) ?? waitForRetry(context, failure) ?? prepareAgain(context);
+  if (failure?.preparation === attempt && !hasRecovered) return handleFailedAttempt(context, failure, helper);
   if (isUsedUp) return prepareAgain(context);
   if (!helper) {
     const task = {
@@ -65,6 +73,16 @@ function runPreparation(context: RolloutContext): JobStep {
   if (failure) return waitFor(describeFailure(context, failure, "the operator is trying again"));
   const observed = `the pod of the Job ${helper.name} is preparing the revision`;
   return inProgress("Preparing", observed, "the result of the preparation pod");
+}
+
+function handleFailedAttempt(
+  context: RolloutContext,
+  failure: RolloutFailure,
+  helper: HelperFacts | undefined,
+): JobStep {
+  // A pod that was delayed can still start, and then find a fault in the program.
+  if (failure.transientUntil && helper?.failure && !helper.isTransient) return recordFailure(context, helper.failure);
+  return retryUpload(context, failure) ?? waitForRetry(context, failure) ?? prepareAgain(context);
 }
 
 /** A preparation expires after an hour, and it does not survive a stop of the cluster. */
@@ -83,17 +101,6 @@ function uploadRefusal(context: RolloutContext, { uploadBytes }: RolloutFailure)
   return uploadBytes === undefined ? undefined : uploadFits(context, uploadBytes);
 }
 
-/** A revision that has run before is prepared from the same jar, even if its tag or ConfigMap has changed since. */
-function pinnedProgram({ ledger, rollout: { revision, kind } }: RolloutContext): Program {
-  const program = ledger.programs[revision.hash] ?? {};
-  const { jarSha256: sha256, pinnedImage: image } = revision;
-  if (!program.jar || (kind !== "Rollback" && kind !== "Resubmit")) return program;
-  return {
-    ...program,
-    jar: { ...program.jar, ...(sha256 && { sha256 }), ...(image && program.jar.image && { image }) },
-  };
-}
-
 function recordFailure(context: RolloutContext, cause: string): JobStep {
   const result = findHelper(context, context.rollout.preparation)?.launcherResult;
   const text =
@@ -101,7 +108,9 @@ function recordFailure(context: RolloutContext, cause: string): JobStep {
   const failure = { ...newFailure(context, "PreparationFailed", text), ...result };
   const rollout = { ...context.rollout, lock: undefined, failure };
   const message = `revision ${rollout.revision.number} could not be prepared: ${uploadRefusal(context, failure)?.observed ?? text}`;
-  return rollBackIfIdle(context, message) ?? record(context, { rollout }, message, warning("PreparationFailed"));
+  // A rollback would reject a revision that may be good, and its own pod would meet the same obstacle.
+  const rollback = failure.transientUntil ? undefined : rollBackIfIdle(context, message);
+  return rollback ?? record(context, { rollout }, message, warning("PreparationFailed"));
 }
 
 /** @returns undefined once the back-off has ended, or the spec has been edited. */
@@ -134,13 +143,24 @@ const failureTexts: Record<RolloutFailure["reason"], { readonly needed: string; 
 };
 
 function describeFailure(context: RolloutContext, failure: RolloutFailure, retry: string): JobBlocker {
+  if (failure.transientUntil) return describeTransientFailure(context, failure, retry);
   const { reason, message } = failure;
   const refusal = uploadRefusal(context, failure);
   if (refusal) return refusal;
   const { needed, remedy } = failureTexts[reason];
   // The pod of a failed copy is deleted at once, so it has no log. The message has its error.
   const command = reason === "CopyFailed" ? undefined : jobLogsCommand(context.jetJob);
-  return { check: reason, observed: message, needed, remedy: `${remedy}; ${retry}`, command };
+  const action = (reason === "PreparationFailed" && pinnedJarRemedy(context)) || remedy;
+  return { check: reason, observed: message, needed, remedy: `${action}; ${retry}`, command };
+}
+
+function describeTransientFailure({ now }: RolloutContext, failure: RolloutFailure, retry: string): JobBlocker {
+  const [step, pod] =
+    failure.reason === "CopyFailed" ? (["Copying", "snapshot copy"] as const) : (["Preparing", "preparation"] as const);
+  const facts = { observed: failure.message, needed: `a ${pod} pod that can start and finish` };
+  return isStillTransient(failure, now)
+    ? { ...facts, check: step, remedy: `wait, or remove the cause; ${retry}` }
+    : { ...facts, check: failure.reason, remedy: `remove the cause; ${retry}` };
 }
 
 function proceedIfReady(context: RolloutContext, preparation: Preparation): JobStep {
@@ -151,8 +171,14 @@ function proceedIfReady(context: RolloutContext, preparation: Preparation): JobS
   const backOff = rollout.failure?.reason === "CopyFailed" ? waitForRetry(context, rollout.failure) : undefined;
   const next = backOff ?? (active && oldJobCanBeCopied(context, active)) ?? acquireLock(context);
   if (next) return next;
+  const revision = preparedRevision(context, preparation);
+  return warnOfOverwrittenJar(context, revision, finishPreparation(context, revision));
+}
+
+function finishPreparation(context: RolloutContext, revision: Revision): EffectStep {
+  const { rollout, active } = context;
   const failure = rollout.failure?.reason === "PreparationFailed" ? undefined : rollout.failure;
-  const prepared = { revision: preparedRevision(context, preparation), failure };
+  const prepared = { revision, failure };
   if (!active) return record(context, { rollout: atStep(context, "Submitting", prepared) }, "the revision is prepared");
   if (!needsCopy(context, active)) {
     return record(context, { rollout: atStep(context, "Copying", prepared) }, "the revision is prepared");

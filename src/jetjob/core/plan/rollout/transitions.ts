@@ -3,7 +3,7 @@
 import { exponentialDelay } from "../../../../lib/backoff.ts";
 import type { Millis } from "../../../../lib/millis.ts";
 import type { JobLedger, Revision, Rollout, RolloutFailure, Start } from "../../ledger/ledger.ts";
-import { type JobContext, type RolloutContext, timeOf } from "../../model/job-context.ts";
+import { findHelper, type JobContext, type RolloutContext, timeOf } from "../../model/job-context.ts";
 import { requestedRevision } from "../../model/requested-revision.ts";
 import { type EffectStep, record, warning } from "../step/step.ts";
 
@@ -45,7 +45,18 @@ export function newFailure(context: RolloutContext, reason: RolloutFailure["reas
   const { rollout, jetJob } = context;
   const count = (rollout.failure?.count ?? 0) + 1;
   const { generation } = jetJob.metadata;
-  return { reason, message, count, generation, at: timeOf(context), preparation: rollout.preparation };
+  const transientUntil = reason === "SubmissionFailed" ? undefined : transientDeadline(context, reason);
+  return { reason, message, count, generation, at: timeOf(context), preparation: rollout.preparation, transientUntil };
+}
+
+/** Consecutive transient failures share the deadline of the first helper, so that retries do not hide a lasting one. */
+function transientDeadline(context: RolloutContext, reason: RolloutFailure["reason"]): string | undefined {
+  const { failure, copy, preparation } = context.rollout;
+  const helper = findHelper(context, reason === "CopyFailed" ? copy : preparation);
+  // The launcher limits the time of `main` itself, so a preparation that is only late was delayed by something else.
+  const isOnlyLate = helper?.task === "prepare" && helper.failure === undefined;
+  if (!helper || !(helper.isTransient || isOnlyLate)) return undefined;
+  return failure?.transientUntil ?? timeOf({ now: helper.createdAt + helperDeadlineMillis(context) });
 }
 
 const firstRetryMillis: Millis = 30_000;

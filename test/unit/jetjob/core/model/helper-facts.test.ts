@@ -88,3 +88,34 @@ test.each([
 ])("pins the image only by a digest of its own repository: %s", (imageID, expected) => {
   expect(facts(pod({ initContainerStatuses: [container("jar", {}, imageID)] })).pinnedImage).toBe(expected);
 });
+
+const jar = (state: V1ContainerState) => pod({ initContainerStatuses: [container("jar", state)] });
+const pullError = (message: string) => ({ waiting: { reason: "ErrImagePull", message } });
+const { status: exited } = main({ terminated: { exitCode: 1 } }).pod;
+
+test.each<readonly [string, Partial<HelperObjects>]>([
+  ["a quota", { warning: "exceeded quota" }],
+  ["a lack of nodes", unschedulable],
+  ["an eviction by the kubelet", pod({ ...exited, phase: "Failed", reason: "Evicted" })],
+  ["a drain", pod({ ...exited, conditions: [{ type: "DisruptionTarget", status: "True" }] })],
+  ["a deletion", { pod: { metadata: { deletionTimestamp: new Date(now) }, status: exited } }],
+  ["a pod that is gone", jobFailed("BackoffLimitExceeded")],
+  ["a signal", main({ terminated: { exitCode: 143 } })],
+  ["a registry outage", jar(pullError("dial tcp: i/o timeout"))],
+  ["a missing engine image", main(pullError("hazelcast:5.7.0: not found"))],
+  ["an overloaded web server", jar({ terminated: { exitCode: 22, message: "The requested URL returned error: 503" } })],
+])("does not blame the revision for %s", (_, objects) => {
+  expect(facts(objects, 121).isTransient).toBe(true);
+});
+
+test.each<readonly [string, Partial<HelperObjects>]>([
+  ["an exception", main({ terminated: { exitCode: 1, message: "main threw: timed out" } })],
+  ["a lack of memory", main({ terminated: { exitCode: 137, reason: "OOMKilled" } })],
+  ["an image that does not exist", jar(pullError("example.com/fraud:1: not found"))],
+  ["an invalid image name", jar({ waiting: { reason: "InvalidImageName" } })],
+  ["a wrong URL", jar({ terminated: { exitCode: 22, message: "The requested URL returned error: 404" } })],
+  ["a missing Secret", main({ waiting: { reason: "CreateContainerConfigError", message: 'secret "db" not found' } })],
+])("blames the revision for %s", (_, objects) => {
+  const { failure, isTransient } = facts(objects, 121);
+  expect([failure, isTransient]).toEqual([expect.any(String), undefined]);
+});
