@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { Counters } from "./counters.ts";
 import { faultKinds } from "./faults.ts";
+import { jobExemptionMutants } from "./jetjob/exemption-mutants.ts";
 import { calmJobLane, crashJobLane, detectJobMutant, runJobSchedule, stormJobLane } from "./jetjob/lanes.ts";
 import { jetJobMutants } from "./jetjob/mutants.ts";
 import { jobWorkloadNamed, jobWorkloads } from "./jetjob/workloads.ts";
@@ -22,7 +23,7 @@ const outcomes: readonly WriteOutcome[] = isFullRun
   : ["crash-after"];
 
 const requiredCases = [
-  ...["Adopted", "JobFailed", "JobRestored", "Resubmitting", "RolledBack", "StateReplaced"].map(
+  ...["Adopted", "JobFailed", "JobRestored", "Resubmitting", "RollbackUnavailable", "RolledBack", "StateReplaced"].map(
     (reason) => `JetJob event: ${reason}`,
   ),
   ...["ClusterBusy", "ClusterStopped", "NameInUse", "PreparationFailed", "StateLost", "WaitingForLock"].map(
@@ -58,7 +59,10 @@ describe("JetJobs in the simulation", { timeout: testTimeoutMillis }, () => {
     expect(second.base.timeline.events).toBe(first.base.timeline.events);
   });
 
-  test.each(jetJobMutants)("$caughtBy detects that $name", async (mutant) => {
-    expect(await detectJobMutant(mutant)).toBe(mutant.caughtBy);
-  });
+  test.each([...jetJobMutants, ...Object.values(jobExemptionMutants).flat()])(
+    "$caughtBy detects that $name",
+    async (mutant) => {
+      expect(await detectJobMutant(mutant)).toBe(mutant.caughtBy);
+    },
+  );
 });

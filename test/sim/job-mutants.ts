@@ -102,7 +102,7 @@ function suspendWithoutRecording(plan: Planner): Planner {
   };
 }
 
-function withoutJobsInStatus(observation: Observation): Observation {
+export function withoutJobsInStatus(observation: Observation): Observation {
   const { jobs: _, ...status } = observation.cluster.status ?? {};
   return { ...observation, cluster: { ...observation.cluster, status } };
 }

@@ -28,6 +28,8 @@ export interface Failure {
 export interface Lane {
   readonly schedules: number;
   readonly counters: Counters;
+  /** The number of schedules in which an invariant was checked, and in which each exemption was needed. */
+  readonly runsWith: Counters;
   readonly failures: readonly Failure[];
 }
 
@@ -37,11 +39,13 @@ const maxFailures = 5;
 export class Tally {
   schedules = 0;
   readonly counters = new Counters();
+  readonly runsWith = new Counters();
   readonly failures: Failure[] = [];
 
   add(world: World, workload: Pick<Workload, "name">, seed: number, faults: Faults, write = ""): void {
     this.schedules += 1;
     this.counters.merge(world.counters);
+    for (const [name] of world.counters.entries()) if (/^(checked|excused): /.test(name)) this.runsWith.add(name);
     if (world.violation) this.failures.push({ workload: workload.name, seed, faults, write, world });
   }
 
@@ -122,7 +126,8 @@ export async function detectMutant(mutant: Mutant, rounds: number): Promise<stri
     ...declinedWorkloads,
     orphanedMembersWorkload,
     ...moveWorkloads,
-  ].filter((workload) => mutant.workloads.some((word) => workload.name.includes(word)));
+  ].filter((workload) => mutant.workloads.some((word) => typeof word === "string" && workload.name.includes(word)));
+  selectedWorkloads.push(...mutant.workloads.filter((each) => typeof each !== "string"));
   if (selectedWorkloads.length === 0) throw new RangeError(`mutant "${mutant.name}": no workload is named like that`);
   const named = invariants.filter(({ name }) => name === mutant.caughtBy);
   const violated = new Set<string>();

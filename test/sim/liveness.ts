@@ -120,10 +120,19 @@ function isBlockedAndUnschedulable({ kubelet, ledger }: World, isBlocked: boolea
   return isBlocked && kind === "Grow" && kubelet.noRoomFor !== undefined;
 }
 
+function membersCannotRejoin(world: World): boolean {
+  const { engine, statefulSet } = world;
+  const [only, ...others] = engine.subclusters;
+  const safeMembers = only?.members.filter(({ phase, believedSafe }) => phase === "joined" && believedSafe);
+  if (others.length === 0 && safeMembers?.length === specReplicas(statefulSet)) return false;
+  world.excuse("membersCannotRejoin");
+  return true;
+}
+
 function isSteadyState(world: World): boolean {
   if (isBlockedAndUnschedulable(world, isJustifiablyBlocked(world))) return true;
   if (waitsForLostVolume(world)) return true;
-  if (isKeptInactiveByUser(world)) return isJustifiablyBlocked(world) || world.options.faults.size > 0;
+  if (isKeptInactiveByUser(world)) return isJustifiablyBlocked(world) || membersCannotRejoin(world);
   // A failing backup is retried for minutes, and its result changes the status.
   const backups = world.api.list(resources.jobs).filter(({ metadata }) => metadata.name.includes("-backup-"));
   if (backups.some((job) => !finishedConditionType(job))) return false;
@@ -229,15 +238,14 @@ function isLeftToUser({ ledger, cluster, engine }: World, job: Job): boolean {
 }
 
 /** Checks that a job whose record is lost is reported to the user, provided that the status ever listed it. */
-function unreportedLostJobsProblem({ engine, ledger, recordedJobs, lossAccepted, options }: World): string | undefined {
-  // A status that arrives late, or that comes from the stale caches of a replaced operator, lists the jobs as they were
-  // earlier and overwrites what was reported since.
-  const late = options.faults.has("requests get stuck") || options.faults.has("two operators");
-  if (ledger?.stateLost || lossAccepted || late) return undefined;
+function unreportedLostJobsProblem(world: World): string | undefined {
+  const { engine, ledger, recordedJobs, lossAccepted } = world;
+  if (ledger?.stateLost || lossAccepted) return undefined;
   const named = new Set(ledger?.jobs?.vanished.map((job) => job.id));
   const forgotten = [...(engine.largest?.jobs.vanished ?? [])].filter(
     (id) => recordedJobs.jobs.has(id) && !named.has(id),
   );
+  if (forgotten.length > 0 && world.wasStaleStatusWritten) return world.excuse("staleStatusWritten");
   return forgotten.length > 0 ? `${forgotten.join(", ")} vanished, and the status does not report it` : undefined;
 }
 

@@ -20,7 +20,7 @@ async function advanceUntil(world: World, holds: () => boolean): Promise<void> {
 
 async function runningCluster(seed: number, overrides: Overrides = {}): Promise<World> {
   const spec = { replicas: 7, backupCount: 1, losslessRestart: { mode: "Archive" } } as const;
-  const world = new World({ seed, spec, faults: noFaults, invariants: [], usesMarkers: true, ...overrides });
+  const world = new World({ seed, spec, faults: noFaults, invariants: [], ...overrides });
   world.startOperator();
   await advanceUntil(world, () => isSteady(world));
   await world.timeline.advance(60_000);

@@ -15,6 +15,7 @@ import type { JsonPatchOperation, KubeClient } from "../../src/kube/client/clien
 import type { FaultKind } from "./faults.ts";
 import type { ProgramMutation } from "./model/program-mutation.ts";
 import type { Planner } from "./operator.ts";
+import type { Workload } from "./workloads.ts";
 
 /**
  * A deliberate bug: the operator with one rule removed or changed. At least one workload must show that an invariant
@@ -27,8 +28,8 @@ export interface Mutant {
   readonly plan?: PlannerMutation;
   readonly client?: (client: KubeClient) => KubeClient;
   readonly program?: ProgramMutation;
-  /** Substrings of the names of the workloads that can expose the bug. */
-  readonly workloads: readonly string[];
+  /** The workloads that can expose the bug, or substrings of their names. */
+  readonly workloads: readonly (string | Workload)[];
   /**
    * The faults needed to expose the bug. If omitted, the first seed has no faults and every other seed has a random
    * half of them.
@@ -341,7 +342,7 @@ function finishEarly(plan: Planner): Planner {
 }
 
 /** Removes all new pods at once, whether or not they have joined, as soon as the user reverts the scale-up. */
-function revertScaleUpAtOnce(plan: Planner): Planner {
+export function revertScaleUpAtOnce(plan: Planner): Planner {
   return (observation) => {
     const ledger = observedLedger(observation);
     const { operation } = ledger ?? {};

@@ -45,7 +45,6 @@ export interface OperatorParts {
   readonly rest: EngineRest;
   readonly jobs: EngineJobs;
   readonly markers: MarkerClient;
-  readonly usesMarkers: boolean;
   readonly lag: Lag;
   readonly plan: Planner;
   /**
@@ -130,7 +129,7 @@ export class OperatorProcess {
   }
 
   #createController(): JetClusterController {
-    const { timeline, client, rest, jobs, markers, usesMarkers, plan, leads, onEvent } = this.#parts;
+    const { timeline, client, rest, jobs, markers, plan, leads, onEvent } = this.#parts;
     const caches = this.#caches();
     const now = () => timeline.now;
     const mapStats = { read: () => Promise.reject(new Error("map statistics are not simulated")) };
@@ -161,7 +160,6 @@ export class OperatorProcess {
           // In the simulation, every map entry has the same backup count as the jobs.
           stateSize: { observe: () => ({ known: true, bytes: 0, users: false, lacking: [], notKept: [] }) },
           memory: { observe: () => undefined },
-          ...(!usesMarkers && { markers: { observe: async () => undefined, isRetryDue: () => false } }),
           hashes: cachedHashes,
         },
         reconciler: { plan, children: createSimChildren(client, caches) },

@@ -17,7 +17,8 @@ function describeFailure({ workload, seed, faults, write, world }: Failure): str
 
 function describeLane(name: string, lane: Lane, millis: number): string {
   const rate = Math.round(lane.schedules / (millis / 1000));
-  return `${name}: ${lane.schedules} schedules in ${Math.round(millis / 1000)} s (${rate} a second), ${lane.failures.length} failed`;
+  const runs = lane.runsWith.entries().map(([what, count]) => `\n  ${what} in ${count}`);
+  return `${name}: ${lane.schedules} schedules in ${Math.round(millis / 1000)} s (${rate} a second), ${lane.failures.length} failed${runs.join("")}`;
 }
 
 /**

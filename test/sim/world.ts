@@ -9,6 +9,7 @@ import type { KubeClient } from "../../src/kube/client/client.ts";
 import type { EventRecord } from "../../src/kube/events/deduplicate-and-throttle.ts";
 import { resources } from "../../src/kube/resource-types.ts";
 import { Counters } from "./counters.ts";
+import type { Exemption } from "./exemptions.ts";
 import { type Faults, randomWriteOutcomes } from "./faults.ts";
 import { ArchiveTruth } from "./invariants/archive-ground-truth.ts";
 import { BackupTruth } from "./invariants/backup-ground-truth.ts";
@@ -49,8 +50,6 @@ export interface WorldOptions {
   readonly spec: JetClusterSpecInput;
   /** Returns a member's partition group by address. It must match the groups in the spec. */
   readonly groupOf?: (address: string) => unknown;
-  /** Whether the operator writes and counts partition markers. Without them, it has only the members as evidence. */
-  readonly usesMarkers?: boolean;
   readonly faults: Faults;
   readonly invariants: readonly Invariant[];
   /**
@@ -135,9 +134,19 @@ export class World {
   lossAccepted = false;
   /** True if the user has changed the cluster state and has not changed it back. */
   stateIsPersons = false;
+  /** When a member last failed to answer a request because of a random fault. */
+  unansweredAt = Number.NEGATIVE_INFINITY;
+  /** When an operator last crashed, had a failed write, or got a watch event seconds late. */
+  operatorDisturbedAt = Number.NEGATIVE_INFINITY;
+  /** True once the cluster's status was written by a delayed request or by a replaced operator. */
+  wasStaleStatusWritten = false;
   readonly engineFaults: RestFaults = {
     latency: () => this.random.between(1, 40),
-    unanswered: () => this.hasFault("members do not answer") && this.random.chance(0.05),
+    unanswered: () => {
+      const isUnanswered = this.hasFault("members do not answer") && this.random.chance(0.05);
+      if (isUnanswered) this.unansweredAt = this.timeline.now;
+      return isUnanswered;
+    },
   };
   #names = 0;
   /** Replaced operators, which keep running alongside their successor until they are killed. */
@@ -274,7 +283,6 @@ export class World {
         (job, subcluster) => this.#resumed(job, subcluster),
       ),
       markers: createSimMarkers(this.engine, this.engineFaults),
-      usesMarkers: this.options.usesMarkers ?? false,
       lag,
       plan: (observation) => this.#planned(name, observation),
       leads: () => this.operators.at(-1) === process,
@@ -307,6 +315,7 @@ export class World {
     process.kill();
     this.counters.add("fault: operator ended");
     this.note("operator ended");
+    this.operatorDisturbedAt = this.timeline.now;
     this.timeline.after(this.random.between(500, 20_000), () => {
       if (!this.operators.some((other) => other.alive && !this.#replaced.has(other))) this.startOperator();
     });
@@ -320,6 +329,11 @@ export class World {
   note(what: string): void {
     this.trace.push(`${((this.timeline.now - startTime) / 1000).toFixed(1)} ${what}`);
     if (this.trace.length > 400) this.trace.shift();
+  }
+
+  /** Counts that an invariant would have been violated without the exemption. Its hook returns the result. */
+  excuse(exemption: Exemption): undefined {
+    this.counters.add(`excused: ${exemption}`);
   }
 
   violated(invariant: string, detail: string): void {
@@ -344,6 +358,7 @@ export class World {
   nextWriteOutcome(): WriteOutcome {
     const outcome = this.options.fateOf?.(this.writes) ?? (this.stormy ? this.#fates() : "ok");
     this.writes += 1;
+    if (outcome !== "ok") this.operatorDisturbedAt = this.timeline.now;
     return outcome;
   }
 
@@ -369,7 +384,7 @@ export class World {
    */
   #trackRejection(operator: string, { rejectedRequests }: Parameters<Planner>[0]): void {
     if (rejectedRequests.some(({ effect }) => effect === undefined)) this.#sawRejection.add(operator);
-    else if (this.#sawRejection.delete(operator)) this.refusedOf.delete(operator);
+    else if (this.#sawRejection.delete(operator) && this.refusedOf.delete(operator)) this.excuse("rejectionEnded");
   }
 
   #planned(operator: string, observation: Parameters<Planner>[0]): Step {
@@ -383,7 +398,9 @@ export class World {
 
   #lag(): number {
     if (!this.hasFault("caches lag")) return this.random.between(1, 60);
-    return this.random.chance(0.1) ? this.random.between(2_000, 15_000) : this.random.between(1, 1_500);
+    if (!this.random.chance(0.1)) return this.random.between(1, 1_500);
+    this.operatorDisturbedAt = this.timeline.now;
+    return this.random.between(2_000, 15_000);
   }
 
   /** True while faults of this kind are being injected. */
@@ -407,6 +424,8 @@ export class World {
     this.recordedJobs.committed(commit, this.cluster?.spec.suspend ?? false);
     if (commit.resource === jetClusterResource) {
       const { status } = commit.object as unknown as JetCluster;
+      const isStale = this.lateness > 0 || commit.author !== `operator-${this.#names}`;
+      this.wasStaleStatusWritten ||= byOperator(commit) && isStale;
       const healthy = status?.conditions?.find((condition) => condition.type === "JobsHealthy");
       if (healthy) this.counters.add(`JobsHealthy ${healthy.reason}`);
     }

@@ -37,9 +37,13 @@ export class GroundTruth {
   #reachableAt = Number.NEGATIVE_INFINITY;
   /** When the membership of any subcluster last changed. */
   membersChangedAt = 0;
+  /** When a member was last missing, unsafe or unreachable. */
+  unhealthyAt = never;
   #together = "";
   /** The number of members when pods and view last matched. */
   settledSize = 0;
+  /** The cluster ID at that time. */
+  settledClusterId: string | undefined;
   /** When each member joined, by UUID. */
   readonly joinedAt = new Map<string, number>();
   /** Members that crashed or left without the operator's involvement since the cluster was last complete. */
@@ -156,6 +160,8 @@ export class GroundTruth {
     if (this.#seen.pods !== undefined) this.#podsAt.set(this.#seen.pods, now);
     if (this.#seen.view !== undefined) this.#viewAt.set(this.#seen.view, now);
     if (this.#seen.reachable) this.#reachableAt = now;
+    const { pods, view, reachable } = this.#seen;
+    if (pods === undefined || view !== pods || !reachable) this.unhealthyAt = now;
     if (this.#seen.passive) this.#passiveAt = now;
   }
 
@@ -183,6 +189,7 @@ export class GroundTruth {
     this.lasted();
     if (!this.settled()) return;
     this.settledSize = replicas;
+    this.settledClusterId = engine.largest?.clusterId;
     this.unplanned.clear();
   }
 

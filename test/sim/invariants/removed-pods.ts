@@ -27,13 +27,15 @@ export function isSettledMember(world: World, pod: StoredObject): boolean {
   const { truth } = world;
   const member = truth.memberIn(pod.metadata.uid);
   const since = member && truth.joinedAt.get(member.uuid);
-  return since !== undefined && !truth.recently(since) && !isNewPodInOtherCluster(world, pod);
+  if (since === undefined || truth.recently(since)) return false;
+  if (!isNewPodInOtherCluster(world, pod)) return true;
+  world.excuse("newPodInOtherCluster");
+  return false;
 }
 
 /** True if a scale-up added the pod, and its member has formed a separate cluster instead of joining. */
-function isNewPodInOtherCluster({ truth, engine, ledger }: World, pod: StoredObject): boolean {
+function isNewPodInOtherCluster({ truth, engine }: World, pod: StoredObject): boolean {
   const member = truth.memberIn(pod.metadata.uid);
   const subcluster = engine.subclusters.find(({ members }) => members.some((each) => each === member));
-  const { formedSize = Number.POSITIVE_INFINITY, clusterId } = ledger ?? {};
-  return podOrdinal(pod) >= formedSize && clusterId !== undefined && subcluster?.clusterId !== clusterId;
+  return podOrdinal(pod) >= truth.settledSize && subcluster?.clusterId !== truth.settledClusterId;
 }

@@ -42,14 +42,20 @@ export const resumeOnQuorum: Invariant = {
     // Jobs that an aborted stop had suspended do not wait for members that were lost in the meantime.
     if (operation?.kind !== "Stop" && !world.truth.wasWhole(specReplicas(world.statefulSet)))
       return `${job.id} resumed while the cluster was not whole`;
-    const base = Math.max(world.ledger?.quorumBase ?? 0, job.sizeAtSuspension ?? 0);
-    // Undoing a scale-up is a scale-down too, but the ledger records its last step as a Roll from the larger size.
-    const isScaleDown = operation?.kind === "Shrink" || (operation?.kind === "Roll" && operation.from > operation.to);
-    // After a restore, no members of the earlier cluster remain that could count.
-    const usesTargetSize = operation !== undefined && (isScaleDown || operation.archive !== undefined);
-    const needed = majorityOf(usesTargetSize ? operation.replicas : base);
-    // A member that has only just left was still present when the operator polled.
-    if (subcluster.members.length >= needed || world.truth.recently(world.truth.membersChangedAt)) return undefined;
-    return `${job.id} resumed with ${subcluster.members.length} members, ${needed} needed`;
+    return checkMajority(world, job, subcluster.members.length);
   },
 };
+
+function checkMajority(world: World, job: Job, members: number): string | undefined {
+  const { operation, quorumBase = 0 } = world.ledger ?? {};
+  // After a restore, no members of the earlier cluster remain that could count.
+  const usesTargetSize = operation?.kind === "Shrink" || operation?.archive !== undefined;
+  const needed = majorityOf(usesTargetSize ? operation.replicas : Math.max(quorumBase, job.sizeAtSuspension ?? 0));
+  // A member that has only just left was still present when the operator polled.
+  if (members >= needed || world.truth.recently(world.truth.membersChangedAt)) return undefined;
+  // The ledger records the last step of an undone scale-up as a Roll from the larger size.
+  const isUndone =
+    operation?.kind === "Roll" && operation.from > operation.to && members >= majorityOf(operation.replicas);
+  if (isUndone && job.suspendedBy === "operator") return world.excuse("scaleUpUndone");
+  return `${job.id} resumed with ${members} members, ${needed} needed`;
+}

@@ -2,6 +2,7 @@ import { resources } from "../../../src/kube/resource-types.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";
 
 import { storedLedger } from "../stored-cluster.ts";
+import type { World } from "../world.ts";
 import { isDeletedWhileEmpty, isSavingWithStuckJob } from "./archive-ground-truth.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 
@@ -27,9 +28,13 @@ export const stopOnlyWhenPassive: Invariant = {
       return world.lossAccepted ? undefined : "stopped although the user has not accepted the loss of state";
     // A state change by the user may arrive just before or just after the last poll, and no poll can rule that out.
     if (world.truth.wasPassive(world.sentAt.get(commit.author) ?? world.timeline.now)) return undefined;
-    const active = world.engine.subclusters.filter(
-      (subcluster) => subcluster.state !== "PASSIVE" && !isSavingWithStuckJob(before, subcluster),
-    );
-    return active.length === 0 ? undefined : `stopped losslessly in state ${active.map((i) => i.state).join(", ")}`;
+    return checkPassive(world, before);
   },
 };
+
+function checkPassive(world: World, ledger: World["ledger"]): string | undefined {
+  const active = world.engine.subclusters.filter(({ state }) => state !== "PASSIVE");
+  if (active.length === 0) return undefined;
+  if (active.every((subcluster) => isSavingWithStuckJob(ledger, subcluster))) return world.excuse("jobIsStuck");
+  return `stopped losslessly in state ${active.map(({ state }) => state).join(", ")}`;
+}

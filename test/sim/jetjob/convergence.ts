@@ -11,7 +11,7 @@ import type { Job } from "../model/jobs.ts";
 import { isReady } from "./invariants.ts";
 import { droppedVertices, type JobHistory } from "./job-history.ts";
 import type { JobWorld } from "./job-world.ts";
-import { mayFailToStart, requestedProgram, verticesOf } from "./programs.ts";
+import { canBePrepared, mayFailToStart, requestedProgram, verticesOf } from "./programs.ts";
 import { followRemedies } from "./remedies.ts";
 
 /** The cluster reports a job that hangs only after 30 minutes. */
@@ -82,11 +82,17 @@ function stateProblem({ base, foreignJobs }: JobWorld, history: JobHistory, jetJ
   const isJustified: Record<string, boolean> = {
     Ready: !spec.suspend && isRunning && job.deployment?.program === program,
     Suspended: spec.suspend && (job === undefined || job.status === "SUSPENDED"),
-    RolledBack: isRunning && (mayFailToStart(program) || base.options.faults.size > 0 || base.engine.losses.length > 0),
+    RolledBack: isRunning && deservesRollback(history, program),
     StateWouldBeDropped: wouldDropState(history, job),
     NameInUse: job !== undefined && (foreignJobs.has(job.id) || history.wasLedgerDeleted),
   };
   return isJustified[outcomeOf(jetJob) ?? ""] ? undefined : `${program} is requested, and the job is ${job?.status}`;
+}
+
+/** While no job runs, a revision that fails its preparation or its checks is rolled back too. */
+function deservesRollback(history: JobHistory, program: string): boolean {
+  if (mayFailToStart(program) || !canBePrepared(program) || wouldDropState(history, undefined)) return true;
+  return history.jobs.some((job) => job.program === program && job.missedFirstSnapshot);
 }
 
 /** Without a snapshot of the running job, the state is in a copy that any earlier program may have written. */

@@ -19,12 +19,37 @@ import type { World } from "../world.ts";
 import type { JobRunner } from "./job-runner.ts";
 import { behaviorOf, programInStatement, verticesOf } from "./programs.ts";
 
-export function runHelperPods(world: World, runner: JobRunner): void {
+export type HelperTrouble = "Evicted" | "PullFails" | "Unschedulable";
+
+export interface HelperEnvironment {
+  /** Each new pod meets the first of these, and removes it. */
+  readonly troubles: HelperTrouble[];
+  /** Without a registry, a node reports no digest that could be pulled. */
+  hasRegistry: boolean;
+  /** Identifies the content that the tags have now. It serves as the image's digest and as the jar's checksum. */
+  build: number;
+}
+
+const troubledStatus: Record<HelperTrouble, Record<string, unknown>> = {
+  Evicted: { phase: "Failed", reason: "Evicted" },
+  PullFails: {
+    phase: "Pending",
+    initContainerStatuses: [
+      { name: jarContainerName, state: { waiting: { reason: "ErrImagePull", message: "i/o timeout" } } },
+    ],
+  },
+  Unschedulable: { phase: "Pending", conditions: [{ type: "PodScheduled", status: "False", message: "no nodes" }] },
+};
+
+/** The exit codes for the causes that are not the fault of the program. */
+const exitCodes: Record<string, number> = { killed: 137, terminated: 143, "the cluster does not respond": 75 };
+
+export function runHelperPods(world: World, runner: JobRunner, environment: HelperEnvironment): void {
   const { api, timeline, random } = world;
   api.listen(({ resource, type, before, object }) => {
     const { labels, deletionTimestamp, name, uid } = object.metadata;
     if (resource !== resources.pods || labels?.[jobLabel.task] === undefined) return;
-    if (type === "ADDED") timeline.beside(new HelperPod(world, runner, object).run());
+    if (type === "ADDED") timeline.beside(new HelperPod(world, runner, object).run(environment));
     if (type !== "MODIFIED" || deletionTimestamp === before?.metadata.deletionTimestamp) return;
     timeline.after(random.between(100, 5_000), () => {
       if (api.get(resources.pods, name)?.metadata.uid === uid) api.remove("kubelet", resources.pods, name);
@@ -39,6 +64,7 @@ class HelperPod {
   readonly #pod: StoredObject;
   readonly #args: readonly string[];
   #member: Member | undefined;
+  #pulled = {};
 
   constructor(world: World, runner: JobRunner, pod: StoredObject) {
     this.#world = world;
@@ -47,9 +73,11 @@ class HelperPod {
     this.#args = (pod.spec as unknown as V1PodSpec).containers[0]?.args ?? [];
   }
 
-  async run(): Promise<void> {
+  async run(environment: HelperEnvironment): Promise<void> {
     const { timeline, random } = this.#world;
     await timeline.sleep(random.between(300, 4_000));
+    const trouble = environment.troubles.shift();
+    if (trouble) return this.#setStatus(troubledStatus[trouble]);
     const program = this.#option("argument") ?? programInStatement(this.#option("statement") ?? "");
     if (behaviorOf(program) === "missing") {
       const state = { waiting: { reason: "ImagePullBackOff", message: "not found" } };
@@ -58,6 +86,7 @@ class HelperPod {
         initContainerStatuses: [{ name: jarContainerName, image: program, state }],
       });
     }
+    const jarSha256 = this.#pull(environment);
     this.#setStatus({ phase: "Running" });
     const { joined } = this.#world.engine;
     this.#member = joined.length > 0 ? random.pick(joined) : undefined;
@@ -65,23 +94,37 @@ class HelperPod {
     try {
       if (command === "copy-snapshot") await this.#copy(parseTask(command, argv) as CopySnapshotTask);
       else if (this.#option("force-job")) await this.#force();
-      else await this.#prepare(program);
+      else await this.#prepare(program, jarSha256);
       await timeline.sleep(random.between(50, 2_000));
       this.#exit("Succeeded", { exitCode: 0 });
     } catch (error) {
       if (!(error instanceof ProgramAborted)) throw error;
-      this.#exit("Failed", { exitCode: 1, message: error.message });
+      this.#exit("Failed", { exitCode: exitCodes[error.message] ?? 1, message: error.message });
     }
   }
 
-  async #prepare(program: string): Promise<void> {
+  /** @returns the checksum of the jar, if the pod has one. */
+  #pull({ hasRegistry, build }: HelperEnvironment): string | undefined {
+    const image = (this.#pod.spec as unknown as V1PodSpec).initContainers?.find(
+      ({ name }) => name === jarContainerName,
+    )?.image;
+    if (image === undefined) return undefined;
+    const digest = image.split("@sha256:")[1] ?? String(build).padStart(64, "0");
+    const imageID = `${hasRegistry ? "example.com/job@" : ""}sha256:${digest}`;
+    this.#pulled = { initContainerStatuses: [{ name: jarContainerName, imageID }] };
+    return digest;
+  }
+
+  async #prepare(program: string, jarSha256: string | undefined): Promise<void> {
     const { maps } = await this.#step(1_000, 8_000);
     if (behaviorOf(program) === "throwing") throw new ProgramAborted("main threw an exception");
+    if ((this.#option("sha256") ?? jarSha256) !== jarSha256) throw new ProgramAborted("the jar has another checksum");
     maps.staging.set(this.#option("key") ?? "", {
       kind: "Prepared",
       name: this.#option("name") ?? "",
       program,
       ...(this.#option("statement") === undefined && { jobId: this.#runner.newJobId() }),
+      ...(jarSha256 && { jarSha256 }),
       vertices: verticesOf(program),
       guarantee: "EXACTLY_ONCE",
       snapshotIntervalMillis: snapshotInterval,
@@ -155,7 +198,7 @@ class HelperPod {
   #setStatus(status: Record<string, unknown>): void {
     const { name, uid } = this.#pod.metadata;
     this.#world.api.change("kubelet", resources.pods, name, (pod) =>
-      pod.metadata.uid === uid ? { ...pod, status } : pod,
+      pod.metadata.uid === uid ? { ...pod, status: { ...this.#pulled, ...status } } : pod,
     );
   }
 }

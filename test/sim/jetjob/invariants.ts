@@ -1,6 +1,7 @@
 /** The rules for JetJobs. They read the models and the committed output, and never a JetJob's ledger. */
 
 import type { JetJob } from "../../../src/api/jetjob/jet-job.ts";
+import type { WrittenLedger } from "../../../src/jetcluster/core/ledger/ledger.ts";
 import { observationWindowMillis } from "../invariants/ground-truth.ts";
 import type { Deployment, JobState } from "../model/deployment.ts";
 import type { Command } from "./engine-clients.ts";
@@ -22,11 +23,11 @@ export interface JobInvariant {
   readonly sent?: (world: JobWorld, history: JobHistory, command: Command) => string | undefined;
   readonly copyCreated?: (world: JobWorld, history: JobHistory) => string | undefined;
   /** Called before output is committed. */
-  readonly output?: (history: JobHistory, output: Output) => string | undefined;
+  readonly output?: (world: JobWorld, history: JobHistory, output: Output) => string | undefined;
   /** Called when an operator has written the JetJob. */
   readonly reported?: (world: JobWorld, history: JobHistory) => string | undefined;
   /** Called when the operator begins to scale, roll or stop the cluster while a JetJob holds the lock. */
-  readonly operationBegun?: (world: JobWorld, history: JobHistory) => string | undefined;
+  readonly operationBegun?: (world: JobWorld, history: JobHistory, before: WrittenLedger) => string | undefined;
 }
 
 /** The longest lag of a cache, with the time that a reconcile takes. */
@@ -57,25 +58,28 @@ function isRequestedStart(history: JobHistory, deployment: Deployment): boolean 
 }
 
 const exactlyOnce: JobInvariant = {
-  output(history, { deployment, from }) {
+  output({ base }, history, { deployment, from }) {
     const { position } = history.committed;
-    if (from.position === position || history.mayGoBack || isRequestedStart(history, deployment)) return undefined;
-    // The job was gone before the operator had seen it, and the only record of its submission was deleted.
-    if (history.wasLedgerDeletedBeforeFirstReport && from.position === 0) return undefined;
+    if (from.position === position || isRequestedStart(history, deployment)) return undefined;
+    if (history.mayGoBack) return base.excuse("stateSetBack");
+    if (history.wasLedgerDeletedBeforeFirstReport && from.position === 0) return base.excuse("submissionForgotten");
     return `${deployment.program} continues at record ${from.position}, but the output ends at record ${position}`;
   },
 };
 
 const stateKept: JobInvariant = {
-  output({ requests }, { deployment: { program, vertices }, from }) {
+  output(_, { requests }, { deployment: { program, vertices }, from }) {
     const dropped = from.vertices.filter((vertex) => !vertices.includes(vertex));
     const isAllowed = requests.some(({ spec }) => droppedVertices(from, vertices, spec).length === 0);
     return dropped.length === 0 || isAllowed ? undefined : `${program} has dropped the state of ${dropped.join(", ")}`;
   },
-  reported({ base: { engine } }, { jetJob, wasStateRemovedByHand, wasLedgerDeleted }) {
+  reported({ base }, { jetJob, wasStateRemovedByHand, recordsLostAt, jobs }) {
     const loss = jetJob.status?.blockedBy?.find(({ check }) => check === "StateLost" || check === "SnapshotDamaged");
-    const hasCause = wasStateRemovedByHand || wasLedgerDeleted || engine.losses.length > 0 || engine.startedAnew;
-    return loss && !hasCause ? `neither a fault nor the user explains that ${loss.observed}` : undefined;
+    if (!loss || wasStateRemovedByHand) return undefined;
+    // A job without a snapshot of its own depends on the copy that its predecessor has left.
+    const holder = jobs.findLast(({ hasCommitted }) => hasCommitted);
+    if (recordsLostAt >= ((holder ?? jobs[0])?.acceptedAt ?? 0)) return base.excuse("recordsLost");
+    return `neither a fault nor the user explains that ${loss.observed}`;
   },
 };
 
@@ -88,61 +92,55 @@ const oneView: JobInvariant = {
   copyCreated: (world) => requireOneView(world, "a copy"),
 };
 
+function stopsProgram({ spec, state, program: next }: JobHistory["requests"][number], program: string): boolean {
+  const fits = spec.upgrade.mode === "FromScratch" || droppedVertices(state, verticesOf(next), spec).length === 0;
+  return spec.suspend || spec.startFrom !== undefined || (next !== program && canBePrepared(next) && fits);
+}
+
 const runningJobUntouched: JobInvariant = {
-  sent(world, { jetJob, requests, wasLedgerDeleted, committed, restartedJobs }, command) {
+  sent(world, { jetJob, requests, jobs, restartedJobs, committed }, command) {
     if (command.kind === "Submit" || command.kind === "DeleteSnapshot" || command.kind === "Resume") return undefined;
     if (restartedJobs.has(command.jobId)) return undefined;
     const program = world.deploymentOf(command.jobId)?.program;
     const first = requests.findIndex((each) => each.program === program);
-    if (program === undefined || first < 0 || mayFailToStart(program)) return undefined;
-    // A job that faults keep from taking its first snapshot in time is rolled back.
-    if (jetJob.metadata.deletionTimestamp !== undefined || wasLedgerDeleted || world.base.options.faults.size > 0)
-      return undefined;
-    const hasReason = requests.slice(first).some(({ spec, state, program: next }) => {
-      // The running job may have changed the state's vertices since the request.
-      const keepsState = [state, committed].some((each) => droppedVertices(each, verticesOf(next), spec).length === 0);
-      const fits = spec.upgrade.mode === "FromScratch" || keepsState;
-      return spec.suspend || spec.startFrom !== undefined || (next !== program && canBePrepared(next) && fits);
-    });
-    return hasReason ? undefined : `${command.kind} of ${program}, which no usable revision replaces`;
+    if (program === undefined || first < 0 || jetJob.metadata.deletionTimestamp !== undefined) return undefined;
+    world.base.counters.add("checked: runningJobUntouched");
+    const later = requests.slice(first);
+    if (later.some((request) => stopsProgram(request, program))) return undefined;
+    if (later.some((request) => stopsProgram({ ...request, state: committed }, program)))
+      return world.base.excuse("verticesChanged");
+    if (jobs.some(({ id, missedFirstSnapshot }) => id === command.jobId && missedFirstSnapshot))
+      return world.base.excuse("firstSnapshotMissed");
+    return `${command.kind} of ${program}, which no usable revision replaces`;
   },
 };
 
 const rollbackIsFinal: JobInvariant = {
-  holds({ base }, { jobs, restartedJobs, wasLedgerDeleted }) {
+  holds({ base }, { jobs, restartedJobs, recordsLostAt }) {
     const [failed, stable, last] = jobs.slice(-3);
-    if (
-      !failed ||
-      !last ||
-      restartedJobs.has(failed.id) ||
-      wasLedgerDeleted ||
-      base.engine.losses.length > 0 ||
-      base.engine.startedAnew
-    )
-      return undefined;
+    if (!failed || !last || restartedJobs.has(failed.id)) return undefined;
     const runsAgain =
       failed.generation === last.generation && failed.program === last.program && stable?.program !== last.program;
     // A slow program can become the stable revision, and the next revision is then rolled back to it.
-    return runsAgain && !last.isRollback && mayFailToStart(last.program)
-      ? `${last.program} runs again without a change of the spec`
-      : undefined;
+    if (!runsAgain || last.isRollback || !mayFailToStart(last.program)) return undefined;
+    return recordsLostAt >= failed.acceptedAt
+      ? base.excuse("recordsLost")
+      : `${last.program} runs again without a change of the spec`;
   },
 };
 
 const lockRespected: JobInvariant = {
   sent({ base }, { jetJob, lockedAt }, { kind }) {
     const needsLock = kind === "Submit" || (kind === "Cancel" && jetJob.metadata.deletionTimestamp === undefined);
+    if (needsLock) base.counters.add("checked: lockRespected");
     return needsLock && !base.truth.recently(lockedAt) ? `${kind} without the cluster's lock` : undefined;
   },
-  // Repairs never wait for the lock, so only a cluster that no fault has touched counts.
-  operationBegun: ({ base: { options, timeline, truth, engine }, wholeAt }, { name }) =>
-    options.faults.size === 0 &&
-    wholeAt === timeline.now &&
-    !engine.startedAnew &&
-    engine.losses.length === 0 &&
-    timeline.now - truth.membersChangedAt > 60_000
-      ? `an operation begins while ${name} holds the lock`
-      : undefined,
+  operationBegun({ base }, { name }, before) {
+    const troubledAt = Math.max(base.truth.unhealthyAt, base.unansweredAt);
+    const isLost = base.engine.startedAnew && (before.stateLost ?? before.partLost) !== undefined;
+    if (isLost || base.truth.recently(troubledAt + cacheLagMillis)) return base.excuse("clusterNeedsRepair");
+    return `an operation begins while ${name} holds the lock`;
+  },
 };
 
 const staysSuspended: JobInvariant = {
@@ -168,10 +166,13 @@ const readyIsAccurate: JobInvariant = {
       ? `Ready is written as True, but ${program} does not run`
       : undefined;
   },
-  holds: ({ base }, { accurateAt }) =>
-    base.timeline.now - accurateAt > statusLagMillis
-      ? "Ready stays True, but the requested program does not run"
-      : undefined,
+  holds({ base }, { accurateAt }) {
+    const since = base.timeline.now - statusLagMillis;
+    if (accurateAt >= since) return undefined;
+    return base.operatorDisturbedAt >= since
+      ? base.excuse("operatorDisturbed")
+      : "Ready stays True, but the requested program does not run";
+  },
 };
 
 const onlyOwnJob: JobInvariant = {

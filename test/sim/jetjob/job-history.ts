@@ -1,6 +1,7 @@
 import type { JetJob, JetJobSpec } from "../../../src/api/jetjob/jet-job.ts";
 import { sameJson } from "../../../src/lib/same-json.ts";
 import { type Deployment, emptyState, type JobState } from "../model/deployment.ts";
+import type { Job } from "../model/jobs.ts";
 import { requestedProgram } from "./programs.ts";
 
 interface Request {
@@ -18,6 +19,10 @@ interface AcceptedJob {
   readonly generation: number | undefined;
   /** The spec asked for another program at that time, and this one had committed the last output. */
   readonly isRollback: boolean;
+  readonly acceptedAt: number;
+  /** True once the job has had no snapshot at a failure or at its progress deadline. */
+  missedFirstSnapshot?: boolean;
+  hasCommitted?: boolean;
 }
 
 /** What the user has asked of one JetJob and what has happened to its jobs, whatever the operator has recorded. */
@@ -45,6 +50,8 @@ export class JobHistory {
   mayGoBack = false;
   wasStateRemovedByHand = false;
   wasLedgerDeleted = false;
+  /** When the user last deleted the ledger, or the engine last lost data. */
+  recordsLostAt = Number.NEGATIVE_INFINITY;
   /** True if the status did not name any job yet when the ledger was deleted. */
   wasLedgerDeletedBeforeFirstReport = false;
 
@@ -72,10 +79,20 @@ export class JobHistory {
     this.requests.push({ generation, spec, program: requestedProgram(spec), state: this.committed });
   }
 
-  accepted(id: string, program: string): void {
+  accepted(id: string, program: string, acceptedAt: number): void {
     const { spec, metadata } = this.jetJob;
     const isRollback = program !== requestedProgram(spec) && program === this.committed.program;
-    this.jobs.push({ id, program, generation: metadata.generation, isRollback });
+    this.jobs.push({ id, program, generation: metadata.generation, isRollback, acceptedAt });
+  }
+
+  hasCommitted(id: string): void {
+    for (const job of this.jobs) if (job.id === id) job.hasCommitted = true;
+  }
+
+  lacksSnapshot({ id, cause }: Job, now: number): void {
+    const job = this.jobs.findLast((each) => each.id === id);
+    const deadlineMillis = this.jetJob.spec.upgrade.progressDeadlineSeconds * 1_000;
+    if (job && (cause !== undefined || now - job.acceptedAt > deadlineMillis)) job.missedFirstSnapshot = true;
   }
 
   /** Returns whether the mode `FromScratch` explains that this job starts without state. */

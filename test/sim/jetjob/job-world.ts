@@ -18,17 +18,17 @@ import { storedLedger } from "../stored-cluster.ts";
 import { World, type WorldOptions } from "../world.ts";
 import { type JobPlanner, startJobController } from "./controller.ts";
 import type { Command } from "./engine-clients.ts";
-import { runHelperPods } from "./helper-pods.ts";
+import { type HelperEnvironment, runHelperPods } from "./helper-pods.ts";
 import { isReady, type JobInvariant, type JobInvariantName, jobInvariants } from "./invariants.ts";
 import { JobHistory } from "./job-history.ts";
 import { JobRunner } from "./job-runner.ts";
 import { requestedProgram } from "./programs.ts";
 
-export interface JobWorldOptions extends Pick<WorldOptions, "seed" | "spec" | "faults" | "fateOf" | "plan"> {
+export interface JobWorldOptions extends Pick<WorldOptions, "seed" | "spec" | "faults" | "fateOf" | "plan" | "client"> {
   /** Wraps the JetJob planner with a mutation. */
   readonly planJob?: (plan: JobPlanner) => JobPlanner;
   /** Turns off all other invariants. */
-  readonly only?: JobInvariantName;
+  readonly only?: JobInvariantName | "converges";
 }
 
 /** The cluster's invariants that make no assumption about who suspends, cancels and submits jobs. */
@@ -38,6 +38,7 @@ const clusterInvariants = [oneAtATime, disruptOnlyWhenSafe, writesHavePreconditi
 export class JobWorld {
   readonly base: World;
   readonly runner: JobRunner;
+  readonly helperEnvironment: HelperEnvironment = { troubles: [], hasRegistry: true, build: 1 };
   readonly histories = new Map<string, JobHistory>();
   /** The job IDs and SQL markers that have been sent. */
   readonly submissions = new Set<string>();
@@ -53,6 +54,7 @@ export class JobWorld {
   /** By job record, the state up to which its output has been accounted for. */
   readonly #accounted = new WeakMap<Job, JobState>();
   #wasSplit = false;
+  #restoreAcceptedAt = Number.POSITIVE_INFINITY;
 
   constructor({ planJob: mutate, only, ...options }: JobWorldOptions) {
     this.#invariants = Object.entries(jobInvariants).filter(([name]) => only === undefined || name === only);
@@ -68,7 +70,7 @@ export class JobWorld {
     });
     const { engine, api, timeline } = this.base;
     this.runner = new JobRunner(engine);
-    runHelperPods(this.base, this.runner);
+    runHelperPods(this.base, this.runner, this.helperEnvironment);
     api.listen((commit) => this.#committed(commit));
     const { beforeEach } = timeline;
     // Periodic snapshots are taken before an event, so that a split does not let both sides take the same one.
@@ -143,12 +145,14 @@ export class JobWorld {
       resource === jetClusterResource && commit.before && accepted(commit.before) !== accepted(object);
     if (isNewAcceptance && accepted(object)?.includes("restore-archive")) {
       this.wasRestored = true;
+      this.#restoreAcceptedAt = this.base.timeline.now;
       for (const history of this.histories.values()) history.mayGoBack = true;
     }
     const history = this.histories.get(object.metadata.labels?.[jobLabel.job] ?? "");
     if (!history) return;
     if (resource === resources.configMaps && author === "person") {
       history.wasLedgerDeleted = true;
+      history.recordsLostAt = this.base.timeline.now;
       const { jobId, revisions = [] } = history.jetJob.status ?? {};
       history.wasLedgerDeletedBeforeFirstReport ||= jobId === undefined && revisions.length === 0;
     }
@@ -174,7 +178,7 @@ export class JobWorld {
     const [was, is] = [storedLedger(before), storedLedger(object)];
     const holder = this.histories.get(was?.jobLock?.name ?? "");
     const begins = !(was?.operation ?? was?.changing) && (is?.operation ?? is?.changing) !== undefined;
-    if (holder && begins) this.#check(holder, (each) => each.operationBegun?.(this, holder));
+    if (was && holder && begins) this.#check(holder, (each) => each.operationBegun?.(this, holder, was));
   }
 
   #look(): void {
@@ -187,12 +191,12 @@ export class JobWorld {
     for (const subcluster of subclusters) for (const job of subcluster.jobs.all()) this.#lookAtJob(job, subcluster);
     const holder = this.histories.get(ledger?.jobLock?.name ?? "");
     if (holder) holder.lockedAt = timeline.now;
-    const isDisturbed = this.base.stormy && this.base.options.faults.size > 0;
     for (const history of this.histories.values()) {
       const { jetJob, ranAt } = history;
+      history.recordsLostAt = Math.max(history.recordsLostAt, engine.losses.at(-1)?.at ?? 0, engine.foundedAt);
       const isRunning = ranAt.get(requestedProgram(jetJob.spec)) === timeline.now;
       const isDeleted = jetJob.metadata.deletionTimestamp !== undefined;
-      if (isDisturbed || isRunning || isDeleted || !isReady(jetJob)) history.accurateAt = timeline.now;
+      if (isRunning || isDeleted || !isReady(jetJob)) history.accurateAt = timeline.now;
     }
   }
 
@@ -211,24 +215,29 @@ export class JobWorld {
     if (!deployment) return;
     const history = this.histories.get(deployment.name);
     const { program } = deployment;
-    if (!this.#deployments.has(id)) history?.accepted(id, program);
+    if (!this.#deployments.has(id)) history?.accepted(id, program, this.base.timeline.now);
+    if (!job.snapshot) history?.lacksSnapshot(job, this.base.timeline.now);
     this.#deployments.set(id, deployment);
     if (job.status === "RUNNING") history?.ranAt.set(program, this.base.timeline.now);
     const [from, to] = [this.#accounted.get(job), currentState(job)];
     if (!from || !to || from.position === to.position) return;
     this.#accounted.set(job, to);
+    history?.hasCommitted(id);
     if (history && this.foreignJobs.has(id)) history.committed = { ...to, program };
     else if (history) this.#commitOutput(history, deployment, from, to);
   }
 
   #commitOutput(history: JobHistory, deployment: Deployment, from: JobState, to: JobState): void {
     const isFirst = from.position === deployment.initialState.position;
-    this.#check(history, (each) => each.output?.(history, { deployment, from }));
+    this.#check(history, (each) => each.output?.(this, history, { deployment, from }));
     if (from.position !== history.committed.position) {
       const used = isFirst ? history.startAppliedBy(deployment) : -1;
       if (used >= 0) history.unusedStarts.splice(used, 1);
       else history.mayGoBack = false;
+      if (used < 0 && from.position === 0) history.wasLedgerDeletedBeforeFirstReport = false;
     }
+    // A backup of the latest snapshot sets nothing back, and must not excuse a later step back.
+    if (this.base.engine.foundedAt > this.#restoreAcceptedAt) history.mayGoBack = false;
     history.committed = { ...to, program: deployment.program };
   }
 }

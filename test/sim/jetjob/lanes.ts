@@ -79,15 +79,16 @@ export async function crashJobLane(
  * @returns the invariant that reported a violation, if any did.
  */
 export async function detectJobMutant({
-  workload: name,
+  name: _,
+  workload: given,
   caughtBy,
-  plan,
-  planJob,
+  faults,
+  ...mutations
 }: JobMutant): Promise<string | undefined> {
-  const workload = jobWorkloadNamed(name);
+  const workload = typeof given === "string" ? jobWorkloadNamed(given) : given;
   for (let seed = 1; seed <= mutantSeeds; seed++) {
-    const options = { seed, faults: noFaults, only: caughtBy };
-    const { base } = await runJobSchedule(workload, { ...options, ...(plan && { plan }), ...(planJob && { planJob }) });
+    const options = { seed, faults: new Set(faults), only: caughtBy };
+    const { base } = await runJobSchedule(workload, { ...options, ...mutations });
     if (base.violation && !(await runJobSchedule(workload, options)).base.violation) return base.violation.invariant;
   }
   return undefined;

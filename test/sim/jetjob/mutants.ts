@@ -3,14 +3,19 @@
 import { type JobLedger, nextLedger } from "../../../src/jetjob/core/ledger/ledger.ts";
 import type { EngineJob, JobObservation, KnownEngine } from "../../../src/jetjob/core/model/observation.ts";
 import { act } from "../../../src/jetjob/core/plan/step/step.ts";
+import type { KubeClient } from "../../../src/kube/client/client.ts";
+import type { FaultKind } from "../faults.ts";
 import type { Planner } from "../operator.ts";
 import type { JobPlanner } from "./controller.ts";
 import type { JobInvariantName } from "./invariants.ts";
+import type { JobWorkload } from "./workloads.ts";
 
 export interface JobMutant {
   readonly name: string;
-  readonly workload: string;
-  readonly caughtBy: JobInvariantName;
+  readonly workload: string | JobWorkload;
+  readonly faults?: readonly FaultKind[];
+  readonly client?: (client: KubeClient) => KubeClient;
+  readonly caughtBy: JobInvariantName | "converges";
   readonly planJob?: (plan: JobPlanner) => JobPlanner;
   /** Wraps the cluster's planner. */
   readonly plan?: (plan: Planner) => Planner;
@@ -27,7 +32,7 @@ function factsOf(observation: JobObservation): Facts | undefined {
 }
 
 /** Lets the planner decide from changed facts. */
-function seeing(change: (facts: Facts) => Partial<Facts> | undefined) {
+export function seeing(change: (facts: Facts) => Partial<Facts> | undefined) {
   return (plan: JobPlanner): JobPlanner =>
     (observation) => {
       const facts = factsOf(observation);
@@ -198,6 +203,18 @@ export const jetJobMutants: readonly JobMutant[] = [
         ? { kind: "done" }
         : undefined,
     ),
+  },
+  {
+    name: "an evicted pod counts as a bad program",
+    workload: "helper pods in trouble during an engine upgrade",
+    caughtBy: "converges",
+    planJob: seeing(({ helpers }) => ({ helpers: helpers.map(({ isTransient: _, ...helper }) => helper) })),
+  },
+  {
+    name: "a rollback pulls the tag instead of the digest",
+    workload: "rollback after the tag was overwritten",
+    caughtBy: "converges",
+    planJob: seeing(({ helpers }) => ({ helpers: helpers.map((helper) => ({ ...helper, pinnedImage: undefined })) })),
   },
   {
     name: "a deletion cancels whichever job has the name",

@@ -43,6 +43,8 @@ function followJobRemedy(world: JobWorld, { metadata: { name, generation }, spec
   if (!blocker || status?.observedGeneration !== generation) return;
   const program = requestedProgram(spec);
   const isBroken = !canBePrepared(program) || mayFailToStart(program);
+  // The stable revision has run before, so the user expects its preparation to succeed.
+  if (blocker.check === "PreparationFailed" && status?.rollout?.kind === "Rollback") return;
   // The operator retries these without end, so the JetJob comes to rest only with another program.
   if (isBroken && ["PreparationFailed", "SubmissionFailed", "JobFailed"].includes(blocker.check)) {
     perform(world, upgrade(name, "healthy", { dropStateOf: ["total"] }));

@@ -3,6 +3,7 @@ import { archiveActions } from "../archive-user-actions.ts";
 import { backupActions } from "../backup-user-actions.ts";
 import type { Random } from "../model/random.ts";
 import { crash, edit, heal, isSplit, isSteady, isStopped, restart, split } from "../user-actions.ts";
+import { overwriteTag, troubleHelpers, useNoRegistry } from "./helper-actions.ts";
 import type { Behavior } from "./programs.ts";
 import {
   after,
@@ -59,7 +60,7 @@ const whenFormed = (action: JobAction): JobAction => ({ ...action, when: ({ base
 const submitForeignJob = whenFormed(submitByHand("a"));
 
 /** A workload that deploys the JetJob `a`, and begins its actions once that is Ready. */
-function story(name: string, outcome: string, [first, ...others]: JobAction[], spec = plain): JobWorkload {
+export function story(name: string, outcome: string, [first, ...others]: JobAction[], spec = plain): JobWorkload {
   return { name, spec, outcome, acts: [deploy("a"), ...(first ? [ready(first)] : []), ...others] };
 }
 
@@ -121,6 +122,20 @@ export const jobWorkloads: readonly JobWorkload[] = [
     after(60, healthy),
   ]),
   story("stop during an upgrade", "Ready", [atStep("a", "Copying", stop), after(60, healthy), start]),
+  story(
+    "helper pods in trouble during an engine upgrade",
+    "Ready",
+    [troubleHelpers("Evicted", "PullFails", "Unschedulable"), upgradeEngine, after(1, healthy)],
+    older,
+  ),
+  story("copy pods in trouble", "Ready", [atStep("a", "Copying", troubleHelpers("Unschedulable", "Evicted")), healthy]),
+  story("rollback after the tag was overwritten", "RolledBack", [overwriteTag("a")]),
+  {
+    name: "revert after a tag without a digest was overwritten",
+    spec: plain,
+    outcome: "Ready",
+    acts: [useNoRegistry, deploy("a"), ready(overwriteTag("a")), whenBlockedBy("a", "PreparationFailed", revert("a"))],
+  },
   story("engine upgrade", "Ready", [upgradeEngine], older),
   story(
     "engine upgrade before the rollback of a start from scratch",

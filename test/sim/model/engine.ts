@@ -74,6 +74,8 @@ export class Engine {
   onJobStart: (job: Job, subcluster: Subcluster) => void = () => {};
   #counter = 0;
   #mergeCheck = false;
+  /** When a member last formed a new, empty cluster. */
+  foundedAt = 0;
   #founded = false;
 
   constructor(timeline: Timeline, random: Random, network: Network, options: EngineOptions) {
@@ -349,6 +351,7 @@ export class Engine {
     member.phase = "joined";
     this.startedAnew ||= this.#founded;
     this.#founded = true;
+    this.foundedAt = this.timeline.now;
     const subcluster = this.makeSubcluster([member]);
     this.publish(subcluster);
     this.move(subcluster);
