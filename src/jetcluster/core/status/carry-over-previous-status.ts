@@ -19,11 +19,11 @@ import type { ConditionResult } from "./condition-result.ts";
  */
 export function jobsMatchPreviousStatus({ jobs, cluster }: Observation, ledger: Ledger | undefined): boolean {
   if (jobs?.known !== false || !jobs.unconfirmed || !ledger) return false;
-  const { clusterId, jobs: heard } = jobs.unconfirmed;
+  const { clusterId, jobs: listed } = jobs.unconfirmed;
   const isSameCluster = clusterId === undefined || ledger.clusterId === undefined || clusterId === ledger.clusterId;
   const previous = cluster.status?.jobs;
   if (!isSameCluster || !previous || cluster.status?.jobsSummary === undefined) return false;
-  return jobListKey(heard) === jobListKey(previous);
+  return jobListKey(listed) === jobListKey(previous);
 }
 
 function jobListKey(jobs: readonly { readonly id: string; readonly status?: string | undefined }[]): string {

@@ -8,8 +8,10 @@ import { jobById } from "../model/jobs/job-status-queries.ts";
 import { jobsWithoutDryRuns } from "../model/jobs/managed-jobs.ts";
 import { type MissingJob, missingJobs, vanishedStatus } from "../model/loss/detect-vanished-jobs.ts";
 import { findLoss } from "../model/loss/list-unresolved-losses.ts";
+import { splitSides } from "../model/membership/group-members-by-view.ts";
 import { isStopRequested } from "../model/spec/stop-or-restart-needed.ts";
 import type { Assessment } from "./condition-inputs.ts";
+import type { ConditionResult } from "./condition-result.ts";
 
 /**
  * Returns the status fields for the active jobs that the engine lists. While the engine cannot be queried, or a
@@ -134,4 +136,17 @@ function suspensionFields({ status, suspension }: JobFacts): Pick<JobStatusEntry
   if (status !== "SUSPENDED" || suspension === undefined) return {};
   if (suspension === "") return { reason: suspendedOnRequestReason, suspendedBy: "Request" };
   return { reason: truncateText(withoutSecrets(suspension), statusLimit.text), suspendedBy: "Engine" };
+}
+
+/**
+ * Wraps a condition whose True value is a claim about all jobs. In a split, the job list comes from one side, and
+ * another side may have other jobs. A problem that the list shows is still reported.
+ */
+export function unknownInSplit(compute: (assessment: Assessment) => ConditionResult) {
+  return (assessment: Assessment): ConditionResult => {
+    const result = compute(assessment);
+    if (result.status !== "True" || splitSides(assessment.context.views).length === 0) return result;
+    const message = "The cluster is split, and the jobs of only one side are listed.";
+    return { type: result.type, status: "Unknown", reason: "JobsUnknown", message };
+  };
 }

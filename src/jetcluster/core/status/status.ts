@@ -27,7 +27,7 @@ import { stalled } from "./conditions/stalled.ts";
 import { stateLost } from "./conditions/state-lost.ts";
 import { suspended } from "./conditions/suspended.ts";
 import { zoneLossSafe } from "./conditions/zone-loss-safe.ts";
-import { jobsStatus } from "./job-list-status.ts";
+import { jobsStatus, unknownInSplit } from "./job-list-status.ts";
 import { jobsToSubmitStatus } from "./jobs-to-resubmit.ts";
 import { loadStatus } from "./load-status.ts";
 import { countUpdatedMembers, memberStatuses, reportedClusterStates, viewStatuses } from "./member-status.ts";
@@ -43,10 +43,10 @@ const conditions = [
   singleView,
   partitionsSafe,
   quorumMet,
-  jobsHealthy,
-  jobsProtected,
+  unknownInSplit(jobsHealthy),
+  unknownInSplit(jobsProtected),
   losslessReady,
-  allStateKept,
+  unknownInSplit(allStateKept),
   minorityLossSafe,
   memorySafe,
   stateLost,

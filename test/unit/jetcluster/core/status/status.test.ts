@@ -204,6 +204,19 @@ describe("conditions", () => {
     ],
     ["SingleView", "True OneView", "one view", { size: 3 }],
     ["SingleView", "False ViewsDiffer", "a split", split],
+    [
+      "JobsProtected",
+      "Unknown JobsUnknown",
+      "protected jobs on one side of a split",
+      { ...split, jobs: [{ id: "a", protected: true }] },
+    ],
+    [
+      "JobsProtected",
+      "False JobsUnprotected",
+      "an unprotected job in a split",
+      { ...split, jobs: [{ id: "a", protected: false }] },
+    ],
+    ["JobsHealthy", "Unknown JobsUnknown", "running jobs on one side of a split", { ...split, jobs: [{ id: "a" }] }],
     ["SingleView", "Unknown MembersUnknown", "a silent member that the others see", silent],
     [
       "SingleView",
