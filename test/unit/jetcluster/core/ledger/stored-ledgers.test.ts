@@ -7,6 +7,7 @@ import { withoutLegacyOperation } from "../../../../../src/jetcluster/core/ledge
 import { withoutJobLock } from "../../../../../src/jetcluster/core/ledger/job-lock-transitions.ts";
 import { type Ledger, suspendedJobs, type WrittenLedger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { readLedger, writeLedger } from "../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
+import { parseClaimRecord } from "../../../../../src/jetcluster/core/ledger/pvc-recovery-annotation.ts";
 import * as firstRelease from "../../../../fixtures/planners/f63df2d.mjs";
 import { archiveMode, claim } from "../archive-fixture.ts";
 import { observe, uuidAt } from "../observation-fixture.ts";
@@ -117,11 +118,17 @@ describe.each(readStoredLedgers("5c58f26"))("a ledger with a JetJob's lock: $sto
   });
 });
 
-test.each(["887c538", "2f0df2c"].flatMap(readStoredLedgers))(
-  "ledger %# of an automatic restore or an accepted memory risk is kept, and allows a rollback",
+test.each(["887c538", "2f0df2c", "447b14a"].flatMap(readStoredLedgers))(
+  "ledger %# of an automatic restore, an accepted memory risk or partition markers is kept, and allows a rollback",
   ({ ledger }) => {
     const text = JSON.stringify(ledger);
     expect(readLedger(text)).toEqual({ kind: "ledger", ledger });
     expect(firstRelease.readLedger(text).kind).toBe("ledger");
   },
 );
+
+test("a PVC stamp keeps the loss that was not acknowledged before a deletion", () => {
+  const text = readFileSync(join(directory, "../pvc-stamps/447b14a.jsonl"), "utf8");
+  expect(parseClaimRecord(text)).toEqual(JSON.parse(text));
+  expect(parseClaimRecord(text)?.earlierLoss?.certain).toBe(true);
+});
