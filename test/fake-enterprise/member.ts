@@ -22,7 +22,7 @@ export class Member {
   readonly configuration: Configuration;
   readonly controls: Controls = { refusePassive: false, holdSnapshots: false };
   /** When each other member last responded, by UUID, in milliseconds since the epoch. */
-  readonly heard = new Map<string, number>();
+  readonly respondedAt = new Map<string, number>();
   /** The current count of each running job, by job ID. Only the master counts. */
   readonly counts = new Map<string, number>();
   readonly boot: string = randomUUID();

@@ -104,13 +104,13 @@ async function isGone(member: Member, other: MemberEntry, misses: Map<string, nu
     if (pong.boot !== other.boot) return true;
     if (!pong.joined && member.isMaster && member.facts) await member.tell(member.facts);
     misses.delete(other.uuid);
-    member.heard.set(other.uuid, Date.now());
+    member.respondedAt.set(other.uuid, Date.now());
     return false;
   } catch (error) {
     const count = error instanceof PeerUnreachable && error.gone ? (misses.get(other.uuid) ?? 0) + 1 : 0;
     misses.set(other.uuid, count);
-    const since = member.heard.get(other.uuid) ?? Date.now();
-    member.heard.set(other.uuid, since);
+    const since = member.respondedAt.get(other.uuid) ?? Date.now();
+    member.respondedAt.set(other.uuid, since);
     return count >= maxConnectionFaults || Date.now() - since > member.configuration.heartbeatSeconds * 1_000;
   }
 }

@@ -30,7 +30,7 @@ export async function joinOrFormCluster(member: Member): Promise<void> {
   const began = Date.now();
   const limit = member.configuration.persistence?.validationSeconds;
   const settleMillis = member.configuration.joinSeconds * 1_000;
-  const search = { began, known: new Set<string>(), heardAt: new Map<string, number>(), changedAt: began };
+  const search = { began, known: new Set<string>(), respondedAt: new Map<string, number>(), changedAt: began };
   let lastReason = "";
   while (!member.isJoined) {
     const why = await tryOnce(
@@ -130,7 +130,7 @@ interface Search {
   readonly began: number;
   readonly known: Set<string>;
   /** When each host last responded. */
-  readonly heardAt: Map<string, number>;
+  readonly respondedAt: Map<string, number>;
   changedAt: number;
 }
 
@@ -153,11 +153,11 @@ async function discoverMembers(member: Member, search: Search): Promise<Hello[]>
 async function fetchHello(host: string, port: number, search: Search): Promise<Hello | undefined> {
   try {
     const hello = (await sendToPeer(`[${host}]:${port}`, { kind: "hello" }, responseTimeoutMillis)) as Hello;
-    search.heardAt.set(host, Date.now());
+    search.respondedAt.set(host, Date.now());
     return hello;
   } catch (error) {
-    const heardAt = search.heardAt.get(host) ?? search.began;
-    const isBusy = error instanceof PeerUnreachable && !error.gone && Date.now() - heardAt < busyMillis;
+    const respondedAt = search.respondedAt.get(host) ?? search.began;
+    const isBusy = error instanceof PeerUnreachable && !error.gone && Date.now() - respondedAt < busyMillis;
     if (isBusy) search.changedAt = Date.now();
     return undefined;
   }

@@ -100,13 +100,14 @@ export const jobBlockReasons = {
   PreparationFailed: {
     resolution: "NeedsUser",
     meaning:
-      "The JAR cannot be fetched or does not fit in the members' heaps, `main` fails or does not define exactly one job, or the SQL is invalid.",
+      "The JAR cannot be fetched or does not fit in the members' heaps, `main` fails or does not define exactly one job, the SQL is invalid, or the pod could not run until the deadline.",
     advice:
       "Correct the spec or the program, or set the memory limit that the status names. The operator also tries again by itself, unless `main` has started unmanaged jobs.",
   },
   Preparing: {
     resolution: "Transient",
-    meaning: "A pod is running `main` or checking the SQL. The running job is not affected.",
+    meaning:
+      "A pod is running `main` or checking the SQL, or is retried after a quota, an eviction or a failed pull. The running job is not affected.",
     advice: "Run `kubectl jet logs jetjob/NAME`.",
   },
   RequestRejected: {
@@ -262,6 +263,10 @@ export const jobEventReasons = {
   RollbackCanceled: {
     meaning: "The failing revision took a snapshot after all, so a rollback would repeat its output.",
     advice: "If it keeps failing, set the spec back.",
+  },
+  RollbackUnavailable: {
+    meaning: "The JAR of the stable revision was overwritten, so the operator cannot go back to it.",
+    advice: "Give each build its own tag, URL or ConfigMap.",
   },
   RollingBack: {
     meaning: "The new revision failed, and the previous one is being submitted again.",

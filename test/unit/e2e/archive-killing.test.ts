@@ -59,9 +59,9 @@ describe("the kills of a sweep", () => {
   });
 
   test("are marked late instead of happening after their step has ended, so that the next attempt comes sooner", async () => {
-    const { left, strike, see } = setUpKills({ Releasing: ["everybody"] }, { millis: 10 });
+    const { left, strike, see } = setUpKills({ Releasing: ["all"] }, { millis: 10 });
     see("Start/Releasing", undefined);
-    await eventually(() => expect(left).toEqual([{ step: "Releasing", victim: "everybody", late: 1 }]));
+    await eventually(() => expect(left).toEqual([{ step: "Releasing", victim: "all", late: 1 }]));
     expect(strike).not.toHaveBeenCalled();
   });
 
@@ -93,12 +93,12 @@ describe("the kills of a sweep", () => {
   });
 
   test.each(["ended", "done with the first"])("stop when the schedule is %s", async (how) => {
-    const { hunted, killed, see } = setUpKills({ Saving: ["everybody"], Halting: ["everybody"] }, { isOnce: true });
+    const { hunted, killed, see } = setUpKills({ Saving: ["all"], Halting: ["all"] }, { isOnce: true });
     if (how === "ended") hunted.end();
     see("Stop/Saving");
     await sleep(5);
     see("Stop/Halting");
     await sleep(5);
-    expect(killed()).toEqual(how === "ended" ? [] : ["everybody at Saving"]);
+    expect(killed()).toEqual(how === "ended" ? [] : ["all at Saving"]);
   });
 });

@@ -5,7 +5,7 @@ const pod = (name: string) => ({ metadata: { name, uid: name, resourceVersion: "
 const members = ["vault-2", "vault-0", "vault-1"].map(pod);
 
 test.each([
-  ["everybody", ["vault-0", "vault-1", "vault-2"]],
+  ["all", ["vault-0", "vault-1", "vault-2"]],
   ["most", ["vault-0", "vault-2"]],
   ["master", ["vault-1"]],
   ["member", ["vault-0"]],

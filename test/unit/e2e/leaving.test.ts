@@ -48,10 +48,10 @@ describe("unsafe departures", () => {
     ["none: unsafe a moment before, safe after", twoDepartures, withFirstMemberUnsafe(allSafe, 800, 950), undefined],
     ["none: unsafe only afterwards", twoDepartures, withFirstMemberUnsafe(allSafe, 1_050, 1_950), undefined],
     [
-      "one that nobody was asked before",
+      "one before which no member was queried",
       twoDepartures,
       safeSamples(3, [900]),
-      /orders-1 at .*: only 0 of 2 members heard/,
+      /orders-1 at .*: only 0 of 2 members responded/,
     ],
   ];
 

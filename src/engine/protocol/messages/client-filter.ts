@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { Message } from "../message.ts";
 import { intField } from "../message-field-codec.ts";
 
-const modes = { everybody: 0, named: 1 } as const;
+const modes = { all: 0, named: 1 } as const;
 const byClientName = 1;
 
 /**
@@ -14,7 +14,7 @@ export function admitClients(names: readonly string[] | undefined): Message<unde
   const entries = (names ?? []).map((name) => [intField(byClientName), Buffer.from(name)]);
   return {
     type: 0x200d00,
-    fixed: [intField(names ? modes.named : modes.everybody)],
+    fixed: [intField(names ? modes.named : modes.all)],
     // The first field is a tag that identifies the list of clients, and it must be new each time. If it equals the
     // previous tag, the member assumes that the list is already in effect.
     fields: [Buffer.from(randomUUID()), entries],

@@ -7,7 +7,7 @@ import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
  * The target of a kill, which comes without warning. `worker` is the pod that saves or restores. `most` is more members
  * than there are partition backups, but not all.
  */
-export type Victim = "operator" | "worker" | "member" | "master" | "everybody" | "most";
+export type Victim = "operator" | "worker" | "member" | "master" | "all" | "most";
 
 /** A kill that is due when the ledger reaches this step. */
 export interface Kill {

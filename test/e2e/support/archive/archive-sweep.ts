@@ -157,7 +157,7 @@ async function recreateCluster(): Promise<void> {
 async function killAll(victims: readonly Victim[]): Promise<void> {
   const kills = planKills(victims);
   // These victims are more members than there are partition backups.
-  const mayLose = victims.some((victim) => victim === "everybody" || victim === "most");
+  const mayLose = victims.some((victim) => victim === "all" || victim === "most");
   const end = Date.now() + victimMillis;
   for (let count = 1; kills.save.length + kills.restore.length > 0 && count <= maxRounds; count += 1) {
     const began = Date.now();

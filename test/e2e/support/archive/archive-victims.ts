@@ -124,7 +124,7 @@ export function chosenMembers<Pod extends Pick<KubeObject, "metadata">>(
   const others = all.filter(({ metadata }) => metadata.name !== master);
   if (all.length !== size) return [];
   return {
-    everybody: all,
+    all,
     most: others.slice(0, size - 1),
     master: all.filter((pod) => !others.includes(pod)),
     member: others.slice(0, 1),

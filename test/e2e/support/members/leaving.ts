@@ -85,7 +85,7 @@ export function findUnsafeDepartures(
       ...(pods.length > 1 ? [`${step}: ${pods.length} at once`] : []),
       ...(before && (before.goneAt ?? Number.POSITIVE_INFINITY) > at ? [`${step}: ${before.pods[0]} was there`] : []),
       ...(respondingUids.length < (size[index] ?? 0)
-        ? [`${step}: only ${respondingUids.length} of ${size[index]} members heard`]
+        ? [`${step}: only ${respondingUids.length} of ${size[index]} members responded`]
         : []),
       ...unsafe.map((uid) => `${step}: ${recentSamples.find((sample) => sample.uid === uid)?.pod} said unsafe`),
     ];

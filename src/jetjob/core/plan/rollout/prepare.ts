@@ -11,7 +11,6 @@ import { awaitTransition } from "../checks/job-in-transition.ts";
 import { stateFitsRevision } from "../checks/state-fits-revision.ts";
 import { uploadFits, uploadLimit } from "../checks/upload-fits.ts";
 import { jobLogsCommand } from "../step/kubectl-commands.ts";
-import { awaitLateSnapshot, endHangingJob, isHanging } from "../stop-job.ts";
 import {
   act,
   type EffectStep,
@@ -22,6 +21,7 @@ import {
   waitFor,
   warning,
 } from "../step/step.ts";
+import { awaitLateSnapshot, endHangingJob, isHanging } from "../stop-job.ts";
 import { dropOutdatedRollout } from "./begin.ts";
 import { acquireLock, releaseLock } from "./lock.ts";
 import { pinnedJarRemedy, pinnedProgram, unpinRevertedRollback, warnOfOverwrittenJar } from "./pinned-jar.ts";
