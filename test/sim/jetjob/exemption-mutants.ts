@@ -73,7 +73,7 @@ export const jobExemptionMutants: Record<JobExemption, readonly [JobMutant, ...J
     again(emptyRestart, {
       ...restore,
       name: "after a restore",
-      acts: [...restore.acts, after(120, { message: "waits", act() {} }), later(cancelByHand("a"))],
+      acts: [...restore.acts.slice(0, -1), after(60, restore.acts.at(-1)!), later(cancelByHand("a"))],
     }),
   ],
   recordsLost: [
