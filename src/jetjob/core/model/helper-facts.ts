@@ -11,7 +11,7 @@ import {
 import { withoutSecrets } from "../../../lib/mask-secrets.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import { withoutColorCodes } from "../../../lib/strip-ansi-colors.ts";
-import { launcherResult } from "./launcher-result.ts";
+import { launcherExitCode, launcherResult } from "./launcher-result.ts";
 import type { HelperFacts } from "./observation.ts";
 
 export interface HelperObjects {
@@ -39,8 +39,8 @@ const unknownImage = /not found$|manifest unknown|name unknown/i;
 const outage =
   /timed out|deadline exceeded|connection re(fused|set)|(failed|unable) to (connect|resolve)|not resolve|bad address|UnknownHost|\s(429|50[0234])\b/i;
 
-/** EX_TEMPFAIL, SIGKILL and SIGTERM. */
-const transientExitCodes = [75, 137, 143];
+/** The last two are the exit codes after SIGKILL and SIGTERM. */
+const transientExitCodes = [launcherExitCode.clusterUnavailable, 137, 143];
 
 const maxMessageLength = 1_500;
 
