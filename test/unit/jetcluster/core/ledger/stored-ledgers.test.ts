@@ -122,7 +122,7 @@ test.each(["887c538", "2f0df2c", "447b14a"].flatMap(readStoredLedgers))(
   "ledger %# of an automatic restore, an accepted memory risk or partition markers is kept, and allows a rollback",
   ({ ledger }) => {
     const text = JSON.stringify(ledger);
-    expect(readLedger(text)).toEqual({ kind: "ledger", ledger });
+    expect(readLedger(text)).toEqual({ kind: "ledger", ledger: withoutLegacyOperation(ledger) });
     expect(firstRelease.readLedger(text).kind).toBe("ledger");
   },
 );
