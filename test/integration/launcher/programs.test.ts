@@ -53,6 +53,10 @@ describe.each(enginesToTest())("on two members of %s that compress objects and e
     await rig.cancel(id);
   });
 
+  test("an exactly-once JDBC sink is recognized although the pipeline is compressed", async () => {
+    expect((await rig.prepare(running("jdbc"))).report).toMatchObject({ xaSink: true });
+  });
+
   test("the engine's rejection of a submission is reported", async () => {
     const [first, second] = [await rig.prepare(running("join")), await rig.prepare(running("join"))];
     const id = await rig.submit(first);

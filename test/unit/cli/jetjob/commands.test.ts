@@ -134,6 +134,13 @@ describe("logs", () => {
     expect((await lines("-f")).sort()).toEqual(expected.toSorted());
   });
 
+  test("includes an older helper pod that has prepared a revision", async () => {
+    const older = pod("fraud-prepare-9-a", ofFraud, { createdAt: "2026-01-01T10:00:00Z" });
+    api.objects["pods"] = [{ ...older, status: { phase: "Succeeded" } }, pod("fraud-prepare-10-b", ofFraud)];
+    api.logs["fraud-prepare-9-a/main"] = "2026-01-01T10:00:00Z loaded the model\n";
+    expect(await lines()).toContain("fraud-prepare-9-a loaded the model");
+  });
+
   test("applies --tail to the matching lines", async () => {
     expect(await lines("orders-0", "--tail=1")).toEqual(["job 'fraud' failed"]);
     expect(api.requests.at(-1)).toContain("tailLines=20000");
