@@ -236,9 +236,14 @@ export const jobEventReasons = {
     meaning:
       "The job has processed all its input. It does not run again until its program or `spec.startFrom` changes.",
   },
+  InputMayBeSkipped: {
+    meaning: "The SQL job reads from a Kafka mapping that can skip records whenever the job restarts.",
+    advice: "Set [`auto.offset.reset`](connectors.md#kafka-offsets) to `earliest` in the mapping.",
+  },
   JobRestored: {
     meaning: "A restore set the job back to an earlier copy. It is upgraded if the spec differs.",
-    advice: "Expect the output since the backup to be repeated.",
+    advice:
+      "Expect the output since the backup to be repeated. [Some sources](connectors.md) skip their input instead.",
   },
   RestartRequested: { meaning: "The restart annotation has a new value, so the job is deployed again." },
   Retained: { meaning: "The JetJob was deleted, and [its state is kept](jet-jobs.md#retained-state)." },
@@ -279,6 +284,10 @@ export const jobEventReasons = {
   SuspendingForcefully: {
     meaning: "The job is blocked, so it is suspended without a final snapshot.",
     advice: "Expect [repeated work](jet-jobs.md#when-a-job-is-blocked) since the time in the message.",
+  },
+  TransactionsMayRemain: {
+    meaning: "An exactly-once job with a JDBC or JMS sink stopped without a final snapshot.",
+    advice: "Look for [prepared transactions](connectors.md#prepared-transactions), which keep their locks.",
   },
 } satisfies Record<string, Explanation>;
 

@@ -16,6 +16,8 @@ export const preparationReport = z.object({
   vertices: z.array(z.string()),
   guarantee: z.enum(["NONE", "AT_LEAST_ONCE", "EXACTLY_ONCE"]),
   snapshotIntervalMillis: z.number(),
+  /** Set if an exactly-once job has a JDBC or JMS sink, which uses XA transactions unless the program turns them off. */
+  xaSink: z.literal(true).optional(),
   jarSha256: z.string().optional(),
   /** The line at which `main` was ended because it waits for the job. */
   mainEndedAt: z.string().optional(),

@@ -12,6 +12,7 @@ import { type ReconcileLog, withReconcileLog } from "../../runtime/reconcile-log
 import { trackFailures } from "../../runtime/report-no-progress.ts";
 import { planJob } from "../core/plan/plan.ts";
 import type { EffectStep, JobStep } from "../core/plan/step/step.ts";
+import { connectorWarning } from "../core/status/connector-warnings.ts";
 import { execute } from "./apply/execute.ts";
 import { publishStamp } from "./apply/publish-stamp.ts";
 import { publishStatus } from "./apply/publish-status.ts";
@@ -180,4 +181,6 @@ async function executeAndRecord(context: EffectContext, { effect, message, event
   context.state.lastEffectAt = context.deps.now();
   context.log.effectExecuted(effect.kind, message);
   if (event) events.record({ involved: jetJob, ...event, action: effect.kind, message });
+  const warning = connectorWarning(context.observation, effect);
+  if (warning) events.record({ involved: jetJob, ...warning, action: effect.kind });
 }

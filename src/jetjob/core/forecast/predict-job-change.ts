@@ -13,6 +13,7 @@ import { clusterAvailable } from "../plan/checks/cluster-available.ts";
 import { stateFitsRevision } from "../plan/checks/state-fits-revision.ts";
 import { planJob } from "../plan/plan.ts";
 import type { JobBlocker, JobStep } from "../plan/step/step.ts";
+import { describeSkippedInput } from "../status/connector-warnings.ts";
 import { assumeObservation, type JobForecastInputs, mustFinishFirst } from "./assume-observation.ts";
 
 export interface PredictedRollout {
@@ -106,7 +107,7 @@ function listNotes(inputs: JobForecastInputs, context: JobContext | undefined): 
   if (!cluster || !context) return [];
   const { pendingVersion } = describeClusterForJobs(cluster, statefulSet);
   const stored = reading.kind === "ledger" && mustFinishFirst(reading.ledger) ? reading.ledger.rollout : undefined;
-  const { differs } = requestedRevision(jetJob, context.ledger);
+  const { differs, program } = requestedRevision(jetJob, context.ledger);
   const { job, rollout } = context.ledger;
   return [
     stored && `the rollout of revision ${stored.revision.number} is finished first; this plan assumes that it succeeds`,
@@ -121,5 +122,6 @@ function listNotes(inputs: JobForecastInputs, context: JobContext | undefined): 
     job?.completed &&
       !rollout &&
       "the job has completed, and does not run again until its program or startFrom changes",
+    describeSkippedInput(program),
   ].filter((note) => typeof note === "string");
 }

@@ -31,6 +31,8 @@ export const revisionSchema = z.object({
   pinnedImage: z.string().optional(),
   /** The line at which `main` was ended because it waits for the job. */
   mainEndedAt: z.string().optional(),
+  /** Set if the job can leave prepared transactions in a database or a message broker. */
+  xaSink: z.literal(true).optional(),
   vertices: z.array(z.string()).optional(),
   takesSnapshots: z.boolean().optional(),
 });

@@ -132,6 +132,7 @@ export interface Preparation {
   readonly vertices: readonly string[];
   readonly guarantee: "NONE" | "AT_LEAST_ONCE" | "EXACTLY_ONCE";
   readonly snapshotIntervalMillis: Millis;
+  readonly xaSink?: true | undefined;
   readonly jarSha256?: string | undefined;
   readonly mainEndedAt?: string | undefined;
   readonly sqlState?: readonly ("KeyedWindow" | "UnkeyedWindow" | "Join")[] | undefined;

@@ -227,7 +227,7 @@ export function awaitCopyPodTermination({ name }: HelperFacts): JobStep {
 
 function preparedRevision(
   context: RolloutContext,
-  { vertices, jarSha256, guarantee, mainEndedAt }: Preparation,
+  { vertices, jarSha256, guarantee, mainEndedAt, xaSink }: Preparation,
 ): Revision {
   const { revision, preparation } = context.rollout;
   const pinnedImage = findHelper(context, preparation)?.pinnedImage ?? revision.pinnedImage;
@@ -237,6 +237,7 @@ function preparedRevision(
     jarSha256,
     pinnedImage,
     mainEndedAt,
+    xaSink,
     takesSnapshots: guarantee !== "NONE",
   };
 }

@@ -1,0 +1,53 @@
+/** Warns about what a step can cause in a job's sources and sinks, which the operator can neither see nor repair. */
+
+import { mappingsThatSkipRecords } from "../../../hazelcast/kafka-offset-reset.ts";
+import { type JobContext, jobContext } from "../model/job-context.ts";
+import type { JobObservation } from "../model/observation.ts";
+import type { Program } from "../model/program.ts";
+import { type JobEffect, type JobEvent, warning } from "../plan/step/step.ts";
+
+type ConnectorWarning = JobEvent & { readonly message: string };
+
+/** Returns the event to record in addition to the step's own, once its effect has been executed. */
+export function connectorWarning(observation: JobObservation, effect: JobEffect): ConnectorWarning | undefined {
+  if (effect.kind === "CreateHelper" && effect.task.task === "prepare") {
+    const message = describeSkippedInput(effect.task.program);
+    return message === undefined ? undefined : { ...warning("InputMayBeSkipped"), message };
+  }
+  const { ledger } = observation;
+  const context = ledger.kind === "ledger" ? jobContext(observation, ledger.ledger) : undefined;
+  const job = context?.ledger.job;
+  if (!context || !job?.revision.xaSink || job.completed || !leavesJobWithoutFinalSnapshot(context, effect))
+    return undefined;
+  const message =
+    `job ${job.id} has a JDBC or JMS sink and stopped without a final snapshot, so it may have left prepared XA transactions that hold locks; ` +
+    'unless this job is resumed, resolve them as "Prepared transactions" in docs/connectors.md describes';
+  return { ...warning("TransactionsMayRemain"), message };
+}
+
+/** A job without a guarantee saves no offsets at all, so the remedy would make it read everything again. */
+export function describeSkippedInput({ sql, config }: Program): string | undefined {
+  if (!sql || config?.processingGuarantee === "None") return undefined;
+  const names = mappingsThatSkipRecords(sql.statement, sql.mappings ?? []);
+  if (names.length === 0) return undefined;
+  return (
+    "records that arrive during an upgrade, a restart or a stop are skipped in Kafka partitions from which the job has never read; " +
+    `set 'auto.offset.reset' = 'earliest' in spec.sql.mappings for ${names.join(", ")}`
+  );
+}
+
+/** A failure alone does not count, because the job is resumed and then resolves its own transactions. */
+function leavesJobWithoutFinalSnapshot(
+  { ledger, cluster, jetJob, active, owned }: JobContext,
+  effect: JobEffect,
+): boolean {
+  const hasFailed = owned?.status === "SUSPENDED" && owned.error !== undefined;
+  if (effect.kind === "SuspendForcefully") return true;
+  if (effect.kind === "CreateHelper") return effect.task.task !== "copy";
+  if (effect.kind === "Cancel") return hasFailed || owned?.status !== "SUSPENDED";
+  if (effect.kind === "RemoveFinalizer") return hasFailed;
+  if (effect.kind !== "WriteLedger" || effect.ledger.job?.id === ledger.job?.id) return false;
+  // The job is gone. It was lost, unless a rollout has canceled it or an engine upgrade has saved it.
+  const wasSaved = cluster.awaitingResubmission.some(({ name }) => name === jetJob.metadata.name);
+  return active !== undefined || !(wasSaved || ledger.rollout?.step === "Canceling");
+}

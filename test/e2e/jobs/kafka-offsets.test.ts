@@ -1,0 +1,67 @@
+/** Shows on a real broker which SQL mappings skip records, and that the operator warns about exactly those. */
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { clusterHost, up } from "../../cluster/cluster.ts";
+import { engineWithKafkaRepository } from "../../images/engine-with-kafka.ts";
+import { ensureImage } from "../../images/images.ts";
+import { nextReader } from "../support/archive/archived-clusters.ts";
+import { testedJob } from "../support/jobs/jet-jobs.ts";
+import { connectionTarget } from "../support/jobs/job-cluster.ts";
+import { startKafka, startTraffic } from "../support/jobs/kafka.ts";
+import { jetJobClusterSpec } from "../support/jobs/versioned-job.ts";
+import { testedCluster } from "../support/members/jet-clusters.ts";
+import { installOperator, type Release } from "../support/operator/operator-release.ts";
+
+const cluster = testedCluster("jet-e2e-kafka-offsets", "streams");
+const job = testedJob(cluster, "copy", () => operator);
+const polling = { timeout: 120_000, interval: 1_000 };
+let operator: Release | undefined;
+
+const mapping = (name: string, options = "") =>
+  `CREATE OR REPLACE MAPPING ${name} EXTERNAL NAME sales (__key VARCHAR, amount BIGINT) TYPE Kafka
+  OPTIONS ('keyFormat' = 'varchar', 'valueFormat' = 'json-flat', 'bootstrap.servers' = 'kafka:9092' ${options})`;
+const select = (name: string) => `SELECT '${name}:' || CAST(amount AS VARCHAR), __key FROM ${name}`;
+const spec = {
+  sql: {
+    mappings: [
+      mapping("from_end"),
+      mapping("from_start", ", 'auto.offset.reset' = 'earliest'"),
+      "CREATE OR REPLACE MAPPING seen TYPE IMap OPTIONS ('keyFormat' = 'varchar', 'valueFormat' = 'varchar')",
+    ],
+    statement: `SINK INTO seen ${select("from_end")} UNION ALL ${select("from_start")}`,
+  },
+  config: { snapshotIntervalSeconds: 2 },
+};
+
+beforeAll(async () => {
+  await up({}, console.log);
+  operator = await installOperator({ name: "kafka-offsets", watches: [cluster.namespace] });
+  await clusterHost.importImage((await ensureImage("hazelcast-with-kafka-5.7.0", console.log)).tar);
+  await cluster.apply({
+    ...jetJobClusterSpec("5.7.0", 1),
+    image: { repository: engineWithKafkaRepository },
+    resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "700Mi" } },
+  });
+  await startKafka(cluster.namespace);
+});
+afterAll(() => operator?.end());
+
+test("warns about the mapping that skips a partition's first records if they arrive during a suspension", async () => {
+  const traffic = await startTraffic(cluster.namespace, { input: "sales", output: "unused", partitions: 1 });
+  await job.apply(spec);
+  await job.ready();
+  const events = ["get", "events", "--field-selector=reason=InputMayBeSkipped", "-o=jsonpath={.items[0].message}"];
+  expect(await cluster.kubectl(...events)).toMatch(/ for from_end$/);
+
+  await job.apply({ ...spec, suspend: true });
+  await job.waitForPhase("Suspended");
+  await expect.poll(() => traffic.sendUntil(10), polling).toBe(10);
+  const reader = await nextReader(undefined, connectionTarget(cluster, "5.7.0"));
+  await job.apply(spec);
+  await traffic.sendUntil(Number.MAX_SAFE_INTEGER);
+
+  const keys = async () => (await reader.entries("seen")).map(([key]) => key);
+  await expect
+    .poll(keys, polling)
+    .toEqual(expect.arrayContaining(["from_start:1", expect.stringMatching(/^from_end:/)]));
+  expect(await keys()).not.toContain("from_end:1");
+});
