@@ -1,10 +1,9 @@
-/** Collects what is needed to investigate a failed chaos run. */
+/** Collects what is needed to investigate a failed chaos run or another long test. */
 
 import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { clusterHost } from "../cluster/cluster.ts";
 import { nodePlans, nodeStateDirectory, stateDirectory } from "../cluster/paths.ts";
-import { namespace } from "./environment.ts";
 
 const keptLogs = join(stateDirectory, "kept-pod-logs");
 
@@ -35,7 +34,7 @@ function linkPodLogs(): void {
 }
 
 /** Saves the logs of all pods and Kubernetes components, and the objects in the run's namespace. */
-export async function saveLogs(directory: string): Promise<void> {
+export async function saveLogs(directory: string, namespace: string): Promise<void> {
   linkPodLogs();
   copyFiles(keptLogs, join(directory, "pods"));
   for (const node of nodePlans) copyFiles(join(nodeStateDirectory(node), "logs"), join(directory, node.name));

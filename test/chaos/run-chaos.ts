@@ -7,7 +7,7 @@ import { down, up } from "../cluster/cluster.ts";
 import { startBucket } from "../e2e/support/archive/bucket.ts";
 import { findViolations, type Violation } from "./checker.ts";
 import { drive } from "./driver.ts";
-import { backupCount, startEnvironment, startPipelines } from "./environment.ts";
+import { backupCount, namespace, startEnvironment, startPipelines } from "./environment.ts";
 import type { History } from "./history.ts";
 import { keepPodLogs, saveLogs } from "./logs.ts";
 import type { RemovedGate } from "./removed-gates.ts";
@@ -75,7 +75,7 @@ async function report(history: History, errors: readonly string[]): Promise<Chao
     return { history, violations };
   }
   writeFileSync(join(directory, "history.json"), JSON.stringify(history));
-  await saveLogs(directory);
+  await saveLogs(directory, namespace);
   const timeline = formatTimeline(history, episodes.at(-1)?.startedAt ?? startedAt);
   const summary = `The chaos run with --seed=${seed} failed. Its full timeline and logs are in ${directory}.`;
   return { history, violations, failure: [timeline, "", ...causes, summary].join("\n") };

@@ -13,6 +13,7 @@ import { meshProxyRecipe } from "./mesh-proxy.ts";
 import { nodeClientRecipe } from "./node-client.ts";
 import { nextOperatorRecipe, operatorRecipe } from "./operator.ts";
 import { pauseRecipe } from "./pause.ts";
+import { engineWithCdcRecipe, postgresRecipe } from "./postgres.ts";
 
 async function newestEngineRecipe(): Promise<Recipe> {
   const engine = await platformRecipe("5.7.0");
@@ -29,6 +30,8 @@ const recipes = {
   "hazelcast-with-kafka-5.7.0": () => engineWithKafkaRecipe("5.7.0"),
   "hazelcast-with-kafka-5.5.0": () => engineWithKafkaRecipe("5.5.0"),
   kafka: kafkaBrokerRecipe,
+  "hazelcast-with-cdc-5.5.0": engineWithCdcRecipe,
+  postgres: postgresRecipe,
   "fake-enterprise": fakeEnterpriseRecipe,
   "mesh-proxy": meshProxyRecipe,
   "node-client": nodeClientRecipe,

@@ -8,8 +8,6 @@ import { cachedPath, type Recipe } from "./image-cache.ts";
 import { contentKey, copyInto } from "./image-writer.ts";
 import { packageMavenProject } from "./maven.ts";
 
-const kafkaExample = join(import.meta.dirname, "../../examples/kafka");
-
 /** Returns the recipe of an image that has the file `jar` at `path`. */
 export async function jarImageRecipe(reference: string, jar: string, path: string): Promise<Recipe> {
   const busybox = await busyboxRecipe();
@@ -23,17 +21,21 @@ export async function jarImageRecipe(reference: string, jar: string, path: strin
   };
 }
 
-/** Builds examples/kafka with its own POM, and returns the path of the jar. */
-export function kafkaExampleJar(progress: Progress): Promise<string> {
-  const sources = readdirSync(join(kafkaExample, "src"), { recursive: true, encoding: "utf8" })
+export const kafkaExampleJar = (progress: Progress) => exampleJar("kafka", "totals.jar", progress);
+export const postgresExampleJar = (progress: Progress) => exampleJar("postgres", "balances.jar", progress);
+
+/** Builds a folder of examples/ with its own POM, and returns the path of the jar. */
+function exampleJar(example: string, jar: string, progress: Progress): Promise<string> {
+  const project = join(import.meta.dirname, "../../examples", example);
+  const sources = readdirSync(join(project, "src"), { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith(".java"))
     .sort()
-    .map((name) => join(kafkaExample, "src", name));
-  const key = contentKey([], [join(kafkaExample, "pom.xml"), ...sources]);
-  return cachedPath("kafka-example", key, ".jar", async (target, work) => {
-    progress("building the Kafka example");
-    for (const name of ["pom.xml", "src"]) cpSync(join(kafkaExample, name), join(work, name), { recursive: true });
+    .map((name) => join(project, "src", name));
+  const key = contentKey([], [join(project, "pom.xml"), ...sources]);
+  return cachedPath(`${example}-example`, key, ".jar", async (target, work) => {
+    progress(`building examples/${example}`);
+    for (const name of ["pom.xml", "src"]) cpSync(join(project, name), join(work, name), { recursive: true });
     await packageMavenProject(join(work, "pom.xml"));
-    copyFileSync(join(work, "target/totals.jar"), target);
+    copyFileSync(join(work, "target", jar), target);
   });
 }

@@ -150,6 +150,12 @@ test("a completed job does not run again", () => {
   return expectPlan({}, 0, /nothing to do.*has completed/s);
 });
 
+test("names a Kafka mapping that can skip records", () => {
+  store(jetJob("fraud"));
+  const sql = { statement: "SINK INTO a SELECT * FROM b", mappings: ["CREATE OR REPLACE MAPPING b TYPE Kafka"] };
+  return expectPlan({ jar: undefined, sql }, 0, /'auto\.offset\.reset'.*for\sb/s);
+});
+
 describe("during a rollout", () => {
   const edited = (status = {}) => jetJob("fraud", status, newJar);
   const revision = { number: 5, hash: programHash(programOf(edited().spec)) };
