@@ -106,6 +106,10 @@ rbac:
   # Required for spec.externalAccess. Allows the operator to annotate a member's pod with its public address and to
   # delete the Service of a member that was removed.
   externalAccess: false
+  # Allows the operator to delete ConfigMaps. It never does, but an API server with the admission plugin
+  # OwnerReferencesPermissionEnforcement, as on OpenShift, requires the permission for changing a ConfigMap's owner.
+  # That happens when a JetJob's deletionPolicy changes to or from Retain, and when retained state is deleted.
+  configMapOwners: false
 
 admissionPolicy:
   # Creates ValidatingAdmissionPolicies that reject requests which bypass the operator: foreground deletion of a

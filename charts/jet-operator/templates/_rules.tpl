@@ -38,6 +38,12 @@ that it owns. The rules for the two kinds themselves are generated into _kind-ru
   resources: [services]
   verbs: [delete]
 {{- end }}
+{{- if .Values.rbac.configMapOwners }}
+# OwnerReferencesPermissionEnforcement requires this for changing the owner of a JetJob's ledger.
+- apiGroups: [""]
+  resources: [configmaps]
+  verbs: [delete]
+{{- end }}
 # The operator creates the archive PVC, and the StatefulSet creates the members' PVCs. The operator patches PVCs to
 # record cluster state in an annotation, to expand them, and to set their owner for whenDeleted: Delete.
 - apiGroups: [""]

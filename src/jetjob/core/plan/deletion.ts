@@ -18,11 +18,12 @@ import { cancelJob } from "./stop-job.ts";
 export function planDeletion(observation: JobObservation, ledger: JobLedger): JobStep {
   const { metadata, spec } = observation.jetJob;
   if (!metadata.finalizers?.includes(jobFinalizer)) return done;
-  const isForcedOut = spec.deletionPolicy === "Orphan" && observation.rejectedRequests.length > 0;
+  const needsNoCluster = spec.deletionPolicy === "Orphan" || !hasUsedCluster(ledger);
+  const isForcedOut = needsNoCluster && observation.rejectedRequests.length > 0;
   const policy = observation.ledger.kind === "ledger" && recordDeletionPolicy({ ...observation, ledger });
   if (policy && !isForcedOut) return policy;
   const release = act({ kind: "RemoveFinalizer" }, "removing the finalizer");
-  if (spec.deletionPolicy === "Orphan" || !hasUsedCluster(ledger) || clusterAcceptsJobs(observation)) return release;
+  if (needsNoCluster || clusterAcceptsJobs(observation)) return release;
   const blocker = clusterAvailable(observation);
   const context = jobContext(observation, ledger);
   if (blocker || !context) return blocker ? waitFor(blocker) : done;

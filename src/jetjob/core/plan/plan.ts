@@ -35,8 +35,11 @@ export function planJob(observation: JobObservation): JobStep {
   }
   if (unusable) return waitFor(unusable);
   if (!finalizers?.includes(jobFinalizer)) return act({ kind: "AddFinalizer" }, "adding the finalizer");
+  // This also creates a retained ledger, because removing its owner later needs another permission on OpenShift.
+  const policy = recordDeletionPolicy({ jetJob, ledger });
+  if (policy) return policy;
   if (reading.kind === "absent") return act({ kind: "WriteLedger", ledger }, "creating the ledger");
-  const request = recordDeletionPolicy({ jetJob, ledger }) ?? recordRestartRequest({ jetJob, ledger });
+  const request = recordRestartRequest({ jetJob, ledger });
   if (request) return request;
   const name = observation.unownedConfigMap;
   if (name !== undefined) return act({ kind: "AdoptConfigMap", name }, `adopting the ConfigMap ${name}`);

@@ -60,7 +60,9 @@ function rejectedRequest({ rejectedRequests: [rejected] }: JobObservation, step:
     check: "RequestRejected",
     observed: `a request for ${rejected.object} was rejected: ${rejected.message}`,
     needed: `permission for this step: ${step.message}`,
-    remedy: "remove the cause, such as a quota or an admission policy; the operator keeps trying",
+    remedy: rejected.message.includes("cannot set an ownerRef")
+      ? "set rbac.configMapOwners to true in the operator's Helm values"
+      : "remove the cause, such as a quota or an admission policy; the operator keeps trying",
   };
 }
 

@@ -1,5 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
+import { planJob } from "../../../../../src/jetjob/core/plan/plan.ts";
+import { buildJobStatus } from "../../../../../src/jetjob/core/status/status.ts";
 import {
   type Change,
   canceled,
@@ -104,4 +106,15 @@ test("an unacknowledged loss from before the cluster's last stop holds back only
   const loss = { cluster: { hasEarlierLoss: true } };
   expect(commands(created, loss)).toEqual(["wait ClusterStateLost"]);
   expect(commands(edited, loss)).toContain("Submit 2 from fraud.r2");
+});
+
+test("a new ledger needs no change of its owner, and a forbidden change names the chart value", () => {
+  expect(planJob(runUntil("WriteLedger", created, retain))).toMatchObject({
+    effect: { ledger: { retainedIn: "orders" } },
+  });
+  const rejectedRequests = [
+    { object: "JetJob/fraud", message: "cannot set an ownerRef on a resource you can't delete" },
+  ];
+  const refused = edit(stable, retain, { observation: { rejectedRequests } });
+  expect(buildJobStatus(refused, planJob(refused)).blockedBy?.[0]?.remedy).toContain("rbac.configMapOwners");
 });
