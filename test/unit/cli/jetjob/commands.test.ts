@@ -240,7 +240,7 @@ test.each([
   ],
   [["why", "fr"], ["fraud"]],
   [["status", "jj/f"], ["jj/fraud"]],
-  [["stop", ""], ["orders"]],
+  [["jobs", ""], ["orders"]],
   [["accept", "jetjob/fraud", "k"], ["keep-sql-state"]],
   [
     ["logs", "jetjob/fraud", ""],
