@@ -9,6 +9,11 @@ export type SnapshotDelay = "Late" | "Blocked";
 /** A job is blocked after it has stored nothing for at least this long. */
 export const minBlockedMillis = 60_000;
 
+/** Compares two counts of snapshot entries. A failed snapshot stores one entry for a moment, which is no progress. */
+export function showsProgress(before: number | undefined, now: number): boolean {
+  return before === undefined || Math.abs(now - before) > 1;
+}
+
 /** Before 5.3, a forceful termination can replace the last snapshot with an incomplete one. */
 export function canSuspendForcefully(version: string | undefined): boolean {
   return version !== undefined && !/^(4\.|5\.[012]\.)/.test(version);

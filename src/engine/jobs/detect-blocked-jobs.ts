@@ -3,7 +3,7 @@
  * caller's monotonic clock, because a member's clock may differ from the operator's.
  */
 
-import { minBlockedMillis, type SnapshotDelay } from "../../hazelcast/blocked-jobs.ts";
+import { minBlockedMillis, type SnapshotDelay, showsProgress } from "../../hazelcast/blocked-jobs.ts";
 import type { Answer } from "../known-or-unknown.ts";
 import type { JobId } from "./job-id.ts";
 
@@ -84,8 +84,7 @@ function expectedMillis(job: WatchedJob): number {
 
 function compareEntries(watch: Watch, entries: number | undefined, now: number): SnapshotDelay {
   if (entries === undefined) return "Late";
-  // A failed snapshot stores its summary for a moment, which is no progress.
-  if (!watch.stored || Math.abs(entries - watch.stored.entries) > 1) watch.stored = { entries, since: now };
+  if (!watch.stored || showsProgress(watch.stored.entries, entries)) watch.stored = { entries, since: now };
   // Under backpressure, a healthy snapshot stores nothing while it waits behind the items in the queues.
   if (now - watch.stored.since < Math.max(minBlockedMillis, 5 * lastDurationMillis(watch.job))) return "Late";
   watch.lateForChanges = changesOfRestart;

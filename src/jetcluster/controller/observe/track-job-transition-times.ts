@@ -1,4 +1,5 @@
 import type { JobId } from "../../../engine/jobs/job-id.ts";
+import { showsProgress } from "../../../hazelcast/blocked-jobs.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import type { JobFacts, JobsFacts } from "../../core/model/jobs/engine-job-facts.ts";
 
@@ -34,7 +35,7 @@ export function withTransitionTimes(
       const [known, entries] = [before.get(id), stored.get(id)];
       if (!known) return [id, { since: now, progressAt: now, stored: entries }];
       // If no member reported the snapshot's progress, assume that it is progressing.
-      const isProgressing = status === "COMPLETING" && (entries === undefined || entries !== known.stored);
+      const isProgressing = status === "COMPLETING" && (entries === undefined || showsProgress(known.stored, entries));
       return [id, isProgressing ? { ...known, progressAt: now, stored: entries } : known];
     }),
   );

@@ -28,8 +28,8 @@ test("reports how long a job has been taking its final snapshot, and how long it
   };
   expect(transitionAt("RUNNING", 1_000)).toBeUndefined();
   expect(transitionAt("COMPLETING", 2_000, 5)).toEqual({ forMillis: 0, idleMillis: 0 });
-  expect(transitionAt("COMPLETING", 12_000, 5)).toEqual({ forMillis: 10_000, idleMillis: 10_000 });
-  expect(transitionAt("COMPLETING", 22_000, 6), "it gets on").toEqual({ forMillis: 20_000, idleMillis: 0 });
+  expect(transitionAt("COMPLETING", 12_000, 6)).toEqual({ forMillis: 10_000, idleMillis: 10_000 });
+  expect(transitionAt("COMPLETING", 22_000, 7), "it gets on").toEqual({ forMillis: 20_000, idleMillis: 0 });
   expect(transitionAt("COMPLETING", 32_000), "no member reported its progress").toEqual({
     forMillis: 30_000,
     idleMillis: 0,
