@@ -4,6 +4,7 @@ import {
   label,
   operatorNamePrefix,
 } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { maxHeapShare } from "../../../../hazelcast/heap-capacity.ts";
 import { explainTermination } from "../../messages/explain-container-termination.ts";
 import { describeCommand, logCommand, type PodRef } from "../../messages/kubectl-commands.ts";
@@ -103,12 +104,10 @@ export function explainFullHeap(
  * The engine looks up its peers once for each attempt to join, which lasts five minutes. A member that started beside
  * members that have since died keeps asking for their votes, and the newer members wait for it to become the master.
  */
-function explainBlockedElection(
-  pod: PodFacts,
-  { views, now, cluster }: ClusterContext,
-): Omit<UnreadyPod, "pod"> | undefined {
+function explainBlockedElection(pod: PodFacts, context: ClusterContext): Omit<UnreadyPod, "pod"> | undefined {
+  const { views, now, cluster } = context;
   // Members that load hot-restart data take long for another reason, and must not be interrupted.
-  if (cluster.spec.losslessRestart.mode === "HotRestart") return undefined;
+  if (keepsStateOnMemberVolumes(context)) return undefined;
   if (views.views.length > 0 || !views.joining.includes(pod.name) || mayBeStarting(pod, now)) return undefined;
   return {
     observed: "started over two minutes ago, but the members have not elected a master",
