@@ -1,8 +1,10 @@
+import { checkLineLength } from "./check/line-length.ts";
 import { checkWording } from "./check/wording.ts";
 import { command, runStages, StageFailed } from "./stages.ts";
 
 const stages = [
   { name: "format and lint", run: () => command(["biome", "ci", "."]) },
+  { name: "line length", run: async () => checkLineLength() },
   { name: "wording", run: async () => checkWording() },
   { name: "types", run: () => command(["tsc", "--noEmit", "-p", "."]) },
   { name: "types of the browser code", run: () => command(["tsc", "--noEmit", "-p", "src/dashboard/browser"]) },

@@ -208,7 +208,10 @@ const operatorCharts: readonly Chart[] = [
     unit: "s",
     queries: [
       {
-        expr: 'histogram_quantile(0.99, sum by (le) (rate(controller_runtime_reconcile_time_seconds_bucket{controller=~"jetcluster|jetjob"}[$__rate_interval])))',
+        expr:
+          "histogram_quantile(0.99, " +
+          "sum by (le) " +
+          '(rate(controller_runtime_reconcile_time_seconds_bucket{controller=~"jetcluster|jetjob"}[$__rate_interval])))',
       },
     ],
   },

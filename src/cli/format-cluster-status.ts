@@ -40,7 +40,9 @@ export function formatStatusScreen(
   const risks = findRisks(cluster).map(({ type, reason }) => [printableText(type), printableText(reason)]);
   const more = jobs.length - maxJobsShown;
   const parts = [
-    `${colorize(terminal, "bold", namespacedName(cluster))}: ${renderCell(healthCell(terminal, summarizeHealth(cluster)))}\n${formatKeyValues(terminal, summaryRows(cluster, now))}`,
+    `${colorize(terminal, "bold", namespacedName(cluster))}: ` +
+      `${renderCell(healthCell(terminal, summarizeHealth(cluster)))}\n` +
+      `${formatKeyValues(terminal, summaryRows(cluster, now))}`,
     formatMembers(terminal, cluster.status),
     jobs.length > 0 &&
       formatTable(terminal, [["JOB", "STATUS", "PROTECTED", "REASON"], ...jobs.slice(0, maxJobsShown)]),
@@ -67,7 +69,9 @@ function summaryRows(cluster: JetCluster, now: number): [string, string][] {
     [
       "Archive",
       archive &&
-        `${archive.copiedSince === undefined ? "" : "backup "}${archive.generation}, verified ${formatAge(archive.verifiedAt, now)} ago, ${formatShortSize(archive.bytes)}, ${archive.jobs} jobs`,
+        `${archive.copiedSince === undefined ? "" : "backup "}${archive.generation}, ` +
+          `verified ${formatAge(archive.verifiedAt, now)} ago, ` +
+          `${formatShortSize(archive.bytes)}, ${archive.jobs} jobs`,
     ],
     ["Backups", spec.backup && backupText(cluster, now)],
     ["Last restore", status.lastRestore && restoreText(status.lastRestore, now)],
@@ -75,7 +79,8 @@ function summaryRows(cluster: JetCluster, now: number): [string, string][] {
     [
       "Last operation",
       lastOperation &&
-        `${lastOperation.kind}: ${lastOperation.result}, ${formatAge(lastOperation.finishedAt, now)} ago${lastOperation.message === undefined ? "" : `: ${lastOperation.message}`}`,
+        `${lastOperation.kind}: ${lastOperation.result}, ${formatAge(lastOperation.finishedAt, now)} ` +
+          `ago${lastOperation.message === undefined ? "" : `: ${lastOperation.message}`}`,
     ],
     ["Restart", pendingTemplate?.reason],
   ];

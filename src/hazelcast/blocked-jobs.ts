@@ -22,5 +22,9 @@ export function canSuspendForcefully(version: string | undefined): boolean {
 /** @param snapshotAt when the job's last snapshot began, in milliseconds since the epoch */
 export function describeForcedSuspension(job: string, snapshotAt: number | undefined): string {
   const point = snapshotAt === undefined ? "its start" : `its snapshot of ${new Date(snapshotAt).toISOString()}`;
-  return `job ${job} cannot take a final snapshot and is suspended without one; input since ${point} is read again if the source still has it, and sinks without transactions may repeat that output`;
+  return (
+    `job ${job} cannot take a final snapshot and is suspended without one; ` +
+    `input since ${point} is read again if the source still has it, ` +
+    "and sinks without transactions may repeat that output"
+  );
 }

@@ -89,7 +89,10 @@ export async function writeStatus<T extends WithStatus>(
     return written;
   }
   if (!cache.omittedFields) {
-    const message = `The status is incomplete or out of date, because the API server rejects it. If you have upgraded the operator, apply its CustomResourceDefinition ${resource.plural}.${resource.group}. The error was: ${withoutSecrets(rejection.message)}`;
+    const message =
+      "The status is incomplete or out of date, because the API server rejects it. " +
+      `If you have upgraded the operator, apply its CustomResourceDefinition ${resource.plural}.${resource.group}. ` +
+      `The error was: ${withoutSecrets(rejection.message)}`;
     events.record({ involved: object, type: "Warning", reason: "StatusRejected", message });
   }
   learnRejectedFields(cache, rejection.message);

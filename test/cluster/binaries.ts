@@ -38,7 +38,9 @@ const programs = {
     version: defaultKubernetes,
     links: ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy", "kubectl"],
     // Without these flags, the binary reports a placeholder version, which the kubelet rejects.
-    linkerFlags: `-X ${versionPackage}.gitVersion=v${defaultKubernetes} -X ${versionPackage}.gitMajor=${kubernetesMajor} -X ${versionPackage}.gitMinor=${kubernetesMinor}`,
+    linkerFlags:
+      `-X ${versionPackage}.gitVersion=v${defaultKubernetes} -X ` +
+      `${versionPackage}.gitMajor=${kubernetesMajor} -X ${versionPackage}.gitMinor=${kubernetesMinor}`,
     minutes: "8 to 20",
   },
   etcd: {

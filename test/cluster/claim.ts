@@ -27,7 +27,8 @@ export async function reserveNames(): Promise<void> {
   const inUse = !ownsNames() && (await Promise.all(nodePlans.map(hasNetwork))).includes(true);
   if (other !== undefined && inUse) {
     throw new Error(
-      `a cluster with its state in ${other} runs on this machine: end it first, with \`npm run cluster -- down\` as the user and with the XDG_CACHE_HOME that started it`,
+      `a cluster with its state in ${other} runs on this machine: ` +
+        `end it first, with \`npm run cluster -- down\` as the user and with the XDG_CACHE_HOME that started it`,
     );
   }
   if (inUse)

@@ -18,7 +18,8 @@ omitStages: [RequestReceived]
 rules:
 - {level: Metadata, userGroups: ["system:nodes"], verbs: [delete], resources: [{group: "", resources: [pods]}]}
 - {level: None, userGroups: ["system:nodes"]}
-- {level: None, users: ["system:kube-controller-manager", "system:kube-scheduler", "system:kube-proxy", "system:coredns", "system:apiserver", "kubernetes-admin"]}
+- {level: None, users: ["system:kube-controller-manager", "system:kube-scheduler", "system:kube-proxy", \
+"system:coredns", "system:apiserver", "kubernetes-admin"]}
 - {level: None, userGroups: ["system:serviceaccounts:kube-system"]}
 - {level: None, nonResourceURLs: ["/healthz*", "/livez*", "/readyz*", "/openapi*", "/version"]}
 - {level: Request, verbs: [patch], resources: [{group: apps, resources: [statefulsets]}]}

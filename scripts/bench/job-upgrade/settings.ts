@@ -54,7 +54,8 @@ export function parseSettings(argv: readonly string[], machineBytes: number): Se
   const usable = Math.floor((machineBytes * usableMemoryFraction) / 2 ** 20);
   if (members * memberMebibytes > usable) {
     throw new RangeError(
-      `--megabytes "${largest}" with --members "${members}" needs ${members * memberMebibytes} MiB of memory; at most ${usable} MiB are accepted on this machine`,
+      `--megabytes "${largest}" with --members "${members}" needs ${members * memberMebibytes} MiB of memory; ` +
+        `at most ${usable} MiB are accepted on this machine`,
     );
   }
   return { megabytes, rounds, members, memberMebibytes, json: values.json };

@@ -52,7 +52,8 @@ export const exceptWithinCidrRule: Rule = {
     "!has(self.except)",
     `!${isIpv4("self.cidr")}`,
     `self.except.exists(range, !${isIpv4("range")})`,
-    `${splitRange("self.cidr")}.all(whole, self.except.all(range, ${splitRange("range")}.all(part, ${prefixLength("part")} > ${prefixLength("whole")} && ${blockIndex("part")} == ${blockIndex("whole")})))`,
+    `${splitRange("self.cidr")}.all(whole, self.except.all(range, ${splitRange("range")}.all(part, ` +
+      `${prefixLength("part")} > ${prefixLength("whole")} && ${blockIndex("part")} == ${blockIndex("whole")})))`,
   ].join(" || "),
   message: outsideCidrMessage,
   messageExpression: `'${outsideCidrMessage}, ' + self.cidr + '; it has ' + self.except.join(', ')`,

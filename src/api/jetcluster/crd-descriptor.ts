@@ -11,7 +11,8 @@ import { ownedKeyAgreementRules } from "./spec/engine-config.ts";
  * their suffixes.
  */
 const validName = nameRule(
-  `metadata.name must have at most ${maxNameLength} characters, begin with a letter a-z, hold only a-z, 0-9 and "-", and not end with "-": names of pods and hosts are made from it`,
+  `metadata.name must have at most ${maxNameLength} characters, begin with a letter a-z, ` +
+    `hold only a-z, 0-9 and "-", and not end with "-": names of pods and hosts are made from it`,
 );
 
 /** The columns of `kubectl get jet`. */

@@ -6,7 +6,11 @@ const names = childNames("<name>");
 export const referencePage: ReferencePage = {
   file: "docs/api.md",
   introduction:
-    "This page lists every field with its default and its validation rules. `kubectl explain jet.spec --recursive` shows the same fields. Fields are optional unless they are marked as required, and an empty `spec` creates three members. The API server rejects an invalid object immediately, with the messages listed here. For complete manifests, see the [examples](../examples/README.md).",
+    "This page lists every field with its default and its validation rules. " +
+    "`kubectl explain jet.spec --recursive` shows the same fields. Fields are optional unless they are marked " +
+    "as required, and an empty `spec` creates three members. " +
+    "The API server rejects an invalid object immediately, with the messages listed here. " +
+    "For complete manifests, see the [examples](../examples/README.md).",
   example: `metadata:
   name: orders
 spec:
@@ -17,7 +21,11 @@ spec:
   children: {
     title: "Objects of a cluster",
     introduction:
-      "The operator creates these objects, and their names never change. They are deleted with the JetCluster, except for the PVCs, which are kept unless `persistentVolumeClaimRetentionPolicy.whenDeleted` is `Delete`. If an object with one of these names already exists and does not belong to this JetCluster, the operator leaves it alone and reports the conflict in status. An object that has no owner but has the operator's labels for this cluster is adopted.",
+      "The operator creates these objects, and their names never change. " +
+      "They are deleted with the JetCluster, except for the PVCs, which are kept unless " +
+      "`persistentVolumeClaimRetentionPolicy.whenDeleted` is `Delete`. If an object with one of these names " +
+      "already exists and does not belong to this JetCluster, the operator leaves it alone and reports the " +
+      "conflict in status. An object that has no owner but has the operator's labels for this cluster is adopted.",
     objects: [
       ["StatefulSet", names.statefulSet],
       [`Service for clients (port ${port.member})`, names.clientService],

@@ -59,7 +59,8 @@ const job = z.object({
   id: shortText().describe("Hazelcast job ID."),
   name: name().describe("Name of the job, if it has one.").exactOptional(),
   status: shortText().describe(
-    "Job status as Hazelcast reports it, such as RUNNING. The operator adds UNKNOWN (the job list cannot be read) and VANISHED (the job disappeared without ending).",
+    "Job status as Hazelcast reports it, such as RUNNING. " +
+      "The operator adds UNKNOWN (the job list cannot be read) and VANISHED (the job disappeared without ending).",
   ),
   protected: z.boolean().describe("Whether the job has split-brain protection.").exactOptional(),
   quorum: count().describe("Number of members that a protected job needs in order to run.").exactOptional(),
@@ -75,7 +76,8 @@ const job = z.object({
 const jobLoad = z.object({
   id: shortText().describe("Hazelcast job ID, as in status.jobs."),
   state: shortText().describe(
-    "KeepingUp, CatchingUp (full queues and a falling lag), FallingBehind (full queues and a lag that is not falling), BackPressured (full queues and no watermark) or Unknown (too few samples).",
+    "KeepingUp, CatchingUp (full queues and a falling lag), FallingBehind (full queues and a lag " +
+      "that is not falling), BackPressured (full queues and no watermark) or Unknown (too few samples).",
   ),
   slowStage: name().describe("The vertex that causes back-pressure, if the queues are full.").exactOptional(),
   measurements: z
@@ -183,7 +185,8 @@ export const status = z
       .exactOptional(),
     jobsListedAt: time()
       .describe(
-        "When the job list was last read from Hazelcast, to within a day. Hazelcast forgets finished jobs after a week, so an older list is not used to detect lost jobs.",
+        "When the job list was last read from Hazelcast, to within a day. " +
+          "Hazelcast forgets finished jobs after a week, so an older list is not used to detect lost jobs.",
       )
       .exactOptional(),
     jobsSummary: shortText().describe("Running and active streaming jobs, such as `4/4`.").exactOptional(),
@@ -202,7 +205,8 @@ export const status = z
           name: name().describe("Name of the job, or its ID if it had no name."),
           snapshot: name()
             .describe(
-              "Exported snapshot that holds the job's state; use it as `initialSnapshotName`. Omitted if the job has no saved state, for example because it has no processing guarantee.",
+              "Exported snapshot that holds the job's state; use it as `initialSnapshotName`. " +
+                "Omitted if the job has no saved state, for example because it has no processing guarantee.",
             )
             .exactOptional(),
           command: longText()
@@ -229,7 +233,8 @@ export const status = z
         token: shortText().describe("The token of the JetJob's `status.lockRequest`."),
       })
       .describe(
-        "The JetJob that holds the cluster's lock while it replaces its job. Scaling, restarts, stops, scheduled backups and evictions wait until it is released.",
+        "The JetJob that holds the cluster's lock while it replaces its job. " +
+          "Scaling, restarts, stops, scheduled backups and evictions wait until it is released.",
       )
       .exactOptional(),
     operation: operation.describe("The operation in progress.").exactOptional(),
@@ -270,7 +275,8 @@ export const status = z
       .meta({
         ...atomic,
         description:
-          "Data that a stop would lose, or that was lost if the cluster is stopped. Lists at most 100 items and omits those that match spec.losslessRestart.mayLose.",
+          "Data that a stop would lose, or that was lost if the cluster is stopped. " +
+          "Lists at most 100 items and omits those that match spec.losslessRestart.mayLose.",
       })
       .exactOptional(),
     archive: z
@@ -280,7 +286,8 @@ export const status = z
         verifiedAt: time().describe("When the archive was read back and verified."),
         copiedSince: time()
           .describe(
-            "When the backup started. Jobs and maps are as they were at that time or at a later point during the copy. Omitted for an archive that a stop saved.",
+            "When the backup started. Jobs and maps are as they were at that time or " +
+              "at a later point during the copy. Omitted for an archive that a stop saved.",
           )
           .exactOptional(),
         location: longText()

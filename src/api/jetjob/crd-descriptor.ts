@@ -7,7 +7,8 @@ import { status } from "./status.ts";
 
 /** The names of helper Jobs are derived from the JetJob's name, and must be label values including their suffixes. */
 const validName = nameRule(
-  `metadata.name must have at most ${maxNameLength} characters, begin with a letter a-z, contain only a-z, 0-9 and "-", and not end with "-": the names of helper pods are derived from it`,
+  `metadata.name must have at most ${maxNameLength} characters, begin with a letter a-z, ` +
+    `contain only a-z, 0-9 and "-", and not end with "-": the names of helper pods are derived from it`,
 );
 
 /** The columns of `kubectl get jj`. */
@@ -53,7 +54,11 @@ const names = jobChildNames("<name>");
 const reference: ReferencePage = {
   file: "docs/api-jetjob.md",
   introduction:
-    "This page lists every field with its default and its validation rules. `kubectl explain jetjob.spec --recursive` shows the same fields. Fields are optional unless they are marked as required. The API server rejects an invalid object immediately, with the messages listed here. The [JetCluster API reference](api.md) describes the cluster that runs the job.",
+    "This page lists every field with its default and its validation rules. " +
+    "`kubectl explain jetjob.spec --recursive` shows the same fields. " +
+    "Fields are optional unless they are marked as required. " +
+    "The API server rejects an invalid object immediately, with the messages listed here. " +
+    "The [JetCluster API reference](api.md) describes the cluster that runs the job.",
   example: `metadata:
   name: fraud
 spec:
@@ -68,7 +73,9 @@ spec:
   children: {
     title: "Objects of a job",
     introduction:
-      "The operator creates these objects. The Kubernetes objects are deleted with the JetJob. The job and its snapshot copies in Hazelcast are deleted too, if `deletionPolicy` is `Cancel`. With `Retain`, the ConfigMap with the operator's record stays too.",
+      "The operator creates these objects. The Kubernetes objects are deleted with the JetJob. " +
+      "The job and its snapshot copies in Hazelcast are deleted too, if `deletionPolicy` is `Cancel`. " +
+      "With `Retain`, the ConfigMap with the operator's record stays too.",
     objects: [
       ["ConfigMap with the operator's record of revisions and of the rollout in progress", names.ledger],
       ["ConfigMap with the classes that run `main` in the preparation pod", names.launcher],

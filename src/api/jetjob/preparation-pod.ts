@@ -73,7 +73,8 @@ export const pod = z
       .meta({
         ...listMap("name"),
         description:
-          "Environment variables for `main` and for SQL mappings. The job's stages run in the members and cannot read them. Changing the list creates a revision; editing a referenced Secret or ConfigMap does not.",
+          "Environment variables for `main` and for SQL mappings. The job's stages run in the members and cannot " +
+          "read them. Changing the list creates a revision; editing a referenced Secret or ConfigMap does not.",
       })
       .exactOptional(),
     files: z
@@ -82,7 +83,8 @@ export const pod = z
       .meta({
         ...listMap("mountPath"),
         description:
-          "Read-only files for `main`, such as a model or a trust store. The members do not have them. Changing the list creates a revision; editing a referenced Secret or ConfigMap does not.",
+          "Read-only files for `main`, such as a model or a trust store. The members do not have them. " +
+          "Changing the list creates a revision; editing a referenced Secret or ConfigMap does not.",
       })
       .exactOptional(),
     resources: z

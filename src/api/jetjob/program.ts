@@ -16,7 +16,8 @@ export const jar = z
   .object({
     image: imageReference()
       .describe(
-        "Image that contains the jar, with a tag or digest. The image must contain `cp`. Use a new tag for new content, because pushing to the same tag does not create a revision.",
+        "Image that contains the jar, with a tag or digest. The image must contain `cp`. " +
+          "Use a new tag for new content, because pushing to the same tag does not create a revision.",
       )
       .exactOptional(),
     path: text(512, "^(/[-+\\w][-+.\\w]*)+$")
@@ -32,7 +33,8 @@ export const jar = z
         key: dataKey().describe("Key that holds the jar."),
       })
       .describe(
-        "ConfigMap that holds the jar (at most 1 MiB). Use a new name or key for new content, because editing the ConfigMap does not create a revision, and a rollback needs the previous jar.",
+        "ConfigMap that holds the jar (at most 1 MiB). Use a new name or key for new content, " +
+          "because editing the ConfigMap does not create a revision, and a rollback needs the previous jar.",
       )
       .exactOptional(),
     mainClass: text(512, "^[A-Za-z_$][\\w$]*(\\.[A-Za-z_$][\\w$]*)*$")
@@ -65,8 +67,10 @@ export const sql = z
       .meta({
         ...atomic,
         description:
+          "Statements that begin with `CREATE OR REPLACE` and define the mappings, views, types and data " +
+          "connections that the job uses. They run in order before each submission. Inside a string literal, " +
           // biome-ignore lint/suspicious/noTemplateCurlyInString: The text documents the placeholder syntax.
-          "Statements that begin with `CREATE OR REPLACE` and define the mappings, views, types and data connections that the job uses. They run in order before each submission. Inside a string literal, `${NAME}` is replaced with that variable of `pod.env`, so that a password can come from a Secret.",
+          "`${NAME}` is replaced with that variable of `pod.env`, so that a password can come from a Secret.",
       })
       .exactOptional(),
     statement: text(16_384).describe("The `SINK INTO` or `INSERT INTO` statement that the job runs."),
@@ -93,5 +97,6 @@ export const config = z
       .exactOptional(),
   })
   .describe(
-    "Overrides of the job's configuration. For an omitted field, a jar's own `JobConfig` applies, and an SQL job uses the value that the field names. Metrics and suspend-on-failure are always enabled.",
+    "Overrides of the job's configuration. For an omitted field, a jar's own `JobConfig` applies, " +
+      "and an SQL job uses the value that the field names. Metrics and suspend-on-failure are always enabled.",
   );

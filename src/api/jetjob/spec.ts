@@ -27,7 +27,8 @@ const upgrade = z
       .enum(["KeepState", "FromScratch"])
       .default("KeepState")
       .describe(
-        "KeepState starts a new revision from the last snapshot of the previous one, which needs a processing guarantee. FromScratch starts each new revision without state.",
+        "KeepState starts a new revision from the last snapshot of the previous one, " +
+          "which needs a processing guarantee. FromScratch starts each new revision without state.",
       ),
     dropStateOf: z
       .array(text(512))
@@ -44,7 +45,8 @@ const upgrade = z
       .max(86_400)
       .default(600)
       .describe(
-        "Time that a new revision has to complete its first snapshot, in addition to one snapshot interval. After that, it is rolled back. The time starts again when the cluster has been unavailable.",
+        "Time that a new revision has to complete its first snapshot, in addition to one snapshot interval. " +
+          "After that, it is rolled back. The time starts again when the cluster has been unavailable.",
       ),
   })
   .describe("How the job moves to a new revision.");
@@ -74,13 +76,16 @@ export const spec = z
       .boolean()
       .default(false)
       .describe(
-        "Whether to take over a job of the same name that was submitted in another way. The job is upgraded to this spec from its last snapshot, and cannot be rolled back.",
+        "Whether to take over a job of the same name that was submitted in another way. " +
+          "The job is upgraded to this spec from its last snapshot, and cannot be rolled back.",
       ),
     deletionPolicy: z
       .enum(["Cancel", "Retain", "Orphan"])
       .default("Cancel")
       .describe(
-        "What deleting the JetJob does. Cancel cancels the job and deletes its state. Retain suspends the job and keeps its state for the next JetJob of this name. Orphan leaves the job running.",
+        "What deleting the JetJob does. Cancel cancels the job and deletes its state. " +
+          "Retain suspends the job and keeps its state for the next JetJob of this name. " +
+          "Orphan leaves the job running.",
       ),
   })
   .meta({

@@ -100,9 +100,11 @@ export const jobBlockReasons = {
   PreparationFailed: {
     resolution: "NeedsUser",
     meaning:
-      "The JAR cannot be fetched or does not fit in the members' heaps, `main` fails or does not define exactly one job, the SQL is invalid, or the pod could not run until the deadline.",
+      "The JAR cannot be fetched or does not fit in the members' heaps, `main` fails or does not " +
+      "define exactly one job, the SQL is invalid, or the pod could not run until the deadline.",
     advice:
-      "Correct the spec or the program, or set the memory limit that the status names. The operator also tries again by itself, unless `main` has started unmanaged jobs.",
+      "Correct the spec or the program, or set the memory limit that the status names. " +
+      "The operator also tries again by itself, unless `main` has started unmanaged jobs.",
   },
   Preparing: {
     resolution: "Transient",

@@ -20,7 +20,8 @@ export class StorageError extends ArchiveError {
 }
 
 const grantPermissions =
-  "the credentials need s3:ListBucket and s3:ListBucketMultipartUploads for the bucket, and s3:GetObject, s3:PutObject, s3:DeleteObject and s3:AbortMultipartUpload for the objects under the prefix";
+  "the credentials need s3:ListBucket and s3:ListBucketMultipartUploads for the bucket, and s3:GetObject, " +
+  "s3:PutObject, s3:DeleteObject and s3:AbortMultipartUpload for the objects under the prefix";
 const renewCredentials = "the credentials are no longer valid: renew them";
 const correctCredentials = "correct the credentials (--credentials)";
 const setRegion = "set --region to the bucket's region";
@@ -98,6 +99,8 @@ export function storageError(place: string, error: unknown, secrets: readonly st
   const codeAndStatus = status === undefined ? code : `${code}, HTTP ${status}`;
   const attemptsNote = attempts > 1 ? `, ${attempts} attempts` : "";
   const remedy = remedies[code];
-  const problem = `${redactedMessage === "" ? "no reason given" : redactedMessage} (${codeAndStatus}${attemptsNote})${remedy === undefined ? "" : `; ${remedy}`}`;
+  const problem =
+    `${redactedMessage === "" ? "no reason given" : redactedMessage} ` +
+    `(${codeAndStatus}${attemptsNote})${remedy === undefined ? "" : `; ${remedy}`}`;
   return new StorageError(place, code, problem, { status });
 }

@@ -37,7 +37,9 @@ export function requireFreeHeap(heaps: readonly MemberHeap[], copy: PlannedCopy)
     if (free >= needed) continue;
     const size = (bytes: number) => formatShortSize(Math.round(bytes));
     throw new Error(
-      `member ${heap.address.host} has about ${size(free)} free of its ${size(heap.maxBytes)} heap, but needs ${size(needed)} for its part of the copy and of the next snapshot (${size(snapshotBytes)} each, plus partition backups); raise the JetCluster's spec.resources.limits.memory or add members`,
+      `member ${heap.address.host} has about ${size(free)} free of its ${size(heap.maxBytes)} heap, ` +
+        `but needs ${size(needed)} for its part of the copy and of the next snapshot (${size(snapshotBytes)} each, ` +
+        "plus partition backups); raise the JetCluster's spec.resources.limits.memory or add members",
     );
   }
 }

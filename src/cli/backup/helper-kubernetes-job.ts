@@ -24,7 +24,8 @@ export async function readBackupCronJob(session: Session, cluster: JetCluster): 
   if (!cluster.spec.backup) {
     const command = `kubectl patch jetcluster ${name} -n ${namespace} --type=merge -p '{"spec":{"backup":{}}}'`;
     throw new Refused(
-      `${namespacedName(cluster)} has no spec.backup. Backups need losslessRestart.mode Archive. To enable them without a schedule or a restart: ${session.kubectl(command)}`,
+      `${namespacedName(cluster)} has no spec.backup. Backups need losslessRestart.mode Archive. ` +
+        `To enable them without a schedule or a restart: ${session.kubectl(command)}`,
     );
   }
   const ref = { resource: resources.cronJobs, namespace, name: childNames(name).backupCronJob };

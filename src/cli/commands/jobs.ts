@@ -14,7 +14,8 @@ export const jobs = defineCommand({
   name: "jobs",
   description: "lists the active streaming jobs, and why a job is not running",
   details:
-    "Shows up to 100 jobs per JetCluster, read from its status. Without a name, covers all JetClusters. With spec.monitoring.loadSignals, also shows each job's load and how long ago it was sampled.",
+    "Shows up to 100 jobs per JetCluster, read from its status. Without a name, covers all JetClusters. " +
+    "With spec.monitoring.loadSignals, also shows each job's load and how long ago it was sampled.",
   positionals: [{ name: "NAME", required: false }],
   options: {},
   examples: ["kubectl jet jobs orders", "kubectl jet jobs -A -o json"],

@@ -13,7 +13,8 @@ const specFieldByKey: Readonly<Record<string, string>> = {
 };
 
 export const persistenceWarning =
-  "was dropped. By default, the operator saves the state during a planned stop, but not when all members crash; for Enterprise persistence, set spec.losslessRestart.mode to HotRestart";
+  "was dropped. By default, the operator saves the state during a planned stop, but not when all members crash; " +
+  "for Enterprise persistence, set spec.losslessRestart.mode to HotRestart";
 const encryptionWarning = "was dropped. Traffic is not encrypted unless you add a service mesh";
 
 /** These keys make the cluster safer, so the user gets a warning when one of them is dropped. */
@@ -67,7 +68,8 @@ export function moveLicense(key: string, draft: Draft): void {
   draft.note(
     "warning",
     key,
-    `was replaced by spec.licenseKeySecretRef, which selects the Enterprise image. Create the Secret with: kubectl create secret generic ${secret} --from-literal=key=YOUR_LICENSE_KEY`,
+    "was replaced by spec.licenseKeySecretRef, which selects the Enterprise image. " +
+      `Create the Secret with: kubectl create secret generic ${secret} --from-literal=key=YOUR_LICENSE_KEY`,
   );
 }
 

@@ -21,7 +21,8 @@ export const contentSecurityPolicy = [
 ].join("; ");
 
 const icon = encodeURIComponent(
-  '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16"><rect width="16" height="16" rx="4" fill="#2563eb"/><path d="M4 4l4 4-4 4m4-8l4 4-4 4" fill="none" stroke="#fff" stroke-width="1.6"/></svg>',
+  '<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 16 16"><rect width="16" height="16" rx="4" ' +
+    'fill="#2563eb"/><path d="M4 4l4 4-4 4m4-8l4 4-4 4" fill="none" stroke="#fff" stroke-width="1.6"/></svg>',
 );
 
 function htmlDocument(head: string, body: string): string {

@@ -18,9 +18,14 @@ export function jetJobInstallHints({ pod }: Pick<Config, "pod">): OptionalKind {
       remedy: applyCrds,
     },
     whenForbidden: {
-      message: `the operator lacks the permissions for JetJobs in the API group ${group}: get, list, watch and patch on ${plural}, get and patch on ${plural}/status, and update on ${plural}/finalizers; ${consequence}`,
+      message:
+        `the operator lacks the permissions for JetJobs in the API group ${group}: ` +
+        `get, list, watch and patch on ${plural}, get and patch on ${plural}/status, ` +
+        `and update on ${plural}/finalizers; ${consequence}`,
       // The API server checks permissions first, so the CRD may be missing too.
-      remedy: `run "${applyCrds}" and "${upgradeChart}"; without Helm, apply manifests/install.yaml; with rbac.create=false, add the permissions to your own role`,
+      remedy:
+        `run "${applyCrds}" and "${upgradeChart}"; without Helm, apply manifests/install.yaml; ` +
+        "with rbac.create=false, add the permissions to your own role",
     },
   };
 }

@@ -47,7 +47,9 @@ export function hasUnresolvablePartitionGroups({
 const isEnabled = (object: string) =>
   `has(${object}.enabled) && (${object}.enabled == true || ${object}.enabled == 'true')`;
 const type = celSelect("self", groupTypePath);
-const usesLocationGroups = `(${celHasPath("self", groupTypePath)} && ${type}.matches('(?i)^(${locationGroupTypes.join("|")})$') && ${isEnabled(`dyn(${celSelect("self", partitionGroupPath)})`)})`;
+const usesLocationGroups =
+  `(${celHasPath("self", groupTypePath)} && ${type}.matches('(?i)^(${locationGroupTypes.join("|")})$') ` +
+  `&& ${isEnabled(`dyn(${celSelect("self", partitionGroupPath)})`)})`;
 
 /**
  * Returns a CEL expression that is true if this section of the old spec satisfies `condition`, in which the section is
@@ -76,7 +78,9 @@ export const unsupportedSettingRules: readonly Rule[] = [
   {
     rule: `!${usesLocationGroups} || ${hadSameGroupType}`,
     message:
-      "config.hazelcast.partition-group.group-type cannot be ZONE_AWARE, NODE_AWARE, PLACEMENT_AWARE or SPI, because DNS discovery gives members no location and at most one backup would be kept: remove partition-group and set spec.zoneAware, or use PER_MEMBER",
+      "config.hazelcast.partition-group.group-type cannot be ZONE_AWARE, NODE_AWARE, " +
+      "PLACEMENT_AWARE or SPI, because DNS discovery gives members no location and at most one " +
+      "backup would be kept: remove partition-group and set spec.zoneAware, or use PER_MEMBER",
     reason: "FieldValueForbidden",
     fieldPath: ".config.hazelcast",
     optionalOldSelf: true,
@@ -84,7 +88,8 @@ export const unsupportedSettingRules: readonly Rule[] = [
   {
     rule: `!${hasCpMembers} || has(self.licenseKeySecretRef) || ${hasOpenSourceCp} || ${hadCpMembers}`,
     message:
-      "config.hazelcast.cp-subsystem.cp-member-count above 0 needs licenseKeySecretRef, because the CP subsystem is an Enterprise feature from version 5.5: add a license or set the count to 0",
+      "config.hazelcast.cp-subsystem.cp-member-count above 0 needs licenseKeySecretRef, " +
+      "because the CP subsystem is an Enterprise feature from version 5.5: add a license or set the count to 0",
     reason: "FieldValueForbidden",
     fieldPath: ".config.hazelcast",
     optionalOldSelf: true,

@@ -18,7 +18,8 @@ const autoRestore = z
       .describe("A cluster that is lost again within this time after an automatic restore waits for your decision."),
   })
   .describe(
-    "Restores the newest backup or archive automatically after all members are lost, and keeps clients out meanwhile. Jobs repeat what they did since the backup. If unset, the operator asks first.",
+    "Restores the newest backup or archive automatically after all members are lost, and keeps clients " +
+      "out meanwhile. Jobs repeat what they did since the backup. If unset, the operator asks first.",
   );
 
 /** Backups of the running cluster. Changing these fields does not restart members. */
@@ -34,14 +35,17 @@ export const backup = z
       .max(100)
       .default(7)
       .describe(
-        "The number of backups to keep on the archive volume and in the bucket. The oldest is deleted first. Archives saved by a stop do not count. Backups of an earlier JetCluster with the same name stay in the bucket until you delete them.",
+        "The number of backups to keep on the archive volume and in the bucket. " +
+          "The oldest is deleted first. Archives saved by a stop do not count. " +
+          "Backups of an earlier JetCluster with the same name stay in the bucket until you delete them.",
       ),
     keepDays: z
       .int()
       .min(1)
       .max(36_500)
       .describe(
-        "The maximum age of a backup in days. Each successful backup deletes older ones, even if `keep` would allow them, but never the previous backup. If unset, there is no age limit.",
+        "The maximum age of a backup in days. Each successful backup deletes older ones, " +
+          "even if `keep` would allow them, but never the previous backup. If unset, there is no age limit.",
       )
       .exactOptional(),
     bytesPerSecond: quantity()
@@ -58,5 +62,8 @@ export const backup = z
     to: backupTarget.exactOptional(),
   })
   .describe(
-    "Backups of the running cluster, written to the archive volume. Requires `losslessRestart.mode: Archive`. A backup is as large as an archive, and fails if it would use the space that the next stop needs. If members join or leave during a backup, it is retried up to five times. A stop cancels a running backup. If unset, state is only saved when the cluster stops.",
+    "Backups of the running cluster, written to the archive volume. Requires `losslessRestart.mode: " +
+      "Archive`. A backup is as large as an archive, and fails if it would use the space that the next stop needs. " +
+      "If members join or leave during a backup, it is retried up to five times. " +
+      "A stop cancels a running backup. If unset, state is only saved when the cluster stops.",
   );

@@ -61,5 +61,6 @@ export const classPath = z
   .meta({
     ...listMap("name"),
     description:
-      "Classes and jars to add to each member's class path before Hazelcast starts. Each entry adds its directory and the jars in it, in list order. Changing it triggers a rolling update.",
+      "Classes and jars to add to each member's class path before Hazelcast starts. " +
+      "Each entry adds its directory and the jars in it, in list order. Changing it triggers a rolling update.",
   });

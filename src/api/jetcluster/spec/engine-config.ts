@@ -40,14 +40,20 @@ const mapSectionSchema = {
   additionalProperties: openObject,
   ...rules(
     {
-      rule: `!self.exists(name, size(name) >= ${minOverridingPatternLength} && name.contains('*') && !name.startsWith('__jet') && ${JSON.stringify(engineMapNames).replaceAll('"', "'")}.exists(map, map.startsWith(name.substring(0, name.indexOf('*'))) && map.endsWith(name.substring(name.indexOf('*') + 1))))`,
+      rule:
+        `!self.exists(name, size(name) >= ${minOverridingPatternLength} && name.contains('*') && ` +
+        `!name.startsWith('__jet') && ${JSON.stringify(engineMapNames).replaceAll('"', "'")}.exists(map, ` +
+        "map.startsWith(name.substring(0, " +
+        "name.indexOf('*'))) && map.endsWith(name.substring(name.indexOf('*') + 1))))",
       message:
         "config.hazelcast.map: a pattern also matches the engine's internal maps, such as __jet.records: use a more specific pattern",
       reason: "FieldValueForbidden",
     },
     {
       rule: `!self.exists(name, ${engineMapPrefixes.map((prefix) => `name.startsWith('${prefix}')`).join(" || ")})`,
-      message: `config.hazelcast.map: the engine's internal maps (${engineMapPrefixes.join(", ")}) are managed by the operator: remove them and use spec.backupCount`,
+      message:
+        `config.hazelcast.map: the engine's internal maps (${engineMapPrefixes.join(", ")}) ` +
+        "are managed by the operator: remove them and use spec.backupCount",
       reason: "FieldValueForbidden",
     },
   ),
@@ -93,7 +99,10 @@ const secrets = z
   .meta({
     ...listMap("name"),
     description:
-      "Values for `$SECRET{name}` placeholders in `hazelcast` and `properties`. Only member pods can read them, and values of four or more characters are masked in member logs. Changing this list causes a rolling restart. The SecretsCurrent condition reports when a Secret's value has changed.",
+      "Values for `$SECRET{name}` placeholders in `hazelcast` and `properties`. Only member pods can read them, " +
+      "and values of four or more characters are masked in member logs. " +
+      "Changing this list causes a rolling restart. " +
+      "The SecretsCurrent condition reports when a Secret's value has changed.",
   });
 
 export const engineConfig = z
@@ -101,7 +110,10 @@ export const engineConfig = z
     hazelcast: configFileSchema({
       file: "hazelcast",
       description:
-        "The content of hazelcast.yaml below its root key `hazelcast`. Keys that the operator manages are accepted only with values that agree with its own. docs/engine-keys.md lists them, and says which changes cause a rolling restart and which a full restart. `kubectl jet import` converts an existing file.",
+        "The content of hazelcast.yaml below its root key `hazelcast`. Keys that the operator manages are " +
+        "accepted only with values that agree with its own. docs/engine-keys.md lists them, " +
+        "and says which changes cause a rolling restart and which a full restart. " +
+        "`kubectl jet import` converts an existing file.",
       keys: hazelcastKeys,
       special: { map: mapSectionSchema, ...typedKeySchemas },
     }).exactOptional(),
@@ -116,7 +128,9 @@ export const engineConfig = z
       .meta({
         maxProperties: 128,
         description:
-          "Engine properties by name, such as `hazelcast.partition.count`. Values are strings or integers, so put `true` and `false` in quotes. A change causes a rolling restart, or a full restart if all members must agree on the property.",
+          "Engine properties by name, such as `hazelcast.partition.count`. " +
+          "Values are strings or integers, so put `true` and `false` in quotes. " +
+          "A change causes a rolling restart, or a full restart if all members must agree on the property.",
         ...rules(propertyNameRule, ...propertyRules),
       })
       .exactOptional(),
@@ -133,8 +147,12 @@ const propertyExpression = (object: string, name: string) =>
  */
 export const hotRestartImmutableRules = ["hazelcast.partition.count", "hazelcast.operation.thread.count"].map(
   (name) => ({
-    rule: `self.losslessRestart.mode != 'HotRestart' || oldSelf.losslessRestart.mode != 'HotRestart' || ${propertyExpression("self", name)} == ${propertyExpression("oldSelf", name)}`,
-    message: `config.properties["${name}"] cannot be changed, added or removed in mode HotRestart: the persisted data depends on it; create a new cluster instead`,
+    rule:
+      "self.losslessRestart.mode != 'HotRestart' || oldSelf.losslessRestart.mode != 'HotRestart' " +
+      `|| ${propertyExpression("self", name)} == ${propertyExpression("oldSelf", name)}`,
+    message:
+      `config.properties["${name}"] cannot be changed, added or removed in mode HotRestart: ` +
+      "the persisted data depends on it; create a new cluster instead",
     fieldPath: ".config",
   }),
 );

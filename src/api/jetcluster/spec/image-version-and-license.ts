@@ -4,7 +4,11 @@ import { acceptedVersions, versionPattern } from "../../common/validation-limits
 
 export const engineVersion = text(16, versionPattern).meta({
   description:
-    "Hazelcast version: 4.5.x for standalone Jet, or 5.x from 5.2.0 for Hazelcast Platform. If omitted, the cluster is created with the newest version that the operator supports and stays on it. A patch version change triggers a rolling update. A minor version change, including 4.5 to 5.x, restarts all members together: maps and job state are kept, but you must resubmit the jobs (see docs/upgrade.md). Version 4.5 cannot read data saved by 5.x.",
+    "Hazelcast version: 4.5.x for standalone Jet, or 5.x from 5.2.0 for Hazelcast Platform. " +
+    "If omitted, the cluster is created with the newest version that the operator supports and stays on it. " +
+    "A patch version change triggers a rolling update. A minor version change, " +
+    "including 4.5 to 5.x, restarts all members together: maps and job state are kept, " +
+    "but you must resubmit the jobs (see docs/upgrade.md). Version 4.5 cannot read data saved by 5.x.",
   // The rule repeats the pattern to give a readable message, for example when a user writes 5.7.
   ...rules({
     rule: `self.matches(r'${versionPattern}')`,
@@ -19,7 +23,8 @@ export const image = z
   .object({
     repository: text(512, `^(${host}/)?${pathComponent}(/${pathComponent})*$`)
       .describe(
-        "Image repository, without a tag. Defaults to the repository for the version and edition in the Helm value engineImages, such as docker.io/hazelcast/hazelcast.",
+        "Image repository, without a tag. Defaults to the repository for the version and " +
+          "edition in the Helm value engineImages, such as docker.io/hazelcast/hazelcast.",
       )
       .exactOptional(),
     tag: text(128, "^[A-Za-z0-9_][-A-Za-z0-9_.]*$").describe("Image tag. Defaults to the version.").exactOptional(),
@@ -34,7 +39,9 @@ export const licenseKeySecretRef = z
     key: dataKey().describe("Key in the Secret that holds the license key."),
   })
   .describe(
-    "Hazelcast Enterprise license key. Setting it selects the Enterprise image. Referencing a different Secret triggers a rolling update. Adding or removing the field restarts all members together.",
+    "Hazelcast Enterprise license key. Setting it selects the Enterprise image. " +
+      "Referencing a different Secret triggers a rolling update. " +
+      "Adding or removing the field restarts all members together.",
   );
 
 /** Configuration and probes depend on the version, which the operator cannot infer from a tag or digest. */
@@ -52,9 +59,12 @@ const isStandaloneJet = (object: string) => `(has(${object}.version) && ${object
  * reverted. If 4.x could not read the state, the operator blocks the change before it stops any member.
  */
 export const majorVersionChangeRule = {
-  rule: `${isStandaloneJet("self")} == ${isStandaloneJet("oldSelf")} || (has(self.version) && has(oldSelf.version) && self.losslessRestart.mode != 'HotRestart')`,
+  rule:
+    `${isStandaloneJet("self")} == ${isStandaloneJet("oldSelf")} || (has(self.version) ` +
+    "&& has(oldSelf.version) && self.losslessRestart.mode != 'HotRestart')",
   message:
-    "version cannot move between stand-alone Jet 4.x and Hazelcast Platform 5.x in mode HotRestart, nor from or to an absent version: name the version, or create a new cluster",
+    "version cannot move between stand-alone Jet 4.x and Hazelcast Platform 5.x in mode HotRestart, " +
+    "nor from or to an absent version: name the version, or create a new cluster",
   fieldPath: ".version",
 };
 export const jetConfigVersionRules = [

@@ -10,24 +10,33 @@ export const jobs = z
       .enum(["KeepRunning", "Suspend"])
       .default("KeepRunning")
       .describe(
-        "How streaming jobs are handled during a scale-down or rolling update. KeepRunning lets Hazelcast restart them, which may replay events since the last snapshot. Suspend suspends them first and resumes them afterwards. Jobs without auto-scaling are always suspended.",
+        "How streaming jobs are handled during a scale-down or rolling update. " +
+          "KeepRunning lets Hazelcast restart them, which may replay events since the last snapshot. " +
+          "Suspend suspends them first and resumes them afterwards. Jobs without auto-scaling are always suspended.",
       ),
     resume: z
       .enum(["Automatic", "Manual"])
       .default("Automatic")
       .describe(
-        "Whether jobs suspended by a member failure or split brain are resumed. Automatic resumes them once the cluster has a quorum. Manual leaves them suspended and lists them in status. With either value, jobs that the operator suspended for a change, stop or start are resumed, and jobs that a user suspended are not.",
+        "Whether jobs suspended by a member failure or split brain are resumed. " +
+          "Automatic resumes them once the cluster has a quorum. " +
+          "Manual leaves them suspended and lists them in status. With either value, jobs that the operator " +
+          "suspended for a change, stop or start are resumed, and jobs that a user suspended are not.",
       ),
     quorumRefresh: z
       .enum(["Refuse", "Automatic"])
       .default("Refuse")
       .describe(
-        "How a scale-down treats jobs with split-brain protection, which need more than half of the largest cluster size they have run on. Refuse blocks scaling below that. Automatic suspends these jobs, resets their quorum for the new size and resumes them, if the Hazelcast version supports it.",
+        "How a scale-down treats jobs with split-brain protection, which need more than half of the largest " +
+          "cluster size they have run on. Refuse blocks scaling below that. Automatic suspends these jobs, " +
+          "resets their quorum for the new size and resumes them, if the Hazelcast version supports it.",
       ),
     allowJetJobs: z
       .boolean()
       .describe(
-        "Whether JetJobs in this namespace may run in the cluster. Anyone who can write a JetJob can then run code in the members and read the namespace's Secrets. If you turn it off, existing jobs keep running but are no longer managed.",
+        "Whether JetJobs in this namespace may run in the cluster. " +
+          "Anyone who can write a JetJob can then run code in the members and read the namespace's Secrets. " +
+          "If you turn it off, existing jobs keep running but are no longer managed.",
       )
       .exactOptional(),
   })
@@ -72,7 +81,8 @@ export const deletion = z
 const maintenanceWindow = z.object({
   name: text(63, "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$").describe("Unique name of the window, shown in status."),
   schedule: schedule(
-    "When the window opens, as a cron expression (minute, hour, day of month, month, day of week). A local time that is skipped by daylight saving occurs an hour later; a repeated time counts once.",
+    "When the window opens, as a cron expression (minute, hour, day of month, month, day of week). " +
+      "A local time that is skipped by daylight saving occurs an hour later; a repeated time counts once.",
   ),
   durationSeconds: z.int().min(60).max(604_800).describe("How long the window stays open."),
   timeZone,
@@ -84,7 +94,9 @@ export const maintenanceWindows = z
   .meta({
     ...listMap("name"),
     description:
-      "Times at which changes that restart members may begin. Without windows, they begin immediately. A change that has begun continues after the window closes. Scaling, stops and repairs do not wait for a window.",
+      "Times at which changes that restart members may begin. Without windows, they begin immediately. " +
+      "A change that has begun continues after the window closes. " +
+      "Scaling, stops and repairs do not wait for a window.",
   });
 
 export const persistentVolumeClaimRetentionPolicy = z

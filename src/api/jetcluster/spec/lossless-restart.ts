@@ -52,7 +52,9 @@ const archiveSizeCannotShrink = {
 };
 const archiveStorageClassImmutable = {
   rule: onlyInArchiveMode(
-    "(has(self.archive.storage.storageClassName) == has(oldSelf.archive.storage.storageClassName) && (!has(self.archive.storage.storageClassName) || self.archive.storage.storageClassName == oldSelf.archive.storage.storageClassName))",
+    "(has(self.archive.storage.storageClassName) == has(oldSelf.archive.storage.storageClassName) " +
+      "&& (!has(self.archive.storage.storageClassName) || " +
+      "self.archive.storage.storageClassName == oldSelf.archive.storage.storageClassName))",
   ),
   message:
     "archive.storage.storageClassName cannot be changed, added or removed: a volume keeps its class; create a new cluster instead",
@@ -83,7 +85,9 @@ const archive = z
           .meta({
             ...listSet,
             description:
-              "Names of maps to save although they have a `map-store`, for example one whose class is only a MapLoader. A restore puts their entries, so a MapStore writes them again. `*` matches any characters.",
+              "Names of maps to save although they have a `map-store`, for example one whose class is only a " +
+              "MapLoader. A restore puts their entries, so a MapStore writes them again. " +
+              "`*` matches any characters.",
           })
           .exactOptional(),
       })
@@ -107,7 +111,8 @@ const archive = z
       .max(86_400)
       .default(3_600)
       .describe(
-        "Time limit for a save or restore. After a failed save, the cluster keeps running. A failed restore is retried, and clients stay blocked in the meantime.",
+        "Time limit for a save or restore. After a failed save, the cluster keeps running. " +
+          "A failed restore is retried, and clients stay blocked in the meantime.",
       ),
     jobTimeoutSeconds: z
       .int()
@@ -115,7 +120,9 @@ const archive = z
       .max(86_400)
       .exactOptional()
       .describe(
-        "How long a stop waits for a job that does not start or whose final snapshot makes no progress. The cluster is then saved anyway, and that job later resumes from its last complete snapshot. Defaults to 300. A deletion waits for at most half of deletion.timeoutSeconds.",
+        "How long a stop waits for a job that does not start or whose final snapshot makes no progress. " +
+          "The cluster is then saved anyway, and that job later resumes from its last complete snapshot. " +
+          "Defaults to 300. A deletion waits for at most half of deletion.timeoutSeconds.",
       ),
   })
   .describe("Settings for Archive mode.");
@@ -146,7 +153,11 @@ export const losslessRestart = z
       .enum(["Disabled", "HotRestart", "Archive"])
       .default("Archive")
       .describe(
-        "How state is kept. Archive works with any edition: the operator saves job state and data to a volume when the cluster stops and restores them when it starts. HotRestart requires Hazelcast Enterprise: each member persists its data to its own volume. HotRestart cannot be turned on or off after creation. Disabled keeps nothing, so a stop is blocked until you accept the loss.",
+        "How state is kept. Archive works with any edition: the operator saves job state and data to a " +
+          "volume when the cluster stops and restores them when it starts. " +
+          "HotRestart requires Hazelcast Enterprise: each member persists its data to its own volume. " +
+          "HotRestart cannot be turned on or off after creation. " +
+          "Disabled keeps nothing, so a stop is blocked until you accept the loss.",
       ),
     hotRestart: hotRestart.exactOptional(),
     archive: archive.prefault({}),
@@ -156,7 +167,10 @@ export const losslessRestart = z
       .meta({
         ...listSet,
         description:
-          "Data that you accept losing in a stop, as `kind/name`, for example `job/clicks` or `cache/*`. `*` matches any characters. Use the kinds shown in `status.notKept`. Matching items are no longer reported there or in the AllStateKept condition. This only silences the warning; it does not change what is saved.",
+          "Data that you accept losing in a stop, as `kind/name`, for example `job/clicks` or `cache/*`. " +
+          "`*` matches any characters. Use the kinds shown in `status.notKept`. " +
+          "Matching items are no longer reported there or in the AllStateKept condition. " +
+          "This only silences the warning; it does not change what is saved.",
       })
       .exactOptional(),
   })

@@ -83,7 +83,9 @@ export const jvm = z
       .max(64)
       .meta({
         ...listSet,
-        description: `Additional JVM options, one per item, such as \`-XX:+UseZGC\`. Whitespace and quotes are not allowed. Options that the operator manages, including the maximum heap size, are rejected. ${rollingUpdateNote}`,
+        description:
+          `Additional JVM options, one per item, such as \`-XX:+UseZGC\`. Whitespace and quotes are not allowed. ` +
+          `Options that the operator manages, including the maximum heap size, are rejected. ${rollingUpdateNote}`,
       })
       .default([]),
   })
@@ -129,7 +131,9 @@ const environmentRules: readonly Rule[] = [
   })),
   {
     rule: `!self.name.startsWith('${ownedEnvironmentPrefix}')`,
-    message: `env ${ownedEnvironmentPrefix}*: the engine reads such variables as configuration keys: use spec.config.hazelcast, or spec.licenseKeySecretRef for the license key`,
+    message:
+      `env ${ownedEnvironmentPrefix}*: the engine reads such variables as configuration keys: ` +
+      "use spec.config.hazelcast, or spec.licenseKeySecretRef for the license key",
     reason: "FieldValueForbidden",
     fieldPath: ".name",
   },
@@ -149,7 +153,10 @@ export const env = z
   .max(64)
   .meta({
     ...listMap("name"),
-    description: `Additional environment variables for the \`engine\` container. Variables that the operator manages are rejected. ${rollingUpdateNote} Editing a referenced Secret or ConfigMap does not; set the jet-operator.io/restart-at annotation to apply such an edit.`,
+    description:
+      `Additional environment variables for the \`engine\` container. ` +
+      `Variables that the operator manages are rejected. ${rollingUpdateNote} Editing a referenced ` +
+      "Secret or ConfigMap does not; set the jet-operator.io/restart-at annotation to apply such an edit.",
   });
 
 const reservedKeys = (what: string): Rule => ({

@@ -14,7 +14,9 @@ const addresses = z
   })
   .meta({
     description:
-      "Selects clients outside Kubernetes by the source address that members see. This is a node's address if the load balancer does not preserve the client's. Cannot be combined with selectors.",
+      "Selects clients outside Kubernetes by the source address that members see. " +
+      "This is a node's address if the load balancer does not preserve the client's. " +
+      "Cannot be combined with selectors.",
     ...rules(exceptWithinCidrRule, exceptSameFamilyRule),
   });
 
@@ -44,7 +46,9 @@ export const network = z
       .enum(["Restricted", "None"])
       .default("Restricted")
       .describe(
-        "Restricted creates a NetworkPolicy that allows members, the operator and the listed clients, and allows Prometheus on the metrics port. None creates no NetworkPolicy, so any pod that reaches port 5701 can shut down the cluster.",
+        "Restricted creates a NetworkPolicy that allows members, the operator and the listed clients, " +
+          "and allows Prometheus on the metrics port. " +
+          "None creates no NetworkPolicy, so any pod that reaches port 5701 can shut down the cluster.",
       ),
     clients: z
       .array(client)
@@ -57,7 +61,10 @@ export const network = z
       .default([]),
     ipFamily: ipFamily
       .describe(
-        "IP family of the member addresses. If set, members listen on both families, the client Service uses every family that Kubernetes offers, and JVM options or properties that prefer a family are overridden. If omitted, members use IPv4 only. Changing to or from IPv6 restarts all members together; other changes trigger a rolling update.",
+        "IP family of the member addresses. If set, members listen on both families, " +
+          "the client Service uses every family that Kubernetes offers, " +
+          "and JVM options or properties that prefer a family are overridden. If omitted, members use IPv4 only. " +
+          "Changing to or from IPv6 restarts all members together; other changes trigger a rolling update.",
       )
       .exactOptional(),
   })
@@ -72,7 +79,9 @@ export const service = z
     externalTrafficPolicy: z
       .enum(["Cluster", "Local"])
       .describe(
-        "Traffic policy for types NodePort and LoadBalancer. Local preserves the client's source address, so that network.clients can match it, and only nodes that run a member accept connections. With Cluster, the default, members may see a node's address instead.",
+        "Traffic policy for types NodePort and LoadBalancer. Local preserves the client's source address, " +
+          "so that network.clients can match it, and only nodes that run a member accept connections. " +
+          "With Cluster, the default, members may see a node's address instead.",
       )
       .exactOptional(),
     annotations: annotationMap(
@@ -93,7 +102,9 @@ const loadSignals = z
       .describe("Length of the period in which a job's queues must be mostly full before it counts as falling behind."),
   })
   .describe(
-    "If set, even to {}, the operator samples each job's throughput, queue fill and watermark lag every 15 seconds. It publishes them as metrics and in status.load, and adds the JobsKeepingUp condition. Changes take effect immediately.",
+    "If set, even to {}, the operator samples each job's throughput, " +
+      "queue fill and watermark lag every 15 seconds. It publishes them as metrics and in status.load, " +
+      "and adds the JobsKeepingUp condition. Changes take effect immediately.",
   );
 
 export const monitoring = z

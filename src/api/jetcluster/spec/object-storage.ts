@@ -81,7 +81,8 @@ const s3 = z
     credentialsSecretRef: z
       .object({ name: secretName })
       .describe(
-        "A Secret with the keys AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, optionally, AWS_SESSION_TOKEN. If unset, the cloud identity of `serviceAccountName` is used.",
+        "A Secret with the keys AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, optionally, AWS_SESSION_TOKEN. " +
+          "If unset, the cloud identity of `serviceAccountName` is used.",
       )
       .exactOptional(),
     serviceAccountName: objectName()
@@ -137,13 +138,16 @@ export const restoreFrom = z
     ifNoBackup: z
       .enum(["Wait", "StartEmpty"])
       .describe(
-        "What to do if the bucket has nothing under the prefix. Wait, the default, keeps checking. StartEmpty starts an empty cluster. A missing, unreachable or forbidden bucket never counts as empty.",
+        "What to do if the bucket has nothing under the prefix. Wait, the default, keeps checking. " +
+          "StartEmpty starts an empty cluster. A missing, unreachable or forbidden bucket never counts as empty.",
       )
       .exactOptional(),
   })
   .meta({
     description:
-      "The backup that a new cluster starts from. It may come from a cluster with any name, namespace and size. If `version` is unset, the backup's engine version is used. This field only applies at creation and can be removed later.",
+      "The backup that a new cluster starts from. It may come from a cluster with any name, " +
+      "namespace and size. If `version` is unset, the backup's engine version is used. " +
+      "This field only applies at creation and can be removed later.",
     ...rules(restoreFromImmutable, namedBackupRequired),
   });
 

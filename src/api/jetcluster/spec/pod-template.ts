@@ -144,7 +144,9 @@ const container = z
           `!(${isEngine} && has(self.volumeMounts) && self.volumeMounts.exists(m, m.mountPath.matches('${enginePaths}')))`,
           "a mount would hide a directory of the engine: choose another mountPath, or use spec.classPath for jars",
         ),
-        messageExpression: `'a mount would hide a directory of the engine at %s: choose another mountPath, or use spec.classPath for jars'.format([self.volumeMounts.filter(m, m.mountPath.matches('${enginePaths}'))[0].mountPath])`,
+        messageExpression:
+          "'a mount would hide a directory of the engine at %s: choose another mountPath, or use spec.classPath " +
+          `for jars'.format([self.volumeMounts.filter(m, m.mountPath.matches('${enginePaths}'))[0].mountPath])`,
       },
     ),
   });
@@ -180,7 +182,8 @@ const podSpec = z
     containers: listByName(
       container,
       16,
-      "Sidecars, and additions to the `engine` container (volumeMounts, envFrom, lifecycle, ports and probe thresholds). A container without a securityContext runs without capabilities.",
+      "Sidecars, and additions to the `engine` container (volumeMounts, envFrom, lifecycle, " +
+        "ports and probe thresholds). A container without a securityContext runs without capabilities.",
     ),
     initContainers: listByName(
       initContainer,
@@ -212,7 +215,9 @@ const podSpec = z
 export const podTemplate = z
   .object({ metadata: podMetadataSchema("podTemplate.metadata").exactOptional(), spec: podSpec.exactOptional() })
   .describe(
-    "Additional settings for the member pods. The template overrides the operator's defaults, and other fields of this spec override the template. Fields that the operator manages are rejected. The pods must satisfy the namespace's Pod Security level. Changing it triggers a rolling update.",
+    "Additional settings for the member pods. The template overrides the operator's defaults, " +
+      "and other fields of this spec override the template. Fields that the operator manages are rejected. " +
+      "The pods must satisfy the namespace's Pod Security level. Changing it triggers a rolling update.",
   );
 
 export const serviceAccount = z
@@ -220,5 +225,7 @@ export const serviceAccount = z
     annotations: annotationMap("Annotations to add, for example for a cloud workload identity.").exactOptional(),
   })
   .describe(
-    "Settings for the ServiceAccount that the operator creates for the members. To use your own, set podTemplate.spec.serviceAccountName. Changing it triggers a rolling update, because a pod receives its identity when it is created.",
+    "Settings for the ServiceAccount that the operator creates for the members. " +
+      "To use your own, set podTemplate.spec.serviceAccountName. " +
+      "Changing it triggers a rolling update, because a pod receives its identity when it is created.",
   );

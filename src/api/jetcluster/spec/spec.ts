@@ -39,7 +39,8 @@ import { zoneAware, zoneAwareExcludesPartitionGroup } from "./zone-awareness.ts"
 const oddReplicas = {
   rule: "self.replicas == 0 || self.replicas % 2 == 1 || self.evenReplicas == 'RoundUp'",
   message:
-    "replicas must be odd (1 to 99), or 0 to stop the cluster: of an even number, a split can leave two halves on which no protected job may run; ask for one more or one less, or set evenReplicas to RoundUp",
+    "replicas must be odd (1 to 99), or 0 to stop the cluster: of an even number, a split can leave two " +
+    "halves on which no protected job may run; ask for one more or one less, or set evenReplicas to RoundUp",
   fieldPath: ".replicas",
 };
 const hotRestartNeedsLicense = {
@@ -78,13 +79,16 @@ export const spec = z
       .max(maxReplicas)
       .default(3)
       .describe(
-        "Number of members: an odd number from 1 to 99, or 0 to stop the cluster. New members join all at once. Members leave one at a time, each only when all partition backups are in place. The operator remembers the size of a stopped cluster.",
+        "Number of members: an odd number from 1 to 99, or 0 to stop the cluster. " +
+          "New members join all at once. Members leave one at a time, " +
+          "each only when all partition backups are in place. The operator remembers the size of a stopped cluster.",
       ),
     evenReplicas: z
       .enum(["Reject", "RoundUp"])
       .default("Reject")
       .describe(
-        "How an even number of replicas is handled. Reject refuses it. RoundUp runs one more member, which is useful with autoscalers; status.replicas shows the resulting number.",
+        "How an even number of replicas is handled. Reject refuses it. RoundUp runs one more member, " +
+          "which is useful with autoscalers; status.replicas shows the resulting number.",
       ),
     suspend: z
       .boolean()
@@ -106,7 +110,12 @@ export const spec = z
       .max(maxBackupCount)
       .default(1)
       .describe(
-        `Number of partition backups (in-memory copies on other members) of job state, and therefore the number of members that can fail at once. To survive any network split, N members need (N - 1) / 2, which is possible up to 13 members. With 0, or with a single member, a node drain waits until you stop the cluster; platforms that limit the wait (GKE: one hour) then kill the member and its state is lost. ${fullRestartNote}`,
+        "Number of partition backups (in-memory copies on other members) of job state, " +
+          "and therefore the number of members that can fail at once. To survive any network split, " +
+          "N members need (N - 1) / 2, which is possible up to 13 members. " +
+          "With 0, or with a single member, a node drain waits until you stop the cluster; " +
+          "platforms that limit the wait (GKE: " +
+          `one hour) then kill the member and its state is lost. ${fullRestartNote}`,
       ),
     zoneAware: zoneAware.exactOptional(),
     losslessRestart: losslessRestart.prefault({}),

@@ -127,7 +127,9 @@ function rejectIfUnrestorable(session: Session, cluster: JetCluster): void {
     return;
   const accept = (action: string) => session.plugin(`accept ${name} ${action} -n ${namespace}`);
   throw new Refused(
-    `${namespacedName(cluster)} has lost state and cannot be stopped until you decide how to continue. To restore the newest copy: ${accept("restore-archive")}. To restore another one, run ${accept("acknowledge-loss")} and then repeat this command.`,
+    `${namespacedName(cluster)} has lost state and cannot be stopped until you decide how to continue. ` +
+      `To restore the newest copy: ${accept("restore-archive")}. ` +
+      `To restore another one, run ${accept("acknowledge-loss")} and then repeat this command.`,
   );
 }
 
@@ -156,7 +158,8 @@ function requireRequest(cluster: JetCluster, request: RestoreRequest): string {
   const value = restoreValue(cluster.metadata, request);
   if (cluster.metadata.annotations?.[annotation.restore] === value) return value;
   throw new Refused(
-    `the spec or the restore annotation of ${namespacedName(cluster)} was changed, so this command has stopped. Check which state the cluster has in status.archive, or run the command again.`,
+    `the spec or the restore annotation of ${namespacedName(cluster)} was changed, so this command has stopped. ` +
+      "Check which state the cluster has in status.archive, or run the command again.",
   );
 }
 

@@ -10,7 +10,10 @@ export function describeHeapNeed(observation: Observation, usage: MemoryUsage, t
   const needed = neededHeapBytes(observation, usage, target);
   const { size, absent, heapBytes } = target;
   const situation = absent === 0 ? `with ${formatCount(size, "member")}` : `while one of ${size} members is away`;
-  return `${situation}, the data needs about ${formatSize(needed)} per member, which is ${Math.ceil((100 * needed) / heapBytes)}% of the ${formatSize(heapBytes)} heap`;
+  return (
+    `${situation}, the data needs about ${formatSize(needed)} per member, ` +
+    `which is ${Math.ceil((100 * needed) / heapBytes)}% of the ${formatSize(heapBytes)} heap`
+  );
 }
 
 /** Returns the smallest larger cluster that has room, or undefined if more members do not help. */

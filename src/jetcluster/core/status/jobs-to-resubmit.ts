@@ -43,7 +43,11 @@ export function describeJobsToSubmit({ context, ledger }: Assessment): string | 
   const names = toSubmit.map((name) => (withoutState.includes(name) ? `${name} (has no state)` : name)).join(", ");
   if (ledger?.operation) return `These jobs must be submitted again when the cluster is Ready: ${toSubmit.join(", ")}.`;
   const confirm = `For those that are not needed: ${acceptCommand(context, "acknowledge-loss")}`;
-  return `These jobs came from another minor version of the engine: ${names}. Submit each again under its name, from its state (${engineCliName(context)} submit -s NAME); status.jobsToSubmit has the commands and the SQL statements. ${confirm}.`;
+  return (
+    `These jobs came from another minor version of the engine: ${names}. ` +
+    `Submit each again under its name, from its state (${engineCliName(context)} submit -s NAME); ` +
+    `status.jobsToSubmit has the commands and the SQL statements. ${confirm}.`
+  );
 }
 
 const engineCliName = (context: ClusterContext) => (runningEngine(context).line === "jet" ? "jet" : "hz-cli");

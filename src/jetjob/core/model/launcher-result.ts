@@ -37,5 +37,8 @@ export function launcherResult(
 /** Continues the message that a job has completed, because the user may expect the program to continue. */
 export function describeEndOfMain(revision: { readonly mainEndedAt?: string | undefined } | undefined): string {
   if (revision?.mainEndedAt === undefined) return "";
-  return `. The main method was ended at ${revision.mainEndedAt}, where it waits for this job, so the code after that call did not run. If it submits another job, give that job its own JetJob`;
+  return (
+    `. The main method was ended at ${revision.mainEndedAt}, where it waits for this job, ` +
+    "so the code after that call did not run. If it submits another job, give that job its own JetJob"
+  );
 }

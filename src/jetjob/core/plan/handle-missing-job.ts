@@ -61,7 +61,9 @@ export function findLoss(context: JobContext): JobBlocker | undefined {
   // A new `startFrom` would apply after the restore, and replace the state that the restore has brought back.
   if (cluster.restoreOffer) {
     const { copy, stateAt, command } = cluster.restoreOffer;
-    const remedy = `restore the whole cluster from ${copy} of ${stateAt}, which discards what the members hold now; or acknowledge the loss on the JetCluster, and then decide where the job starts`;
+    const remedy =
+      `restore the whole cluster from ${copy} of ${stateAt}, which discards what the members hold now; ` +
+      "or acknowledge the loss on the JetCluster, and then decide where the job starts";
     return { check: "StateLost", observed, needed, remedy, command };
   }
   const copy = withoutUnfinishedCopy(context)?.findLast(

@@ -15,5 +15,8 @@ export function recordRestore(context: JobContext): JobStep | undefined {
 }
 
 export function describeRestore({ copy, stateAt }: NonNullable<OwnedJob["restored"]>): string {
-  return `was restored from ${copy} of ${toApiTimestamp(Date.parse(stateAt))}, so output since that time may be repeated, and sources such as JMS or CDC skip the input since then`;
+  return (
+    `was restored from ${copy} of ${toApiTimestamp(Date.parse(stateAt))}, ` +
+    "so output since that time may be repeated, and sources such as JMS or CDC skip the input since then"
+  );
 }

@@ -66,7 +66,8 @@ export function endHangingJob(context: JobContext, job: EngineJob, check: "Suspe
     observed: `${observed}; the operator cannot stop it, because ${obstacle}`,
     needed,
     remedy:
-      "repair the system that the stage is waiting for; or, if other members hold backups of its data, delete the pod of the member in which the stage is blocked",
+      "repair the system that the stage is waiting for; " +
+      "or, if other members hold backups of its data, delete the pod of the member in which the stage is blocked",
     command: jobLogsCommand(context.jetJob),
   });
 }

@@ -75,5 +75,8 @@ function flowState(inputs: ProgressInputs, { itemsIn, quietMillis }: JobFlow): F
 /** Returns the warning about a new revision that reads nothing. It is no failure, because the source may be quiet. */
 export function describeMissingInput(flow: FlowStatus | undefined): string | undefined {
   if (flow?.state !== "NoInput") return undefined;
-  return `The job has read nothing, although revision ${flow.lastInputRevision} did. Unless its source is quiet, check the source's address, name and credentials.`;
+  return (
+    `The job has read nothing, although revision ${flow.lastInputRevision} did. ` +
+    "Unless its source is quiet, check the source's address, name and credentials."
+  );
 }

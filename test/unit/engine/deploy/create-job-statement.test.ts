@@ -15,7 +15,9 @@ const submission: SqlSubmission = {
 
 test("sets the configuration, always with metrics and suspend-on-failure", () => {
   expect(createJobStatement(submission)).toBe(
-    `/* jet-operator uid/7 */ CREATE JOB "sums" OPTIONS ('processingGuarantee'='atLeastOnce', 'snapshotIntervalMillis'='5000', 'splitBrainProtectionEnabled'='false', 'suspendOnFailure'='true', 'metricsEnabled'='true') AS ${submission.statement}`,
+    `/* jet-operator uid/7 */ CREATE JOB "sums" OPTIONS ('processingGuarantee'='atLeastOnce', ` +
+      "'snapshotIntervalMillis'='5000', 'splitBrainProtectionEnabled'='false', " +
+      `'suspendOnFailure'='true', 'metricsEnabled'='true') AS ${submission.statement}`,
   );
 });
 

@@ -37,7 +37,9 @@ const recorded = (version: string): Recorded =>
 const bytes = (base64: string) => Buffer.from(base64, "base64");
 /** A job configuration from a 5.7.0 member with `serialization.enable-compression`. */
 const compressedConfig =
-  "AAAAAP////4B///Y7AAAAAAAAAAFY291bnT///+cH4sIAAAAAAAA/1vzloG1rohBJzk/Vy8jsSo1JzmxuEQvK7VELzk/Ly0zXS+gKD85tbg4My/dvTSxKDGvJDWVAQqEGBgqihj4shLLEvVyEvPS9VzzSnORJQtKGHhcIxydQ3wi4/39nF0BkImhFm0AAAAAAAAAAAATiAABAQAAAAD////gAAAAAP///+AAAAAA////4AAAAAAAAAAA/////wEA//////////8AAAAAAAAAAA==";
+  "AAAAAP////4B///Y7AAAAAAAAAAFY291bnT///+cH4sIAAAAAAAA/1vzloG1rohBJzk/Vy8jsSo1JzmxuEQvK7VELzk/Ly0zXS+gKD85tbg4My" +
+  "/dvTSxKDGvJDWVAQqEGBgqihj4shLLEvVyEvPS9VzzSnORJQtKGHhcIxydQ3wi4/39nF0BkImhFm0AAAAAAAAAAAATiAABAQAAAAD////gAAAA" +
+  "AP///+AAAAAA////4AAAAAAAAAAA/////wEA//////////8AAAAAAAAAAA==";
 
 test("reads a compressed job configuration completely", () => {
   expect(readJobConfig(bytes(compressedConfig))).toEqual({

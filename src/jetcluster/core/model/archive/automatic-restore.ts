@@ -29,7 +29,10 @@ export function whyPolicyDeclines({ spec }: JetCluster, ledger: Ledger): string 
     return `${archiveName(archive)} was already restored automatically at ${restored.at}, and the cluster was lost again before its next backup`;
   }
   if (restored?.automatic && secondsBeforeLoss(restored.at) < minIntervalSeconds) {
-    return `the cluster was lost again ${secondsBeforeLoss(restored.at)} s after an automatic restore, and spec.backup.autoRestore.minIntervalSeconds is ${minIntervalSeconds}`;
+    return (
+      `the cluster was lost again ${secondsBeforeLoss(restored.at)} s after an automatic restore, ` +
+      `and spec.backup.autoRestore.minIntervalSeconds is ${minIntervalSeconds}`
+    );
   }
   const age = secondsBeforeLoss(archive.at);
   if (age <= maxAgeSeconds) return undefined;

@@ -122,7 +122,10 @@ function replacedAtOnce(context: LedgerContext): string | undefined {
     ...starts.map((from) => starts.filter((at) => at >= from && at - from < simultaneousStartMillis).length),
   );
   if (together <= allowed) return undefined;
-  return `${Math.min(together, gone.length)} of ${members.length} members were replaced at once (seen ${observationTime(context)}), ${formatFewBackups(backupCount)}`;
+  return (
+    `${Math.min(together, gone.length)} of ${members.length} members were replaced ` +
+    `at once (seen ${observationTime(context)}), ${formatFewBackups(backupCount)}`
+  );
 }
 
 /**

@@ -112,7 +112,9 @@ function explainBlockedElection(pod: PodFacts, context: ClusterContext): Omit<Un
   return {
     observed: "started over two minutes ago, but the members have not elected a master",
     remedy:
-      "a member that started before the others may be waiting for members that no longer exist, and gives up after five minutes; if its log shows that it never joined, it holds no data, and deleting its pod ends the wait",
+      "a member that started before the others may be waiting for members that no longer exist, " +
+      "and gives up after five minutes; " +
+      "if its log shows that it never joined, it holds no data, and deleting its pod ends the wait",
     command: `kubectl get pods -n ${cluster.metadata.namespace} -l ${label.cluster}=${cluster.metadata.name} --sort-by=.status.startTime`,
   };
 }

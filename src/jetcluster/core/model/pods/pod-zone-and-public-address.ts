@@ -101,7 +101,8 @@ interface PlacementProblem {
 const remedies: Record<Placement, string> = {
   zone: `give nodes the label ${label.zone}, and before Kubernetes 1.35 set rbac.nodes to true in the operator's Helm values; or remove spec.zoneAware`,
   "public-address":
-    "set rbac.externalAccess to true in the operator's Helm values, and for nodeAddress ExternalIP rbac.nodes, with nodes that have such an address; or change spec.externalAccess",
+    "set rbac.externalAccess to true in the operator's Helm values, and for nodeAddress ExternalIP rbac.nodes, " +
+    "with nodes that have such an address; or change spec.externalAccess",
 };
 
 export function placementError(observation: Observation, pod: PodFacts, what: Placement): PlacementProblem {
@@ -123,7 +124,8 @@ export function explainMissingAddress(
   return {
     observed: `no address has been assigned to Service ${names.join(", ")}`,
     remedy:
-      "wait: a load balancer may take minutes; if this persists, read the Service's events, choose spec.externalAccess.type NodePort, or remove spec.externalAccess",
+      "wait: a load balancer may take minutes; if this persists, read the Service's events, " +
+      "choose spec.externalAccess.type NodePort, or remove spec.externalAccess",
     command: describeCommand("service", { namespace: metadata.namespace, name: names[0] ?? "" }),
   };
 }

@@ -125,7 +125,8 @@ function restoreFailed(request: RestoreRequest, cause: string): Blocker {
     observed: `${describeRequest(request)} cannot be restored: ${cause}`,
     needed: "an intact copy of the requested backup",
     remedy:
-      "nothing has changed, and the operator retries every minute; fix the cause, choose another backup with kubectl jet backup restore, or set spec.suspend to false to start without restoring it",
+      "nothing has changed, and the operator retries every minute; fix the cause, choose another backup " +
+      "with kubectl jet backup restore, or set spec.suspend to false to start without restoring it",
   };
 }
 

@@ -65,7 +65,8 @@ export function awaitArchive(context: LedgerContext, operation: StopOperation): 
       ledger: enterHalting(ledger, stop, at),
       requiredState: quiescedState(operation),
     },
-    `archive ${saved.generation} is written and verified (${saved.entries} entries, ${formatCount(saved.jobs, "job")}): stopping ${formatAllMembers(operation.from)}`,
+    `archive ${saved.generation} is written and verified (${saved.entries} entries, ` +
+      `${formatCount(saved.jobs, "job")}): stopping ${formatAllMembers(operation.from)}`,
   );
 }
 

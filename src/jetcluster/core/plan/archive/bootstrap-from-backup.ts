@@ -46,7 +46,9 @@ export function bootstrapFromBackup(
       observed: `the backup cannot be downloaded from ${bucketUrl(spec.restoreFrom)}: ${work.problem ?? "the download Job failed"}`,
       needed: "a complete backup on the cluster's volume",
       remedy:
-        "the operator retries every minute: fix the reported cause; or delete this JetCluster, which holds no data yet, and create it with another restoreFrom; or remove spec.restoreFrom to start empty",
+        "the operator retries every minute: fix the reported cause; or delete this JetCluster, " +
+        "which holds no data yet, and create it with another restoreFrom; " +
+        "or remove spec.restoreFrom to start empty",
     });
   }
   if (work.phase !== "Succeeded") return deleteOutdatedArchiveJob(context) ?? waitFor(archiveJobNotReady(context));

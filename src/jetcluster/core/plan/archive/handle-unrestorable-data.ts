@@ -29,7 +29,10 @@ export function handleRejectedData(
     check: "RestoreFailed",
     observed: work.problem ?? "the members rejected a part of the archive",
     needed: "members that accept all data of the archive",
-    remedy: `correct the spec, and the operator starts again with it. To start without this data, which is lost for good once later stops have replaced archive ${context.ledger.archive?.generation}: ${acceptCommand(context, "lose-data")}`,
+    remedy:
+      "correct the spec, and the operator starts again with it. " +
+      "To start without this data, which is lost for good once later stops have replaced " +
+      `archive ${context.ledger.archive?.generation}: ${acceptCommand(context, "lose-data")}`,
     accepts: ["lose-data"],
   });
 }

@@ -78,7 +78,9 @@ function verifyArchiveReadable(context: ClusterContext, archive: Archive): Step 
     check: "RestoreFailed",
     observed: `${archiveName(archive)} cannot be read: ${work.problem ?? "the Job that reads it failed"}`,
     needed: "a complete archive, before the remaining members are stopped",
-    remedy: `nothing was stopped, and the operator retries every minute: fix the reported cause; or, to keep the members' current data and confirm the loss: ${acceptCommand(context, "acknowledge-loss")}`,
+    remedy:
+      "nothing was stopped, and the operator retries every minute: fix the reported cause; " +
+      `or, to keep the members' current data and confirm the loss: ${acceptCommand(context, "acknowledge-loss")}`,
     accepts: ["acknowledge-loss"],
   });
 }

@@ -110,12 +110,16 @@ export function withRemedy(context: ClusterContext, step: Step): Step {
   const { pods, cluster } = context;
   if (step.kind !== "wait" || !mayBeStuck(context)) return step;
   const { jobTimeoutSeconds = defaultJobTimeoutSeconds } = cluster.spec.losslessRestart.archive;
-  const waitRemedy = `wait: clients can connect meanwhile; after ${jobTimeoutSeconds} s without progress the operator saves the cluster anyway, and the job will resume from its last complete snapshot`;
+  const waitRemedy =
+    `wait: clients can connect meanwhile; after ${jobTimeoutSeconds} s without progress the ` +
+    "operator saves the cluster anyway, and the job will resume from its last complete snapshot";
   const [first] = pods;
   // Do not suggest deleting the only member, because all state would be lost with it.
   if (!first || pods.length === 1) return waitFor({ ...step.for, remedy: waitRemedy });
   const command = deletePodCommand({ namespace: cluster.metadata.namespace, name: first.name });
-  const remedy = `${waitRemedy}. To end a hanging job sooner, delete the pod of the member in which it hangs; if you do not know which, delete the pods one at a time, each when PartitionsSafe is True: ${command}`;
+  const remedy =
+    `${waitRemedy}. To end a hanging job sooner, delete the pod of the member in which it hangs; ` +
+    `if you do not know which, delete the pods one at a time, each when PartitionsSafe is True: ${command}`;
   return waitFor({ ...step.for, remedy, command });
 }
 

@@ -267,7 +267,11 @@ function restoreFailed(message: string | undefined, archive: Archive): Blocker {
     check: "RestoreFailed",
     observed: message ?? "the restore Job failed",
     needed: `${archiveName(archive)} in the cluster`,
-    remedy: `the operator retries every minute and leaves the archive unchanged; check the Job's log and fix the cause (a corrected spec applies immediately); if clients have written meanwhile, set suspend: true and then false: the cluster starts again empty. ${lostArchiveRemedy}`,
+    remedy:
+      "the operator retries every minute and leaves the archive unchanged; " +
+      "check the Job's log and fix the cause (a corrected spec applies immediately); " +
+      "if clients have written meanwhile, set suspend: true and then false: " +
+      `the cluster starts again empty. ${lostArchiveRemedy}`,
   };
 }
 

@@ -17,7 +17,10 @@ export const ipFamilyAvailable: Gate = (context) => {
     check: "IPFamilyUnavailable",
     observed: `the spec requests ${wanted}, but Kubernetes assigns no ${wanted} address to ${lacking.join(", ")}`,
     needed: `a Kubernetes cluster with ${wanted} for pods and Services`,
-    remedy: `revert the change to spec.network.ipFamily, so that members keep ${running}; if ${wanted} was enabled in Kubernetes after these objects were created, set spec.suspend to true and then to false`,
+    remedy:
+      `revert the change to spec.network.ipFamily, so that members keep ${running}; ` +
+      `if ${wanted} was enabled in Kubernetes after these objects were created, ` +
+      "set spec.suspend to true and then to false",
     command: editCommand("jetcluster", cluster.metadata),
   };
 };

@@ -29,7 +29,8 @@ export const lockHolderKnown: Gate = (context) => {
     observed: `JetJob ${lock.name} holds the cluster's lock, and the operator cannot list JetJobs`,
     needed: "the JetJob's status, which shows whether it still needs the lock",
     remedy:
-      "check the operator's log, install the JetJob CRD and let the operator list and watch JetJobs; or, to release the lock, set spec.jobs.allowJetJobs to false",
+      "check the operator's log, install the JetJob CRD and let the operator list and watch JetJobs; " +
+      "or, to release the lock, set spec.jobs.allowJetJobs to false",
   };
 };
 

@@ -75,7 +75,10 @@ export const snapshotsComplete: Gate = (context) => {
       .map(({ job, why }) => `${nameAndId(job)}: ${why}`)
       .join("; ")}`,
     needed: "complete snapshots, because jobs restart from them",
-    remedy: `wait: the operator checks a few snapshots; if this persists, set the job's snapshot interval to between 2 s and 10 min, and leave its metrics on; or, to skip the check this once, at the risk of losing state: ${acceptCommand(context, "lose-data")}`,
+    remedy:
+      "wait: the operator checks a few snapshots; " +
+      "if this persists, set the job's snapshot interval to between 2 s and 10 min, and leave its metrics on; " +
+      `or, to skip the check this once, at the risk of losing state: ${acceptCommand(context, "lose-data")}`,
     accepts: ["lose-data"],
   };
 };
@@ -101,7 +104,9 @@ function snapshotsFit(size: number): Gate {
         )
         .join("; "),
       needed: `at most ${engineInFlightLimit} chunks per member: with more, the engine loses entries of snapshots without an error`,
-      remedy: `keep at least ${formatCount(roundUpToOdd(needed), "member")}, or reduce the jobs' state; or, to proceed this once and lose any entries that go missing: ${acceptCommand(context, "lose-data")}`,
+      remedy:
+        `keep at least ${formatCount(roundUpToOdd(needed), "member")}, or reduce the jobs' state; ` +
+        `or, to proceed this once and lose any entries that go missing: ${acceptCommand(context, "lose-data")}`,
       accepts: ["lose-data"],
     };
   };
@@ -125,9 +130,14 @@ const snapshotsFitTogether: Gate = (context) => {
   if (sum <= limit || sum - Math.max(...chunks) <= limit * negligibleFraction) return undefined;
   return {
     check: "SnapshotsTogether",
-    observed: `${jobs.map((job) => `${nameAndId(job)}: ${job.completeness.chunks}`).join("; ")}; together ${sum} chunks, as all jobs take their last snapshots at the same moment`,
+    observed:
+      `${jobs.map((job) => `${nameAndId(job)}: ${job.completeness.chunks}`).join("; ")}; ` +
+      `together ${sum} chunks, as all jobs take their last snapshots at the same moment`,
     needed: `at most ${engineInFlightLimit} chunks per member: with more, the engine loses entries of snapshots without an error`,
-    remedy: `set spec.jobs.duringDisruption: Suspend, so that jobs are suspended one after the other before members leave; before a stop suspend them yourself, one after the other; or add members; or, to proceed this once and lose any entries that go missing: ${acceptCommand(context, "lose-data")}`,
+    remedy:
+      "set spec.jobs.duringDisruption: Suspend, so that jobs are suspended one after the other before " +
+      "members leave; before a stop suspend them yourself, one after the other; or add members; " +
+      `or, to proceed this once and lose any entries that go missing: ${acceptCommand(context, "lose-data")}`,
     accepts: ["lose-data"],
   };
 };
@@ -161,9 +171,14 @@ const nothingLostByLastStop: Gate = (context) => {
   if (!last || !large) return undefined;
   return {
     check: "SnapshotIncomplete",
-    observed: `a job lost entries of its state when it was suspended for a stop, which was then aborted${last.message === undefined ? "" : `: ${last.message}`}`,
+    observed:
+      "a job lost entries of its state when it was suspended for a stop, " +
+      `which was then aborted${last.message === undefined ? "" : `: ${last.message}`}`,
     needed: "your decision before jobs are suspended again: another suspension may lose more entries",
-    remedy: `keep the cluster running (suspend: false), ${incompleteSnapshotRemedy}, then stop it again; or, to stop it anyway and lose what the last snapshot lacks (nothing, if the job's state had only become smaller): ${acceptCommand(context, "lose-data")}`,
+    remedy:
+      `keep the cluster running (suspend: false), ${incompleteSnapshotRemedy}, then stop it again; ` +
+      "or, to stop it anyway and lose what the last snapshot lacks (nothing, " +
+      `if the job's state had only become smaller): ${acceptCommand(context, "lose-data")}`,
     accepts: ["lose-data"],
   };
 };

@@ -32,7 +32,8 @@ function allMembersRespondExcept(excused: readonly PodFacts[]): Gate {
       observed: unresponsive.join("; "),
       needed: "a response from every member",
       remedy:
-        "wait: the member may just be slow; if this persists, check the pod's log, its heap (the MemorySafe condition), its CPU usage, and network policies between operator and members",
+        "wait: the member may just be slow; if this persists, check the pod's log, " +
+        "its heap (the MemorySafe condition), its CPU usage, and network policies between operator and members",
     };
   };
 }
@@ -80,7 +81,8 @@ function viewsDiffer(views: Views): Blocker {
     observed: formatViews(views),
     needed: "all members connected to each other",
     remedy:
-      "no action needed at first: the engine reconnects the members within minutes, even if one was too slow to respond to the others; if this persists, check the network between the pods. No pod needs to be deleted",
+      "no action needed at first: the engine reconnects the members within minutes, even if one was too slow to " +
+      "respond to the others; if this persists, check the network between the pods. No pod needs to be deleted",
   };
 }
 

@@ -146,7 +146,9 @@ function nodeUnreachable(lost: readonly PreviousPod[], { cluster }: ClusterConte
     observed: `the node of ${lost.map((pod) => pod.name).join(", ")} does not report, so it is not known whether the member still runs`,
     needed: "a response from the node, or confirmation that it is shut down",
     remedy:
-      "recover the node; if it is permanently shut down: kubectl taint node NODE node.kubernetes.io/out-of-service=:NoExecute. No pod is ever force-deleted by the operator",
+      "recover the node; if it is permanently shut down: " +
+      "kubectl taint node NODE node.kubernetes.io/out-of-service=:NoExecute. " +
+      "No pod is ever force-deleted by the operator",
     command: first && outOfServiceCommand({ namespace: cluster.metadata.namespace, name: first.name }),
   };
 }
@@ -192,7 +194,8 @@ export const noRestartBehindStuckPods: Gate = (context) => {
     observed: `${stuck.map((pod) => `${pod.name}: ${pod.waitingReason}`).join("; ")}, while the spec requires a restart of all members`,
     needed: "every pod running before the full restart",
     remedy:
-      "revert the settings that all members share (clusterName, backupCount, the partition count, the minor version) and keep the change that lets the pod run; change them again when all pods are running",
+      "revert the settings that all members share (clusterName, backupCount, the partition count, " +
+      "the minor version) and keep the change that lets the pod run; change them again when all pods are running",
   };
 };
 

@@ -36,6 +36,8 @@ function belowMinimum(protection: StructureProtection | undefined, size: number)
     check: "BelowProtectionMinimum",
     observed: `data structures with the split-brain protection ${name} cannot be used with ${formatCount(size, "member")}`,
     needed: `at least ${formatCount(minimum, "member")}`,
-    remedy: `run the cluster with spec.replicas of ${roundUpToOdd(minimum)} or more, or lower minimum-cluster-size in spec.config.hazelcast.split-brain-protection.${name}`,
+    remedy:
+      `run the cluster with spec.replicas of ${roundUpToOdd(minimum)} or more, ` +
+      `or lower minimum-cluster-size in spec.config.hazelcast.split-brain-protection.${name}`,
   };
 }

@@ -41,7 +41,9 @@ function checkAllSidesPassive(context: ClusterContext, sides: readonly View[]): 
     check: "PassiveSide",
     observed: `${sides.map(({ heldBy }) => `{${heldBy.join(", ")}}`).join(" and ")} are PASSIVE, each a cluster of its own`,
     needed: mergeNeeded,
-    remedy: `make sure that the pods reach each other; then, in ${largest.heldBy[0]}: ${setActiveCommand(context)}. The status then shows how to rejoin the other sides`,
+    remedy:
+      `make sure that the pods reach each other; then, in ${largest.heldBy[0]}: ` +
+      `${setActiveCommand(context)}. The status then shows how to rejoin the other sides`,
     command: setActiveExecCommand(context, largest.heldBy[0]),
   };
 }
@@ -57,9 +59,13 @@ function mergeRemedy(context: ClusterContext, active: View, passive: View): Pick
   const base = context.ledger?.quorumBase ?? context.statefulSet?.replicas ?? 1;
   if (active.members.length >= majorityOf(base)) {
     const command = `kubectl delete pod -n ${namespace} ${passive.heldBy[0]}`;
-    const remedy = `make sure that the pods reach each other; then, one after the other: ${command}. The pod rejoins the ACTIVE side, which has the jobs' state`;
+    const remedy =
+      "make sure that the pods reach each other; then, one after the other: " +
+      `${command}. The pod rejoins the ACTIVE side, which has the jobs' state`;
     return { remedy, command };
   }
-  const remedy = `make sure that the pods reach each other; then, in ${passive.heldBy[0]}: ${setActiveCommand(context)}. The engine then merges the smaller side into this one`;
+  const remedy =
+    `make sure that the pods reach each other; then, in ${passive.heldBy[0]}: ` +
+    `${setActiveCommand(context)}. The engine then merges the smaller side into this one`;
   return { remedy, command: setActiveExecCommand(context, passive.heldBy[0]) };
 }

@@ -37,7 +37,8 @@ export const noTotalLoss: Gate = (context) => {
         : `the JetCluster that had this name was deleted before its state could be saved (${lost.deletedAt}), so its jobs and data are lost${jobs}`,
     needed: verdict ? neededWithPolicy(verdict, decision) : decision,
     remedy: archive
-      ? `to stop all members, restore ${describeArchiveContents(archive)}, and lose what was written since the loss: ${acceptCommand(context, "restore-archive")}; or, to continue without it, ${acknowledgeRemedy}`
+      ? `to stop all members, restore ${describeArchiveContents(archive)}, and lose what was written since the ` +
+        `loss: ${acceptCommand(context, "restore-archive")}; or, to continue without it, ${acknowledgeRemedy}`
       : acknowledgeRemedy,
     accepts: archive ? ["restore-archive", "acknowledge-loss"] : ["acknowledge-loss"],
   };
@@ -84,7 +85,9 @@ export const noLossSinceArchive: Gate = (context) => {
     check: "StatePartlyLost",
     observed: `some jobs or data ${loss.certain ? "are" : "may be"} lost: ${loss.message}`,
     needed: `your decision, before ${archive ? `a new archive replaces ${archiveName(archive)}` : "anything is saved"}`,
-    remedy: `${restoreRemedy}to keep the members' current data, cancel damaged jobs, submit missing ones again, then let the operator continue: ${acceptCommand(context, "acknowledge-loss")}`,
+    remedy:
+      `${restoreRemedy}to keep the members' current data, cancel damaged jobs, submit missing ones again, ` +
+      `then let the operator continue: ${acceptCommand(context, "acknowledge-loss")}`,
     accepts: archive ? ["restore-archive", "acknowledge-loss"] : ["acknowledge-loss"],
   };
 };
@@ -113,7 +116,9 @@ export const unacknowledgedPartialLoss: Gate = (context) => {
     check: "StatePartlyLost",
     observed: `some jobs or data ${partLost.certain ? "are" : "may be"} lost: ${partLost.says}`,
     needed: "your check of the jobs; the cluster keeps working meanwhile",
-    remedy: `${goBack}cancel jobs that the JobsHealthy condition reports as damaged, submit missing ones again; then, to clear this message (the command deletes nothing): ${acceptCommand(context, "acknowledge-loss")}`,
+    remedy:
+      `${goBack}cancel jobs that the JobsHealthy condition reports as damaged, submit missing ones again; ` +
+      `then, to clear this message (the command deletes nothing): ${acceptCommand(context, "acknowledge-loss")}`,
     accepts: ["acknowledge-loss"],
   };
 };

@@ -266,7 +266,9 @@ function jobInTransition(job: JobFacts, to: string): Blocker {
     needed: `the job ${to}`,
     remedy:
       job.snapshotDelay === "Blocked"
-        ? "repair the system that the job's blocked stage is waiting for; or, if other members hold backups of its data, delete a member's pod, which restarts the job from its last snapshot"
+        ? "repair the system that the job's blocked stage is waiting for; " +
+          "or, if other members hold backups of its data, " +
+          "delete a member's pod, which restarts the job from its last snapshot"
         : "wait: it takes as long as the job's snapshot; a job that failed or was cancelled meanwhile is left alone",
   };
 }

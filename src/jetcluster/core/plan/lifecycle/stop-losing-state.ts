@@ -59,7 +59,10 @@ function notLossless(context: LedgerContext, because: StopReason): Blocker {
       ? "all members would stop and start together, and lose all jobs' state, maps and other data, because losslessRestart.mode is Disabled"
       : "all jobs' state, maps and other data would be lost, because losslessRestart.mode is Disabled",
     needed: "a mode that keeps them, or your consent to lose them",
-    remedy: `${losslessRemedy}${restart ? "set the changed fields back" : "set suspend: false and replicas to the current size"}; or, to proceed this once and lose them: ${acceptCommand(context, "lose-data")}`,
+    remedy:
+      `${losslessRemedy}` +
+      `${restart ? "set the changed fields back" : "set suspend: false and replicas to the current size"}; ` +
+      `or, to proceed this once and lose them: ${acceptCommand(context, "lose-data")}`,
     accepts: ["lose-data"],
     // Offer the command that switches to Archive mode, which loses nothing, instead of the one that accepts the loss.
     ...(canArchive && {

@@ -106,7 +106,10 @@ function jobCommandBlocker(observation: Observation, { message }: RejectedReques
     check: "JobCommandRefused",
     observed: message,
     needed: "the engine to accept the operator's job request",
-    remedy: `wait: the operator retries at least once a minute, and a new master finds its jobs within seconds; if this persists, change the cluster state and change it back, in one of the pods: ${changeStateCommand(observation, "no_migration")}, then ${changeStateCommand(observation, "active")}`,
+    remedy:
+      "wait: the operator retries at least once a minute, and a new master finds its jobs within seconds; " +
+      "if this persists, change the cluster state and change it back, in one of the pods: " +
+      `${changeStateCommand(observation, "no_migration")}, then ${changeStateCommand(observation, "active")}`,
     command: toggleStateExecCommand(observation),
   };
 }
@@ -122,7 +125,10 @@ function clusterStateBlocker({ message }: RejectedRequest): Blocker {
 
 function rejectionRemedy({ effect, message }: RejectedRequest): string {
   if (effect === "DeleteClaim" && message.includes("cannot delete resource")) {
-    return "set persistentVolumeClaims.allowDelete to true in the operator's Helm values, or delete the PVC yourself, or set persistentVolumeClaimRetentionPolicy.whenScaled to Retain";
+    return (
+      "set persistentVolumeClaims.allowDelete to true in the operator's Helm values, " +
+      "or delete the PVC yourself, or set persistentVolumeClaimRetentionPolicy.whenScaled to Retain"
+    );
   }
   return remedyFor(message) ?? "correct the field that is rejected, or the policy that rejects it";
 }

@@ -124,7 +124,10 @@ function wasLossKnown(status: JetClusterStatus | undefined): boolean {
 function unreadableJobsMessage(names: readonly string[]): string {
   const [jobs, have, their, they] =
     names.length === 1 ? ["Job", "has", "its", "it starts"] : ["Jobs", "have", "their", "they start"];
-  return `${jobs} ${names.join(", ")} ${have} no snapshot yet, and ${their} configuration is written by a serializer that only the members have. Without a processing guarantee ${they} again from ${their} beginning.`;
+  return (
+    `${jobs} ${names.join(", ")} ${have} no snapshot yet, and ${their} configuration is written by a serializer ` +
+    `that only the members have. Without a processing guarantee ${they} again from ${their} beginning.`
+  );
 }
 
 function unknownContentsMessage(stateSize: Observation["stateSize"]): string {
@@ -148,7 +151,8 @@ const outcomes: Readonly<Record<string, string>> = {
   configuration: addedByClient,
   indexes: "Jet 4.5 does not report indexes that clients added; declare them in spec.config",
   "uploaded classes":
-    "the members deserialize its values, so the restore fails if their classes came from a client through user code deployment; put the classes in spec.classPath",
+    "the members deserialize its values, so the restore fails if their classes came " +
+    "from a client through user code deployment; put the classes in spec.classPath",
   "SQL catalog": "the version in the spec cannot use it, so create the mappings again after the upgrade",
 };
 
@@ -165,5 +169,8 @@ function lossMessage(lost: readonly UnsavedItem[]): string {
   });
   const [first] = lost;
   const example = first && `${first.kind}/${first.name}`;
-  return `Stopping all members would lose: ${parts.join("; ")}. This does not block a stop. To silence the warning for a loss, add it to spec.losslessRestart.mayLose, for example "${example}".`;
+  return (
+    `Stopping all members would lose: ${parts.join("; ")}. This does not block a stop. ` +
+    `To silence the warning for a loss, add it to spec.losslessRestart.mayLose, for example "${example}".`
+  );
 }

@@ -30,7 +30,9 @@ function evaluateExternalAccess(context: ClusterContext): Omit<ConditionResult, 
   }
   const moved = pods.filter((pod) => hasAddressChanged(context, pod)).map(({ name }) => name);
   if (moved.length > 0) {
-    const message = `The Service of ${moved.join(", ")} has a different address from the one that the member advertises. Unless members are already being replaced, run: ${restartCommand(cluster.metadata)}`;
+    const message =
+      `The Service of ${moved.join(", ")} has a different address from the one that the member advertises. ` +
+      `Unless members are already being replaced, run: ${restartCommand(cluster.metadata)}`;
     return { status: "False", reason: "AddressChanged", message };
   }
   const { policy, clients } = cluster.spec.network;

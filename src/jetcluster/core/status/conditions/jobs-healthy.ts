@@ -81,7 +81,9 @@ function healthyUnlessInDoubt(assessment: Assessment): ConditionResult {
   if (doubt) return { type, status: "Unknown", ...doubt };
   const missing = unlistedJobs(assessment).map(nameAndId);
   if (missing.length > 0) {
-    const message = `The engine does not list ${missing.join(", ")}. Whether they are lost will be known when all members are connected and all backups are in place.`;
+    const message =
+      `The engine does not list ${missing.join(", ")}. ` +
+      "Whether they are lost will be known when all members are connected and all backups are in place.";
     return { type, status: "Unknown", reason: "JobsUnknown", message };
   }
   return { type, status: "True", reason: "JobsRunning", message: "Every active job runs or is suspended on request." };
@@ -126,7 +128,10 @@ function describeIncompleteSnapshots(context: ClusterContext): string | undefine
   if (losing.length === 0) return undefined;
   const message = `${losing.map(incompleteSnapshotMessage).join(" ")} ${capitalizeSentence(incompleteSnapshotRemedy)}.`;
   if (!losing.some(isRunningOrStarting)) return message;
-  return `${message} Until then no pod can be evicted (kubectl drain waits). To allow evictions anyway and lose the missing state: ${acceptCommand(context, "lose-data")}.`;
+  return (
+    `${message} Until then no pod can be evicted (kubectl drain waits). ` +
+    `To allow evictions anyway and lose the missing state: ${acceptCommand(context, "lose-data")}.`
+  );
 }
 
 /** Describes a job's incomplete snapshot. If the job is already suspended, the missing entries are permanently lost. */
@@ -169,7 +174,9 @@ const suspectEngineMillis = 30 * 60_000;
 function hangProblem(job: JobFacts, context: ClusterContext): JobProblem | undefined {
   const since = job.snapshotsOverdueSince;
   if (since === undefined) return undefined;
-  const overdue = `Job ${nameAndId(job)} is ${job.status} but has stored no state since ${new Date(since).toISOString()}: a source or sink may be blocked, so look in the members' logs for a connector that retries`;
+  const overdue =
+    `Job ${nameAndId(job)} is ${job.status} but has stored no state since ${new Date(since).toISOString()}: ` +
+    "a source or sink may be blocked, so look in the members' logs for a connector that retries";
   if (context.now - since <= suspectEngineMillis) return { message: overdue, damaged: false };
   const { metadata, spec } = context.cluster;
   const { name, namespace } = metadata;
@@ -177,7 +184,10 @@ function hangProblem(job: JobFacts, context: ClusterContext): JobProblem | undef
   const gracePeriodFlag = runningEngine(context).line === "jet" ? " --grace-period=30" : "";
   const cost = spec.backupCount === 0 ? " (without backups its part of all maps and jobs is lost)" : "";
   const master = findMasterPod(context)?.name ?? `${name}-…`;
-  const message = `${overdue}. If there is none and the job produces no output, delete the master's pod${cost}, and the next master restarts it from that state: kubectl delete pod -n ${namespace} ${master}${gracePeriodFlag}`;
+  const message =
+    `${overdue}. If there is none and the job produces no output, delete the master's pod${cost}, ` +
+    "and the next master restarts it from that state: " +
+    `kubectl delete pod -n ${namespace} ${master}${gracePeriodFlag}`;
   return { message, damaged: false };
 }
 

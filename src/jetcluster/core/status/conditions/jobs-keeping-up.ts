@@ -22,7 +22,9 @@ export function jobsKeepingUp(assessment: Assessment): ConditionResult {
   }
   const names = jobNamesByState(assessment);
   if (names("FallingBehind")) {
-    const message = `These jobs are falling behind their input: ${names("FallingBehind")}. Make the slow stage or source faster, raise its parallelism, or add members.`;
+    const message =
+      `These jobs are falling behind their input: ${names("FallingBehind")}. ` +
+      "Make the slow stage or source faster, raise its parallelism, or add members.";
     return { type, status: "False", reason: "FallingBehind", message };
   }
   if (names("Unknown")) {
@@ -30,7 +32,9 @@ export function jobsKeepingUp(assessment: Assessment): ConditionResult {
     return { type, status: "Unknown", reason: "TooFewSamples", message };
   }
   if (names("BackPressured")) {
-    const message = `These jobs have full queues but no watermark: ${names("BackPressured")}. This is normal for a batch job or during a backlog, and otherwise means overload.`;
+    const message =
+      `These jobs have full queues but no watermark: ${names("BackPressured")}. ` +
+      "This is normal for a batch job or during a backlog, and otherwise means overload.";
     return { type, status: "Unknown", reason: "BackPressured", message };
   }
   if (names("CatchingUp")) {

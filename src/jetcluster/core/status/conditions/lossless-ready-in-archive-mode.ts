@@ -81,7 +81,10 @@ function volumeUnavailable(
   if (claim.bound) return undefined;
   const verdict = { type, status: "False", reason: "ArchiveVolumeUnavailable" } as const;
   if (claim.withoutClass) {
-    const message = `The claim ${claim.name} gets no volume: it names no StorageClass and there is no default one. Mark a class as the default, or give the claim a volume. To run without archives, set spec.losslessRestart.mode to Disabled.`;
+    const message =
+      `The claim ${claim.name} gets no volume: it names no StorageClass and there is no default one. ` +
+      "Mark a class as the default, or give the claim a volume. " +
+      "To run without archives, set spec.losslessRestart.mode to Disabled.";
     return { ...verdict, message };
   }
   const warningText = findWarningEvent(context, `PersistentVolumeClaim/${claim.name}`);
@@ -144,7 +147,10 @@ function volumeTooSmall(
   const { keep } = assessment.cluster.spec.losslessRestart.archive;
   const needed = requiredArchiveCapacity(size?.bytes ?? 0, keep, assessment.ledger?.archive);
   if (capacity === undefined || needed <= capacity) return undefined;
-  const message = `The claim ${claim.name} has ${formatSize(capacity)}; ${keep + 1} archives (those kept, plus the next one, which may be 50 % larger) need ${formatSize(needed)}. Make spec.losslessRestart.archive.storage.size larger, keep fewer, or leave maps out (archive.maps.exclude).`;
+  const message =
+    `The claim ${claim.name} has ${formatSize(capacity)}; ${keep + 1} archives (those kept, ` +
+    `plus the next one, which may be 50 % larger) need ${formatSize(needed)}. ` +
+    "Make spec.losslessRestart.archive.storage.size larger, keep fewer, or leave maps out (archive.maps.exclude).";
   return { type, status: "False", reason: "ArchiveVolumeTooSmall", message };
 }
 
@@ -154,7 +160,10 @@ function mapsNotArchived({ lacking }: StateSize): ConditionResult | undefined {
   if (lacking.length === 0) return undefined;
   const names = lacking.slice(0, maxListedNames).map(({ name, reason }) => `${name} (${reason})`);
   const more = lacking.length > maxListedNames ? ` and ${lacking.length - maxListedNames} more` : "";
-  const message = `These maps are not archived: ${names.join(", ")}${more}. A stop continues without them. If their stores hold all entries, list them in spec.losslessRestart.archive.maps.exclude. To save them anyway, list them in spec.losslessRestart.archive.maps.include.`;
+  const message =
+    `These maps are not archived: ${names.join(", ")}${more}. A stop continues without them. ` +
+    "If their stores hold all entries, list them in spec.losslessRestart.archive.maps.exclude. " +
+    "To save them anyway, list them in spec.losslessRestart.archive.maps.include.";
   return { type, status: "False", reason: "MapsNotArchived", message };
 }
 
@@ -184,11 +193,14 @@ function describeSaveDuration({ cluster, ledger }: Assessment, size: StateSize |
   const last = ledger?.archive?.live ? undefined : ledger?.archive;
   const rate = last && last.bytes >= minBytesForRate && archiveBytesPerSecond(last);
   if (!last || !rate) return size ? describeTypicalDuration(cluster, size) : [];
-  const before = `The last archive of ${formatSize(last.bytes)} was copied and read back in ${formatDuration((last.millis ?? 0) / 1_000)} (${formatSize(rate)}/s)`;
+  const before =
+    `The last archive of ${formatSize(last.bytes)} was copied and read back ` +
+    `in ${formatDuration((last.millis ?? 0) / 1_000)} (${formatSize(rate)}/s)`;
   if (!size) return [`${before}.`];
   const seconds = size.bytes / rate;
   return [
-    `${before}: with the next stop, jobs and clients wait about ${formatDuration(seconds)} for the copy, in addition to the jobs' final snapshots and pod termination.`,
+    `${before}: with the next stop, jobs and clients wait about ${formatDuration(seconds)} for the copy, ` +
+      "in addition to the jobs' final snapshots and pod termination.",
     ...deletionTimeoutWarning(cluster.spec.deletion, seconds),
   ];
 }
@@ -198,7 +210,8 @@ function describeTypicalDuration({ spec }: JetCluster, { bytes }: StateSize): st
   const [longest, shortest] = [least, most].map((rate) => formatDuration(bytes / rate));
   const range = shortest === longest ? longest : `${shortest} to ${longest}`;
   return [
-    `Jobs and clients wait ${range} for the copy, at the usual ${formatSize(least)}/s to ${formatSize(most)}/s; the first save will show how fast this volume is.`,
+    `Jobs and clients wait ${range} for the copy, at the usual ${formatSize(least)}/s to ${formatSize(most)}/s; ` +
+      "the first save will show how fast this volume is.",
     ...deletionTimeoutWarning(spec.deletion, bytes / least),
   ];
 }
@@ -213,7 +226,8 @@ function deletionTimeoutWarning(
 ): string[] {
   if (!graceful || seconds < timeoutSeconds) return [];
   return [
-    `A deletion waits only ${formatDuration(timeoutSeconds)} for it, and what is not saved by then is lost: set spec.deletion.timeoutSeconds higher, or suspend the cluster before it is deleted.`,
+    `A deletion waits only ${formatDuration(timeoutSeconds)} for it, and what is not saved by then is lost: ` +
+      "set spec.deletion.timeoutSeconds higher, or suspend the cluster before it is deleted.",
   ];
 }
 

@@ -9,7 +9,9 @@ const notTrusted = {
   status: "False",
   reason: "SaverNotTrusted",
   message:
-    "Members of stand-alone Jet 4.x report their version only to config.hazelcast.management-center.trusted-interfaces, and the archive pod needs it. Remove that key; with a single member, set spec.replicas to 3 in the same edit and scale back afterwards.",
+    "Members of stand-alone Jet 4.x report their version only to " +
+    "config.hazelcast.management-center.trusted-interfaces, and the archive pod needs it. Remove that key; " +
+    "with a single member, set spec.replicas to 3 in the same edit and scale back afterwards.",
 } as const;
 
 const disabledMessage =

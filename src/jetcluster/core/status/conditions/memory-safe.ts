@@ -87,7 +87,8 @@ function heapsTooFull(assessment: Assessment): ConditionResult | undefined {
   if (fitsInHeap(context, usage, target)) return undefined;
   const risk = target.absent === 0 ? "The heap is nearly full" : "The cluster may not survive the loss of a member";
   const exhausted = context.pods.some((pod) => hasExhaustedHeap(assessment, pod))
-    ? " Check the members' logs for an OutOfMemoryError. A member that stays unresponsive after one cannot be saved: delete its pod with --grace-period=1, which loses whatever no other member holds."
+    ? " Check the members' logs for an OutOfMemoryError. A member that stays unresponsive after one " +
+      "cannot be saved: delete its pod with --grace-period=1, which loses whatever no other member holds."
     : "";
   const evictions = offersEvictionDespiteMemory(assessment)
     ? ` Evictions are blocked. To allow them at the risk of losing data: ${acceptCommand(context, "lose-data")}`
@@ -106,7 +107,10 @@ function heapsExceedNode(assessment: Assessment): ConditionResult | undefined {
   const unlimited = assessment.context.pods.filter(({ limitedElsewhere }) => !limitedElsewhere);
   const crowded = membersByNode(unlimited).find((members) => members.length * jvm.heapPercent > 100);
   if (!crowded) return undefined;
-  const message = `${podNames(crowded)} run on one node without a memory limit: each may take ${jvm.heapPercent} % of the node's memory for its heap, ${crowded.length * jvm.heapPercent} % together, and may then be killed. Add nodes, or set spec.resources.limits.memory to what the node has for each member: ${heapShare(assessment)}.`;
+  const message =
+    `${podNames(crowded)} run on one node without a memory limit: each may take ${jvm.heapPercent} % of the ` +
+    `node's memory for its heap, ${crowded.length * jvm.heapPercent} % together, and may then be killed. ` +
+    `Add nodes, or set spec.resources.limits.memory to what the node has for each member: ${heapShare(assessment)}.`;
   return { type, status: "False", reason: "HeapsExceedNode", message };
 }
 

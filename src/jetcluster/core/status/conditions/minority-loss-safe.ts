@@ -27,12 +27,17 @@ export function minorityLossSafe(assessment: Assessment): ConditionResult {
       type,
       status: "False",
       reason: "TooFewBackups",
-      message: `If a network split cuts off ${needed} of ${size} members, jobs could be lost, because spec.backupCount is only ${backupCount}. ${backupCountRemedy(needed, keepsStateWhenStopped(assessment))}`,
+      message:
+        `If a network split cuts off ${needed} of ${size} members, jobs could be lost, ` +
+        `because spec.backupCount is only ${backupCount}. ` +
+        `${backupCountRemedy(needed, keepsStateWhenStopped(assessment))}`,
     };
   }
   const kept = currentBackupCount(assessment.context);
   if (kept < needed) {
-    const message = `If a network split cuts off ${needed} of ${size} members, jobs could be lost, because the engine keeps only ${kept} of ${backupCount} backups: see PartitionsSafe.`;
+    const message =
+      `If a network split cuts off ${needed} of ${size} members, jobs could be lost, ` +
+      `because the engine keeps only ${kept} of ${backupCount} backups: see PartitionsSafe.`;
     return { type, status: "False", reason: "BackupsFewer", message };
   }
   const data = size > 1 ? dataWithFewerBackups(assessment) : undefined;
@@ -45,7 +50,9 @@ export function minorityLossSafe(assessment: Assessment): ConditionResult {
       type,
       status: "False",
       reason: "MembersShareNode",
-      message: `${crowded.join(", ")} run on one node, ${formatFewBackups(kept)}: if that node fails, jobs could be lost. Add nodes, then restart the members one by one: set the annotation ${annotation.restartAt} to a new value.`,
+      message:
+        `${crowded.join(", ")} run on one node, ${formatFewBackups(kept)}: if that node fails, jobs could be lost. ` +
+        `Add nodes, then restart the members one by one: set the annotation ${annotation.restartAt} to a new value.`,
     };
   }
   return {
@@ -69,7 +76,12 @@ function dataWithFewerBackups({ context: { stateSize }, cluster }: Assessment): 
   const names = shown.map(({ kind, name, backups }) => `${kind} ${name} (${backups})`).join(", ");
   const more = few.length > shown.length ? ` and ${few.length - shown.length} more` : "";
   const settings = [...new Set(shown.map(({ configuredBy }) => `spec.config.hazelcast.${configuredBy}.backup-count`))];
-  return `spec.backupCount applies only to job state. These data structures have fewer partition backups, so they can lose entries if ${formatCount(backupCount, "member")} ${backupCount === 1 ? "fails" : "fail at once"}: ${names}${more}. Set ${settings.join(" and ")} to ${backupCount}.`;
+  return (
+    "spec.backupCount applies only to job state. These data structures have fewer partition backups, " +
+    `so they can lose entries if ${formatCount(backupCount, "member")} ` +
+    `${backupCount === 1 ? "fails" : "fail at once"}: ` +
+    `${names}${more}. Set ${settings.join(" and ")} to ${backupCount}.`
+  );
 }
 
 /** Returns the members on a node that hosts more members than there are partition backups. */

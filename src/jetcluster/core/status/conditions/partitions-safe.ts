@@ -28,7 +28,9 @@ export function partitionsSafe(assessment: Assessment): ConditionResult {
   const { spec } = assessment.cluster;
   const kept = currentBackupCount(assessment.context);
   if (kept < spec.backupCount) {
-    const message = `The engine keeps ${kept} of ${formatCount(spec.backupCount, "backup")}: ${explainFewerBackups(assessment)}; all members then restart together.`;
+    const message =
+      `The engine keeps ${kept} of ${formatCount(spec.backupCount, "backup")}: ` +
+      `${explainFewerBackups(assessment)}; all members then restart together.`;
     return { type, status: "False", reason: "BackupsFewer", message };
   }
   return { type, status: "True", reason: "AllSafe", message: "Every member reports that all backups are in place." };

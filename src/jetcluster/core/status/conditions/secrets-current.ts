@@ -21,6 +21,8 @@ export function secretsCurrent(assessment: Assessment): ConditionResult {
     };
   }
   const names = [...new Set(outdated.flatMap(({ changedSecrets = [] }) => changedSecrets))].sort();
-  const message = `${outdated.map(({ name }) => name).join(", ")} started before the value of ${names.join(", ")} in spec.config.secrets changed. To restart the members with it: ${restartCommand(assessment.cluster.metadata)}`;
+  const message =
+    `${outdated.map(({ name }) => name).join(", ")} started before the value of ${names.join(", ")} in ` +
+    `spec.config.secrets changed. To restart the members with it: ${restartCommand(assessment.cluster.metadata)}`;
   return { type, status: "False", reason: "SecretChanged", message };
 }

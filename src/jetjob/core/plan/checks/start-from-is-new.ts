@@ -24,7 +24,9 @@ export function startFromIsNew({ jetJob, ledger }: JobContext): JobBlocker | und
   if (!startFrom || contentHash(startFrom) !== ledger.doubtfulStartFrom) return undefined;
   return {
     check: "StateWouldBeDropped",
-    observed: `spec.startFrom would replace the state that this JetJob has found, and an earlier JetJob may already have used its token ${JSON.stringify(startFrom.token)}`,
+    observed:
+      "spec.startFrom would replace the state that this JetJob has found, " +
+      `and an earlier JetJob may already have used its token ${JSON.stringify(startFrom.token)}`,
     needed: "your decision whether the job keeps its state",
     remedy: "to keep the state, remove spec.startFrom, as the command does; to replace it, change spec.startFrom.token",
     command: patchJobCommand(jetJob, { startFrom: null }),

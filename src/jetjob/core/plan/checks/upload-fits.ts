@@ -41,9 +41,14 @@ export function uploadFits(context: RolloutContext, bytes: number): JobBlocker |
   const limit = memoryLimitFor(member.usedBytes + bytes, cluster.memory.heapPercent);
   return {
     check: "PreparationFailed",
-    observed: `the jar was not uploaded: it needs about ${formatSize(bytes)} of each member's heap, and ${member.name} already uses ${formatSize(member.usedBytes)} of ${formatSize(member.heapBytes)}`,
+    observed:
+      `the jar was not uploaded: it needs about ${formatSize(bytes)} of each member's heap, ` +
+      `and ${member.name} already uses ${formatSize(member.usedBytes)} of ${formatSize(member.heapBytes)}`,
     needed: `room for the jar within ${Math.round(maxHeapShare * 100)} % of each member's heap`,
-    remedy: `set spec.resources.limits.memory of the JetCluster ${jetJob.spec.cluster} to ${limit}, or use a smaller jar; or accept ${acceptance(context)}, with which members may run out of memory and lose data`,
+    remedy:
+      `set spec.resources.limits.memory of the JetCluster ${jetJob.spec.cluster} to ${limit}, ` +
+      `or use a smaller jar; or accept ${acceptance(context)}, ` +
+      "with which members may run out of memory and lose data",
     acceptance: withAcceptance(jetJob, acceptance(context)),
     command: patchCommand(
       { namespace: jetJob.metadata.namespace, name: jetJob.spec.cluster },

@@ -25,7 +25,9 @@ export function warnOfOverwrittenJar({ ledger }: RolloutContext, prepared: Revis
   const [before = {}, after = {}] = [programs[stable.hash], programs[prepared.hash]];
   const location = (program: Program) => `${program.jar?.url ?? describeSource(program)} ${program.jar?.path}`;
   if (location(before) !== location(after)) return step;
-  const message = `revision ${prepared.number} cannot be rolled back if it fails, because ${describeSource(before)} no longer has the jar of revision ${stable.number}`;
+  const message =
+    `revision ${prepared.number} cannot be rolled back if it fails, ` +
+    `because ${describeSource(before)} no longer has the jar of revision ${stable.number}`;
   return { ...step, message, event: warning("RollbackUnavailable") };
 }
 

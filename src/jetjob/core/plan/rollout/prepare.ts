@@ -128,7 +128,8 @@ function unmanagedJobs({ jetJob }: RolloutContext, { message }: RolloutFailure):
     observed: message,
     needed: "a program that leaves starting its job to the operator",
     remedy:
-      "cancel those jobs with hz-cli, and submit through bootstrappedInstance() or move the SQL to spec.sql; the operator does not try again until the spec changes, because each attempt would start more jobs",
+      "cancel those jobs with hz-cli, and submit through bootstrappedInstance() or move the SQL to spec.sql; " +
+      "the operator does not try again until the spec changes, because each attempt would start more jobs",
     command: jobLogsCommand(jetJob),
   };
 }

@@ -22,7 +22,8 @@ const jetStartScript = [
 test.each<[string, string, string]>([
   [
     "a key that the engine does not know",
-    `${loading}\nException in thread "main" extraneous key [mapp] is not permitted\n  instance location: #/hazelcast\n  keyword location: #/properties/hazelcast\n\n${stack}`,
+    `${loading}\nException in thread "main" extraneous key [mapp] is not permitted\n  instance location: ` +
+      `#/hazelcast\n  keyword location: #/properties/hazelcast\n\n${stack}`,
     "extraneous key [mapp] is not permitted; instance location: #/hazelcast",
   ],
   [

@@ -14,7 +14,8 @@ test.each([
   ],
   [
     "ids that OpenShift does not allow",
-    'pods "orders-0" is forbidden: unable to validate against any security context constraint: [provider "restricted-v2": .spec.securityContext.fsGroup: Invalid value: []int64{1000}]',
+    'pods "orders-0" is forbidden: unable to validate against any security context constraint: ' +
+      '[provider "restricted-v2": .spec.securityContext.fsGroup: Invalid value: []int64{1000}]',
     "openshift.io/sa.scc.uid-range",
   ],
 ])("suggests a remedy for %s", (_, message, remedy) => {

@@ -110,7 +110,8 @@ describe.each([
 
 describe("a stamp", () => {
   const stored =
-    '{"lastRevision":2,"usedStartFrom":["f0"],"copies":[{"name":"fraud.r2","at":"2026-01-01T12:00:00.000Z"}],"job":{"id":"job-8","revision":{"number":2,"hash":"12","takesSnapshots":true},"startFrom":"f0","clusterId":"c1","verified":true}}';
+    '{"lastRevision":2,"usedStartFrom":["f0"],"copies":[{"name":"fraud.r2","at":"2026-01-01T12:00:00.000Z"}],' +
+    '"job":{"id":"job-8","revision":{"number":2,"hash":"12","takesSnapshots":true},"startFrom":"f0","clusterId":"c1","verified":true}}';
 
   test("is read in its stored form", () => expect(readJobStamp(stored)).toEqual(JSON.parse(stored)));
 

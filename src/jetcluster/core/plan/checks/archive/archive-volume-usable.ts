@@ -24,7 +24,10 @@ export const archiveVolumeExists: Gate = (context) => {
     check: "ArchiveVolumeMissing",
     observed: `the PVC ${name} is ${claim ? "being deleted" : "missing"}`,
     needed: "the archive's volume",
-    remedy: `recreate the PVC from its volume or from a backup of that volume, with the label app.kubernetes.io/managed-by=jet-operator; the operator starts and deletes nothing meanwhile${hasNoPods ? `. ${lostArchiveRemedy}` : ""}`,
+    remedy:
+      "recreate the PVC from its volume or from a backup of that volume, " +
+      "with the label app.kubernetes.io/managed-by=jet-operator; " +
+      `the operator starts and deletes nothing meanwhile${hasNoPods ? `. ${lostArchiveRemedy}` : ""}`,
   };
 };
 
@@ -52,9 +55,14 @@ export const noForeignArchive: Gate = (context) => {
   if (!stamp?.archive || !keepsStateWhenStopped(context) || !isForeignArchive(context)) return undefined;
   return {
     check: "ForeignVolumes",
-    observed: `${name} has archive ${stamp.archive.generation}, saved ${stamp.archive.at}, of another JetCluster with clusterName ${stamp.clusterName} and mode Archive`,
+    observed:
+      `${name} has archive ${stamp.archive.generation}, saved ${stamp.archive.at}, ` +
+      `of another JetCluster with clusterName ${stamp.clusterName} and mode Archive`,
     needed: "a PVC without an archive, or with an archive of this cluster",
-    remedy: `kubectl delete pvc ${name}, if that archive is not needed any more; to start from it, create this JetCluster again with clusterName ${stamp.clusterName} and mode Archive; to keep both, choose another name for this JetCluster`,
+    remedy:
+      `kubectl delete pvc ${name}, if that archive is not needed any more; ` +
+      `to start from it, create this JetCluster again with clusterName ${stamp.clusterName} and mode Archive; ` +
+      "to keep both, choose another name for this JetCluster",
     command: `kubectl delete pvc -n ${context.cluster.metadata.namespace} ${name}`,
   };
 };

@@ -25,9 +25,14 @@ export function enoughMembersForArchive(archive: Archive, size: number): Gate {
     const least = roundUpToOdd(Math.max(...unsatisfied.map((job) => job.quorum)));
     return {
       check: "TooFewForJobs",
-      observed: `${unsatisfied.map(({ jobsText, quorum }) => `${jobsText} needs ${formatCount(quorum, "member")}`).join(", ")}; the cluster would have ${formatCount(size, "member")}`,
+      observed:
+        `${unsatisfied.map(({ jobsText, quorum }) => `${jobsText} needs ${formatCount(quorum, "member")}`).join(", ")}; ` +
+        `the cluster would have ${formatCount(size, "member")}`,
       needed: `at least ${formatCount(least, "member")}`,
-      remedy: `set spec.replicas to ${least} or more. Or, to let these jobs run with ${formatCount(majorityOf(size), "member")} or more from now on: ${acceptCommand(context, "lower-job-quorum")}`,
+      remedy:
+        `set spec.replicas to ${least} or more. ` +
+        `Or, to let these jobs run with ${formatCount(majorityOf(size), "member")} or more from now on: ` +
+        `${acceptCommand(context, "lower-job-quorum")}`,
       accepts: ["lower-job-quorum"],
     };
   };

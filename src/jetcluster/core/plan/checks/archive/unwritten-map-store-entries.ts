@@ -31,7 +31,9 @@ export const entriesWritten: Gate = (context) => {
     check: "UnwrittenEntries",
     observed: last.message?.replace(/^UnwrittenEntries: /, "") ?? "a write-behind MapStore has unwritten entries",
     needed: "all entries written to their MapStores",
-    remedy: `repair the store, and the operator tries again within ${retryMillis / 60_000} minutes. To stop now and lose these entries: ${acceptCommand(context, "lose-data")}`,
+    remedy:
+      `repair the store, and the operator tries again within ${retryMillis / 60_000} minutes. ` +
+      `To stop now and lose these entries: ${acceptCommand(context, "lose-data")}`,
     accepts: ["lose-data"],
   };
 };

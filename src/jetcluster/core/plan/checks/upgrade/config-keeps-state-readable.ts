@@ -45,6 +45,8 @@ function stateUnreadable(keys: readonly string[], revertHint: string): Blocker {
     check: "ConfigurationLosesState",
     observed: `the spec changes ${keys.join(", ")}`,
     needed: "a configuration with which members can read what the cluster has saved, or will save before it stops",
-    remedy: `${revertHint}; or, to change ${keys.length === 1 ? "it" : "them"} and lose jobs and maps, set spec.losslessRestart.mode to Disabled in the same edit, and then run the command that the status shows`,
+    remedy:
+      `${revertHint}; or, to change ${keys.length === 1 ? "it" : "them"} and lose jobs and maps, ` +
+      "set spec.losslessRestart.mode to Disabled in the same edit, and then run the command that the status shows",
   };
 }

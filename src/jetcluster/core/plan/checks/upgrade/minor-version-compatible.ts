@@ -50,7 +50,9 @@ function checkResubmitAccepted(context: LedgerContext): Blocker | undefined {
   const changed = minorVersionChanged(context, before);
   const observed = catalog === undefined ? changed.observed : `${changed.observed}. ${catalog}`;
   if (jobs.length === 0) {
-    const remedy = `make sure that you have the statements that created them. Then, to upgrade with all members stopped: ${acceptCommand(context, "submit-again")}. Or set spec.version to ${before}`;
+    const remedy =
+      "make sure that you have the statements that created them. Then, to upgrade with all members stopped: " +
+      `${acceptCommand(context, "submit-again")}. Or set spec.version to ${before}`;
     return { ...changed, observed, needed: "your confirmation", remedy, accepts: ["submit-again"] };
   }
   return {
@@ -58,7 +60,10 @@ function checkResubmitAccepted(context: LedgerContext): Blocker | undefined {
     observed,
     needed:
       "your confirmation that you will submit the jobs again: another minor version keeps their state, but cannot start them automatically",
-    remedy: `to proceed, with all members stopped during the change: ${acceptCommand(context, "submit-again")}. Afterwards, submit each job again from its state: ${jobs.map(nameAndId).join(", ")}. Or set spec.version to ${before}`,
+    remedy:
+      `to proceed, with all members stopped during the change: ${acceptCommand(context, "submit-again")}. ` +
+      "Afterwards, submit each job again from its state: " +
+      `${jobs.map(nameAndId).join(", ")}. Or set spec.version to ${before}`,
     accepts: ["submit-again"],
   };
 }
@@ -88,7 +93,9 @@ export const stoppedJobsVersionMatches: Gate<LedgerContext> = (context) => {
   return {
     ...minorVersionChanged(context, before),
     observed: `the cluster was stopped with ${before}; the spec requests ${context.engine.version}`,
-    remedy: `set spec.version to ${before}; or, to change it, start with ${before}, cancel these jobs, change it then and submit them again: ${stopped.map(nameAndId).join(", ")}`,
+    remedy:
+      `set spec.version to ${before}; or, to change it, start with ${before}, cancel these jobs, ` +
+      `change it then and submit them again: ${stopped.map(nameAndId).join(", ")}`,
   };
 };
 
@@ -161,7 +168,9 @@ export function versionAccepted(archive: Archive): Gate<LedgerContext> {
     return {
       ...other,
       observed: catalog === undefined ? other.observed : `${other.observed}. ${catalog}`,
-      needed: `an engine of minor version ${minorVersion(archive.version)}, which resumes the archive's jobs automatically, or your confirmation that you will submit them again`,
+      needed:
+        `an engine of minor version ${minorVersion(archive.version)}, ` +
+        "which resumes the archive's jobs automatically, or your confirmation that you will submit them again",
       remedy: `${other.remedy}; or, to keep maps and the state of jobs, and submit each job again from its state: ${acceptCommand(context, "submit-again")}`,
       accepts: ["submit-again"],
     };

@@ -6,7 +6,10 @@ import type { Blocker } from "../../step/step.ts";
 /** Describes the SQL objects that the spec's version would lose. Undefined if it loses none. */
 export function lostSqlObjects({ engine }: ClusterContext, writtenBy: string, count = 0): string | undefined {
   if (count === 0 || isCatalogCompatible(writtenBy, engine.version)) return undefined;
-  return `${engine.version} cannot use the SQL catalog of ${writtenBy}, so you must create its ${formatCount(count, "object")} (mappings, views, types and data connections) again`;
+  return (
+    `${engine.version} cannot use the SQL catalog of ${writtenBy}, ` +
+    `so you must create its ${formatCount(count, "object")} (mappings, views, types and data connections) again`
+  );
 }
 
 /**
