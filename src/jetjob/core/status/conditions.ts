@@ -7,7 +7,7 @@ import type { JobPhase } from "../../../api/jetjob/status.ts";
 import { type JobConditionReason, jobBlockReasons } from "../../../api/reasons/job-reasons.ts";
 import { describeEndOfMain } from "../model/launcher-result.ts";
 import { describeRestore } from "../plan/record-restore.ts";
-import type { JobStep } from "../plan/step/step.ts";
+import { type JobStep, onlyWait } from "../plan/step/step.ts";
 import { seriesMillis } from "../plan/suspend-and-resume.ts";
 import { describeMissingInput } from "./flow-status.ts";
 import type { PhaseInputs } from "./phase.ts";
@@ -87,7 +87,7 @@ function keepsFailing({ phase, ledger, observation: { now } }: ConditionInputs):
 
 function explain({ step, blocker, blockedBy, phase }: ConditionInputs): Omit<Result, "status"> {
   if (blocker && blockedBy) {
-    const remedy = blocker.remedy === "wait" ? "" : ` ${sentence(blocker.remedy)}`;
+    const remedy = blocker.remedy === onlyWait ? "" : ` ${sentence(blocker.remedy)}`;
     return { reason: blockedBy, message: `${sentence(blocker.observed)}${remedy}` };
   }
   const reason = phase === "Stable" ? "Reconciling" : phase;

@@ -8,7 +8,7 @@ import { toApiTimestamp, truncateText } from "../../../lib/truncate-text-and-for
 import type { JobLedger } from "../ledger/ledger.ts";
 import type { EngineJob, JobDetails, JobObservation } from "../model/observation.ts";
 import { jobLogsCommand } from "../plan/step/kubectl-commands.ts";
-import type { JobBlocker } from "../plan/step/step.ts";
+import { type JobBlocker, onlyWait } from "../plan/step/step.ts";
 
 export interface ProgressInputs {
   readonly observation: JobObservation;
@@ -108,7 +108,7 @@ function unprovenRecovery({ observation, ledger, owned }: ProgressInputs, comman
     check: "JobFailed",
     observed: `the job was resumed after it failed: ${ledger.lastError?.message}`,
     needed: "a snapshot, or a minute of running",
-    remedy: "wait",
+    remedy: onlyWait,
     command,
   };
 }

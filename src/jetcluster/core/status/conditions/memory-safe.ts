@@ -68,7 +68,7 @@ function hasExhaustedHeap({ context }: Assessment, pod: PodFacts): boolean {
  */
 function ranOutOfHeap(assessment: Assessment): ConditionResult | undefined {
   const previous = previousCondition(assessment.cluster, type);
-  const reported = previous?.reason === "KilledForMemory" ? previous.message.split(/[\s,.]+/) : [];
+  const reported = previous?.reason === "KilledForMemory" ? previous.message.split(/[^\w-]+/) : [];
   const failed = assessment.context.pods.filter((pod) => {
     const { ended, terminating, name } = pod;
     if (!ended || terminating || ended.reason === "OOMKilled") return false;

@@ -6,7 +6,7 @@ import { patchCommand } from "../../../../jetcluster/core/messages/kubectl-comma
 import type { ClusterUnavailable } from "../../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
 import type { ClusterFacts, JobObservation } from "../../model/observation.ts";
 import { explainClusterCommand } from "../step/kubectl-commands.ts";
-import { type JobBlocker, type JobStep, waitFor } from "../step/step.ts";
+import { type JobBlocker, type JobStep, onlyWait, waitFor } from "../step/step.ts";
 
 type Observed = Pick<JobObservation, "jetJob" | "cluster" | "engine">;
 
@@ -71,7 +71,7 @@ export function clusterAvailable({ jetJob, cluster, engine }: Observed): JobBloc
 function describeRequestedStart({ requestedStart }: ClusterFacts) {
   if (!requestedStart) return undefined;
   const { blockedBy } = requestedStart;
-  if (!blockedBy) return { observed: "the cluster is about to start", remedy: "wait" };
+  if (!blockedBy) return { observed: "the cluster is about to start", remedy: onlyWait };
   return {
     observed: `the cluster's start is blocked by ${blockedBy.check}: ${blockedBy.observed}`,
     remedy: `on the JetCluster: ${blockedBy.remedy}`,

@@ -10,7 +10,7 @@ import type { UploadLimit } from "../../desired/helper-inputs.ts";
 import { type RolloutContext, returnsToStableRevision } from "../../model/job-context.ts";
 import type { MemberHeap } from "../../model/observation.ts";
 import { acceptanceValue, isAccepted, withAcceptance } from "../../model/requested-revision.ts";
-import type { JobBlocker } from "../step/step.ts";
+import { type JobBlocker, onlyWait } from "../step/step.ts";
 
 /** An upload below this share of a heap is always allowed, because it may be the fix for a job that fills the heap. */
 const negligibleHeapShare = 0.01;
@@ -34,7 +34,7 @@ export function uploadFits(context: RolloutContext, bytes: number): JobBlocker |
       check: "PreparationFailed",
       observed: `the jar was not uploaded: it needs about ${formatSize(bytes)} of each member's heap`,
       needed: "a new measurement of the members' heaps",
-      remedy: "wait",
+      remedy: onlyWait,
     };
   }
   if (bytes <= roomOf(member)) return undefined;

@@ -1,6 +1,6 @@
 import { type RolloutContext, timeOf } from "../../model/job-context.ts";
 import { explainClusterCommand } from "../step/kubectl-commands.ts";
-import { type JobStep, record, waitFor } from "../step/step.ts";
+import { type JobStep, onlyWait, record, waitFor } from "../step/step.ts";
 import { nextAttempt } from "./transitions.ts";
 
 /**
@@ -24,7 +24,7 @@ export function acquireLock(context: RolloutContext): JobStep | undefined {
         : "the cluster has not granted its lock yet",
     needed:
       "the cluster's lock, which is granted when the cluster is healthy and no backup or other change is in progress",
-    remedy: "wait",
+    remedy: onlyWait,
     command: explainClusterCommand(jetJob),
   });
 }

@@ -64,9 +64,12 @@ export function waitFor(blocker: JobBlocker): JobStep {
   return { kind: "wait", for: blocker };
 }
 
+/** The remedy of a blocker that needs nothing from the user. Conditions leave it out of their message. */
+export const onlyWait = "wait";
+
 /** Returns a wait that needs nothing from the user. */
 export function inProgress(check: JobBlockReason, observed: string, needed: string): JobStep {
-  return waitFor({ check, observed, needed, remedy: "wait" });
+  return waitFor({ check, observed, needed, remedy: onlyWait });
 }
 
 export function act(effect: JobEffect, message: string, event?: JobEvent): EffectStep {
