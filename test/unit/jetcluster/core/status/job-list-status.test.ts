@@ -146,7 +146,9 @@ describe("on the side of a split that is queried for its jobs", () => {
   const split: Case = { size: 3, subclusters: [[0, 1], [2]], spec: { backupCount: 0 } };
   const verdicts = (scenario: Case) =>
     (statusAt({ ...split, ...scenario }).conditions ?? []).flatMap(({ type, status, message }) =>
-      ["JobsHealthy", "JobsProtected"].includes(type) ? [`${type} ${status}${message.includes("only one side") ? " for other sides" : ""}`] : [],
+      ["JobsHealthy", "JobsProtected"].includes(type)
+        ? [`${type} ${status}${message.includes("only one side") ? " for other sides" : ""}`]
+        : [],
     );
 
   test("missing jobs make JobsHealthy and JobsProtected Unknown, even if the side has another cluster ID", () => {
@@ -154,13 +156,19 @@ describe("on the side of a split that is queried for its jobs", () => {
     const ledger = formedLedger(3, { clusterId: "before" });
     expect(verdicts({ status, ledger })).toEqual(["JobsHealthy Unknown", "JobsProtected Unknown"]);
     const jobs = [{ id: "v", protected: true }];
-    expect(verdicts({ status, ledger, jobs })).toEqual(["JobsHealthy Unknown for other sides", "JobsProtected Unknown for other sides"]);
+    expect(verdicts({ status, ledger, jobs })).toEqual([
+      "JobsHealthy Unknown for other sides",
+      "JobsProtected Unknown for other sides",
+    ]);
   });
 
   test("the health of a suspended job is Unknown if there are too few partition backups", () => {
     const jobs = [{ ...suspended, protected: true }];
     expect(verdicts({ jobs })).toEqual(["JobsHealthy Unknown", "JobsProtected Unknown for other sides"]);
-    expect(verdicts({ jobs, spec: { backupCount: 1 } })).toEqual(["JobsHealthy Unknown for other sides", "JobsProtected Unknown for other sides"]);
+    expect(verdicts({ jobs, spec: { backupCount: 1 } })).toEqual([
+      "JobsHealthy Unknown for other sides",
+      "JobsProtected Unknown for other sides",
+    ]);
   });
 
   test("the health of a suspended job without auto-scaling is Unknown, because the cause of its suspension is unknown", () => {
