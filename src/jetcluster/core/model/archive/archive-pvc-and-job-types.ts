@@ -61,6 +61,8 @@ export interface ArchiveJobFacts {
   readonly phase: "Starting" | "Ready" | "Succeeded" | "Failed";
   readonly deleting: boolean;
   readonly pod?: { readonly name: string; readonly uid: string };
+  /** The scheduler has found no node for the pod. */
+  readonly isUnschedulable?: true;
   /** The address of the Job's pod, once it has one. */
   readonly address: string | undefined;
   /** When the Job failed or completed. */

@@ -55,6 +55,7 @@ export function archiveJobFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveJobF
     phase: !pod && isComplete(job) ? "Succeeded" : archiveJobPhase(pod, failed !== undefined),
     deleting,
     ...(pod && { pod: { name: pod.metadata?.name ?? "", uid: pod.metadata?.uid ?? "" } }),
+    ...(findSchedulingFailure(pod) && { isUnschedulable: true }),
     address: pod?.status?.podIP,
     endedAt:
       toMillis(failed?.lastTransitionTime) ?? toMillis(ended?.finishedAt) ?? toMillis(job.status?.completionTime),
@@ -161,8 +162,11 @@ function jobWaitingReason(job: V1Job, pod: V1Pod | undefined): string | undefine
     : podWaitingReason(pod);
 }
 
+const findSchedulingFailure = (pod: V1Pod | undefined) =>
+  pod?.status?.conditions?.find((c) => c.type === "PodScheduled" && c.status === "False");
+
 function podWaitingReason(pod: V1Pod | undefined): string | undefined {
-  const unscheduled = pod?.status?.conditions?.find((c) => c.type === "PodScheduled" && c.status === "False");
+  const unscheduled = findSchedulingFailure(pod);
   if (unscheduled) return messageOrReason(unscheduled.reason, unscheduled.message);
   const waiting = archiveContainerStatus(pod)?.state?.waiting;
   return waiting && waiting.reason !== "ContainerCreating" && waiting.reason !== "PodInitializing"

@@ -4,6 +4,7 @@
  * quota beyond those of a save.
  */
 
+import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { findArchiveJob, isImageCheck } from "../../model/archive/find-archive-job.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
@@ -22,6 +23,9 @@ export function checkNewImage(context: LedgerContext): Step | undefined {
     return startArchiveJob(context, attempt, `running the image ${context.engineImage} once before the members stop`);
   }
   const problem = work.problem ?? archiveJobWarning(context);
+  // Only Archive mode needs room for another pod anyway. In other modes, a lack of it must not prevent the restart.
+  const lacksRoom = problem !== undefined && (!work.pod || work.isUnschedulable);
+  if (lacksRoom && work.phase !== "Failed" && !usesArchive(context)) return undefined;
   if (problem !== undefined) return blocked(imageDoesNotRun(context, problem));
   return waitFor({
     check: "ArchiveNotReady",

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { forecast } from "../../../../../../src/jetcluster/core/forecast/predict-operator-steps.ts";
 import type { ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { isRefusedEdit } from "../../../../../../src/jetcluster/core/plan/step/is-refused-spec-edit.ts";
 import { naming } from "../../../../../naming.ts";
 import { archiveMode, claim } from "../../archive-fixture.ts";
-import { type Case, formedLedger, now, observe } from "../../observation-fixture.ts";
+import { type Case, clusterUid, formedLedger, now, observe } from "../../observation-fixture.ts";
 import { summarizeStep } from "../summarize-step.ts";
 
 const job: ArchiveJobFacts = {
@@ -102,4 +102,23 @@ test("the forecast assumes that the check passes", () => {
 
 test("a version that is too new is refused with both bounds", () => {
   expect(() => observe({ version: "6.1.0" })).toThrow(/5\.2\.0.*6\.0\.0/);
+});
+
+test("a cluster that never needs an archive pod restarts although the check has no room, but not with a missing image", () => {
+  const check = (work: Partial<ArchiveJobFacts>) =>
+    summarizeStep(
+      plan(
+        upgrading(
+          { pod: { name: "check", uid: "pod" }, ...work },
+          {
+            spec: { losslessRestart: { mode: "Disabled" } },
+            metadata: { annotations: { [annotation.accept]: `${clusterUid}/1/lose-data` } },
+          },
+        ),
+      ),
+    );
+  expect([check({ problem: "no node", isUnschedulable: true }), check(missing)]).toEqual([
+    expect.stringContaining("Stop"),
+    "blocked RestartWaits",
+  ]);
 });
