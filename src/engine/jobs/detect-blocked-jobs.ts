@@ -55,7 +55,10 @@ export async function detectBlockedJobs(
   const late = current.filter(({ job, since }) => now - since > expectedMillis(job));
   const stored = late.length > 0 ? await readStoredEntries(late.map(({ job }) => job.id)) : undefined;
   const delays = new Map<JobId, SnapshotDelay>();
-  for (const { job, lateForChanges } of current) if (lateForChanges > 0) delays.set(job.id, "Late");
+  for (const { job, lateForChanges } of current) {
+    // With a long interval, waiting for the next snapshot costs more than a graceful request that hangs.
+    if (lateForChanges > 0 && (job.intervalMillis ?? 0) <= minBlockedMillis) delays.set(job.id, "Late");
+  }
   for (const watch of late) {
     delays.set(watch.job.id, compareEntries(watch, stored?.known ? stored.value.get(watch.job.id) : undefined, now));
   }

@@ -66,6 +66,11 @@ test.each<[string, Poll[], string]>([
     [...pollsAt([0, 16, 76]), [77, { recordedAt: 2 }], [87, { recordedAt: 3, snapshot: { startedAt: 2, endedAt: 3 } }]],
     "- Late Blocked Late -",
   ],
+  [
+    "restarts after it was blocked, long before its next snapshot",
+    [...pollsAt([0, 606, 666], { intervalMillis: 600_000 }), [667, { intervalMillis: 600_000, recordedAt: 2 }]],
+    "- Late Blocked -",
+  ],
 ])("classifies a job that %s", async (_, polls, expected) => {
   expect((await watch(polls)).delays).toBe(expected);
 });
