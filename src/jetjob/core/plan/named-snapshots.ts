@@ -84,7 +84,22 @@ function continueCopy(context: RequestContext, copy: Copy): JobStep | undefined 
   }
   const overdue = now - helper.createdAt > helperDeadlineMillis(context) ? "the pod did not finish in time" : undefined;
   const cause = helper.succeeded ? "the cluster has lost the copy" : (helper.failure ?? overdue);
-  if (cause === undefined) return undefined;
+  return cause === undefined ? undefined : discardCopy(context, copy, cause);
+}
+
+/** Ends a copy when the JetJob is deleted. The next JetJob would otherwise store later state under the requested name. */
+export function endSnapshotRequest(context: JobContext): JobStep | undefined {
+  const last = context.ledger.snapshotRequest;
+  if (!last?.copy) return undefined;
+  const requested = { ...context, request: last.request };
+  const hasSucceeded = findHelper(context, last.copy.attempt)?.succeeded;
+  return hasSucceeded
+    ? continueCopy(requested, last.copy)
+    : discardCopy(requested, last.copy, "the JetJob was deleted");
+}
+
+function discardCopy(context: RequestContext, { snapshot }: Copy, cause: string): JobStep {
+  const { ledger } = context;
   // The last entry is reserved for the copy of a rollout.
   const copies = [{ name: snapshot, at: timeOf(context), discarded: true as const }, ...(ledger.copies ?? [])];
   return fail(context, `the snapshot ${snapshot} was not created: ${cause}`, { copies });

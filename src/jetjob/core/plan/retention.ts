@@ -9,6 +9,7 @@ import { heldByCluster } from "./checks/cluster-available.ts";
 import { deleteUnusedHelper } from "./clean-up.ts";
 import { handleMissingJob } from "./handle-missing-job.ts";
 import { identifyOtherJob, recordSubmittedJob } from "./identify-job.ts";
+import { endSnapshotRequest } from "./named-snapshots.ts";
 import { cancel } from "./rollout/cancel.ts";
 import { awaitCopyPodTermination } from "./rollout/prepare.ts";
 import { pendingSubmission, submit } from "./rollout/submit.ts";
@@ -30,10 +31,14 @@ export function recordDeletionPolicy(context: Pick<JobContext, "jetJob" | "ledge
 export function retainState(context: JobContext): JobStep {
   const { ledger, active, helpers } = context;
   const copying = helpers.find(({ task, succeeded }) => task === "copy" && !succeeded);
-  const message = "the job's state is kept for the next JetJob of this name";
+  const message =
+    active?.details?.takesSnapshots === false
+      ? "the job has no processing guarantee and therefore no snapshot, so the next JetJob of this name resumes it without state"
+      : "the job's state is kept for the next JetJob of this name";
   return (
     recordDeletionPolicy(context) ??
     (active && !knowsJob(ledger, active) ? undefined : stopOwnJob(context)) ??
+    endSnapshotRequest(context) ??
     deleteUnusedHelper(context, {}) ??
     (copying && awaitCopyPodTermination(copying)) ??
     act({ kind: "RemoveFinalizer" }, message, normal("Retained"))

@@ -84,7 +84,10 @@ export function rollBack(
   const { ledger, rollout, jetJob } = context;
   const { stable } = ledger;
   if (!stable || !start || rollout.kind === "Rollback" || !ledger.programs[stable.hash]) return undefined;
-  if (stable.hash === rollout.revision.hash && rollout.startFrom === undefined) return undefined;
+  // A restart of the same spec runs another jar if the image's tag has moved.
+  const { hash, jarSha256 = stable.jarSha256 } = rollout.revision;
+  const hasOtherJar = stable.pinnedImage !== undefined && jarSha256 !== stable.jarSha256;
+  if (stable.hash === hash && !hasOtherJar && rollout.startFrom === undefined) return undefined;
   const requested = requestedRevision(jetJob, ledger);
   const revision = rollout.revision.number;
   // The spec may have moved on, and that request has not failed.

@@ -62,3 +62,8 @@ test.each([
     message: expect.stringContaining(words),
   });
 });
+
+test("leaves no unfinished request to the JetJob that finds the retained state", () => {
+  const pruned = settle(copying, { metadata: deleted, spec: { deletionPolicy: "Retain" } });
+  expect(statusOf(pruned).snapshotRequest?.result).toBe("Failed");
+});

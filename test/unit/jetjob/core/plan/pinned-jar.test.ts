@@ -55,3 +55,10 @@ test("runs the tag's current content as a new revision once the spec is set back
     "wait StateWouldBeDropped",
   ]);
 });
+
+test("rolls back a restart that has found new content under the tag", () => {
+  const restart = { metadata: { annotations: { "jet-operator.io/restart-at": "1" } } };
+  const prepared = runUntil("wait WaitingForLock", pinned, restart);
+  const verifying = runUntil("wait Verifying", prepared, { preparation: { jarSha256: "b".repeat(64) } });
+  expect(commands(verifying, { job: failed("boom") }).slice(-2)).toEqual(["Submit 1 from fraud.r2", "wait RolledBack"]);
+});
