@@ -29,6 +29,8 @@ export default defineConfig({
           include: ["test/sim/**/*.test.ts"],
           // Vite turns each use of an import into a getter call, which slows down these CPU-bound tests.
           experimental: { viteModuleRunner: false, nodeLoader: false },
+          // Each world has its own state, so the files can share the modules that V8 has already loaded and optimized.
+          isolate: false,
           maxWorkers: "100%",
           testTimeout: 900_000,
           hookTimeout: 120_000,
