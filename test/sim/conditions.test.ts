@@ -49,7 +49,7 @@ describe("members in two partition groups", () => {
   ])(
     "StateLost reports whether data can be lost when members crash at once: %s",
     { timeout: testTimeoutMillis },
-    async (_, most, status) => {
+    async (_, most, statusWithoutLoss) => {
       for (let seed = firstSeed; seed < firstSeed + 5; seed += 1) {
         const world = await createRunningCluster({ seed, spec, groupOf: isFirst, faults: noFaults, invariants: [] });
         const first = world.engine.joined.filter(({ address }) => isFirst(address)).slice(0, most);
@@ -58,6 +58,7 @@ describe("members in two partition groups", () => {
         expect(victims.length).toBeGreaterThan(1);
         for (const member of victims) world.engine.crash(member);
         expect(await findWrongConditions(world)).toEqual([]);
+        const status = world.engine.losses.length > 0 ? "True" : statusWithoutLoss;
         expect(world.cluster?.status?.conditions?.find(({ type }) => type === "StateLost")).toMatchObject({ status });
       }
     },

@@ -70,10 +70,14 @@ export const jobExemptionMutants: Record<JobExemption, readonly [JobMutant, ...J
   ],
   submissionForgotten: [again(emptyRestart, afterLedgerLoss(cancelByHand("a")))],
   stateSetBack: [
-    again(emptyRestart, {
+    again("the old job is canceled without comparing its snapshot with the copied one", {
       ...restore,
       name: "after a restore",
-      acts: [...restore.acts.slice(0, -1), after(60, restore.acts.at(-1)!), later(cancelByHand("a"))],
+      acts: [
+        ...restore.acts.slice(0, -1),
+        after(60, restore.acts.at(-1)!),
+        ...jobWorkloadNamed("resume by hand after the copy").acts.slice(1).map(later),
+      ],
     }),
   ],
   recordsLost: [
