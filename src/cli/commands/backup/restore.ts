@@ -35,7 +35,7 @@ export const backupRestore = defineCommand({
   name: "backup restore",
   description: "stops the cluster and starts it from a backup or a stop archive",
   details: `The stop saves the current state as an archive, which you can restore to undo this command.
-Clients are disconnected, and jobs repeat the work that they did after the backup.
+Clients are disconnected, and jobs repeat the work that they did after the backup, if their sources still have the input.
 If the command fails or is interrupted, run it again to continue.`,
   positionals: [
     { name: "NAME", required: true },
