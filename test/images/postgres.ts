@@ -49,7 +49,7 @@ export async function postgresRecipe(): Promise<Recipe> {
   };
 }
 
-/** Adds the CDC connector to lib/, where the full distribution has it. Maven Central has no version after 5.5.0. */
+/** Adds the CDC connector to lib/, where the full distribution has it. Maven Central lacks the one of 5.7.0. */
 export async function engineWithCdcRecipe(): Promise<Recipe> {
   const engine = await platformRecipe("5.5.0");
   return {

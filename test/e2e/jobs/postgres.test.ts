@@ -203,11 +203,13 @@ describe("a start of the PostgreSQL example from an older state", testOptions, (
   });
 
   test("is repaired by the README's rebuild, up to the last payment", async () => {
-    await plugin("stop jetjob/balances");
-    await job.waitForPhase("Suspended");
+    await cluster.kubectl("patch", "jetjob", job.name, "--type=merge", "-p", '{"spec":{"deletionPolicy":"Cancel"}}');
+    await job.remove();
     await expect.poll(() => postgres.sql("SELECT active FROM pg_replication_slots"), polling).toBe("f");
+    const prepared = await postgres.sql(documentedSql("docs/connectors.md"));
+    for (const command of prepared.match(/ROLLBACK.*/g) ?? []) await postgres.sql(command);
     await postgres.sql(documentedSql("examples/postgres/README.md"));
-    await job.apply({ ...spec("v3"), suspend: false, startFrom: { empty: true, token: "rebuild-1" } });
+    await job.apply(spec("v3"));
     await expectProgress(["v3"]);
     await postgres.stopPayments();
     await expectExactBalances(["v3"]);
