@@ -209,8 +209,8 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
     const waits = (now: JetCluster) => now.status?.jobs?.find(({ name }) => name === "fixed")?.status === "SUSPENDED";
     await cluster.waitFor("the job to wait", waits, 120_000);
     await cluster.ready(3);
-    const resumed = await cluster.waitFor("the job to resume", runs, 120_000);
-    expect(condition(resumed, "JobsHealthy")?.status).toBe("True");
+    const isHealthy = (now: JetCluster) => runs(now) && condition(now, "JobsHealthy")?.status === "True";
+    await cluster.waitFor("the job to resume and all jobs to be healthy", isHealthy, 120_000);
     await waitForProgressSince(reader, before, { map: "fixed" });
     await expectJobProgress();
   }, 900_000);
