@@ -205,6 +205,14 @@ export const jetJobMutants: readonly JobMutant[] = [
     ),
   },
   {
+    name: "the preparations of earlier revisions are kept along with the newest one",
+    workload: "upgrade",
+    caughtBy: "converges",
+    planJob: seeing(({ helpers, ledger }) => ({
+      helpers: helpers.filter(({ task, attempt }) => task !== "prepare" || attempt === ledger.rollout?.preparation),
+    })),
+  },
+  {
     name: "an evicted pod counts as a bad program",
     workload: "helper pods in trouble during an engine upgrade",
     caughtBy: "converges",
