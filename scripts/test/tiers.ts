@@ -70,6 +70,7 @@ export const fullOnlyFiles = [
     "jobs/mistakes",
     "jobs/operator-killed",
     "jobs/ordinary-programs",
+    "jobs/locked-table",
     "jobs/postgres",
     "jobs/recovery",
     "jobs/retained-state",

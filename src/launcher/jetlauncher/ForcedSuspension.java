@@ -9,8 +9,12 @@ import com.hazelcast.jet.core.DAG;
 import com.hazelcast.jet.core.Processor;
 import com.hazelcast.jet.impl.TerminationMode;
 import com.hazelcast.jet.impl.deployment.JetClassLoader;
+import com.hazelcast.jet.impl.execution.ProcessorTasklet;
+import com.hazelcast.jet.impl.processor.ProcessorWrapper;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -64,7 +68,12 @@ final class ForcedSuspension extends AbstractProcessor {
                     call(call(jetService, "getJobCoordinationService"), "getMasterContext", Long.valueOf(jobId));
             if (master != null) abandonFinalSnapshot(master);
             Thread.sleep(GRACE_MILLIS);
-            if (isTerminatingHere()) interruptStages();
+            Object execution = findCanceledExecution();
+            if (execution == null) return true;
+            interruptStages();
+            for (Object tasklet : (Collection<?>) field(execution, "tasklets")) {
+                if (tasklet instanceof ProcessorTasklet) abortConnections(field(tasklet, "processor"));
+            }
             return true;
         } catch (ReflectiveOperationException | InterruptedException e) {
             throw new IllegalStateException(e);
@@ -88,12 +97,13 @@ final class ForcedSuspension extends AbstractProcessor {
     }
 
     /** A canceled execution completes no snapshot, so an item that an interrupted stage drops is read again. */
-    private boolean isTerminatingHere() throws ReflectiveOperationException {
+    private Object findCanceledExecution() throws ReflectiveOperationException {
         for (Object execution :
                 (Collection<?>) call(call(jetService, "getJobExecutionService"), "getExecutionContexts")) {
-            if (belongsToJob(execution)) return ((Future<?>) field(execution, "cancellationFuture")).isDone();
+            if (belongsToJob(execution) && ((Future<?>) field(execution, "cancellationFuture")).isDone())
+                return execution;
         }
-        return false;
+        return null;
     }
 
     /** The engine waits for a call that blocks. Cooperative threads serve all jobs, and must not be interrupted. */
@@ -102,6 +112,19 @@ final class ForcedSuspension extends AbstractProcessor {
             ClassLoader loader = thread.getContextClassLoader();
             boolean isStage = thread.getName().contains(".jet.blocking.thread-") && loader instanceof JetClassLoader;
             if (isStage && belongsToJob(loader)) thread.interrupt();
+        }
+    }
+
+    /** A JDBC call that waits for a lock or a silent server ignores interrupts, but fails when its connection is aborted. */
+    private void abortConnections(Object processor) throws ReflectiveOperationException {
+        if (processor instanceof ProcessorWrapper) abortConnections(((ProcessorWrapper) processor).getWrapped());
+        // A connection in the user's own processor may be shared with other jobs.
+        if (!processor.getClass().getName().equals("com.hazelcast.jet.impl.connector.WriteJdbcP")) return;
+        Connection connection = (Connection) field(processor, "connection");
+        try {
+            if (connection != null) connection.abort(Runnable::run);
+        } catch (SQLException e) {
+            getLogger().warning("The connection of a blocked JDBC sink could not be aborted", e);
         }
     }
 

@@ -26,7 +26,10 @@ public final class Launcher {
             if (options.has("force-job")) forceSuspension(options);
             else if (options.has("statement")) prepareSql(options);
             else prepareJar(options);
-            termination.succeed();
+            termination.succeed(
+                    options.has("force-job")
+                            ? "The members were told to end the blocked job."
+                            : "The job is prepared.");
         } catch (Throwable error) {
             termination.fail(Failure.from("The preparation failed", error));
         }

@@ -56,9 +56,9 @@ final class Termination {
         return false;
     }
 
-    synchronized void succeed() {
+    synchronized void succeed(String result) {
         write("");
-        System.out.println("The job is prepared.");
+        System.out.println(result);
         halt(0);
     }
 

@@ -142,7 +142,9 @@ class EngineCompatibilityTest {
         "MasterJobContext, requestedTerminationMode/0 handleTermination/1",
         "MasterSnapshotContext, onExecutionTerminated/0",
         "deployment.JetClassLoader, jobId",
-        "execution.ExecutionContext, jobId cancellationFuture",
+        "execution.ExecutionContext, jobId cancellationFuture tasklets",
+        "execution.ProcessorTasklet, processor",
+        "connector.WriteJdbcP, connection",
         "util.Util, getNodeEngine/1"
     })
     void theInternalsOfAForcedSuspensionExistFrom53On(String owner, String members) throws Exception {

@@ -83,7 +83,8 @@ export function progressBlocker(inputs: ProgressInputs, blockage: Blockage | und
   if (!blockage) return unprovenRecovery(inputs, command);
   const { since, stage } = blockage;
   const remedy =
-    "look in the log for a connector that retries, and repair the system that it calls; the job then continues. After a change of a Secret, restart the JetJob";
+    "look in the log for a connector that retries, or in the system that it calls for a lock or an outage; " +
+    "the job continues once that is repaired. After a change of a Secret, restart the JetJob";
   if (owned.details?.takesSnapshots === false) {
     const observed = `the stage "${stage}" has taken none of its waiting items since ${since}`;
     return { check: "StageBlocked", observed, needed: "a stage that processes its input", remedy, command };

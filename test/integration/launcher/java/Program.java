@@ -13,6 +13,7 @@ import com.hazelcast.jet.pipeline.Pipeline;
 import com.hazelcast.jet.pipeline.Sinks;
 import com.hazelcast.jet.pipeline.SourceBuilder;
 import com.hazelcast.jet.pipeline.Sources;
+import com.hazelcast.jet.pipeline.test.TestSources;
 import java.io.IOException;
 import java.io.Serializable;
 import java.nio.file.Files;
@@ -68,6 +69,12 @@ public final class Program {
                 load.readFrom(Sources.map("arguments")).writeTo(Sinks.map("reference"));
                 jet.newJob(load).join();
                 jet.newJob(counting(null), config);
+                break;
+            case "jdbc":
+                Pipeline ticks = Pipeline.create();
+                ticks.readFrom(TestSources.itemStream(5)).withoutTimestamps()
+                        .writeTo(Sinks.jdbc(args[1], args[2], (statement, tick) -> statement.setLong(1, tick.timestamp())));
+                jet.newJob(ticks, config);
                 break;
             case "read-files":
                 String model = Files.readString(Path.of(args[1]));

@@ -6,6 +6,7 @@ import {
 } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { maxHeapShare } from "../../../../hazelcast/heap-capacity.ts";
+import { terminationGraceSeconds } from "../../desired/member-timeouts.ts";
 import { explainTermination } from "../../messages/explain-container-termination.ts";
 import { describeCommand, logCommand, type PodRef } from "../../messages/kubectl-commands.ts";
 import { remedyCommandFor, remedyFor } from "../../messages/kubernetes-error-remedies.ts";
@@ -47,7 +48,7 @@ function whyNotReady(observation: ClusterContext, ordinal: number): UnreadyPod |
     const inspectCommand = describeCommand("statefulset", { namespace: metadata.namespace, name: metadata.name });
     return why === undefined ? { pod: name, observed: "not there yet" } : explainWithRemedy(ref, why, inspectCommand);
   }
-  if (pod.terminating) return { pod: name, observed: "terminating", ...explainFullHeap(pod, observation) };
+  if (pod.terminating) return { pod: name, observed: "terminating", ...explainSlowTermination(pod, observation) };
   if (pod.ready) return undefined;
   const cause =
     explainLastTermination(pod, observation, ref) ??
@@ -84,11 +85,33 @@ function explainNonEngineCause(
   return explainContainer(other, ref);
 }
 
-/** A member that has run out of heap can stay alive and unready indefinitely, and cannot shut down gracefully either. */
-export function explainFullHeap(
+/** Returns undefined as long as waiting is the only advice for a terminating pod. */
+export function explainSlowTermination(pod: PodFacts, context: ClusterContext): Omit<UnreadyPod, "pod"> | undefined {
+  return explainFullHeap(pod, context) ?? explainLingeringProcess(pod, context);
+}
+
+/** After it has left the cluster, the engine waits without a limit for the threads of its jobs. */
+function explainLingeringProcess(
   pod: PodFacts,
-  { memory, now, cluster }: Observation,
+  { cluster, now, membersByPodUid }: ClusterContext,
 ): Omit<UnreadyPod, "pod"> | undefined {
+  if (pod.deletionDeadline === undefined || membersByPodUid.get(pod.uid)?.known) return undefined;
+  const deletedAt = pod.deletionDeadline - terminationGraceSeconds(cluster.spec) * 1_000;
+  if (now - deletedAt < usualLeaveMillis) return undefined;
+  const ref = { namespace: cluster.metadata.namespace, name: pod.name, cluster: cluster.metadata.name };
+  return {
+    observed: "terminating, and its member no longer responds",
+    remedy:
+      'if its log says "Blocking tasklet executor did not terminate", a job is waiting for another system, such as a locked table: ' +
+      "release that job; otherwise wait until Kubernetes ends the pod after its grace period",
+    command: logCommand(ref, engineContainerName),
+  };
+}
+
+const usualLeaveMillis = 60_000;
+
+/** A member that has run out of heap can stay alive and unready indefinitely, and cannot shut down gracefully either. */
+function explainFullHeap(pod: PodFacts, { memory, now, cluster }: Observation): Omit<UnreadyPod, "pod"> | undefined {
   const heap = memory?.usage?.members.find(({ name }) => name === pod.name);
   if (!heap || mayBeStarting(pod, now) || heap.usedBytes < heap.heapBytes * maxHeapShare) return undefined;
   const ref = { namespace: cluster.metadata.namespace, name: pod.name, cluster: cluster.metadata.name };

@@ -7,7 +7,7 @@ import type { Millis } from "../../../../lib/millis.ts";
 import { outOfServiceCommand } from "../../messages/kubectl-commands.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { memberOfPod } from "../../model/membership/member-of-pod.ts";
-import { explainFullHeap, type UnreadyPod, unreadyPods } from "../../model/pods/explain-unready-pods.ts";
+import { explainSlowTermination, type UnreadyPod, unreadyPods } from "../../model/pods/explain-unready-pods.ts";
 import { expectedPodSlots, replaceablePods } from "../../model/pods/find-stuck-and-non-member-pods.ts";
 import type { PodFacts, PreviousPod } from "../../model/pods/pod-facts.ts";
 import { needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
@@ -66,13 +66,13 @@ export const surplusPodsGone: Gate = (context) => {
   if (surplus.length === 0) return undefined;
   const lost = context.pods.filter((pod) => pod.ordinal >= replicas && isOnUnreachableNode(pod, context));
   if (lost.length > 0) return nodeUnreachable(lost, context);
-  const [fullHeap] = context.pods.flatMap((pod) => (pod.ordinal >= replicas && explainFullHeap(pod, context)) || []);
+  const [slow] = context.pods.flatMap((pod) => (pod.ordinal >= replicas && explainSlowTermination(pod, context)) || []);
   return {
     check: "PodsLeaving",
     observed: `pods that are still terminating: ${surplus.join(", ")}`,
     needed: "these pods fully terminated",
-    remedy: fullHeap?.remedy ?? noActionNeeded,
-    command: fullHeap?.command,
+    remedy: slow?.remedy ?? noActionNeeded,
+    command: slow?.command,
   };
 };
 

@@ -231,6 +231,13 @@ describe("the status", () => {
     expect(acceptances.map(({ action }) => action)).toEqual(hasFailed ? ["exceed-memory"] : []);
   });
 
+  test("suspects a blocked job if a member with a nearly empty heap does not end", () => {
+    const seen = filled(3, 0.1, { pod: { 1: { terminating: true } } });
+    const pods = seen.pods.map((pod) => (pod.terminating ? { ...pod, deletionDeadline: seen.now + 500_000 } : pod));
+    const members = seen.members.filter(({ pod }) => pod !== "orders-1");
+    expect(statusOf({ ...seen, pods, members }).blockedBy?.[0]?.remedy).toContain("Blocking tasklet");
+  });
+
   test("explains why the replacements of members with full heaps elect no master", () => {
     const full = filled(3, 0.97);
     const pods = full.pods.map((pod) => ({ ...pod, ready: false }));
