@@ -37,7 +37,12 @@ export function findJetJobObstacles(job: JetJob): Obstacle[] {
 /** Returns the last error if it explains the current phase. The status keeps it after the job has recovered. */
 export function currentJobError({ status }: JetJob) {
   const isExplained = ["Restarting", "RollingBack", "RolledBack", "Failed"].includes(status?.phase ?? "");
-  return isExplained ? status?.lastError : undefined;
+  // An upgrade is often the fix for a failed job, and that job stays down while the upgrade waits.
+  const isDownMeanwhile =
+    status?.rollout?.step === "Preparing" &&
+    status.jobStatus === "SUSPENDED" &&
+    status.lastError?.revision === status.revision;
+  return isExplained || isDownMeanwhile ? status?.lastError : undefined;
 }
 
 /** Returns, for example, `Flowing, 1,200 in, 40 out`. */

@@ -70,9 +70,11 @@ function stalled(inputs: ConditionInputs): Result {
     blocker !== undefined &&
     !(blockedBy === "Verifying" && ledger.rollout) &&
     observation.now - Date.parse(blocker.since) > waitDeadlineMillis;
+  const failing = needsUser ? undefined : keepsFailing(inputs);
+  if (failing) return failing;
   if (!isAtRest(inputs) && (needsUser || hasWaitedLong || phase === "Failed"))
     return { status: "True", ...explain(inputs) };
-  return keepsFailing(inputs) ?? { status: "False", reason: "Progressing", message: "Nothing is blocking progress." };
+  return { status: "False", reason: "Progressing", message: "Nothing is blocking progress." };
 }
 
 /** Each resume ends the wait for `JobFailed`, so the deadline counts from the first failure of the series. */

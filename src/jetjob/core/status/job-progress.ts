@@ -99,10 +99,10 @@ export function progressBlocker(inputs: ProgressInputs, blockage: Blockage | und
 
 /** A job that keeps failing runs for a moment after each resume, which must not count as a recovery. */
 function unprovenRecovery({ observation, ledger, owned }: ProgressInputs, command: string): JobBlocker | undefined {
-  const { count = 0, resumedAt } = ledger.job?.failure ?? {};
+  const resumedAt = ledger.job?.failure?.resumedAt;
   const details = owned?.details;
   const wasRestarting = observation.jetJob.status?.phase === "Restarting";
-  if (count < 2 || resumedAt === undefined || !details || !wasRestarting) return undefined;
+  if (resumedAt === undefined || !details || !wasRestarting) return undefined;
   const hasSnapshot = (details.snapshot?.stats?.endedAt ?? 0) > resumedAt;
   if (hasSnapshot || observation.now - details.recordedAt >= recoveryMillis) return undefined;
   return {

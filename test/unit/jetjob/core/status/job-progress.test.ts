@@ -5,10 +5,11 @@ import { nextJobFlow } from "../../../../../src/hazelcast/job-flow.ts";
 import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
 import { planJob } from "../../../../../src/jetjob/core/plan/plan.ts";
 import { buildJobStatus } from "../../../../../src/jetjob/core/status/status.ts";
+import { currentJobError } from "../../../../../src/views/jet-job-summaries.ts";
 import { naming } from "../../../../naming.ts";
 import { graphOf, sampleAt } from "../../../hazelcast/job-sample-fixture.ts";
-import { blockerOf, type Change, edit, failed, snapshot, unavailable } from "../job-fixture.ts";
-import { settle } from "../run-planner.ts";
+import { blockerOf, type Change, edit, failed, jar, snapshot, unavailable } from "../job-fixture.ts";
+import { runUntil, settle } from "../run-planner.ts";
 import { stable, upgraded } from "../situations.ts";
 
 const statusOf = (observation: JobObservation) => statusSchema.parse(buildJobStatus(observation, planJob(observation)));
@@ -155,4 +156,9 @@ test("passes on why the cluster's requested start is refused", () => {
   const status = statusOf(edit(stable, { cluster, engine: { jobs: [] } }));
   expect(status.blockedBy).toMatchObject([{ observed: naming("TooFewForJobs"), remedy: naming("raise replicas") }]);
   expect(conditionOf(status, "Ready")?.message).toContain("TooFewForJobs");
+});
+
+test("the error of a failed job stays current while its upgrade is being prepared", () => {
+  const fixing = runUntil("wait Preparing", settle(stable, { job: failed("boom") }), { spec: { jar: jar(2) } });
+  expect(currentJobError({ ...fixing.jetJob, status: statusOf(fixing) })?.message).toBe("boom");
 });
