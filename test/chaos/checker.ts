@@ -1,5 +1,5 @@
 /**
- * Judges the history of a chaos run. This file is pure. Each episode is judged separately, so that a fault or a report
+ * Checks the history of a chaos run. This file is pure. Each episode is checked separately, so that a fault or a report
  * in one episode cannot excuse a loss in another.
  */
 
@@ -27,7 +27,7 @@ export interface Violation {
 type Finding = Omit<Violation, "episode">;
 
 /** A finished episode, with the parts of the history that concern it. */
-interface JudgedEpisode extends EpisodeRecord {
+interface CheckedEpisode extends EpisodeRecord {
   readonly checkpoint: Checkpoint;
   readonly earlier: readonly Checkpoint[];
   readonly history: History;
@@ -40,7 +40,7 @@ interface JudgedEpisode extends EpisodeRecord {
 export function findViolations(history: History): Violation[] {
   return history.episodes.flatMap((record, index) => {
     if (!record.checkpoint) return [];
-    const episode = judgedEpisode(history, { ...record, checkpoint: record.checkpoint }, index);
+    const episode = checkedEpisode(history, { ...record, checkpoint: record.checkpoint }, index);
     const findings = [checkResults, checkWrites, checkBallast, checkSides, checkRecovery].flatMap((check) =>
       check(episode),
     );
@@ -48,7 +48,7 @@ export function findViolations(history: History): Violation[] {
   });
 }
 
-function judgedEpisode(history: History, record: Required<EpisodeRecord>, index: number): JudgedEpisode {
+function checkedEpisode(history: History, record: Required<EpisodeRecord>, index: number): CheckedEpisode {
   const isDuring = ({ at }: { readonly at: number }) => at >= record.startedAt && at <= record.checkpoint.endedAt;
   const reports = history.statuses.filter((change) => change.reportsLoss && isDuring(change));
   return {
@@ -62,7 +62,7 @@ function judgedEpisode(history: History, record: Required<EpisodeRecord>, index:
 }
 
 /** A split excuses nothing here, because a protected job commits no results on the minority side. */
-function checkResults({ checkpoint, earlier, exceedsBackups, isReported }: JudgedEpisode): Finding[] {
+function checkResults({ checkpoint, earlier, exceedsBackups, isReported }: CheckedEpisode): Finding[] {
   const outputs = [...earlier, checkpoint].flatMap((each) => each.outputs);
   return checkpoint.outputs.flatMap(({ job, rounds }): Finding[] => {
     const totals = outputs.filter((output) => output.job === job).flatMap((output) => output.totals);
@@ -88,7 +88,7 @@ function findResultErrors(account: string, totals: readonly Total[], rounds: num
     .map(([error, counts]) => `${error} results of ${account}: ${formatSome(counts)}`);
 }
 
-function checkWrites(episode: JudgedEpisode): Finding[] {
+function checkWrites(episode: CheckedEpisode): Finding[] {
   const { history, checkpoint, earlier } = episode;
   const lostBefore = new Set(earlier.flatMap((each) => findLostWrites(history, each)));
   const lost = findLostWrites(history, checkpoint).filter((write) => !lostBefore.has(write));
@@ -101,7 +101,7 @@ function checkWrites(episode: JudgedEpisode): Finding[] {
 }
 
 /** The ballast is older than any fault, so a split does not excuse its loss. */
-function checkBallast({ checkpoint, earlier, exceedsBackups, isReported }: JudgedEpisode): Finding[] {
+function checkBallast({ checkpoint, earlier, exceedsBackups, isReported }: CheckedEpisode): Finding[] {
   const lost = (checkpoint.missingBallast ?? 0) - Math.max(0, ...earlier.map((each) => each.missingBallast ?? 0));
   if (lost <= 0) return [];
   const message = `${lost} entries of the ballast are missing`;
@@ -118,7 +118,7 @@ export function findLostWrites({ writes }: History, { at, keys }: Pick<Checkpoin
  * Returns the time from which a minority side may have acknowledged writes, or infinity if there was none. A frozen
  * member becomes such a side when the others expel it. An overloaded machine can also cause a split without any fault.
  */
-function minoritySince({ steps, samples, startedAt }: JudgedEpisode): number {
+function minoritySince({ steps, samples, startedAt }: CheckedEpisode): number {
   const isolating = steps.filter(({ kind, victims }) => victims && ["splitNetwork", "freezeMember"].includes(kind));
   if (isolating.length > 0) return Math.min(...isolating.map((step) => step.startedAt));
   return samples.some(({ views }) => hasTwoSides(views)) ? startedAt : Number.POSITIVE_INFINITY;
@@ -127,7 +127,7 @@ function minoritySince({ steps, samples, startedAt }: JudgedEpisode): number {
 /** A master lists a job as running for a moment after it has lost the other members, so one sample proves nothing. */
 const samplesOnTwoSides = 3;
 
-function checkSides({ checkpoint, samples }: JudgedEpisode): Finding[] {
+function checkSides({ checkpoint, samples }: CheckedEpisode): Finding[] {
   return checkpoint.outputs.flatMap(({ job }): Finding[] => {
     const running = samples.map(({ views }) => views.filter(({ runningJobs }) => runningJobs.includes(job)));
     const { length } = running.filter(hasTwoSides);
@@ -142,7 +142,7 @@ function hasTwoSides(views: readonly View[]): boolean {
 }
 
 /** After a reported loss beyond the backups, the operator is meant to wait for the user's decision. */
-function checkRecovery({ steps, checkpoint, exceedsBackups, isReported }: JudgedEpisode): Finding[] {
+function checkRecovery({ steps, checkpoint, exceedsBackups, isReported }: CheckedEpisode): Finding[] {
   const failed = steps.filter(({ outcome }) => outcome === "Failed");
   const messages = failed.map(({ kind, detail }) => `the step ${kind} failed: ${detail}`);
   const mayNeedHelp = exceedsBackups && (isReported() || checkpoint.outputs.some(({ job }) => isReported(job)));

@@ -1,4 +1,4 @@
-/** Reads the map and the jobs' results after an episode. Only the checker judges them. */
+/** Reads the map and the jobs' results after an episode. Only the checker evaluates them. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../cluster/run.ts";

@@ -224,7 +224,7 @@ const otherFields: readonly FieldBounds[] = [
 ];
 
 describe.each([...stringFields, ...otherFields])("spec.$field", ({ field, accepted, refused, within }) => {
-  const dryRunWithValue = (value: unknown) => api.judge((within ?? ((inner) => specWith(field, inner)))(value));
+  const dryRunWithValue = (value: unknown) => api.dryRun((within ?? ((inner) => specWith(field, inner)))(value));
 
   test.each(accepted.map((value) => ({ value })))("accepts $value", async ({ value }) => {
     expect(await dryRunWithValue(value)).toMatchObject({ status: 201, causes: [] });
@@ -260,8 +260,8 @@ describe("lists and maps have size limits", () => {
     ["config.hazelcast", 256, (count) => ({ version: "5.8.0", config: { hazelcast: buildMap(count) } })],
   ];
   test.each(limits)("spec.%s holds at most %i entries", async (field, limit, spec) => {
-    expect((await api.judge(spec(limit))).status).toBe(201);
-    const { status, causes } = await api.judge(spec(limit + 1));
+    expect((await api.dryRun(spec(limit))).status).toBe(201);
+    const { status, causes } = await api.dryRun(spec(limit + 1));
     expect(status).toBe(422);
     expect(causes[0]).toMatchObject({ field: `spec.${field}` });
   });
@@ -283,7 +283,7 @@ describe("lists and maps have size limits", () => {
       { maintenanceWindows: [...window("0 2 * * 6").maintenanceWindows, ...window("0 3 * * 6").maintenanceWindows] },
     ],
   ])("spec.%s rejects duplicate items", async (field, spec) => {
-    const { status, causes } = await api.judge(spec);
+    const { status, causes } = await api.dryRun(spec);
     expect(status).toBe(422);
     expect(causes).toContainEqual(expect.objectContaining({ field: `spec.${field}[]`, reason: "FieldValueDuplicate" }));
   });

@@ -35,11 +35,11 @@ beforeAll(async () => {
   const apply = (input: string) =>
     api.server.kubectl(["apply", "--server-side", "--force-conflicts", "-f", "-"], input);
   await apply(JSON.stringify(definition));
-  const isAccepted = async () => ((await api.judge(legacySpecs["mistyped"]!)).status === 201 ? true : undefined);
+  const isAccepted = async () => ((await api.dryRun(legacySpecs["mistyped"]!)).status === 201 ? true : undefined);
   await until("the earlier schema to be in force", isAccepted, { timeoutMillis: 60_000 });
   for (const [name, spec] of Object.entries(legacySpecs)) await api.make(name, spec);
   await apply(readFileSync(crdFile, "utf8"));
-  const isRejected = async () => ((await api.judge(legacySpecs["mistyped"]!)).status === 422 ? true : undefined);
+  const isRejected = async () => ((await api.dryRun(legacySpecs["mistyped"]!)).status === 422 ? true : undefined);
   await until("the schema to be in force", isRejected, { timeoutMillis: 60_000 });
 });
 afterAll(() => api?.stop());
@@ -54,7 +54,7 @@ describe.each(Object.entries(legacySpecs))(
 
     test("accepts changes to other fields", async () => {
       const more = { replicas: 5, config: { hazelcast: { list: { a: {} }, metrics: { enabled: false } } } };
-      expect(await api.judgePatch(name, { spec: more })).toMatchObject({ status: 200, causes: [] });
+      expect(await api.dryRunPatch(name, { spec: more })).toMatchObject({ status: 200, causes: [] });
     });
 
     test("accepts status updates", async () => {
@@ -67,12 +67,12 @@ describe.each(Object.entries(legacySpecs))(
 
     test("accepts the removal of the key", async () => {
       const corrected = { config: { hazelcast: null } };
-      expect(await api.judgePatch(name, { spec: corrected })).toMatchObject({ status: 200, causes: [] });
+      expect(await api.dryRunPatch(name, { spec: corrected })).toMatchObject({ status: 200, causes: [] });
     });
 
     test("rejects additional unknown keys", async () => {
       const more = { config: { hazelcast: { "another-one": 1, "and-a-third": 1 } } };
-      expect(await api.judgePatch(name, { spec: more })).toMatchObject({ status: 422 });
+      expect(await api.dryRunPatch(name, { spec: more })).toMatchObject({ status: 422 });
     });
   },
 );

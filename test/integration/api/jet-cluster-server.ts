@@ -39,14 +39,14 @@ export interface JetClusterServer {
   readonly server: TestApiServer;
   send(call: ApiRequest): Promise<ApiResponse>;
   /** Creates a JetCluster as a dry run. Nothing is stored. */
-  judge(spec: Json, name?: string): Promise<ApiResponse>;
+  dryRun(spec: Json, name?: string): Promise<ApiResponse>;
   /**
    * Creates a JetCluster.
    * @throws Error if the API server rejects it.
    */
   make(name: string, spec: Json): Promise<void>;
   /** Applies a merge patch as a dry run. Nothing is stored. */
-  judgePatch(name: string, patch: Json): Promise<ApiResponse>;
+  dryRunPatch(name: string, patch: Json): Promise<ApiResponse>;
   stop(): Promise<void>;
 }
 
@@ -67,12 +67,12 @@ export async function startJetClusterServer(): Promise<JetClusterServer> {
   return {
     server,
     send,
-    judge: (spec, name = "orders") => send({ method: "POST", query: { dryRun: "All" }, body: jetCluster(name, spec) }),
+    dryRun: (spec, name = "orders") => send({ method: "POST", query: { dryRun: "All" }, body: jetCluster(name, spec) }),
     async make(name, spec) {
       const { status, body } = await send({ method: "POST", body: jetCluster(name, spec) });
       if (status !== 201) throw new Error(`JetCluster ${name}: ${JSON.stringify(body)}`);
     },
-    judgePatch: (name, patch) => send({ method: "PATCH", path: name, query: { dryRun: "All" }, body: patch }),
+    dryRunPatch: (name, patch) => send({ method: "PATCH", path: name, query: { dryRun: "All" }, body: patch }),
     async stop() {
       await agent.destroy();
       await server.stop();

@@ -51,7 +51,7 @@ describe("defaults", () => {
       image: { repository: "a" },
       losslessRestart: { archive: { storage: { size: 1 } } },
     };
-    expect((await api.judge(spec)).body).toMatchObject({
+    expect((await api.dryRun(spec)).body).toMatchObject({
       spec: {
         jobs: { duringDisruption: "KeepRunning", resume: "Manual", quorumRefresh: "Refuse" },
         image: { repository: "a", pullPolicy: "IfNotPresent" },
@@ -66,13 +66,13 @@ describe("defaults", () => {
   test.each(acceptedSpecs.map((spec) => ({ spec, shown: JSON.stringify(spec) })))(
     "are the same in the API server and in the operator's schema: $shown",
     async ({ spec }) => {
-      expect((await api.judge(spec)).body.spec).toEqual(jetClusterSpec.parse(spec));
+      expect((await api.dryRun(spec)).body.spec).toEqual(jetClusterSpec.parse(spec));
     },
   );
 });
 
 test("a null field is treated as absent, and gets its default if it has one", async () => {
-  const { status, body } = await api.judge({
+  const { status, body } = await api.dryRun({
     version: null,
     backupCount: null,
     jobs: null,
@@ -94,7 +94,7 @@ describe("unknown fields", () => {
   });
 
   test("are dropped with a warning for other clients", async () => {
-    const { status, body, warnings } = await api.judge(unknown);
+    const { status, body, warnings } = await api.dryRun(unknown);
     expect(status).toBe(201);
     expect(warnings).toContain('unknown field \\"spec.replica\\"');
     expect(body.spec).not.toHaveProperty("replica");
@@ -133,7 +133,7 @@ describe("status", () => {
       { name: "night", schedule: "0 2 * * *", durationSeconds: 3600, timeZone: "Europe/Berln" },
     ];
     const spec = { maintenanceWindows, config: { hazelcast: { "partition-grup": {} } } };
-    expect((await api.judge(spec)).causes.map(({ field }) => field).sort()).toEqual([
+    expect((await api.dryRun(spec)).causes.map(({ field }) => field).sort()).toEqual([
       "spec.config.hazelcast",
       "spec.maintenanceWindows[].timeZone",
     ]);
@@ -143,14 +143,14 @@ describe("status", () => {
       key === validationsKey ? value.filter((rule: { optionalOldSelf?: boolean }) => !rule.optionalOldSelf) : value,
     );
     await api.server.kubectl(["replace", "-f", "-"], lenient);
-    const accepted = async () => (await api.judge(spec)).status;
+    const accepted = async () => (await api.dryRun(spec)).status;
     await expect.poll(accepted, { timeout: 60_000, interval: 200 }).toBe(201);
     await api.make("older", spec);
     await api.server.kubectl(["replace", "-f", crdFile]);
     await expect.poll(accepted, { timeout: 60_000, interval: 200 }).toBe(422);
     expect((await api.send({ method: "PATCH", path: "older/status", body: { status } })).status).toBe(200);
-    expect((await api.judgePatch("older", { metadata: { labels: { a: "b" } } })).status).toBe(200);
-    expect((await api.judgePatch("older", { spec: { replicas: 5 } })).status).toBe(200);
+    expect((await api.dryRunPatch("older", { metadata: { labels: { a: "b" } } })).status).toBe(200);
+    expect((await api.dryRunPatch("older", { spec: { replicas: 5 } })).status).toBe(200);
   });
 });
 

@@ -54,16 +54,16 @@ function expectValidationResult(response: ApiResponse, refused: string | undefin
 
 describe("a JetCluster with replicas", () => {
   test.each(sizes)("$replicas at creation", async ({ replicas, refused }) => {
-    expectValidationResult(await api.judge({ replicas }), refused);
+    expectValidationResult(await api.dryRun({ replicas }), refused);
   });
 
   test.each(sizes)("$replicas in a patch", async ({ replicas, refused }) => {
-    expectValidationResult(await api.judgePatch("scaled", { spec: { replicas } }), refused);
+    expectValidationResult(await api.dryRunPatch("scaled", { spec: { replicas } }), refused);
   });
 
   test("absent or null defaults to three members", async () => {
-    expect((await api.judge({})).body).toMatchObject({ spec: { replicas: 3 } });
-    expect((await api.judge({ replicas: null })).body).toMatchObject({ spec: { replicas: 3 } });
+    expect((await api.dryRun({})).body).toMatchObject({ spec: { replicas: 3 } });
+    expect((await api.dryRun({ replicas: null })).body).toMatchObject({ spec: { replicas: 3 } });
   });
 });
 
@@ -89,7 +89,7 @@ describe("the scale subresource", () => {
   test("accepts an even number when evenReplicas is RoundUp, and stores it unchanged", async () => {
     expect((await scale("rounded", 4)).status).toBe(200);
     expect((await api.send({ method: "GET", path: "rounded" })).body).toMatchObject({ spec: { replicas: 4 } });
-    expect(replicasErrorMessage(await api.judgePatch("rounded", { spec: { evenReplicas: "Reject" } }))).toContain(
+    expect(replicasErrorMessage(await api.dryRunPatch("rounded", { spec: { evenReplicas: "Reject" } }))).toContain(
       mustBeOdd,
     );
   });

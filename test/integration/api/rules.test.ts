@@ -17,7 +17,7 @@ describe("the API server rejects", () => {
   test.each(rejectedCases.map((c) => ({ ...c, shown: JSON.stringify(c.spec) })))(
     "$shown",
     async ({ at, message, spec }) => {
-      const { status, causes } = await api.judge(spec);
+      const { status, causes } = await api.dryRun(spec);
       expect(status).toBe(422);
       // If a field has both a pattern and a rule that explains the pattern, the API server reports both.
       expect(causes.filter(({ message }) => !message.includes("in body should match"))).toEqual([
@@ -29,14 +29,14 @@ describe("the API server rejects", () => {
 
 describe("the API server accepts", () => {
   test.each(acceptedSpecs.map((spec) => ({ spec, shown: JSON.stringify(spec) })))("$shown", async ({ spec }) => {
-    const { status, causes, warnings } = await api.judge(spec);
+    const { status, causes, warnings } = await api.dryRun(spec);
     expect({ status, causes, warnings }).toEqual({ status: 201, causes: [], warnings: "" });
   });
 });
 
 test("the rejection of an unknown key lists it and the known keys, even in a section of the maximum size", async () => {
   const unknown = Object.fromEntries(Array.from({ length: 255 }, (_, index) => [`k${index}`, 1]));
-  const { causes } = await api.judge({ config: { hazelcast: { ...unknown, queue: {} } } });
+  const { causes } = await api.dryRun({ config: { hazelcast: { ...unknown, queue: {} } } });
   expect(causes).toEqual([
     expect.objectContaining({
       message: expect.stringMatching(/unknown keys \[[^\]]*"k254"[^\]]*\].*known keys are .*"queue"/),
@@ -46,7 +46,7 @@ test("the rejection of an unknown key lists it and the known keys, even in a sec
 });
 
 test.each([true, 1.5, 2 ** 60])("the property value %s is rejected with the name of the property", async (value) => {
-  const { status, causes } = await api.judge({ config: { properties: { "hazelcast.jmx": value } } });
+  const { status, causes } = await api.dryRun({ config: { properties: { "hazelcast.jmx": value } } });
   expect(status).toBe(422);
   expect(causes.map(({ field }) => field)).toContain("spec.config.properties.hazelcast.jmx");
 });
@@ -56,7 +56,7 @@ test("the CRD can be installed with a client-side apply", async () => {
 });
 
 test("an invalid bucket name is quoted in an explanation instead of being compared with a pattern", async () => {
-  const { causes } = await api.judge({ backup: { to: { s3: { bucket: "s3://backups/team" } } } });
+  const { causes } = await api.dryRun({ backup: { to: { s3: { bucket: "s3://backups/team" } } } });
   expect(causes).toMatchObject([
     { field: "spec.backup.to.s3.bucket", message: expect.stringMatching(/belongs in prefix.*"s3:\/\/backups\/team"/) },
   ]);
@@ -64,11 +64,11 @@ test("an invalid bucket name is quoted in an explanation instead of being compar
 
 describe("the name of a JetCluster", () => {
   test.each(["a", "orders", "orders-2", "a--b", "a".repeat(40)])("may be %s", async (name) => {
-    expect((await api.judge({}, name)).status).toBe(201);
+    expect((await api.dryRun({}, name)).status).toBe(201);
   });
 
   test.each(["1a", "a.b", "orders.eu", "a".repeat(41), "9"])("may not be %s", async (name) => {
-    const { status, causes } = await api.judge({}, name);
+    const { status, causes } = await api.dryRun({}, name);
     expect(status).toBe(422);
     expect(causes.map(({ message }) => message)).toEqual([
       expect.stringContaining(

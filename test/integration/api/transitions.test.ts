@@ -13,7 +13,7 @@ afterAll(() => api?.stop());
 async function change(from: Record<string, unknown>, patch: Record<string, unknown>) {
   const name = `cluster-${serial++}`;
   await api.make(name, from);
-  return api.judgePatch(name, { spec: patch });
+  return api.dryRunPatch(name, { spec: patch });
 }
 
 const withTitles = <T extends { from: unknown; patch: unknown }>(cases: readonly T[]) =>
@@ -37,7 +37,7 @@ describe("the API server accepts the change from", () => {
 
 test("the spec cannot be removed, because that would reset every field to its default", async () => {
   await api.make("whole", { replicas: 5 });
-  const { status, causes } = await api.judgePatch("whole", { spec: null });
+  const { status, causes } = await api.dryRunPatch("whole", { spec: null });
   expect(status).toBe(422);
   expect(causes).toContainEqual({ field: "spec", reason: "FieldValueRequired", message: "Required value" });
 });

@@ -1,4 +1,4 @@
-/** Runs test/sample-job/versioned as a JetJob, and judges the results that it writes to a map. */
+/** Runs test/sample-job/versioned as a JetJob, and checks the results that it writes to a map. */
 
 import { expect } from "vitest";
 import type { JetClusterSpecInput } from "../../../../src/api/jetcluster/jet-cluster.ts";
