@@ -18,7 +18,10 @@ let operator: Release | undefined;
 let postgres: Postgres;
 
 const writingTo = (table: string) => ({
-  jar: { configMap: { name: "program", key: "job.jar" }, arguments: ["jdbc", `INSERT INTO ${table} VALUES (?)`, url] },
+  jar: {
+    configMap: { name: "program", key: "job.jar" },
+    arguments: ["ticks-to-table", `INSERT INTO ${table} VALUES (?)`, url],
+  },
   config: { processingGuarantee: "AtLeastOnce", snapshotIntervalSeconds: 2 } as const,
 });
 

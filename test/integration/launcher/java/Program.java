@@ -70,7 +70,7 @@ public final class Program {
                 jet.newJob(load).join();
                 jet.newJob(counting(null), config);
                 break;
-            case "jdbc":
+            case "ticks-to-table":
                 Pipeline ticks = Pipeline.create();
                 ticks.readFrom(TestSources.itemStream(5)).withoutTimestamps()
                         .writeTo(Sinks.jdbc(args[1], args[2], (statement, tick) -> statement.setLong(1, tick.timestamp())));
