@@ -67,6 +67,8 @@ function flowState(inputs: ProgressInputs, { itemsIn, quietMillis }: JobFlow): F
     const staysIdle = previous?.state === "Idle" && previous.items?.in === itemsIn;
     return staysIdle || quietMillis >= refreshMillis ? "Idle" : "Flowing";
   }
+  // The counts start again with each execution.
+  if (previous?.state === "Flowing" && quietMillis < firstInputMillis) return "Flowing";
   const lastReader = previous?.lastInputRevision;
   const expectsInput = lastReader !== undefined && lastReader !== inputs.ledger.job?.revision.number;
   return expectsInput && (previous?.state === "NoInput" || quietMillis >= firstInputMillis) ? "NoInput" : "Idle";

@@ -93,7 +93,9 @@ function heapsTooFull(assessment: Assessment): ConditionResult | undefined {
   const evictions = offersEvictionDespiteMemory(assessment)
     ? ` Evictions are blocked. To allow them at the risk of losing data: ${acceptCommand(context, "lose-data")}`
     : "";
-  const message = `${risk}: ${describeHeapNeed(context, usage, target)}. To make room, ${moreMemoryRemedy(context, usage, target)}.${exhausted}${evictions}`;
+  // A single member that grows into a cluster must then survive the loss of a member too.
+  const remedy = moreMemoryRemedy(context, usage, { ...target, absent: 1 });
+  const message = `${risk}: ${describeHeapNeed(context, usage, target)}. To make room, ${remedy}.${exhausted}${evictions}`;
   return { type, status: "False", reason: "NotEnoughMemory", message };
 }
 

@@ -238,6 +238,11 @@ describe("the status", () => {
     expect(statusOf({ ...seen, pods, members }).blockedBy?.[0]?.remedy).toContain("Blocking tasklet");
   });
 
+  test("advises a full single member a size that survives the loss of a member", () => {
+    const memorySafe = statusOf(filled(1, 0.87)).conditions?.find(({ type }) => type === "MemorySafe");
+    expect(memorySafe?.message).toContain("spec.replicas to 5");
+  });
+
   test("explains why the replacements of members with full heaps elect no master", () => {
     const full = filled(3, 0.97);
     const pods = full.pods.map((pod) => ({ ...pod, ready: false }));
