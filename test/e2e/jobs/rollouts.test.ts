@@ -83,6 +83,27 @@ test("suspends the job and resumes it from its state", async () => {
   await expectExactlyOnce(reader, name, ["v1", "v2"]);
 });
 
+test("retains the state of a deleted JetJob for the next one", async () => {
+  await job.apply({ ...secondVersion, deletionPolicy: "Retain" });
+  const { jobId } = (await job.ready()).status ?? {};
+  await job.remove();
+  await expectNoNewResults();
+  await job.apply(secondVersion);
+  expect((await job.ready()).status?.jobId).toBe(jobId);
+  await expectExactlyOnce(reader, name, ["v1", "v2"]);
+});
+
+test("restarts the job with its state, and reports that data flows", async () => {
+  const { jobId } = (await job.read()).status ?? {};
+  await cluster.kubectl("annotate", "jetjob", name, "jet-operator.io/restart-at=1");
+  await job.waitFor(
+    "a new job with input",
+    ({ status }) => status?.jobId !== jobId && status?.flow?.state === "Flowing",
+  );
+  await job.ready();
+  await expectExactlyOnce(reader, name, ["v1", "v2"]);
+});
+
 test("cancels the job when the JetJob is deleted", async () => {
   await job.remove();
   await expectNoNewResults();
