@@ -86,7 +86,7 @@ test("suspends the job and resumes it from its state", async () => {
 test("retains the state of a deleted JetJob for the next one", async () => {
   await job.apply({ ...secondVersion, deletionPolicy: "Retain" });
   const { jobId } = (await job.ready()).status ?? {};
-  await job.remove();
+  await cluster.kubectl("delete", "jetjob", name);
   await expectNoNewResults();
   await job.apply(secondVersion);
   expect((await job.ready()).status?.jobId).toBe(jobId);
