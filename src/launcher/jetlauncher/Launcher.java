@@ -28,7 +28,7 @@ public final class Launcher {
             else prepareJar(options);
             termination.succeed(
                     options.has("force-job")
-                            ? "The members were told to end the blocked job."
+                            ? "The end of the blocked job has been requested."
                             : "The job is prepared.");
         } catch (Throwable error) {
             termination.fail(Failure.from("The preparation failed", error));
