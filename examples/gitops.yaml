@@ -11,7 +11,7 @@ spec:
   replicas: 3
   version: "5.7.0"
   jobs:
-    allowJetJobs: true # Whoever can write a JetJob in this namespace can run code in the members.
+    allowJetJobs: true # Any user who can write a JetJob in this namespace can run code in the members.
     quorumRefresh: Automatic # Lowers the quorum of protected jobs when the cluster scales down.
   resources:
     requests: {cpu: 500m, memory: 2Gi}

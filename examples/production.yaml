@@ -20,7 +20,7 @@ spec:
         # any queues or other data structures that you use.
         default: {backup-count: 2}
   jobs:
-    allowJetJobs: true # Whoever can write a JetJob in this namespace can run code in the members.
+    allowJetJobs: true # Any user who can write a JetJob in this namespace can run code in the members.
     quorumRefresh: Automatic # Lowers the quorum of protected jobs when the cluster scales down.
   resources:
     # Equal requests and limits give the pods the Guaranteed QoS class.
