@@ -58,9 +58,11 @@ const allowed: Record<string, readonly string[]> = {
     "kube",
     "observability",
     "terminal",
+    "tunnel",
     "views",
   ],
-  dashboard: ["api", "config", "engine", "hazelcast", "jetcluster/core", "jetjob/core", "kube", "views"],
+  dashboard: ["api", "config", "engine", "hazelcast", "jetcluster/core", "jetjob/core", "kube", "tunnel", "views"],
+  tunnel: ["api", "engine", "kube"],
   views: ["api", "jetcluster/core", "jetjob/core"],
   http: ["observability"],
   observability: ["kube"],
@@ -121,6 +123,13 @@ test("jetjob/ imports only the listed modules of jetcluster/", () => {
     .flatMap((file) => readImports(file).map(({ specifier }) => join(dirname(file), specifier)))
     .filter((target) => target.startsWith("jetcluster/"));
   expect([...new Set(imported)].sort()).toEqual(clusterModulesForJetJobs);
+});
+
+test("only the dashboard command imports from dashboard/", () => {
+  const importing = files
+    .filter((file) => partForFile(file) === "cli")
+    .filter((file) => readImports(file).some(({ specifier }) => specifier.includes("/dashboard/")));
+  expect(importing).toEqual(["cli/commands/dashboard.ts"]);
 });
 
 describe.each(["status", "plan/checks"])("core/%s", (folder) => {

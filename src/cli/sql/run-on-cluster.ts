@@ -4,12 +4,12 @@
  */
 
 import { addAbortListener } from "node:events";
-import { createMemberTunnel, type Member } from "../../dashboard/sources/member-tunnel.ts";
 import { EngineError, MalformedError, NoAnswerError } from "../../engine/protocol/errors.ts";
 import type { RawEntry } from "../../engine/protocol/serialized-entries.ts";
 import { listMapNames, readMapSizes, type SendAll, sampleEntries } from "../../engine/sql/browse-maps.ts";
 import type { Value } from "../../engine/sql/describe-value.ts";
 import type { OfficialClient } from "../../engine/sql/official-client.ts";
+import { createMemberTunnel, type Member } from "../../tunnel/member-tunnel.ts";
 import type { Session } from "../api-server-session.ts";
 import { Refused } from "../errors.ts";
 import { readCluster } from "../fetch-clusters.ts";

@@ -1,7 +1,7 @@
-import type { Member } from "../../dashboard/sources/member-tunnel.ts";
 import type * as ClientProgram from "../../engine/sql/official-client.ts";
 import { systemClock } from "../../kube/clock.ts";
 import { createDeadline } from "../../kube/deadline.ts";
+import type { Member } from "../../tunnel/member-tunnel.ts";
 import type { Session } from "../api-server-session.ts";
 import { Refused } from "../errors.ts";
 import { forwardToMember } from "./find-member.ts";

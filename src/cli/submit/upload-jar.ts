@@ -2,7 +2,6 @@
 
 import process from "node:process";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import { createMemberTunnel } from "../../dashboard/sources/member-tunnel.ts";
 import {
   type JarId,
   type JarPart,
@@ -14,6 +13,7 @@ import {
 import type { ProtocolSession } from "../../engine/protocol/authenticated-session.ts";
 import { EngineError, MalformedError, NoAnswerError } from "../../engine/protocol/errors.ts";
 import { TransportError } from "../../kube/errors.ts";
+import { createMemberTunnel } from "../../tunnel/member-tunnel.ts";
 import type { Session } from "../api-server-session.ts";
 import { Refused } from "../errors.ts";
 import { findMember, forwardToMember } from "../sql/find-member.ts";

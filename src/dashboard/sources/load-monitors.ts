@@ -8,12 +8,12 @@ import type { JobGraph } from "../../hazelcast/job-graph.ts";
 import { appendSample, computeJobLoad } from "../../hazelcast/job-load.ts";
 import type { JobSample } from "../../hazelcast/job-sample.ts";
 import { type Clock, sleep, systemClock } from "../../kube/clock.ts";
+import { createMemberTunnel, type ForwardPort, type Member, type MemberTunnel } from "../../tunnel/member-tunnel.ts";
 import type { CommandFormatter } from "../../views/suggested-commands.ts";
 import type { Part } from "../api-types.ts";
 import { assessLiveLoad, type TimedLoad } from "../views/backlog.ts";
 import type { LoadReading } from "../views/live-view.ts";
 import { explainFailure, type Failure } from "./explain-failure.ts";
-import { createMemberTunnel, type ForwardPort, type Member, type MemberTunnel } from "./member-tunnel.ts";
 
 export interface LoadTarget {
   readonly jobId: string;

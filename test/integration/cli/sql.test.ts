@@ -2,10 +2,10 @@
 
 import { connect } from "node:net";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { createMemberTunnel } from "../../../src/dashboard/sources/member-tunnel.ts";
 import { jobSummaries } from "../../../src/engine/protocol/messages/cluster-and-jobs.ts";
 import { listMapNames, readMapSizes, type SendAll, sampleEntries } from "../../../src/engine/sql/browse-maps.ts";
 import { connectOfficialClient, type OfficialClient } from "../../../src/engine/sql/official-client.ts";
+import { createMemberTunnel } from "../../../src/tunnel/member-tunnel.ts";
 import { shopJar, sqlJar } from "../archive/shop-classes.ts";
 import { clusterName, startCluster, type TestCluster } from "../engine/members.ts";
 

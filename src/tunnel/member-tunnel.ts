@@ -1,13 +1,13 @@
 import type { Duplex } from "node:stream";
-import { port } from "../../api/jetcluster/labels-annotations-and-names.ts";
-import { authenticateSession, type ProtocolSession } from "../../engine/protocol/authenticated-session.ts";
-import { NoAnswerError } from "../../engine/protocol/errors.ts";
-import { MessageReader } from "../../engine/protocol/frames.ts";
-import { ProtocolSocket } from "../../engine/protocol/socket.ts";
-import type { PodPort } from "../../kube/client/port-forward.ts";
-import { systemClock } from "../../kube/clock.ts";
-import { createDeadline } from "../../kube/deadline.ts";
-import { sameJson } from "../../lib/same-json.ts";
+import { port } from "../api/jetcluster/labels-annotations-and-names.ts";
+import { authenticateSession, type ProtocolSession } from "../engine/protocol/authenticated-session.ts";
+import { NoAnswerError } from "../engine/protocol/errors.ts";
+import { MessageReader } from "../engine/protocol/frames.ts";
+import { ProtocolSocket } from "../engine/protocol/socket.ts";
+import type { PodPort } from "../kube/client/port-forward.ts";
+import { systemClock } from "../kube/clock.ts";
+import { createDeadline } from "../kube/deadline.ts";
+import { sameJson } from "../lib/same-json.ts";
 
 export type ForwardPort = (target: PodPort, signal: AbortSignal) => Promise<Duplex>;
 
