@@ -6,7 +6,7 @@ import type { JobAcceptedAction } from "../jetjob/core/model/requested-revision.
 /** The description of each action, shown to the user who is about to accept it. */
 export const actionDescriptions: Record<AcceptedAction, string> = {
   "lose-data": "continue with the requested change, although jobs or maps will lose state",
-  "submit-again": "change the engine's minor version, and resubmit each job yourself from its saved state",
+  "submit-again": "change the engine's minor version; the operator resubmits JetJobs, and you resubmit other jobs",
   "acknowledge-loss": "acknowledge a loss that has already happened; this causes no further loss",
   "restore-archive": "discard the members' current state and restore the newest archive",
   "lower-job-quorum": "let protected jobs from the archive run with fewer members than they require",

@@ -30,7 +30,7 @@ export const blockReasons = {
     resolution: "NeedsUser",
     meaning: "The archive was written by another minor version of the engine.",
     advice:
-      "Set `spec.version` to the version in the message, start the cluster, then [upgrade](upgrade.md#another-minor-version-of-the-engine).",
+      "Set `spec.version` to the version in the message. If it offers `submit-again`, accept it to [upgrade](upgrade.md#another-minor-version-of-the-engine).",
   },
   ArchiveVolumeMissing: {
     resolution: "NeedsUser",
@@ -305,7 +305,8 @@ export const blockReasons = {
   SnapshotIncomplete: {
     resolution: "NeedsUser",
     meaning: "A job's snapshot is missing entries, so restarting the job would lose state.",
-    advice: "Add members, or give the common pool two threads. See [SnapshotIncomplete](#snapshotincomplete).",
+    advice:
+      "Add members, and restart the cluster to get the snapshot patch once the snapshots are complete. See [SnapshotIncomplete](#snapshotincomplete).",
   },
   SnapshotUnchecked: {
     resolution: "Transient",

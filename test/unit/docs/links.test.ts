@@ -58,7 +58,14 @@ test("examples/README.md links to every example", () => {
   expect(missing).toEqual([]);
 });
 
-test("the README links to every page", () => {
-  const linked = relativeLinks("README.md").map(({ file }) => file);
-  expect(userPages.filter((page) => page !== "README.md" && !linked.includes(page))).toEqual([]);
+test.each(["README.md", "docs/README.md"])("%s links to every page", (start) => {
+  const linked = relativeLinks(start).map(({ file }) => file);
+  expect(userPages.filter((page) => page !== start && !linked.includes(page))).toEqual([]);
+});
+
+test("the contents of the troubleshooting page list every section", () => {
+  const page = "docs/guide/troubleshooting.md";
+  const [introduction = ""] = read(page).split("\n## ");
+  const [_title, ...sections] = headingAnchors(page);
+  expect(sections.filter((anchor) => !introduction.includes(`](#${anchor})`))).toEqual([]);
 });

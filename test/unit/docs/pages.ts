@@ -9,7 +9,12 @@ const pagesIn = (directory: string) =>
     .map((name) => `${directory}/${name}`);
 
 /** The README, the guide and the reference. Paths are relative to the repository root. */
-export const userPages: readonly string[] = ["README.md", ...pagesIn("docs/guide"), ...pagesIn("docs/reference")];
+export const userPages: readonly string[] = [
+  "README.md",
+  "docs/README.md",
+  ...pagesIn("docs/guide"),
+  ...pagesIn("docs/reference"),
+];
 
 export const contributorPages: readonly string[] = ["CONTRIBUTING.md", ...pagesIn("docs/contributing")];
 
