@@ -1,35 +1,42 @@
-import { chmodSync, existsSync, mkdirSync, readdirSync, realpathSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  realpathSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import type { Progress } from "../cluster/binaries.ts";
 import { ensurePackages } from "../cluster/prerequisites.ts";
 import { run } from "../cluster/run.ts";
 import { cachedLayer } from "./image-cache.ts";
 import { contentKey, copyProgram, type Layer, sharedLibraries } from "./image-writer.ts";
+import { type Jdk, machineJdk } from "./jdk.ts";
 
 /** The location of the Java runtime in the images. */
 export const javaHome = "/opt/java";
 
 /**
- * Returns the base layer of all Java images. It contains a small Java runtime built from this machine's JDK, bash for
+ * Returns the base layer of all Java images. It contains a small Java runtime built from `jdk`, bash for
  * the engines' start scripts, busybox for the other commands that they call, and the C library.
  * @throws if there is no JDK
  */
-export async function javaBaseLayer(progress: Progress): Promise<Layer> {
+export async function javaBaseLayer(progress: Progress, jdk = machineJdk): Promise<Layer> {
   await ensurePackages(progress, { busybox: "/bin/busybox" });
-  return cachedLayer("java-root", await javaBaseLayerKey(), async (root) => {
+  return cachedLayer("java-root", await javaBaseLayerKey(jdk), async (root) => {
     progress("making a Java runtime (about 30 s, once)");
     makeDirectories(root);
     await addShell(root);
-    await addJava(root);
+    await addJava(root, jdk);
   });
 }
 
 /** Returns the layer's cache key, which changes with the JDK and with this file. */
-export async function javaBaseLayerKey(): Promise<string> {
-  return contentKey(
-    [await run(["jlink", "--version"]), await run(["java", "-version", "-Xinternalversion"])],
-    [import.meta.filename],
-  );
+export async function javaBaseLayerKey(jdk = machineJdk): Promise<string> {
+  return contentKey([await run([jdk.java, "-Xinternalversion"])], [import.meta.filename]);
 }
 
 /** `java.se` is included because the engine's start script requires it. */
@@ -76,27 +83,29 @@ async function addShell(root: string): Promise<void> {
   }
 }
 
-async function addJava(root: string): Promise<void> {
+async function addJava(root: string, jdk: Jdk): Promise<void> {
   const home = join(root, javaHome);
-  await run(
-    [
-      "jlink",
-      "--add-modules",
-      modules.join(","),
-      "--strip-debug",
-      "--no-header-files",
-      "--no-man-pages",
-      "--output",
-      home,
-    ],
-    { timeoutMillis: 300_000 },
-  );
+  if (jdk.home) copyRuntime(jdk.home, home);
+  else await linkRuntime(home);
   await addLibraries(root, home);
   symlinkSync(`${javaHome}/bin/java`, join(root, "usr/bin/java"));
   // The JVM validates its class data sharing archive against the timestamps of its source files, which are all 0 in an
   // image.
   await run(["find", home, "-exec", "touch", "-h", "-d", "@0", "{}", "+"]);
   await run([join(home, "bin/java"), "-Xshare:dump"], { timeoutMillis: 120_000 });
+}
+
+async function linkRuntime(home: string): Promise<void> {
+  const options = ["--add-modules", modules.join(","), "--strip-debug", "--no-header-files", "--no-man-pages"];
+  await run(["jlink", ...options, "--output", home], { timeoutMillis: 300_000 });
+}
+
+/** The JDK of conda-forge lacks the module files that jlink needs. */
+function copyRuntime(source: string, home: string): void {
+  const filter = (file: string) => !/(\.(zip|sym|jsa|debuginfo)|\/fonts)$/.test(file);
+  for (const part of ["bin", "conf", "lib"]) {
+    cpSync(join(source, part), join(home, part), { recursive: true, dereference: true, filter });
+  }
 }
 
 async function addLibraries(root: string, home: string): Promise<void> {

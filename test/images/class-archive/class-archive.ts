@@ -23,11 +23,11 @@ export const buildTimeout = { timeoutMillis: 600_000 };
 export async function recordLoadedClasses(
   jars: readonly string[],
   work: string,
-  javaOptions: readonly string[] = [],
+  javaCommand: readonly string[] = ["java"],
 ): Promise<string> {
   const [classes, list] = [join(work, "training"), join(work, "classes.txt")];
   await run(["javac", "-proc:none", "-d", classes, "-cp", jars.join(":"), trainingRun], buildTimeout);
-  const java = ["java", "-XX:TieredStopAtLevel=1", `-XX:DumpLoadedClassList=${list}`, ...javaOptions];
+  const java = [...javaCommand, "-XX:TieredStopAtLevel=1", `-XX:DumpLoadedClassList=${list}`];
   await run(inNetworkNamespace([...java, "-cp", [...jars, classes].join(":"), "TrainingRun"]), buildTimeout);
   return list;
 }

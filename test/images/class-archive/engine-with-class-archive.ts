@@ -44,10 +44,11 @@ export function withClassArchive(engine: Recipe): Recipe {
 /** The image's own Java writes the archive, and sees the jars with the paths and timestamps that they have in a pod. */
 async function addArchive(root: string, work: string, base: Layer, jars: readonly string[]): Promise<void> {
   const hostJars = jars.map((jar) => join(root, jar));
-  const list = await recordLoadedClasses(hostJars, work, ["-Dhazelcast.logging.type=log4j2"]);
   const unpacked = join(work, "unpacked");
   mkdirSync(unpacked);
   await run(["tar", "-xf", base.file, "-C", unpacked]);
+  const java = [join(unpacked, javaHome, "bin/java"), "-Dhazelcast.logging.type=log4j2"];
+  const list = await recordLoadedClasses(hostJars, work, java);
   cpSync(join(root, lib), join(unpacked, lib), { recursive: true });
   for (const jar of jars) utimesSync(join(unpacked, jar), 0, 0);
   copyFileSync(list, join(unpacked, "classes.txt"));
