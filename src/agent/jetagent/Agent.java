@@ -5,6 +5,7 @@ import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import java.lang.instrument.Instrumentation;
 import java.lang.reflect.Proxy;
+import java.security.Security;
 import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +25,7 @@ public final class Agent {
 
     private Agent() {}
 
-    /** The argument is the number of seconds after which the member shuts down even if it is not yet demoted. */
+    /** The argument is the number of seconds after which the member shuts down even if it still holds data. */
     public static void premain(String argument, Instrumentation instrumentation) {
         try {
             SnapshotWriterPatch.install(instrumentation);
@@ -36,6 +37,16 @@ public final class Agent {
             onSigterm(() -> leave(limitSeconds));
         } catch (ReflectiveOperationException | RuntimeException unsupported) {
             System.out.println("Jobs will pause while this member leaves, because of " + unsupported);
+        }
+        try {
+            AgentMetrics.publishAfterStart();
+        } catch (LinkageError unsupported) {
+            System.out.println("The agent publishes no metrics, because of " + unsupported);
+        }
+        // Java reads the system property only if the security property is unset, and every JDK sets that one.
+        String negativeTtl = System.getProperty("sun.net.inetaddr.negative.ttl");
+        if (negativeTtl != null) {
+            Security.setProperty("networkaddress.cache.negative.ttl", negativeTtl);
         }
     }
 

@@ -10,7 +10,6 @@ import com.hazelcast.jet.impl.JobExecutionRecord;
 import com.hazelcast.jet.impl.JobRepository;
 import com.hazelcast.logging.ILogger;
 import com.hazelcast.version.Version;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -22,7 +21,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Moves a member's data and then its jobs to the other members. Hazelcast stops all jobs for the whole migration of a
- * member that shuts down, but not for that of a member that becomes a lite member.
+ * member that shuts down, but not for that of a member that asks to be demoted.
  *
  * <p>The calls that Jet 4 lacks use reflection, because the agent must load on every engine.
  */
@@ -49,12 +48,17 @@ final class Demotion implements Callable<Void> {
         }
         Agent.within(STEP_SECONDS, this::awaitScaleUp);
         logger.info("Moving this member's data to the other members while jobs keep running.");
-        boolean isMaster = cluster.getMembers().iterator().next().localMember();
-        if (isMaster ? migratePartitions() : demoteAndRestartJobs()) {
-            logger.info("This member holds no more data and shuts down.");
-        } else {
+        if (!migratePartitions()) {
             logger.warning("Hazelcast refused the demotion, so jobs pause for the rest of the migration.");
+            return null;
         }
+        // The master's departure restarts all jobs anyway, with a final snapshot only if they still run on it.
+        boolean isMaster = cluster.getMembers().iterator().next().localMember();
+        // No job starts in an unsafe cluster, so an earlier restart would only lengthen the pause.
+        if (!isMaster && await(this::isSafe, STEP_SECONDS)) {
+            restartJobs();
+        }
+        logger.info("This member holds no more data and shuts down.");
         return null;
     }
 
@@ -75,27 +79,13 @@ final class Demotion implements Callable<Void> {
     }
 
     /**
-     * Performs only the first half of a demotion, because clients get an empty job list while the master is a lite member.
-     * Jobs stay on the master. Its departure restarts them anyway, with a final snapshot only if they still run on it.
+     * Performs only the first half of a demotion. The second would make this a lite member, which has no replicated maps
+     * and therefore fails the jobs that read one. A new execution leaves out a member without partitions just the same.
      */
     private boolean migratePartitions() throws ReflectiveOperationException {
         Object partitions = ((HazelcastInstanceProxy) member).getOriginal().node.getPartitionService();
         Method onDemote = partitions.getClass().getMethod("onDemote", long.class, TimeUnit.class);
         return (Boolean) onDemote.invoke(partitions, 1L, TimeUnit.DAYS);
-    }
-
-    private boolean demoteAndRestartJobs() throws ReflectiveOperationException, InterruptedException {
-        try {
-            Cluster.class.getMethod("demoteLocalDataMember").invoke(cluster);
-        } catch (InvocationTargetException refused) {
-            logger.warning(refused.getCause().toString());
-            return false;
-        }
-        // No job starts in an unsafe cluster, so an earlier restart would only lengthen the pause.
-        if (await(this::isSafe, STEP_SECONDS)) {
-            restartJobs();
-        }
-        return true;
     }
 
     /** With two data members, Hazelcast abandons a demotion after a second, because it counts the leaving member twice. */
@@ -162,7 +152,7 @@ final class Demotion implements Callable<Void> {
     private boolean hasQuorum(Job job) {
         Object record =
                 member.getMap(JobRepository.JOB_EXECUTION_RECORDS_MAP_NAME).get(job.getId());
-        return record != null && ((JobExecutionRecord) record).getQuorumSize() <= dataMembers();
+        return record != null && ((JobExecutionRecord) record).getQuorumSize() < dataMembers();
     }
 
     private long dataMembers() {

@@ -15,6 +15,8 @@ final class SnapshotWriterPatch implements ClassFileTransformer {
     /** Jet 4.5 contains Hazelcast 4.2. Add a version after test/integration/engine/snapshot-loss.test.ts has passed on it. */
     private static final String TESTED_VERSIONS = "(4\\.2|5\\.[2-7])(\\..*)?";
 
+    private static volatile boolean isInstalled;
+
     private final String original = constantPoolName(AsyncSnapshotWriterImpl.class);
     private final String replacement = constantPoolName(QueueingSnapshotWriter.class);
     private boolean isApplied;
@@ -38,7 +40,12 @@ final class SnapshotWriterPatch implements ClassFileTransformer {
         if (!patch.isApplied) {
             throw new IllegalStateException(EXECUTION_PLAN + " could not be patched");
         }
+        isInstalled = true;
         System.out.println("The patch against lost snapshot entries is installed.");
+    }
+
+    static boolean isInstalled() {
+        return isInstalled;
     }
 
     private static void requireKnownEngine() throws ReflectiveOperationException {

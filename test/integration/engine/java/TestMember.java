@@ -26,7 +26,7 @@ import static com.hazelcast.jet.Util.entry;
  * {@code damage job} (takes one entry out of each of its snapshots),
  * {@code export map name} (copies a job's snapshot map to an exported snapshot),
  * {@code safe} (whether all partition backups are in place), {@code liveHeapShare} (after a garbage collection),
- * {@code stall millis} (see {@link Stall}),
+ * {@code stall millis} (see {@link Stall}), {@code replicatedLookup} (see {@link ReplicatedLookup}), {@code negativeDnsSeconds},
  * {@code leave} (shuts down gracefully), {@code forgetful map}, {@code fill map entries valueBytes}, {@code clear map}, {@code right map valueBytes}, {@code show map},
  * {@code hold kind name from count} and {@code held kind name} (fill and show any structure), {@code put map key liveSeconds idleSeconds},
  * {@code view map key} (how long it has to live), {@code sample jar autoScaling name=value …} where the sample job is on the class path,
@@ -88,6 +88,10 @@ public final class TestMember {
                 return String.valueOf((runtime.totalMemory() - runtime.freeMemory()) / (double) runtime.maxMemory());
             case "stall":
                 return Stall.nextSnapshot(jet.getHazelcastInstance(), Long.parseLong(command[1]));
+            case "replicatedLookup":
+                return ReplicatedLookup.submit(jet);
+            case "negativeDnsSeconds":
+                return Class.forName("sun.net.InetAddressCachePolicy").getMethod("getNegative").invoke(null).toString();
             case "leave":
                 jet.shutdown();
                 return "left";
