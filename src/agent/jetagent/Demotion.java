@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Moves a member's data and then its jobs to the other members. Hazelcast stops all jobs for the whole migration of a
+ * Moves a member's data to the other members. Hazelcast stops all jobs for the whole migration of a
  * member that shuts down, but not for that of a member that asks to be demoted.
  *
  * <p>The calls that Jet 4 lacks use reflection, because the agent must load on every engine.
@@ -48,17 +48,11 @@ final class Demotion implements Callable<Void> {
         }
         Agent.within(STEP_SECONDS, this::awaitScaleUp);
         logger.info("Moving this member's data to the other members while jobs keep running.");
-        if (!migratePartitions()) {
+        if (migratePartitions()) {
+            logger.info("This member holds no more data and shuts down.");
+        } else {
             logger.warning("Hazelcast refused the demotion, so jobs pause for the rest of the migration.");
-            return null;
         }
-        // The master's departure restarts all jobs anyway, with a final snapshot only if they still run on it.
-        boolean isMaster = cluster.getMembers().iterator().next().localMember();
-        // No job starts in an unsafe cluster, so an earlier restart would only lengthen the pause.
-        if (!isMaster && await(this::isSafe, STEP_SECONDS)) {
-            restartJobs();
-        }
-        logger.info("This member holds no more data and shuts down.");
         return null;
     }
 
@@ -80,7 +74,8 @@ final class Demotion implements Callable<Void> {
 
     /**
      * Performs only the first half of a demotion. The second would make this a lite member, which has no replicated maps
-     * and therefore fails the jobs that read one. A new execution leaves out a member without partitions just the same.
+     * and therefore fails the jobs that read one. The cluster counts as unsafe until this member has left, so
+     * jobs cannot be moved to the other members beforehand. The shutdown restarts them.
      */
     private boolean migratePartitions() throws ReflectiveOperationException {
         Object partitions = ((HazelcastInstanceProxy) member).getOriginal().node.getPartitionService();
@@ -108,14 +103,6 @@ final class Demotion implements Callable<Void> {
         return active;
     }
 
-    /** Waits for the new executions, because the master starts none while a member shuts down. */
-    private void restartJobs() throws ReflectiveOperationException, InterruptedException {
-        List<Job> restarting = activeJobs();
-        restarting.removeIf(job -> !restart(job));
-        logger.info("Restarting " + restarting.size() + " job(s) on the other members.");
-        awaitStart(restarting, STEP_SECONDS);
-    }
-
     private void awaitStart(List<Job> jobs, long seconds) throws InterruptedException {
         await(
                 () -> {
@@ -129,30 +116,11 @@ final class Demotion implements Callable<Void> {
         return member.getPartitionService().isClusterSafe();
     }
 
-    /** Returns whether the job is about to run without this member. The shutdown deals with all other jobs. */
-    private boolean restart(Job job) {
-        try {
-            // A job without auto-scaling has asked not to be restarted when members change.
-            if (!job.getConfig().isAutoScaling() || !hasQuorum(job)) {
-                return false;
-            }
-            if (job.getStatus() == JobStatus.RUNNING) {
-                job.restart();
-            }
-            return true;
-        } catch (IllegalStateException alreadyRestarting) {
-            return true;
-        } catch (RuntimeException refused) {
-            logger.info("Job " + job.getIdString() + " was not restarted: " + refused);
-            return false;
-        }
-    }
-
-    /** A job that needs this member for its quorum cannot start again before the replacement has joined. */
+    /** A job without its quorum does not start, so it is not worth waiting for. */
     private boolean hasQuorum(Job job) {
         Object record =
                 member.getMap(JobRepository.JOB_EXECUTION_RECORDS_MAP_NAME).get(job.getId());
-        return record != null && ((JobExecutionRecord) record).getQuorumSize() < dataMembers();
+        return record != null && ((JobExecutionRecord) record).getQuorumSize() <= dataMembers();
     }
 
     private long dataMembers() {
@@ -173,14 +141,13 @@ final class Demotion implements Callable<Void> {
         }
     }
 
-    private static boolean await(BooleanSupplier condition, long seconds) throws InterruptedException {
+    private static void await(BooleanSupplier condition, long seconds) throws InterruptedException {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(seconds)) {
-                return false;
+                return;
             }
             Thread.sleep(200);
         }
-        return true;
     }
 }

@@ -5,7 +5,8 @@ import { eventually } from "./eventually.ts";
 import { enginesToTest, fastStartOptions, startCluster } from "./members.ts";
 
 test.each(enginesToTest())("a job that reads a replicated map survives a graceful leave on %s", async (version) => {
-  await using cluster = await startCluster({ version, size: 3, partitions: 23 });
+  const javaOptions = [...(await fastStartOptions(version)), "-Dhazelcast.shutdownhook.policy=GRACEFUL"];
+  await using cluster = await startCluster({ version, size: 3, partitions: 23, javaOptions });
   const [master, , leaving] = cluster.members;
   const settledJob = () =>
     eventually(
