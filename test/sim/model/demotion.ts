@@ -1,4 +1,4 @@
-/** Models the agent in src/agent, which moves a member's data and jobs to the others before the member shuts down. */
+/** Models the agent in src/agent, which moves a member's data to the others before the member shuts down. */
 
 import type { Engine } from "./engine.ts";
 import type { Member } from "./member.ts";
@@ -29,7 +29,7 @@ export function demoteAndShutDown(engine: Engine, member: Member): void {
   };
   const wasMaster = member.subcluster && currentMaster(member.subcluster) === member;
   giveUpData(engine, member, step, (subcluster) => {
-    if (wasMaster) return shutDown();
+    if (wasMaster || !member.hasOutdatedAgent) return shutDown();
     becomeLite(engine, member, subcluster);
     step(stepMillis, isSafe, restartJobs);
   });

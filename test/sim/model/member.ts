@@ -24,6 +24,8 @@ export interface Member {
   phase: Phase;
   /** Whether the member demotes itself before it shuts down. Its phase stays `joined` during that. */
   readonly demotes: boolean;
+  /** The agent of operator 0.3.0 also makes the member a lite member, and restarts the jobs without it. */
+  hasOutdatedAgent?: boolean;
   hasSigterm?: boolean;
   /** True from the beginning of a demotion. */
   givesUpData?: boolean;

@@ -143,5 +143,8 @@ async function measureStateSize(
     notKept: unsavedStructures(inventory, cluster.spec, { config, line: engine?.line }),
     ...(fewBackups.length > 0 && { fewBackups }),
     ...(sqlObjects > 0 && { sqlObjects }),
+    ...(inventory.objects.some(({ service }) => service === "hz:impl:replicatedMapService") && {
+      hasReplicatedMaps: true,
+    }),
   };
 }

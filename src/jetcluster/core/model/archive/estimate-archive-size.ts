@@ -45,7 +45,8 @@ const negligibleBytes = 1_000_000;
 export function hasStateSizeChanged(before: StateSize, now: StateSize): boolean {
   const names = ({ lacking }: StateSize) => lacking.map(({ name }) => name).join("\n");
   if (names(before) !== names(now) || before.users !== now.users) return true;
-  const others = ({ fewBackups, sqlObjects }: StateSize) => JSON.stringify([fewBackups, sqlObjects]);
+  const others = ({ fewBackups, sqlObjects, hasReplicatedMaps }: StateSize) =>
+    JSON.stringify([fewBackups, sqlObjects, hasReplicatedMaps]);
   if (others(before) !== others(now)) return true;
   if (now.notKept && hasUnsavedStateChanged(before.notKept ?? [], now.notKept)) return true;
   const difference = Math.abs(now.bytes - before.bytes);

@@ -14,6 +14,7 @@ export interface StateSize {
   readonly fewBackups?: readonly UnderReplicatedStructure[];
   /** The number of mappings, views and other objects in the SQL catalog. */
   readonly sqlObjects?: number;
+  readonly hasReplicatedMaps?: true;
 }
 
 interface OmittedMap {

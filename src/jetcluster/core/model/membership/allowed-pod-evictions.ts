@@ -4,6 +4,7 @@ import { isRunningOrStarting, startingJobs, unfinishedJobs } from "../jobs/job-s
 import { isLongUnchecked } from "../jobs/snapshot-completeness.ts";
 import { afterMemberLoss, fitsInHeap } from "../memory/predict-heap-use.ts";
 import { userAccepted } from "../spec/risk-acceptance-annotation.ts";
+import { evictionMayFailJobs } from "./outdated-agent.ts";
 
 /**
  * Returns how many members may be evicted now. One may be evicted if the cluster is in steady state, a partition backup
@@ -30,6 +31,7 @@ export function isTooFullToEvict(context: ClusterContext): boolean {
  */
 function jobsKeepTheirState(context: ClusterContext): boolean {
   if (userAccepted(context, "lose-data")) return true;
+  if (evictionMayFailJobs(context)) return false;
   const snapshots = unfinishedJobs(context)
     .filter(isRunningOrStarting)
     .map((job) => job.completeness);

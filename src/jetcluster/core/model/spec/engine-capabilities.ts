@@ -17,6 +17,8 @@ export interface Engine {
   readonly jobSummaryList: boolean;
   /** From 5.3, the split-brain protection of a suspended job can be switched off and on, which refreshes its quorum. */
   readonly jobConfigUpdate: boolean;
+  /** From 5.4, a member can hand over its partitions while jobs keep running. */
+  readonly demotion: boolean;
 }
 
 /** The default for `spec.version`. It is resolved once and then kept in the ledger. */
@@ -45,6 +47,7 @@ export function engineCapabilities(version: string, edition: Engine["edition"]):
     readyEndpoint: platform && minor >= 2,
     jobSummaryList: platform && minor >= 2,
     jobConfigUpdate: platform && minor >= 3,
+    demotion: platform && minor >= 4,
   };
 }
 
