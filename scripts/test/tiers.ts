@@ -40,7 +40,7 @@ export const fullOnlyFiles = [
   ...paths("integration", ["chart/documented-installations"]),
   ...paths("e2e", ["jobs/blocked-sinks"]),
   ...paths("e2e", ["failures/full-heaps", "failures/out-of-heap"]),
-  ...paths("integration", ["archive/sql-catalog", "launcher/programs", "launcher/sql"]),
+  ...paths("integration", ["archive/large-structures", "archive/sql-catalog", "launcher/programs", "launcher/sql"]),
   ...paths("integration", ["dashboard/api-server", "dashboard/pages", "engine/job-load"]),
   ...paths("e2e", [
     "archive/clients",

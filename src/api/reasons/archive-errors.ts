@@ -81,4 +81,4 @@ export const archiveErrors = {
 
 export type RefusalReason =
   | keyof typeof archiveErrors
-  | Extract<BlockReason, "SnapshotIncomplete" | "UnwrittenEntries">;
+  | Extract<BlockReason, "NotEnoughMemory" | "SnapshotIncomplete" | "UnwrittenEntries">;

@@ -1,4 +1,5 @@
 import type { AddressPolicy } from "../../engine/allowed-address-policy.ts";
+import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 import type { Output } from "../command/inspect-volume.ts";
 import { UsageError } from "../command-line/parse-command-line.ts";
 import { type BackupTask, parseTask, type Task } from "./arguments.ts";
@@ -23,7 +24,7 @@ export interface ArchiveJobOptions {
 /**
  * Runs `archive save`, `backup`, `restore`, `check` or `copy-snapshot` in the operator's Job. The result or the error
  * is written to the pod's termination message.
- * @returns the exit code: 0 on success, 1 on failure, 2 for invalid arguments
+ * @returns the exit code: 0 on success, 1 on failure, 2 for a failure that the backup Job must not retry
  */
 export async function runArchiveJob(
   kind: Task["kind"],
@@ -40,8 +41,12 @@ export async function runArchiveJob(
     const text = formatTerminationMessage(error);
     options.output.printError(`${text}\n`);
     await writeTerminationMessage(options.terminationMessagePath, text, options.output);
-    return error instanceof UsageError ? 2 : 1;
+    return isPermanent(error) ? 2 : 1;
   }
+}
+
+function isPermanent(error: unknown): boolean {
+  return error instanceof UsageError || (error instanceof ArchiveRefusedError && error.reason === "NotEnoughMemory");
 }
 
 async function runTask(given: Task, { output, signal, addresses }: ArchiveJobOptions) {

@@ -1,11 +1,10 @@
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { ClusterMaps, NamedStructure } from "../../engine/maps/client.ts";
-import {
-  configSectionForKind,
-  createConfigLookup,
-  type StructureConfig,
-} from "../../hazelcast/data-structure-config.ts";
+import { structureSettings } from "../../engine/maps/non-map-structures.ts";
+import { ReadTooLargeError, refuseLargeReads } from "../../engine/maps/read-structures/heap-room.ts";
+import { ReaderOvertakenError } from "../../engine/maps/read-structures/ringbuffer.ts";
+import type { StructureConfig } from "../../hazelcast/data-structure-config.ts";
 import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 import { ContentChecksum } from "../format/content-checksum.ts";
 import type { ArchivedStructure } from "../format/manifest.ts";
@@ -40,10 +39,11 @@ export async function loadStructure(
     }
   }
   const actual = await readBackWhenReplicated(structures, archived, written.entries);
-  if (String(actual) === String(written)) return;
+  if (actual instanceof ContentChecksum ? String(actual) === String(written) : actual.entries === written.entries)
+    return;
   const { kind, name, entries } = archived;
   const observed = `${kind} ${name} has ${actual.entries} entries after ${entries} archived entries were written`;
-  const settings = await readStructureSettings(maps, archived);
+  const settings = structureSettings(await maps.configs(), archived);
   const tooSmall = actual.entries < entries ? neededSetting(archived, settings) : undefined;
   if (tooSmall !== undefined) throw new ArchiveRefusedError("TooSmall", observed, `it needs ${tooSmall}`);
   const mayExpire = kind === "ringbuffer" && actual.entries < entries && settings["time-to-live-seconds"] !== "0";
@@ -52,13 +52,6 @@ export async function loadStructure(
 }
 
 type Settings = StructureConfig["settings"];
-
-async function readStructureSettings(maps: ClusterMaps, { kind, name }: NamedStructure): Promise<Settings> {
-  // The ringbuffer of a reliable topic uses the configuration with the topic's name.
-  return (
-    createConfigLookup(await maps.configs())(configSectionForKind(kind), name.replace(/^_hz_rb_/, ""))?.settings ?? {}
-  );
-}
 
 /**
  * Returns the setting that keeps the data structure from holding all archived entries, with the value that it needs.
@@ -81,12 +74,28 @@ async function readBackWhenReplicated(
   structures: ClusterMaps["structures"],
   structure: NamedStructure,
   entries: number,
-): Promise<ContentChecksum> {
+): Promise<ReadBack> {
   const deadline = performance.now() + (structure.kind === "replicated map" ? replicationTimeoutMillis : 0);
   for (;;) {
-    const actual = new ContentChecksum();
-    for await (using batch of structures.read(structure)) actual.add(batch);
+    const actual = await readBack(structures, structure);
     if (actual.entries >= entries || performance.now() > deadline) return actual;
     await pause(pollMillis);
+  }
+}
+
+type ReadBack = ContentChecksum | { readonly entries: number };
+
+/**
+ * Only counts the entries of a structure that cannot be read in batches. The members' metrics do not yet show the heap
+ * that the restore has just filled, and a verification must not be what exhausts it.
+ */
+async function readBack(structures: ClusterMaps["structures"], structure: NamedStructure): Promise<ReadBack> {
+  const actual = new ContentChecksum();
+  try {
+    for await (using batch of structures.read(structure, refuseLargeReads)) actual.add(batch);
+    return actual;
+  } catch (error) {
+    if (!(error instanceof ReadTooLargeError || error instanceof ReaderOvertakenError)) throw error;
+    return { entries: await structures.size(structure) };
   }
 }

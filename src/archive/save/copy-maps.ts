@@ -22,10 +22,10 @@ const entriesPerStream = 500;
  */
 const prefetchedPartitions = { small: 8, large: 2 };
 /**
- * Batches larger than this are not prefetched, and only a few are held at once. Eight streams of them would exceed the
- * Job's memory limit.
+ * A stream prefetches at most this much. Larger batches are not prefetched, and only a few are held at once. Eight
+ * streams of them would exceed the Job's memory limit, and the heap of a member that must serialize them.
  */
-const largeBatchBytes = 8 * 1024 * 1024;
+const largeBatchBytes = 4 * 1024 * 1024;
 export const largeBatchesAtOnce = 2;
 
 export interface CopiedMap {
@@ -112,7 +112,8 @@ export async function* readBatches<T>(
   { ahead, large }: { readonly ahead: number; readonly large: Semaphore },
 ): AsyncGenerator<T, void, void> {
   const isKnownSmall = () => reader.largestBatch > 0 && reader.largestBatch < largeBatchBytes;
-  const batches = prefetchInOrder(partitions, () => (isKnownSmall() ? ahead : 0));
+  const depth = () => (isKnownSmall() ? Math.min(ahead, Math.floor(largeBatchBytes / reader.largestBatch)) : 0);
+  const batches = prefetchInOrder(partitions, depth);
   try {
     for (;;) {
       const release = isKnownSmall() ? undefined : await large.acquire();

@@ -1,6 +1,7 @@
 import type { ClusterStructures, NamedStructure } from "../../engine/maps/client.ts";
+import { ReadTooLargeError } from "../../engine/maps/read-structures/heap-room.ts";
+import { ReaderOvertakenError } from "../../engine/maps/read-structures/ringbuffer.ts";
 import { mapInBatches } from "../../engine/send-requests-in-batches.ts";
-import { inParallel } from "../async/parallel.ts";
 import { hasExternalStore } from "../cluster/has-external-store.ts";
 import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 import type { OmittedItem } from "../cluster/select-archive-contents.ts";
@@ -36,25 +37,36 @@ const externalStoreReason =
   "its content is in a store outside of the cluster, and writing it back would write into the store";
 
 /**
- * Copies each data structure into its own file, preserving the order of its items. Up to `streams` structures are
- * copied concurrently.
+ * Copies each data structure into its own file, preserving the order of its items.
  * @param firstFile the number of the first file, which follows those of the maps
- * @throws EngineError, MalformedError, NoAnswerError, ArchiveError
+ * @throws EngineError, MalformedError, NoAnswerError, ArchiveError, ArchiveRefusedError
  */
 export async function copyStructures(
   structures: ClusterStructures,
   chosen: readonly SizedStructure[],
-  { firstFile, streams, ...options }: CopyOptions & { readonly firstFile: number; readonly streams: number },
+  { firstFile, ...options }: CopyOptions & { readonly firstFile: number },
 ): Promise<ArchivedStructure[]> {
   const archived: ArchivedStructure[] = [];
-  const tasks = chosen.map(({ kind, name }, index) => async (signal: AbortSignal) => {
+  for (const [index, { kind, name }] of chosen.entries()) {
     const path = `${String(firstFile + index).padStart(4, "0")}-0.entries`;
-    const file = await copyStream(structures.read({ kind, name }), { name, path }, { ...options, signal });
-    const { entries, bytes } = file;
-    archived[index] = { kind, name, entries, bytes, files: [file] };
-  });
-  await inParallel(tasks, streams, options.signal);
+    const file = await copyStream(structures.read({ kind, name }), { name, path }, options).catch((error: unknown) =>
+      Promise.reject(asRefusal({ kind, name }, error)),
+    );
+    archived.push({ kind, name, entries: file.entries, bytes: file.bytes, files: [file] });
+  }
   return archived;
+}
+
+function asRefusal({ kind, name }: NamedStructure, error: unknown): unknown {
+  if (error instanceof ReadTooLargeError) {
+    const remedy = "remove some of its entries, split it into several, or raise spec.resources.limits.memory";
+    return new ArchiveRefusedError("NotEnoughMemory", `${kind} ${name} is too large: ${error.message}`, remedy);
+  }
+  if (error instanceof ReaderOvertakenError) {
+    const remedy = "if it fails again, raise its capacity or spec.backup.bytesPerSecond";
+    return new ArchiveRefusedError("ContentChanged", `${kind} ${name}: ${error.message}`, remedy);
+  }
+  return error;
 }
 
 /**

@@ -2,6 +2,7 @@ import type { IndexDefinition, RestorableConfig, StructureConfig } from "../../h
 import { type AddressPolicy, type MemberAddress, podAddressPolicy } from "../allowed-address-policy.ts";
 import { type JobId, parseJobId } from "../jobs/job-id.ts";
 import { type JobStatus, readJobStatus } from "../jobs/list-jobs.ts";
+import { createHeapClient } from "../metrics/heap-client.ts";
 import { type SessionRequest, withSession } from "../protocol/authenticated-session.ts";
 import { NoAnswerError } from "../protocol/errors.ts";
 import { partitionForKey } from "../protocol/hazelcast-serialization.ts";
@@ -33,6 +34,7 @@ import { type ClusterStructures, clusterStructures } from "./non-map-structures.
 import { parseStructureConfigs } from "./parse-structure-config-xml.ts";
 import { type ClusterView, readClusterView } from "./read-agreed-cluster-view.ts";
 import { type MemberHeap, readMemberHeaps } from "./read-member-heaps.ts";
+import { createHeapCheck } from "./read-structures/heap-room.ts";
 import { createMapReader, type MapReader } from "./reader.ts";
 import { createMapWriter, type MapWriter } from "./writer.ts";
 
@@ -131,7 +133,7 @@ export async function openClusterMaps(options: ClusterMapsOptions): Promise<Clus
   const limits = { ...defaultCopyLimits, ...options.limits };
   const closing = new AbortController();
   const signal = AbortSignal.any([options.signal, closing.signal]);
-  const cluster: Cluster = { clusterName: options.clusterName, members: options.members, limits, signal };
+  const cluster: Cluster = { ...options, limits, signal };
   const close = () => closing.abort();
   try {
     const { owners } = await readView(cluster);
@@ -145,11 +147,8 @@ export async function openClusterMaps(options: ClusterMapsOptions): Promise<Clus
   }
 }
 
-interface Cluster {
-  readonly clusterName: string;
-  readonly members: readonly MemberAddress[];
+interface Cluster extends ClusterMapsOptions {
   readonly limits: CopyLimits;
-  readonly signal: AbortSignal;
 }
 
 interface Channels {
@@ -232,8 +231,25 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
         channelFor: channels.of,
         memberConfig: cachedMemberConfig,
       },
+      currentOwner: ownerLookup(cluster, channels),
+      requireHeap: createHeapCheck(createHeapClient(cluster.addresses), cluster.clusterName, cluster.signal),
       streaming: { ...cluster, batchBytes },
     }),
+  };
+}
+
+/** Reading the partition table takes a new connection to every member, which is too slow for each of many queues. */
+const maxOwnersAgeMillis = 500;
+
+function ownerLookup(cluster: Cluster, channels: Channels): (partition: number) => Promise<Channel> {
+  let current = channels;
+  let readAt = performance.now();
+  return async (partition) => {
+    if (performance.now() - readAt > maxOwnersAgeMillis) {
+      current = routeChannels(channels.all, (await readView(cluster)).owners);
+      readAt = performance.now();
+    }
+    return current.of(partition);
   };
 }
 

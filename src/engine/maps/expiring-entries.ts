@@ -13,6 +13,7 @@ import {
 import { firstPointers, type IterationPointers } from "../protocol/messages/maps.ts";
 import type { RawEntry } from "../protocol/serialized-entries.ts";
 import { mapInBatches } from "../send-requests-in-batches.ts";
+import { BatchSizer } from "./batch-sizer.ts";
 
 export type ExpiringEntry = RawEntry & { readonly expiry: Expiry };
 
@@ -77,7 +78,7 @@ export function mapExpiry(target: MapExpiryTarget): MapExpiry {
   const ask = <T>(partition: number, message: Message<T>) =>
     channelFor(partition).request(message).catch(rejectWithLocation);
   const entryViewRequest = entryViews(name);
-  const seen = { entries: 0, bytes: 0, largestBatch: 0 };
+  const sizer = new BatchSizer(batchBytes);
   let referenceTime: Promise<number> | undefined;
 
   async function batch(partition: number, from: IterationPointers, count: number) {
@@ -92,29 +93,22 @@ export function mapExpiry(target: MapExpiryTarget): MapExpiry {
     const entries = groupByExpiry(views, at, expiresByDefault);
     const sizes = [...entries.permanent, ...entries.expiring].map(({ key, value }) => key.length + value.length);
     const bytes = sizes.reduce((sum, size) => sum + size, 0);
-    seen.bytes += bytes;
-    seen.entries += views.length;
-    seen.largestBatch = Math.max(seen.largestBatch, bytes);
+    sizer.record(views.length, bytes);
     return { entries, next };
   }
 
-  /**
-   * Chooses the size of the next batch. It is at most twice the number of entries read so far, so that thousands of
-   * large values never arrive at once.
-   */
-  const count = (maxEntries: number) => {
-    const fitting = Math.floor((batchBytes * seen.entries) / Math.max(1, seen.bytes));
-    return Math.max(1, Math.min(fitting, 2 * seen.entries, maxEntries));
-  };
-
   return {
     get largestBatch() {
-      return seen.largestBatch;
+      return sizer.largestBatch;
     },
     async *partition(index, maxEntries = maxKeysPerBatch) {
       let pointers: IterationPointers | undefined = firstPointers;
       while (pointers) {
-        const { entries, next }: Awaited<ReturnType<typeof batch>> = await batch(index, pointers, count(maxEntries));
+        const { entries, next }: Awaited<ReturnType<typeof batch>> = await batch(
+          index,
+          pointers,
+          sizer.nextCount(maxEntries),
+        );
         yield entries;
         pointers = next;
       }

@@ -1,18 +1,17 @@
-import { createConfigLookup } from "../../hazelcast/data-structure-config.ts";
+import {
+  configSectionForKind,
+  createConfigLookup,
+  type StructureConfig,
+} from "../../hazelcast/data-structure-config.ts";
 import { withLocation } from "../protocol/errors.ts";
 import { partitionForKey, serializeString } from "../protocol/hazelcast-serialization.ts";
-import type { Channel } from "../protocol/long-lived-member-connection.ts";
 import type { Message } from "../protocol/message.ts";
 import { createProxy } from "../protocol/messages/maps.ts";
 import {
   appendItems,
   destroyProxy,
   hasKeys,
-  multimapKeys,
-  multimapValues,
   putEntries,
-  ringbufferContent,
-  ringbufferHead,
   ringbufferTail,
   type StructureKind,
   type StructureTarget,
@@ -20,10 +19,21 @@ import {
   structureServiceName,
   structureSize,
 } from "../protocol/messages/non-map-structures.ts";
-import { FramedEntries, type OwnedEntries, type RawEntries, type RawEntry } from "../protocol/serialized-entries.ts";
-import { type ListRequest, streamList } from "../protocol/stream-list-response.ts";
+import type { RawEntries, RawEntry } from "../protocol/serialized-entries.ts";
+import { BatchSizer } from "./batch-sizer.ts";
 import { type FlagByConfigName, findStoreConfigs, mayHaveStore } from "./find-store-and-expiry-configs.ts";
 import { parseStructureConfigs } from "./parse-structure-config-xml.ts";
+import type { HeapCheck } from "./read-structures/heap-room.ts";
+import { readMultimap } from "./read-structures/multimap.ts";
+import { readReplicatedMap } from "./read-structures/replicated-map.ts";
+import { readRingbuffer } from "./read-structures/ringbuffer.ts";
+import {
+  type Batches,
+  type MemberAccess,
+  readWhole,
+  referenceBytes,
+  type StructureSource,
+} from "./read-structures/structure-source.ts";
 
 /** A data structure other than a map. */
 export interface NamedStructure {
@@ -39,8 +49,13 @@ export interface NamedStructure {
 export interface ClusterStructures {
   /** Returns the number of entries. For a multimap, this is the number of values. */
   size(structure: NamedStructure): Promise<number>;
-  /** Yields all entries in order. Items of a structure without keys have empty keys. */
-  read(structure: NamedStructure): AsyncGenerator<OwnedEntries, void, void>;
+  /**
+   * Yields all entries in order. Items of a structure without keys have empty keys. Read one structure at a time,
+   * because each read may count on a member's free heap.
+   * @param requireHeap decides about responses that cannot be split. By default, it measures the member's heap.
+   * @throws ReadTooLargeError, ReaderOvertakenError
+   */
+  read(structure: NamedStructure, requireHeap?: HeapCheck): Batches;
   /**
    * Returns the number of items added to a ringbuffer since its creation, including those that have expired or were
    * overwritten.
@@ -57,13 +72,9 @@ export interface ClusterStructures {
   append(structure: NamedStructure, entries: RawEntries): Promise<void>;
 }
 
-export interface StructuresTarget {
-  readonly partitionCount: number;
-  readonly channels: readonly Channel[];
-  channelFor(partition: number): Channel;
+export interface StructuresTarget extends MemberAccess {
   memberConfig(): Promise<string>;
-  /** Settings for streaming a response that may not fit in memory. */
-  readonly streaming: Omit<ListRequest, "address" | "message" | "elementsPerEntry">;
+  readonly requireHeap: HeapCheck;
   readonly requestBytes: number;
 }
 
@@ -99,29 +110,21 @@ export function clusterStructures(target: StructuresTarget): ClusterStructures {
     const location = await locateFullestCopy(structure);
     return ask(location, structureSize(location));
   };
-  const contentRequest = async (location: StructureTarget) => {
-    if (location.kind !== "ringbuffer") return structureContent(location);
-    return ringbufferContent(
-      location,
-      await ask(location, ringbufferHead(location)),
-      await ask(location, structureSize(location)),
-    );
-  };
   return {
     size,
-    async *read(structure) {
+    async *read(structure, requireHeap = target.requireHeap) {
       const location = await locateFullestCopy(structure);
-      const { address } = channelFor(location.partition ?? 0);
-      const elementsPerEntry = hasKeys(structure.kind) ? 2 : 1;
+      const config = await memberConfig();
+      const source: StructureSource = {
+        ...target,
+        location,
+        requireHeap,
+        size: await ask(location, structureSize(location)),
+        settings: config === "" ? undefined : structureSettings(parseStructureConfigs(config), structure),
+        sizer: new BatchSizer(streaming.batchBytes),
+      };
       try {
-        if (structure.kind === "multimap" && holdsLists(await memberConfig(), structure.name)) {
-          return yield* readByKey(target, structure.name);
-        }
-        const message = await contentRequest(location);
-        for await (const list of streamList({ ...streaming, address, message, elementsPerEntry })) {
-          const entries = new FramedEntries(list, hasKeys(structure.kind));
-          if (entries.length > 0) yield entries;
-        }
+        for await (const entries of readBatches(source)) if (entries.length > 0) yield entries;
       } catch (error) {
         throw withLocation(`${structure.kind} ${structure.name}`, error);
       }
@@ -163,38 +166,27 @@ export function clusterStructures(target: StructuresTarget): ClusterStructures {
   };
 }
 
-function holdsLists(config: string, multimap: string): boolean {
-  return (
-    createConfigLookup(parseStructureConfigs(config))("multimap", multimap)?.settings["value-collection-type"] ===
-    "LIST"
-  );
+export function structureSettings(
+  configs: readonly StructureConfig[],
+  { kind, name }: NamedStructure,
+): StructureConfig["settings"] {
+  // The ringbuffer of a reliable topic uses the configuration with the topic's name.
+  return createConfigLookup(configs)(configSectionForKind(kind), name.replace(/^_hz_rb_/, ""))?.settings ?? {};
 }
 
-/** The values of this many keys are in memory at once. */
-const keysAtOnce = 64;
-
-/**
- * Reads a multimap one key at a time. A request for all entries would return them as a set, which loses the order and
- * the duplicates of a key's list.
- */
-async function* readByKey(target: StructuresTarget, name: string): AsyncGenerator<OwnedEntries, void, void> {
-  const { streaming, channelFor, partitionCount } = target;
-  const readKeyEntries = async (key: Buffer) => {
-    const partition = partitionForKey(key, partitionCount);
-    return (await channelFor(partition).request(multimapValues(name, key, partition))).map((value) => ({ key, value }));
-  };
-  const request = {
-    ...streaming,
-    address: channelFor(0).address,
-    message: multimapKeys(name),
-    elementsPerEntry: 1,
-  } as const;
-  for await (const list of streamList(request)) {
-    const keys = Array.from(new FramedEntries(list, false), ({ value }) => value);
-    for (let from = 0; from < keys.length; from += keysAtOnce) {
-      const entries = (await Promise.all(keys.slice(from, from + keysAtOnce).map(readKeyEntries))).flat();
-      if (entries.length > 0) yield Object.assign(entries, { [Symbol.dispose]: () => {} });
-    }
+function readBatches(source: StructureSource): Batches {
+  switch (source.location.kind) {
+    case "replicated map":
+      return readReplicatedMap(source);
+    case "multimap":
+      return readMultimap(source);
+    case "ringbuffer":
+      return readRingbuffer(source);
+    // Queues and sets cannot be read in parts, and the parts of a changing list would skip or repeat items.
+    case "queue":
+    case "set":
+    case "list":
+      return readWhole(source, structureContent(source.location), { bytes: source.size * referenceBytes });
   }
 }
 

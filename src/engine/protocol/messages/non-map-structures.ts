@@ -72,19 +72,26 @@ export function structureContent(target: StructureTarget): Message<undefined> {
   return { type: kinds[target.kind].content, ...addressedTo(target), read: () => undefined };
 }
 
-/**
- * Like `structureContent`, for a ringbuffer. Requests `size` items, starting at the oldest, whose sequence number is
- * `head`. The response has fewer items if some have expired in the meantime.
- */
-export function ringbufferContent(target: StructureTarget, head: bigint, size: number): Message<undefined> {
+interface RingbufferPage {
+  readonly items: readonly Buffer[];
+  /** The sequence number that follows the last item. */
+  readonly next: bigint;
+}
+
+/** Requests up to `count` items, starting at sequence number `from`, or at the oldest item if that one is gone. */
+export function ringbufferItems(target: StructureTarget, from: bigint, count: number): Message<RingbufferPage> {
+  const nextAt = offset.responseFixed + 4;
   const { fields, ...routing } = addressedTo(target);
   const [waitsForNone, noFilter] = [intField(0), null];
   return {
     type: kinds.ringbuffer.content,
     ...routing,
-    fixed: [longField(head), waitsForNone, intField(size)],
+    fixed: [longField(from), waitsForNone, intField(count)],
     fields: [...fields, noFilter],
-    read: () => undefined,
+    read: (fixed, results) => ({
+      items: allBytesAt(results, 0),
+      next: bytesAt([fixed], 0, nextAt + 8).readBigInt64LE(nextAt),
+    }),
   };
 }
 
@@ -93,9 +100,14 @@ export function multimapKeys(name: string): Message<undefined> {
   return { type: 0x020400, fields: [Buffer.from(name)], read: () => undefined };
 }
 
+const anyThread = longField(0n);
+
+export function multimapValueCount(name: string, key: Buffer, partition: number): Message<number> {
+  return { type: 0x020c00, partition, fixed: [anyThread], fields: [Buffer.from(name), key], read: intResult };
+}
+
 /** Returns the values of one multimap key, in order and with duplicates. */
 export function multimapValues(name: string, key: Buffer, partition: number): Message<readonly Buffer[]> {
-  const anyThread = longField(0n);
   const read = (_: Buffer, fields: readonly Field[]) => allBytesAt(fields, 0);
   return { type: 0x020200, partition, fixed: [anyThread], fields: [Buffer.from(name), key], read };
 }

@@ -110,6 +110,11 @@ public final class TestMember {
             case "hold":
                 return Structures.fill(jet.getHazelcastInstance(), command[1], command[2], Integer.parseInt(command[3]),
                         Integer.parseInt(command[4]));
+            case "bulk":
+                return Bulk.fill(jet.getHazelcastInstance(), command[1], command[2], Integer.parseInt(command[3]),
+                        Integer.parseInt(command[4]));
+            case "destroy":
+                return Bulk.destroy(jet.getHazelcastInstance(), command[1]);
             case "held":
                 return Structures.show(jet.getHazelcastInstance(), command[1], command[2]);
             case "put":

@@ -78,8 +78,8 @@ const retryAfterDisruption: V1PodFailurePolicyRule = {
 };
 
 /**
- * Fails the Job at once for errors that a retry cannot fix: invalid arguments, and a bucket that rejects requests. The
- * archive program itself retries when the bucket is temporarily unavailable.
+ * Fails the Job at once for errors that a retry cannot fix: invalid arguments, data that is too large to read, and a
+ * bucket that rejects requests. The archive program itself retries when the bucket is temporarily unavailable.
  */
 function permanentFailureRules(steps: readonly ArchiveStep[]): V1PodFailurePolicyRule[] {
   return steps.map(({ name, storage }) => ({
