@@ -15,7 +15,7 @@ import { type Termination, terminateJob } from "../protocol/messages/cluster-and
 import { mapRemove, mapService } from "../protocol/messages/maps.ts";
 import { destroyProxy } from "../protocol/messages/non-map-structures.ts";
 import { executeSql, submitJob } from "../protocol/messages/submit-jobs.ts";
-import { createSharedSessions } from "../protocol/shared-sessions.ts";
+import { withSharedSession } from "../protocol/session-pool.ts";
 import { isPlatform, isVersionAtLeast } from "../server-version.ts";
 import { createJobStatement } from "./create-job-statement.ts";
 import type { JobDeployer, SqlSubmission } from "./job-deployer.ts";
@@ -39,7 +39,7 @@ export function createJobDeployer(options: EngineJobsOptions = {}): JobDeployer 
   const addresses = options.addresses ?? podAddressPolicy();
   const limits = { ...defaultLimits, ...options.limits };
   const ask = requester(addresses, limits);
-  const read = requester(addresses, limits, createSharedSessions());
+  const read = requester(addresses, limits, withSharedSession);
   const submissionLimits = { totalMillis: submissionMillis, ...options.limits };
   const terminate = (mode: Termination) => (target: MemberTarget, id: JobId, signal: AbortSignal) =>
     ask(target, signal, async (session) => {

@@ -15,8 +15,7 @@ import {
   updateJobConfig,
 } from "../protocol/messages/cluster-and-jobs.ts";
 import { mapKeys, mapSize } from "../protocol/messages/maps.ts";
-import { createSessionPool } from "../protocol/session-pool.ts";
-import { createSharedSessions } from "../protocol/shared-sessions.ts";
+import { sessionPool, withSharedSession } from "../protocol/session-pool.ts";
 import type { ClusterState } from "../rest/client.ts";
 import { mapInBatches } from "../send-requests-in-batches.ts";
 import { isPlatform } from "../server-version.ts";
@@ -40,10 +39,7 @@ export type { Job, JobList, JobStatus } from "./list-jobs.ts";
 export interface MemberTarget {
   readonly address: MemberAddress;
   readonly clusterName: string;
-  /**
-   * Lets a read leave its connection open for some seconds, for the next read. It must not be set during a stop, in
-   * which the save would take that connection for a client's.
-   */
+  /** Lets reads use pooled connections. While members come and go, one of those may have died unnoticed. */
   readonly sharesConnections?: boolean;
 }
 
@@ -160,7 +156,7 @@ export function createEngineJobs(options: EngineJobsOptions = {}): EngineJobs {
   const limits = { ...defaultLimits, ...options.limits };
   const addresses = options.addresses ?? podAddressPolicy();
   const ask = requester(addresses, limits);
-  const read = requester(addresses, limits, createSharedSessions());
+  const read = requester(addresses, limits, withSharedSession);
   return {
     list: (target, signal) => ask(target, signal, listJobs, { receivedBytes: 2 * limits.receivedBytes }),
     details: (target, ids, signal) => read(target, signal, (session) => readDetails(session, ids)),
@@ -197,10 +193,7 @@ export function createEngineJobs(options: EngineJobsOptions = {}): EngineJobs {
   };
 }
 
-/**
- * The requests that are sent repeatedly to a cluster in steady state. They are sent one at a time over a pooled
- * connection.
- */
+/** The requests that are sent repeatedly to a cluster in steady state, always over pooled connections. */
 export interface PooledJobsClient extends Pick<EngineJobs, "details"> {
   /**
    * The `clusterId` in the result dates from when the connection was opened. Members that join another cluster get new
@@ -217,16 +210,15 @@ export interface PooledJobsClient extends Pick<EngineJobs, "details"> {
 const pooledDeadlineMillis = 2_000;
 
 export function createPooledJobsClient(options: EngineJobsOptions = {}): PooledJobsClient {
-  const pool = createSessionPool();
   const limits = { ...defaultLimits, totalMillis: pooledDeadlineMillis, ...options.limits };
   const addresses = options.addresses ?? podAddressPolicy();
   // Check an address only before connecting to it, because the check costs as much as a request.
-  const refusal = (address: MemberAddress) => (pool.has(address) ? undefined : addresses.refusal(address));
-  const ask = requester({ refusal }, limits, pool.withSession);
+  const refusal = (address: MemberAddress) => (sessionPool.hasIdle(address) ? undefined : addresses.refusal(address));
+  const ask = requester({ refusal }, limits, sessionPool.withSession);
   return {
     list: (target, signal) => ask(target, signal, listJobsAndMembers),
     details: (target, ids, signal) => ask(target, signal, (session) => readDetails(session, ids)),
-    closeConnection: pool.closeConnection,
+    closeConnection: sessionPool.closeIdle,
   };
 }
 

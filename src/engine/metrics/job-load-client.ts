@@ -5,14 +5,11 @@ import { defaultLimits, type EngineJobsOptions, type MemberTarget, requester } f
 import type { JobId } from "../jobs/job-id.ts";
 import { readJobGraph } from "../jobs/read-job-graph.ts";
 import type { Answer } from "../known-or-unknown.ts";
-import { createSessionPool } from "../protocol/session-pool.ts";
+import { sessionPool } from "../protocol/session-pool.ts";
 import { type CpuSample, readCpuSample } from "./read-cpu-sample.ts";
 import { readJobSample } from "./read-job-sample.ts";
 
-/**
- * Reads the graphs and metrics of jobs over a pooled connection, because a member logs every new one. Send one request
- * at a time to a member: a failure closes the connection.
- */
+/** Reads the graphs and metrics of jobs over pooled connections, because a member logs every new one. */
 export interface JobLoadClient {
   /** A known `undefined` means that the job has no record. */
   graph(target: MemberTarget, id: JobId, signal: AbortSignal): Promise<Answer<JobGraph | undefined>>;
@@ -24,13 +21,12 @@ export interface JobLoadClient {
 }
 
 export function createJobLoadClient(options: EngineJobsOptions = {}): JobLoadClient {
-  const pool = createSessionPool();
   const limits = { ...defaultLimits, ...options.limits };
-  const ask = requester(options.addresses ?? podAddressPolicy(), limits, pool.withSession);
+  const ask = requester(options.addresses ?? podAddressPolicy(), limits, sessionPool.withSession);
   return {
     graph: (target, id, signal) => ask(target, signal, (session) => readJobGraph(session, id)),
     sample: (target, id, signal) => ask(target, signal, (session) => readJobSample(session, id)),
     cpu: (target, signal) => ask(target, signal, readCpuSample),
-    closeConnection: pool.closeConnection,
+    closeConnection: sessionPool.closeIdle,
   };
 }

@@ -92,7 +92,7 @@ export async function withSession<T>(
 }
 
 /** Creates the socket and starts connecting. */
-export function openSocket({ address, limits }: SessionRequest): ProtocolSocket {
+function openSocket({ address, limits }: SessionRequest): ProtocolSocket {
   return new ProtocolSocket(tcpTransport(address, readBuffer), new MessageReader(limits.receivedBytes));
 }
 

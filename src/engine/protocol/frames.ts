@@ -45,13 +45,13 @@ const framesLimit = 200_000;
 
 /**
  * Splits a byte stream into messages, each returned as its encoded frames, and reassembles fragmented messages. It
- * accepts at most `limitBytes` and 200,000 frames. Depending on `limitScope`, these limits apply either to the reader's
- * whole lifetime, which is one session (`Conversation`), or from the end of one message to the end of the next
+ * accepts at most `limitBytes` and 200,000 frames. Depending on `limitScope`, these limits apply either to one
+ * whole session (`Conversation`), or from the end of one message to the end of the next
  * (`Message`).
  */
 export class MessageReader {
-  readonly #limitBytes: number;
-  readonly #frameBytes: number;
+  #limitBytes: number;
+  #frameBytes: number;
   readonly #bounds: "Conversation" | "Message";
   #received = 0;
   #framesSeen = 0;
@@ -68,6 +68,13 @@ export class MessageReader {
     this.#limitBytes = limitBytes;
     this.#frameBytes = frameBytes;
     this.#bounds = limitScope;
+  }
+
+  /** Begins the limits of another session on the same connection. */
+  renewLimits(limitBytes: number): void {
+    this.#limitBytes = limitBytes;
+    this.#frameBytes = limitBytes;
+    this.#resetLimits(this.#waitingBytes());
   }
 
   /** Releases buffer memory when no message is expected for a while. */

@@ -135,7 +135,9 @@ export class ProtocolSocket<Stream extends Duplex = Socket> {
     this.#reader.shrink();
   }
 
-  wake(): void {
+  /** Begins another session, in which the member may send `receivedBytes`. */
+  wake(receivedBytes: number): void {
+    this.#reader.renewLimits(receivedBytes);
     this.#dropsEvents = false;
   }
 

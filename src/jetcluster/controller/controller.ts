@@ -5,6 +5,7 @@ import type { MarkerClient } from "../../engine/maps/partition-markers.ts";
 import type { HeapClient } from "../../engine/metrics/heap-client.ts";
 import type { JobLoadClient } from "../../engine/metrics/job-load-client.ts";
 import type { MapStatsSource } from "../../engine/metrics/read-map-and-object-stats.ts";
+import type { SessionPool } from "../../engine/protocol/session-pool.ts";
 import type { EngineRest, PooledRestClient } from "../../engine/rest/client.ts";
 import type { StoreChange } from "../../kube/cache/store.ts";
 import type { KubeClient } from "../../kube/client/client.ts";
@@ -52,6 +53,7 @@ export interface JetClusterControllerDependencies
 interface EngineClients {
   readonly rest: EngineRest;
   readonly pooledRest?: PooledRestClient;
+  readonly sessionPool?: SessionPool;
   readonly jobs: EngineJobs;
   readonly pooledJobs: PooledJobsClient;
   readonly markers: MarkerClient;
@@ -124,7 +126,7 @@ function buildObserver(deps: JetClusterControllerDependencies): Observer {
   return createObserver({
     caches,
     jetJobs: deps.jetJobs,
-    members: createMemberSource(engine.rest, elapsed, engine.pooledRest),
+    members: createMemberSource(engine.rest, elapsed, engine.pooledRest, engine.sessionPool),
     jobs: createJobSource(engine.jobs, snapshots, elapsed, engine.pooledJobs, now),
     deletedMembers: { client, rest: engine.rest },
     namespaceTerminating: (namespace, signal) => isTerminating(client, namespace, signal),

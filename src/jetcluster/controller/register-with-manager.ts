@@ -5,6 +5,7 @@ import { createMarkerClient } from "../../engine/maps/partition-markers.ts";
 import { createHeapClient } from "../../engine/metrics/heap-client.ts";
 import { createJobLoadClient } from "../../engine/metrics/job-load-client.ts";
 import { createMapStatsSource } from "../../engine/metrics/read-map-and-object-stats.ts";
+import { sessionPool } from "../../engine/protocol/session-pool.ts";
 import { createEngineRest, createPooledRestClient } from "../../engine/rest/client.ts";
 import { systemClock } from "../../kube/clock.ts";
 import type { Controller } from "../../kube/queue/reconcile-workers.ts";
@@ -80,6 +81,7 @@ function engineClients() {
   return {
     rest: createEngineRest(),
     pooledRest: createPooledRestClient(),
+    sessionPool,
     jobs: createEngineJobs(),
     pooledJobs: createPooledJobsClient(),
     heaps: createHeapClient(),

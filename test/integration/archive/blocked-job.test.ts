@@ -1,7 +1,12 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
+import { createPooledJobsClient } from "../../../src/engine/jobs/client.ts";
+import { createJobLoadClient } from "../../../src/engine/metrics/job-load-client.ts";
+import { sessionPool } from "../../../src/engine/protocol/session-pool.ts";
 import { eventually } from "../engine/eventually.ts";
 import { startCluster, type TestCluster } from "../engine/members.ts";
 import { cacheApi, readNotKeptStatus, runHoldingsClient } from "./holdings.ts";
@@ -55,6 +60,20 @@ afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
+/** Polls the member over pooled connections as both controllers do, before a stop and until its save has ended. */
+async function pollLikeOperator(save: Promise<number>): Promise<void> {
+  const clientOptions = { addresses: podOrLoopbackAddresses(), limits: { totalMillis: 30_000 } };
+  const target = { address: cluster.members[0]!.address, clusterName: cluster.name };
+  const { signal } = new AbortController();
+  const jobs = createPooledJobsClient(clientOptions);
+  const poll = async () => expect(await jobs.list(target, signal)).toMatchObject({ known: true });
+  await Promise.all([poll(), createJobLoadClient(clientOptions).cpu(target, signal)]);
+  do {
+    sessionPool.drain(target.address);
+    await poll();
+  } while ((await Promise.race([save, pause(1_000)])) === undefined);
+}
+
 test("with a job that never suspends, saves everything except what the status lists, and both jobs resume", async () => {
   const jobs = createJobControl(cluster);
   await runHoldingsClient(cluster, sample, "fill");
@@ -73,7 +92,7 @@ test("with a job that never suspends, saves everything except what the status li
   await jobs.reaches("stuck", "COMPLETING");
   const before = new Map<string, ReadonlyMap<string, SampleCount>>();
   for (const name of names) before.set(name, await readSampleCounts(cluster, name));
-  await jobs.changeState("NO_MIGRATION");
+  await Promise.all([pollLikeOperator(ended), jobs.changeState("NO_MIGRATION")]);
   expect(await ended, readFileSync(places.terminationMessagePath, "utf8")).toBe(0);
   const suspended = Object.fromEntries(others.map((name) => [name, "SUSPENDED"]));
   expect(await jobs.statuses()).toEqual({ ...suspended, stuck: "COMPLETING" });

@@ -227,6 +227,8 @@ function evaluateFinalSnapshot(
   { keys, ...size }: Readonly<Record<"chunks" | "members" | "keys", number>>,
   now: Millis,
 ): SnapshotCompleteness {
+  // No further snapshot can be compared, and a save would take the check's connection for a client's.
+  tracked.runningCheck?.abort();
   tracked.tally = addFinalSnapshot(tracked.tally, keys);
   const verdict = completenessFromTally(tracked.tally, now);
   if (verdict.kind !== "Complete" || tallyApplies(tracked.tally, size)) return verdict;

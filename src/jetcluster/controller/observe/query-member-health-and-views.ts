@@ -3,6 +3,7 @@
  * reads the health, the view and, from version 5.2, the ready endpoint.
  */
 
+import type { SessionPool } from "../../../engine/protocol/session-pool.ts";
 import type {
   MemberAddress,
   MemberHealth,
@@ -95,14 +96,17 @@ export function createMemberSource(
   unpooledRest: ReadOnlyRestClient,
   now: () => number,
   pooledRest?: PooledRestClient,
+  sessionPool?: Pick<SessionPool, "drain">,
 ): MemberSource {
   return {
     async observe(state, pods, options, signal) {
       const before = state.memberResponses ?? new Map<string, CachedResponse>();
       const reachable = pods.filter((pod) => pod.address !== undefined);
       const rest = options.closeConnections ? unpooledRest : (pooledRest ?? unpooledRest);
-      if (options.closeConnections)
-        for (const { address = "" } of reachable) pooledRest?.closeConnection({ host: address, port: options.port });
+      for (const { address: host = "" } of options.closeConnections ? reachable : []) {
+        pooledRest?.closeConnection({ host, port: options.port });
+        sessionPool?.drain({ host, port: options.port });
+      }
       const queryAll = (last: (pod: PodFacts) => CachedResponse | undefined) =>
         Promise.all(
           reachable.map(

@@ -31,7 +31,7 @@ export function createFlowSampler(
   monotonic: () => number,
   onError: (error: unknown) => void,
 ): FlowSampler {
-  /** The last request to each cluster. A pooled connection serves one request at a time. */
+  /** The last request to each cluster. Concurrent requests would each need a connection. */
   const queues = new Map<string, Promise<void>>();
   const enqueue = (clusterKey: string, target: MemberTarget, job: SampledJob) => {
     const dueAt = monotonic() + flowTiming.intervalMillis;

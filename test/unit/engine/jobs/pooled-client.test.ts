@@ -2,6 +2,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { podOrLoopbackAddresses } from "../../../../src/engine/allowed-address-policy.ts";
 import { createEngineJobs, createPooledJobsClient } from "../../../../src/engine/jobs/client.ts";
 import { mapKeys } from "../../../../src/engine/protocol/messages/maps.ts";
+import { sessionPool } from "../../../../src/engine/protocol/session-pool.ts";
 import {
   clusterId,
   fakeMember,
@@ -83,7 +84,33 @@ test("logs in once for a burst of reads, and closes the connection afterward", a
   expect(await read()).toBe(false);
   reply = noJobs;
   expect([...(await Promise.all([read(), read()])), logins()]).toEqual([true, true, 5]);
-  vi.advanceTimersByTime(4_000);
+  vi.advanceTimersByTime(50_000);
   vi.useRealTimers();
   await member.allClosed();
+});
+
+test("shares a connection between clients, and applies the size limit to each session", async () => {
+  await using member = await fakeMember({ [listen]: membersReply([memberUuid]), [list]: noJobs });
+  const target = { address: member.address, clusterName: "orders" };
+  const listWithin = (receivedBytes: number) =>
+    createPooledJobsClient({ addresses, limits: { receivedBytes } }).list(target, signal);
+  for (let round = 0; round < 50; round++) expect(await listWithin(1_000)).toMatchObject({ known: true });
+  expect(await listWithin(10)).toMatchObject({ why: "Malformed" });
+  expect(member.requests.filter((type) => type === authenticate)).toHaveLength(1);
+});
+
+test("keeps no idle, busy or later connection to a drained member, until the drain expires", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  await using member = await fakeMember({ [listen]: membersReply([memberUuid]), [list]: noJobs });
+  const { address } = member;
+  const listJobs = () => createPooledJobsClient({ addresses }).list({ address, clusterName: "orders" }, signal);
+  await Promise.all([listJobs(), listJobs()]);
+  const busy = listJobs();
+  sessionPool.drain(address);
+  expect([await busy, await listJobs()]).toMatchObject([{ known: true }, { known: true }]);
+  expect(sessionPool.hasIdle(address)).toBe(false);
+  vi.advanceTimersByTime(30_000);
+  await listJobs();
+  expect(sessionPool.hasIdle(address)).toBe(true);
 });

@@ -90,6 +90,14 @@ describe("snapshot checks", () => {
     expect(runningChecks).toEqual([]);
   });
 
+  test("ends the check of a job that no longer runs, whose connection would block a save", () => {
+    const snapshots = createSource();
+    for (const running of [true, false]) {
+      snapshots.observe(states.get("shop/orders"), singleMember, [checkRequest("a", 1_900, { running })]);
+      expect(runningChecks.map(({ signal }) => signal.aborted)).toEqual([!running]);
+    }
+  });
+
   test("reports since when a record has been unreadable, so that waits are bounded, and starts over once it is readable", () => {
     const snapshots = createSource();
     const unreadable = { ...checkRequest("a", 1), record: unknown("Malformed", "x") } as const;

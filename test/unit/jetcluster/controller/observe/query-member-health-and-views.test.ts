@@ -151,11 +151,13 @@ test("keeps no pooled connection to members whose connections a save counts", as
     };
     return { health: request, view: request, ready: request, closeConnection: () => void log.push("closed") };
   };
-  const source = createMemberSource(fakeRest("brief"), () => 10_000 * log.length, fakeRest("kept"));
+  const source = createMemberSource(fakeRest("brief"), () => 10_000 * log.length, fakeRest("kept"), {
+    drain: () => void log.push("drained"),
+  });
   const cluster = {};
   for (const brief of [false, true])
     await source.observe(cluster, pods, { ...queryOptions, forceFullQuery: false, closeConnections: brief }, signal);
-  expect(log).toEqual(["kept", "closed", "brief"]);
+  expect(log).toEqual(["kept", "closed", "drained", "brief"]);
 });
 
 test("waits only once for an unresponsive member, even if only one of the others has removed it from its view", async () => {
