@@ -47,7 +47,7 @@ export interface LiveBackupRequest extends CopyRequest {
 }
 
 /**
- * Copies a running cluster. Each job is copied as of a complete snapshot. Each map entry and each other data structure
+ * Copies a running cluster. Each job is copied as of a complete snapshot. Each entry, and each queue, list and set,
  * is copied as it was at some moment during the copy. The files have the same format as those of `copyCluster` and are
  * restored in the same way.
  * @throws ArchiveRefusedError, ClusterNotWholeError, EngineError, MalformedError, NoAnswerError, ArchiveError

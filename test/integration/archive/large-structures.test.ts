@@ -104,7 +104,10 @@ describe.each(enginesToTest())("two %s members with 192 MiB of heap", (version) 
     const batches = open.maps.structures.read({ kind: "ringbuffer", name: "short" });
     await batches.next();
     await run("bulk ringbuffer short 90 4");
-    await expect(Array.fromAsync(batches)).rejects.toThrow("overwritten or expired faster than they were read");
+    const readRest = async () => {
+      for await (const batch of batches) batch[Symbol.dispose]();
+    };
+    await expect(readRest()).rejects.toThrow("overwritten or expired faster than they were read");
   });
 
   test.each([
