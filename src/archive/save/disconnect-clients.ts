@@ -56,7 +56,10 @@ export async function requireNoClients(cluster: OpenCluster, times = defaultTimi
   throw new ArchiveRefusedError(
     "ClientsConnected",
     `a job cannot be suspended, and clients are still connected to ${others.join(", ")}: their writes would not be saved`,
-    "stop these clients, or delete the pod of the member in which the job hangs",
+    // Deleting the only member would lose everything that this save is meant to keep.
+    cluster.access.members.length > 1
+      ? "stop these clients, or delete the pod of the member in which the job hangs"
+      : "stop these clients",
   );
 }
 

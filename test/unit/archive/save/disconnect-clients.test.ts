@@ -57,7 +57,10 @@ test("disconnects clients after the network has had time to block them", async (
 
 test("refuses the save when clients reconnect, unless connected clients are tolerated", async () => {
   await using member = await memberWithClient(60_000);
-  await expect(disconnectClients(member.cluster, "Gone", times)).rejects.toMatchObject({ reason: "ClientsConnected" });
+  await expect(disconnectClients(member.cluster, "Gone", times)).rejects.toMatchObject({
+    reason: "ClientsConnected",
+    remedy: "stop these clients",
+  });
   await disconnectClients(member.cluster, "Any", times);
   expect(member.cuts()).toBe(2);
 });
