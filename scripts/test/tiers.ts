@@ -22,6 +22,8 @@ export const fullOnlyFiles = [
   // These test the test rig. Any other cluster test fails too when the rig is broken.
   ...testFiles("integration").filter((file) => file.startsWith("test/integration/rig/")),
   ...paths("e2e", ["rig/kubernetes", "rig/up-and-down", "rig/network", "rig/images"]),
+  // These take every feature of the engine through every operation.
+  ...testFiles("e2e").filter((file) => file.startsWith("test/e2e/matrix/")),
   // This waits for a dozen windows of load samples.
   ...paths("e2e", ["jobs/autoscaling"]),
   // These test the fake Enterprise member, which contains no code of the operator.

@@ -1,0 +1,80 @@
+package matrix;
+
+import com.hazelcast.jet.Job;
+import com.hazelcast.jet.config.JobConfig;
+import com.hazelcast.jet.core.JobStatus;
+import com.hazelcast.jet.pipeline.Pipeline;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+
+/** A job that carries some rows. As the program of a JetJob, it takes the job's name and the comma-separated rows. */
+public abstract class MatrixJob<R extends Row> {
+
+    /** The time allowed for a job to restart and produce results on a busy machine. */
+    private static final int PROGRESS_SECONDS = 120;
+
+    final String name;
+    final List<R> rows;
+
+    MatrixJob(String name, List<Row> rows, Class<R> type) {
+        this.name = name;
+        this.rows = rows.stream().map(type::cast).collect(Collectors.toList());
+    }
+
+    public static void main(String[] args) {
+        Engine.submitFromLauncher(((OfPipeline<?>) of(args[0], Rows.named(args[1]))).pipeline());
+    }
+
+    static MatrixJob<?> of(String name, List<Row> rows) {
+        if (rows.get(0) instanceof StreamRow) {
+            return new StreamJob(name, rows);
+        }
+        return rows.get(0) instanceof BatchRow ? new BatchJob(name, rows) : new SqlJob(name, rows);
+    }
+
+    /** Creates what the job needs before it is submitted in either way. */
+    void prepare() {
+    }
+
+    /** Submits the job with the engine's default settings, except for its name. */
+    abstract void submit();
+
+    /** @throws Exception if the job as a whole does not work */
+    abstract Map<Row, Finding> check() throws Exception;
+
+    final JobStatus status() {
+        Job job = Engine.job(name);
+        return job == null ? null : job.getStatus();
+    }
+
+    /** Waits for a condition, and fails with the job's own error as soon as it has one. */
+    final void await(String what, Callable<Boolean> condition) throws Exception {
+        boolean reached = Wait.until(PROGRESS_SECONDS, () -> {
+            if (status() == JobStatus.FAILED) {
+                Engine.job(name).join();
+            }
+            return condition.call();
+        });
+        if (!reached) {
+            String cause = status() == JobStatus.SUSPENDED ? ": " + Engine.job(name).getSuspensionCause().description() : "";
+            throw new IllegalStateException("no " + what + "; the job is " + status() + cause);
+        }
+    }
+
+    abstract static class OfPipeline<R extends Row> extends MatrixJob<R> {
+
+        OfPipeline(String name, List<Row> rows, Class<R> type) {
+            super(name, rows, type);
+        }
+
+        abstract Pipeline pipeline();
+
+        @Override
+        final void submit() {
+            Engine.submit(pipeline(), new JobConfig().setName(name).addJar(MatrixJob.class.getProtectionDomain().getCodeSource().getLocation()));
+        }
+    }
+}

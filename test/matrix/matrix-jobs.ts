@@ -1,0 +1,78 @@
+/** Groups the job rows into jobs, and submits them in both ways that users do. */
+
+import { groupBy } from "../../src/lib/group-by.ts";
+import { until } from "../cluster/run.ts";
+import { type JobSpec, testedJob } from "../e2e/support/jobs/jet-jobs.ts";
+import type { EngineVersion } from "../e2e/support/members/engines.ts";
+import type { TestedCluster } from "../e2e/support/members/jet-clusters.ts";
+import { programJar } from "./cluster-spec.ts";
+import type { JavaClient, Row } from "./java-client.ts";
+
+/** A client submits with the engine's default settings. A streaming JetJob is exactly-once. */
+export const submissions = ["client", "jetjob"] as const;
+export type Submission = (typeof submissions)[number];
+
+/** JetJobs are submitted one after another, so this is the time allowed for all of them. */
+export const deployMillis = 900_000;
+
+export interface MatrixJob {
+  readonly name: string;
+  /** Separated by commas. */
+  readonly rows: string;
+  readonly submission: Submission;
+  readonly isBatch: boolean;
+  readonly select: string | undefined;
+}
+
+export interface JobTarget {
+  readonly cluster: TestedCluster;
+  readonly client: JavaClient;
+  readonly version: EngineVersion;
+}
+
+export function jobsFor(rows: readonly Row[], ways: readonly Submission[]): MatrixJob[] {
+  const groups = groupBy(
+    rows.filter(({ job }) => job !== undefined),
+    ({ job }) => job,
+  );
+  return [...groups].flatMap(([job, carried]) =>
+    ways.map((submission) => ({
+      name: `${submission}-${job}`,
+      rows: carried.map(({ name }) => name).join(","),
+      submission,
+      isBatch: job === "batch",
+      select: carried[0]?.select,
+    })),
+  );
+}
+
+/** Starts a job unless it is active, so a batch job runs again and a job that one operation ended faces the next too. */
+export async function ensureStarted(job: MatrixJob, { cluster, client, version }: JobTarget): Promise<void> {
+  if (!["null", "FAILED", "COMPLETED"].includes(await client.call("jobStatus", job))) return;
+  await client.call("prepareJob", job);
+  if (job.submission === "client") await client.call("submitJob", job);
+  else {
+    const jetJob = testedJob(cluster, job.name, () => undefined);
+    await jetJob.remove();
+    await jetJob.apply(jetJobSpec(job, version));
+    if (!job.isBatch) await jetJob.ready(deployMillis);
+  }
+  const isRunning = async () => {
+    const status = await client.call("jobStatus", job);
+    if (status !== "RUNNING") throw new Error(`it is ${status}`);
+    return true;
+  };
+  await until(`the job ${job.name} to run`, isRunning, { timeoutMillis: deployMillis, everyMillis: 1_000 });
+}
+
+export function jetJobSpec({ name, rows, isBatch, select }: MatrixJob, version: EngineVersion): JobSpec {
+  if (select !== undefined) {
+    // The generator begins at 0 after each restart, so a window that kept its state would drop the input as late.
+    const config = select.includes("TUMBLE") ? ({ processingGuarantee: "None" } as const) : {};
+    return { sql: { statement: `SINK INTO "${name}" ${select}` }, config };
+  }
+  return {
+    jar: { configMap: programJar(version), arguments: [name, rows] },
+    ...(!isBatch && { config: { processingGuarantee: "ExactlyOnce" } }),
+  };
+}

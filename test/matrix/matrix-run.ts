@@ -1,0 +1,111 @@
+/** What the matrix's test files share: the cluster, the search of the members' logs, and the report. */
+
+import { appendFileSync, mkdirSync } from "node:fs";
+import { join } from "node:path";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
+import { groupBy } from "../../src/lib/group-by.ts";
+import { readPodLogs } from "../chaos/logs.ts";
+import { clusterHost, up } from "../cluster/cluster.ts";
+import { cleanCluster } from "../e2e/support/archive/archived-clusters.ts";
+import { smallSpec } from "../e2e/support/jobs/job-cluster.ts";
+import { type EngineVersion, importEngineImage, newestEngine } from "../e2e/support/members/engines.ts";
+import type { TestedCluster } from "../e2e/support/members/jet-clusters.ts";
+import { installOperator, type Release, removeClusters } from "../e2e/support/operator/operator-release.ts";
+import { type Cell, failures } from "./cells.ts";
+import { withMatrixRows } from "./cluster-spec.ts";
+import type { Operation } from "./operations.ts";
+import { type Collector, collectorOptions, settings } from "./settings.ts";
+
+export const namespace = "jet-matrix";
+const clusterName = "features";
+const reportDirectory = join(import.meta.dirname, "../../test-reports");
+
+/** The time allowed for one operation and its checks. */
+export const columnMillis = 1_800_000;
+
+/** Each migration visits some hundred structures, and each poll for work visits a thousand processors. */
+const lowCpuProperties = {
+  "hazelcast.partition.count": 71,
+  "jet.idle.cooperative.min.microseconds": 50_000,
+  "jet.idle.cooperative.max.microseconds": 100_000,
+  "jet.idle.noncooperative.min.microseconds": 200_000,
+  "jet.idle.noncooperative.max.microseconds": 250_000,
+};
+
+/** Installs the operator with enough of a CPU share to keep up with busy members on a small machine. */
+export async function startOperator(): Promise<Release> {
+  await up({}, console.log);
+  return await installOperator({ name: "matrix", watches: [namespace], values: ["--set=resources.requests.cpu=400m"] });
+}
+
+export interface Setup {
+  readonly version: EngineVersion;
+  readonly collector: Collector;
+}
+
+/** Older engines run only with G1. */
+export function setups(versions: readonly EngineVersion[]): Setup[] {
+  return versions
+    .flatMap((version) => settings.collectors.map((collector) => ({ version, collector })))
+    .filter(({ version, collector }) => version === newestEngine || collector === "G1");
+}
+
+export function operationsFor(version: EngineVersion): Operation[] {
+  return settings.operations.filter(({ name }) => name !== "engine-upgrade" || version !== newestEngine);
+}
+
+/** Removes what an earlier run has left, and returns a handle on a cluster that does not exist yet. */
+export async function emptyNamespace(version: EngineVersion): Promise<TestedCluster> {
+  await importEngineImage(version);
+  await removeClusters(namespace);
+  await clusterHost.kubectl(["-n", namespace, "delete", "pods", "--all", "--grace-period=1", "--wait=false"]);
+  return await cleanCluster(namespace, clusterName);
+}
+
+export function matrixSpec({ version, collector }: Setup, heapMebibytes: number): JetClusterSpecInput {
+  return withMatrixRows({
+    ...smallSpec(version),
+    // A small heap leaves the rest of the JVM as large as ever.
+    resources: { requests: { cpu: "150m", memory: "300Mi" }, limits: { memory: `${4 * heapMebibytes}Mi` } },
+    jvm: { heapPercent: 25, options: [collectorOptions[collector]] },
+    losslessRestart: { mode: "Archive", archive: { storage: { size: "4Gi" } } },
+    backup: { keep: 2 },
+    splitBrain: { settleSeconds: 5 },
+    config: { properties: lowCpuProperties },
+  });
+}
+
+/**
+ * Runs the checks of one operation, adds a cell for the members' logs, and appends all cells to test-reports/matrix.tsv.
+ * @returns the failures
+ */
+export async function runColumn(
+  { version, collector }: Setup,
+  column: string,
+  check: () => Promise<Cell[]>,
+): Promise<string[]> {
+  const began = Date.now();
+  const checked = await check().catch((error: unknown): Cell[] => [
+    { row: "operation", verdict: "Failed", detail: String(error) },
+  ]);
+  const cells = [...checked, memberLogsCell(began)];
+  const prefix = [new Date(began).toISOString(), version, collector, column];
+  const lines = cells.map(
+    ({ row, verdict, detail }) => `${[...prefix, row, verdict, detail.replaceAll(/\s+/g, " ")].join("\t")}\n`,
+  );
+  mkdirSync(reportDirectory, { recursive: true });
+  appendFileSync(join(reportDirectory, "matrix.tsv"), lines.join(""));
+  const counts = [...groupBy(cells, ({ verdict }) => verdict)].map(([verdict, { length }]) => `${length} ${verdict}`);
+  console.log(`${prefix.join(" ")}: ${counts.join(", ")} in ${Math.round((Date.now() - began) / 1000)} s`);
+  return failures(cells);
+}
+
+export function memberLogsCell(since: number): Cell {
+  const isNewError = (line: string) =>
+    line.includes("java.lang.OutOfMemoryError") && Date.parse(line.split(" ", 1)[0] ?? "") >= since;
+  const pods = readPodLogs(since)
+    .filter(({ pod, text }) => pod.startsWith(clusterName) && text.split("\n").some(isNewError))
+    .map(({ pod }) => pod);
+  if (pods.length === 0) return { row: "logs", verdict: "Exact", detail: "" };
+  return { row: "logs", verdict: "Failed", detail: `OutOfMemoryError in ${pods.join(", ")}` };
+}

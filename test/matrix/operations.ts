@@ -1,0 +1,144 @@
+/** The columns of the matrix. Each operation does what a user would, and resolves when the cluster is Ready again. */
+
+import { join } from "node:path";
+import process from "node:process";
+import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
+import { clusterHost } from "../cluster/cluster.ts";
+import { run, until } from "../cluster/run.ts";
+import { runSuggestedCommand } from "../e2e/support/jobs/job-cluster.ts";
+import { importEngineImage, newestEngine } from "../e2e/support/members/engines.ts";
+import { condition, startMillis, type TestedCluster } from "../e2e/support/members/jet-clusters.ts";
+import type { Passage } from "./cells.ts";
+
+/** The operator has refused an operation for lack of memory, and the request has been withdrawn. */
+export class Refusal extends Error {}
+
+export interface Operation {
+  readonly name: string;
+  readonly passage: Passage;
+  /** @throws Refusal */
+  run(cluster: TestedCluster): Promise<unknown>;
+}
+
+/** In the order in which they run. The upgrade is last, because it applies only to older engines and replaces them. */
+export const operations: readonly Operation[] = [
+  { name: "eviction", passage: "Live", run: evict },
+  { name: "rolling-update", passage: "Live", run: roll },
+  { name: "scale-up", passage: "Live", run: (cluster) => scale(cluster, 5) },
+  { name: "scale-down", passage: "Live", run: (cluster) => scale(cluster, 5).then(() => scale(cluster, 3)) },
+  { name: "backup", passage: "Live", run: backUp },
+  { name: "restore", passage: "Archive", run: restore },
+  { name: "stop-and-start", passage: "Archive", run: stopAndStart },
+  { name: "engine-upgrade", passage: "Archive", run: upgrade },
+];
+
+export function patchSpec({ api, path }: TestedCluster, spec: object): Promise<unknown> {
+  return api.request("PATCH", path, { spec }, "application/merge-patch+json");
+}
+
+function blocker({ metadata, status }: JetCluster, check: string) {
+  if (status?.observedGeneration !== metadata.generation) return undefined;
+  return status?.blockedBy?.find((each) => each.check === check);
+}
+
+function isSettled(now: JetCluster): boolean {
+  const { metadata, spec, status } = now;
+  const hasAllMembers = [status?.readyMembers, status?.updatedMembers, status?.members?.length].every(
+    (count) => count === spec.replicas,
+  );
+  const isIdle = status?.observedGeneration === metadata.generation && !status?.operation;
+  return isIdle && hasAllMembers && condition(now, "Ready")?.status === "True";
+}
+
+const settle = (cluster: TestedCluster) => cluster.waitFor("Ready without an operation", isSettled);
+
+/** Edits the spec and waits for the result. If the operator refuses, it applies `undo`. */
+async function change(
+  cluster: TestedCluster,
+  spec: object,
+  undo: object,
+  isDone: (now: JetCluster) => boolean,
+): Promise<void> {
+  await patchSpec(cluster, spec);
+  const hasEnded = (now: JetCluster) =>
+    (isSettled(now) && isDone(now)) || blocker(now, "NotEnoughMemory") !== undefined;
+  const refusal = blocker(await cluster.waitFor(JSON.stringify(spec), hasEnded, 2 * startMillis), "NotEnoughMemory");
+  if (!refusal) return;
+  await patchSpec(cluster, undo);
+  await settle(cluster);
+  throw new Refusal(refusal.observed);
+}
+
+async function scale(cluster: TestedCluster, replicas: number): Promise<void> {
+  await change(cluster, { replicas }, { replicas: (await cluster.read()).spec.replicas }, () => true);
+}
+
+async function roll(cluster: TestedCluster): Promise<void> {
+  const { spec, status, metadata } = await settle(cluster);
+  const labeled = (roll: string | null) => ({ podMetadata: { labels: { roll } } });
+  const old = new Set(status?.members?.map(({ uuid }) => uuid));
+  const areAllNew = (now: JetCluster) => now.status?.members?.every(({ uuid }) => !old.has(uuid)) === true;
+  await change(
+    cluster,
+    labeled(String(metadata.generation)),
+    labeled(spec.podMetadata?.labels?.["roll"] ?? null),
+    areAllNew,
+  );
+}
+
+/** Evicts a member other than the master, which leaves in the rolling update. Like a drain, it retries. */
+async function evict(cluster: TestedCluster): Promise<void> {
+  const { pod = "", uuid } = (await settle(cluster)).status?.members?.find(({ master }) => !master) ?? {};
+  const eviction = { apiVersion: "policy/v1", kind: "Eviction", metadata: { name: pod } };
+  const attempt = () =>
+    cluster.api.request("POST", `${cluster.at("pods", pod)}/eviction`, eviction).catch(async (error: unknown) => {
+      const memory = condition(await cluster.read(), "MemorySafe");
+      if (memory?.reason === "NotEnoughMemory") return new Refusal(memory.message);
+      throw error;
+    });
+  const response = await until(`the eviction of ${pod}`, attempt, { timeoutMillis: startMillis, everyMillis: 2_000 });
+  if (response instanceof Refusal) throw response;
+  const isReplaced = ({ status }: JetCluster) =>
+    status?.members?.some((member) => member.pod === pod && member.uuid && member.uuid !== uuid) === true;
+  await cluster.waitFor(`a new ${pod}`, (now) => isSettled(now) && isReplaced(now));
+}
+
+async function plugin(
+  { name, namespace }: TestedCluster,
+  command: string,
+  ...args: readonly string[]
+): Promise<string> {
+  const program = join(import.meta.dirname, "../../src/kubectl-jet.ts");
+  const argv = [process.execPath, program, ...command.split(" "), name, ...args, "-n", namespace];
+  return await run(argv, { env: { KUBECONFIG: clusterHost.kubeconfigPath }, timeoutMillis: startMillis });
+}
+
+/** @returns the backup's ID */
+async function backUp(cluster: TestedCluster): Promise<string> {
+  const output = await plugin(cluster, "backup create");
+  return output.match(/(?<![\w-])backup-\d+\b/)?.[0] ?? output;
+}
+
+async function restore(cluster: TestedCluster): Promise<void> {
+  await plugin(cluster, "backup restore", await backUp(cluster));
+  await settle(cluster);
+}
+
+async function stopAndStart(cluster: TestedCluster): Promise<void> {
+  await patchSpec(cluster, { suspend: true });
+  const isStopped = (now: JetCluster) => condition(now, "Suspended")?.status === "True";
+  await cluster.waitFor("the stop", isStopped).finally(() => patchSpec(cluster, { suspend: false }));
+  await settle(cluster);
+}
+
+async function upgrade(cluster: TestedCluster): Promise<void> {
+  await importEngineImage(newestEngine);
+  await patchSpec(cluster, { version: newestEngine });
+  const isUpgraded = (now: JetCluster) => isSettled(now) && now.status?.version === newestEngine;
+  const question = (now: JetCluster) => blocker(now, "MinorVersionChanged");
+  const asked = question(
+    await cluster.waitFor("the upgrade or its question", (now) => isUpgraded(now) || question(now) !== undefined),
+  );
+  if (asked) await runSuggestedCommand(asked.command);
+  await cluster.waitFor("the upgrade", isUpgraded);
+}

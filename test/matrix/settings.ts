@@ -1,0 +1,27 @@
+/** The environment variables that select a part of the matrix. See docs/contributing/development.md. */
+
+import process from "node:process";
+import { submissions } from "./matrix-jobs.ts";
+import { operations } from "./operations.ts";
+
+export const collectorOptions = { G1: "-XX:+UseG1GC", ZGC: "-XX:+UseZGC" } as const;
+export type Collector = keyof typeof collectorOptions;
+
+function chosen<Value extends string>(variable: string, accepted: readonly Value[]): Value[] {
+  const listed = process.env[variable]?.split(",") ?? accepted;
+  return listed.map((name) => {
+    const value = accepted.find((each) => each === name);
+    if (!value) throw new Error(`${variable} has "${name}"; accepted are ${accepted.join(", ")}`);
+    return value;
+  });
+}
+
+export const settings = {
+  rows: new RegExp(process.env["JET_MATRIX_ROWS"] ?? "."),
+  submissions: chosen("JET_MATRIX_SUBMISSIONS", submissions),
+  collectors: chosen<Collector>("JET_MATRIX_COLLECTORS", ["G1", "ZGC"]),
+  operations: chosen(
+    "JET_MATRIX_OPERATIONS",
+    operations.map(({ name }) => name),
+  ).flatMap((name) => operations.filter((each) => each.name === name)),
+};
