@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import { Counters } from "./counters.ts";
 import { noFaults } from "./faults.ts";
-import { planAsFirstRelease } from "./first-release.ts";
 import { invariants } from "./invariants/all.ts";
 import { type Lane, Tally } from "./lanes.ts";
 import type { WriteOutcome } from "./model/client.ts";
 import { moveWorkloads } from "./move-workloads.ts";
 import type { Planner } from "./operator.ts";
+import { planAsFirstRelease, planAsPreviousRelease } from "./released-planners.ts";
 import { expectLaneToPass } from "./report.ts";
 import { runSchedule } from "./schedule.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
@@ -30,7 +30,7 @@ const workloadNames: readonly string[] = [
 ];
 
 /** Crashes the operator at one write of a workload and continues with the other release. */
-async function runWithReplacement(write: number, name: string, into: "upgrade" | "rollback") {
+async function runWithReplacement(write: number, name: string, into: "upgrade" | "rollback", released: Planner) {
   const story = workloads.find((workload) => workload.name === name);
   if (!story) throw new RangeError(`no story is named "${name}"`);
   let isReplaced = false;
@@ -40,15 +40,15 @@ async function runWithReplacement(write: number, name: string, into: "upgrade" |
     return "crash-after";
   };
   const plan = (currentPlanner: Planner): Planner => {
-    return (observation) => ((into === "upgrade") === isReplaced ? currentPlanner : planAsFirstRelease)(observation);
+    return (observation) => ((into === "upgrade") === isReplaced ? currentPlanner : released)(observation);
   };
   return { story, world: await runSchedule(story, { seed: firstSeed, faults: noFaults, invariants, fateOf, plan }) };
 }
 
-async function replacementLane(into: "upgrade" | "rollback"): Promise<Lane> {
+async function replacementLane(into: "upgrade" | "rollback", released: Planner): Promise<Lane> {
   const tally = new Tally();
   for (const name of workloadNames) {
-    const baseline = await runWithReplacement(Number.POSITIVE_INFINITY, name, into);
+    const baseline = await runWithReplacement(Number.POSITIVE_INFINITY, name, into, released);
     const { writesBeforeRest } = baseline.world;
     const every = isFullRun ? 1 : Math.ceil(writesBeforeRest / 5);
     for (
@@ -57,7 +57,7 @@ async function replacementLane(into: "upgrade" | "rollback"): Promise<Lane> {
       write += every
     ) {
       if (tally.full) return tally;
-      const { story, world } = await runWithReplacement(write, name, into);
+      const { story, world } = await runWithReplacement(write, name, into, released);
       tally.add(world, story, firstSeed, noFaults, `${into} at write ${write}`);
     }
   }
@@ -103,13 +103,14 @@ async function temporaryRollbackLane(): Promise<Lane> {
 }
 
 describe("another operator release continues any operation in progress", () => {
-  test("after an upgrade from the first release", { timeout: testTimeoutMillis }, () =>
-    expectLaneToPass(new Counters(), "upgrades", () => replacementLane("upgrade")),
-  );
-
-  test("after a rollback to the first release", { timeout: testTimeoutMillis }, () =>
-    expectLaneToPass(new Counters(), "rollbacks", () => replacementLane("rollback")),
-  );
+  describe.each([
+    { release: "the first release", planner: planAsFirstRelease },
+    { release: "0.3.0", planner: planAsPreviousRelease },
+  ])("with $release", { timeout: testTimeoutMillis }, ({ planner }) => {
+    test.each(["upgrade", "rollback"] as const)("after the %s", (into) =>
+      expectLaneToPass(new Counters(), `${into}s`, () => replacementLane(into, planner)),
+    );
+  });
 
   test(
     "completes an engine upgrade during which the operator was temporarily rolled back",

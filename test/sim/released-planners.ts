@@ -1,8 +1,9 @@
-/** Adapts the frozen planner of the first release, which uses other names for some fields, to today's types. */
+/** Adapts the frozen planners of earlier releases to today's types. The first uses other names for some fields. */
 
 import type { ArchiveTask } from "../../src/jetcluster/core/desired/archive/archive-job.ts";
 import type { Observation } from "../../src/jetcluster/core/model/observation.ts";
 import type { Effect, Preconditions, Step } from "../../src/jetcluster/core/plan/step/step.ts";
+import * as previousRelease from "../fixtures/planners/2ca03fd4.mjs";
 import * as firstRelease from "../fixtures/planners/f63df2d.mjs";
 
 interface ReleasedEffectStep {
@@ -15,6 +16,17 @@ interface ReleasedEffectStep {
   };
 }
 
+export function planAsPreviousRelease(observation: Observation): Step {
+  return previousRelease.plan(withLedgerAsReadBy(previousRelease, observation));
+}
+
+/** A release does not know the ledger fields that were added later, and drops them with its next write. */
+function withLedgerAsReadBy(release: Pick<typeof firstRelease, "readLedger">, observation: Observation): Observation {
+  const { statefulSet } = observation;
+  if (statefulSet?.ledger.kind !== "ledger") return observation;
+  return { ...observation, statefulSet: { ...statefulSet, ledger: release.readLedger(statefulSet.ledgerText) } };
+}
+
 export function planAsFirstRelease(observation: Observation): Step {
   const step = firstRelease.plan(toReleasedObservation(observation)) as
     | ReleasedEffectStep
@@ -25,14 +37,9 @@ export function planAsFirstRelease(observation: Observation): Step {
 }
 
 function toReleasedObservation(observation: Observation): object {
-  const { statefulSet, archive, budget } = observation;
+  const { archive, budget } = observation;
   return {
-    ...observation,
-    // That release does not know the ledger fields that were added later, and drops them with its next write.
-    statefulSet:
-      statefulSet?.ledger.kind === "ledger"
-        ? { ...statefulSet, ledger: firstRelease.readLedger(statefulSet.ledgerText) }
-        : statefulSet,
+    ...withLedgerAsReadBy(firstRelease, observation),
     pods: observation.pods.map((pod) => ({ ...pod, trouble: pod.waitingReason, goneBy: pod.deletionDeadline })),
     earlierPods: observation.earlierPods.map((pod) => ({ ...pod, goneBy: pod.deletionDeadline })),
     claims: observation.claims.map((claim) => ({ ...claim, tied: claim.deletedWithCluster })),
