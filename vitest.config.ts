@@ -52,7 +52,7 @@ export default defineConfig({
           testTimeout: 600_000,
           // A hook may have to build images first.
           hookTimeout: 900_000,
-          setupFiles: ["test/e2e/support/kubernetes/lane.ts"],
+          setupFiles: ["test/e2e/support/kubernetes/lane.ts", "test/e2e/support/kubernetes/failure-logs.ts"],
           maxWorkers: onlyCluster === undefined ? Number(lanes) : 1,
         },
       },

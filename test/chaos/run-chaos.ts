@@ -4,12 +4,12 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { inspect } from "node:util";
 import { down, up } from "../cluster/cluster.ts";
+import { keepPodLogs, saveLogs } from "../cluster/logs.ts";
 import { startBucket } from "../e2e/support/archive/bucket.ts";
 import { findViolations, type Violation } from "./checker.ts";
 import { drive } from "./driver.ts";
-import { backupCount, namespace, startEnvironment, startPipelines } from "./environment.ts";
+import { backupCount, startEnvironment, startPipelines } from "./environment.ts";
 import type { History } from "./history.ts";
-import { keepPodLogs, saveLogs } from "./logs.ts";
 import type { RemovedGate } from "./removed-gates.ts";
 import type { Schedule } from "./schedule.ts";
 import { formatTime, formatTimeline } from "./timeline.ts";
@@ -75,7 +75,7 @@ async function report(history: History, errors: readonly string[]): Promise<Chao
     return { history, violations };
   }
   writeFileSync(join(directory, "history.json"), JSON.stringify(history));
-  await saveLogs(directory, namespace);
+  await saveLogs(directory, 0);
   const timeline = formatTimeline(history, episodes.at(-1)?.startedAt ?? startedAt);
   const summary = `The chaos run with --seed=${seed} failed. Its full timeline and logs are in ${directory}.`;
   return { history, violations, failure: [timeline, "", ...causes, summary].join("\n") };

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { keepPodLogs } from "../../../test/chaos/logs.ts";
 import { up } from "../../../test/cluster/cluster.ts";
+import { keepPodLogs } from "../../../test/cluster/logs.ts";
 import { type EngineVersion, importEngineImage, newestEngine } from "../../../test/e2e/support/members/engines.ts";
 import type { TestedCluster } from "../../../test/e2e/support/members/jet-clusters.ts";
 import { operatorFor, printState } from "../../../test/e2e/support/operator/operator-for.ts";

@@ -3,7 +3,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { stripVTControlCharacters } from "node:util";
-import { readPodLogs } from "../../../test/chaos/logs.ts";
+import { readPodLogs } from "../../../test/cluster/logs.ts";
 
 interface LogLine {
   readonly at: number;

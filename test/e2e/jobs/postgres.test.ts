@@ -1,20 +1,17 @@
 /**
  * Runs examples/postgres on three members against a real PostgreSQL, under steady input. Each test depends on the one
- * before. The logs of all pods are saved in test-reports/postgres.
+ * before.
  */
-import { rmSync } from "node:fs";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
 import type { JetJobSpecInput } from "../../../src/api/jetjob/jet-job.ts";
-import { keepPodLogs, saveLogs } from "../../chaos/logs.ts";
 import { clusterHost, up } from "../../cluster/cluster.ts";
 import { until } from "../../cluster/run.ts";
 import { engineWithCdcRepository } from "../../images/postgres.ts";
 import { userShell } from "../../integration/cli/user-shell.ts";
-import { codeBlocks, read, repositoryRoot } from "../../unit/docs/pages.ts";
+import { codeBlocks, read } from "../../unit/docs/pages.ts";
 import { type JobSpec, jobCondition, rolloutMillis, testedJob } from "../support/jobs/jet-jobs.ts";
 import { balancesImage, importPostgresExample, type Postgres, startPostgres } from "../support/jobs/postgres.ts";
 import { jetJobClusterSpec } from "../support/jobs/versioned-job.ts";
@@ -25,12 +22,10 @@ const exampleCluster: JetClusterSpecInput = parse(read("examples/postgres/cluste
 const exampleJob: JetJobSpecInput = parse(read("examples/postgres/job.yaml")).spec;
 const cluster = testedCluster("jet-e2e-postgres", exampleJob.cluster);
 const job = testedJob(cluster, "balances", () => operator);
-const logDirectory = join(repositoryRoot, "test-reports/postgres");
 const testOptions = { timeout: 3 * startMillis };
 const polling = { timeout: 180_000, interval: 2_000 };
 
 let operator: Release | undefined;
-let podLogs: Disposable | undefined;
 let postgres: Postgres;
 
 const spec = (label: string): JobSpec => ({
@@ -87,9 +82,7 @@ const transactionWarnings = () =>
   cluster.kubectl("get", "events", "--field-selector=reason=TransactionsMayRemain", "-o=jsonpath={..message}");
 
 beforeAll(async () => {
-  rmSync(logDirectory, { recursive: true, force: true });
   await up({}, console.log);
-  podLogs = keepPodLogs();
   operator = await installOperator({ name: "postgres", watches: [cluster.namespace] });
   await importPostgresExample();
   await cluster.apply({
@@ -101,9 +94,7 @@ beforeAll(async () => {
   postgres = await startPostgres(cluster.namespace);
   await postgres.startPayments();
 });
-afterEach(() => saveLogs(logDirectory, cluster.namespace), 120_000);
 afterAll(async () => {
-  podLogs?.[Symbol.dispose]();
   await operator?.end();
 });
 
