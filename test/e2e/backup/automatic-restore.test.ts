@@ -4,7 +4,15 @@ import { up } from "../../cluster/cluster.ts";
 import { cleanCluster, nextReader } from "../support/archive/archived-clusters.ts";
 import { backUp, forceDeleteMembers, restoredTo } from "../support/archive/total-loss.ts";
 import type { EngineClient } from "../support/clients/clients.ts";
-import { connectionTarget, smallSpec } from "../support/jobs/job-cluster.ts";
+import { testedJob } from "../support/jobs/jet-jobs.ts";
+import { connectionTarget } from "../support/jobs/job-cluster.ts";
+import {
+  expectExactlyOnce,
+  historyAfterProgress,
+  jetJobClusterSpec,
+  uploadVersionedJar,
+  versionedSpec,
+} from "../support/jobs/versioned-job.ts";
 import { importEngineImage, newestEngine } from "../support/members/engines.ts";
 import { condition, type TestedCluster } from "../support/members/jet-clusters.ts";
 import { installOperator, type Release } from "../support/operator/operator-release.ts";
@@ -21,15 +29,18 @@ beforeAll(async () => {
   cluster = await cleanCluster(namespace, "orders");
 });
 afterAll(async () => {
-  await client?.stop();
-  await cluster?.remove();
   await operator?.end();
 });
 
-test("restores the newest backup without a command after the pod is force-deleted", async () => {
-  await cluster.apply({ ...smallSpec(newestEngine), replicas: 1, backup: { autoRestore: { maxAgeSeconds: 3_600 } } });
+test("restores the newest backup and its JetJob without a command after the pod is force-deleted", async () => {
+  await cluster.apply({ ...jetJobClusterSpec(newestEngine, 1), backup: { autoRestore: { maxAgeSeconds: 3_600 } } });
+  const job = testedJob(cluster, "counter", () => operator);
+  await uploadVersionedJar(cluster, newestEngine);
+  await job.apply(versionedSpec(job.name, { version: "v1" }));
   await cluster.ready(1);
   client = await nextReader(undefined, connectionTarget(cluster, newestEngine));
+  const { jobId } = (await job.ready()).status ?? {};
+  await expectExactlyOnce(client, job.name, ["v1"]);
   await client.set("stock", "apples", "before the backup");
   const backedUp = await backUp(cluster);
   await client.set("stock", "apples", "after the backup");
@@ -39,6 +50,9 @@ test("restores the newest backup without a command after the pod is force-delete
   client = await nextReader(client, connectionTarget(cluster, newestEngine));
   expect(await client.get("stock", "apples")).toBe("before the backup");
   expect(await cluster.kubectl("get", "events", "--field-selector=reason=RestoreCompleted")).toContain("Backup 1 of");
+  // The backup copies the job's snapshot before its results, so the job may write some results again.
+  expect(await historyAfterProgress(client, job.name, "v1")).toMatchObject({ emptyStarts: 1, wrong: 0, missing: 0 });
+  expect((await job.ready()).status).toMatchObject({ jobId, revision: 1 });
 });
 
 test("asks the user and keeps clients out when the restored cluster is lost again", async () => {

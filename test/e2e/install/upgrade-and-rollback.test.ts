@@ -1,0 +1,85 @@
+/** Upgrades operator 0.3.0 under a running JetJob, and then runs `helm rollback`. Each test depends on the one before. */
+import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
+import { nextReader } from "../support/archive/archived-clusters.ts";
+import type { EngineClient } from "../support/clients/clients.ts";
+import { testedJob } from "../support/jobs/jet-jobs.ts";
+import { connectionTarget, podUids } from "../support/jobs/job-cluster.ts";
+import {
+  expectExactlyOnce,
+  jetJobClusterSpec,
+  uploadVersionedJar,
+  versionedSpec,
+} from "../support/jobs/versioned-job.ts";
+import { newestEngine } from "../support/members/engines.ts";
+import { condition, testedCluster } from "../support/members/jet-clusters.ts";
+import { operatorFor, printState } from "../support/operator/operator-for.ts";
+import type { Release } from "../support/operator/operator-release.ts";
+import { helmIn, switchToCurrent, switchToRelease } from "../support/operator/released-chart.ts";
+
+const release = "2ca03fd4";
+const installation = { name: "released", namespace: "released-system", watches: "jet-e2e-released" };
+const cluster = testedCluster(installation.watches, "orders");
+const target = connectionTarget(cluster, newestEngine);
+const spec = jetJobClusterSpec(newestEngine, 1);
+const job = testedJob(cluster, "counter", () => operator);
+const stock = { entries: 1_000, length: 100 };
+
+let operator: Release;
+let reader: EngineClient;
+let settleSeconds = spec.splitBrain.settleSeconds;
+
+const upgrade = () => switchToCurrent(installation).then(() => operator.leads());
+const rollBack = () => helmIn(installation, "rollback", installation.name).then(() => operator.leads());
+
+async function expectStateKept(): Promise<void> {
+  await job.ready();
+  await expectExactlyOnce(reader, job.name, ["v1"]);
+  expect(await reader.differing("stock", stock)).toBe(0);
+}
+
+async function expectNoRestartBy(replaceOperator: () => Promise<void>): Promise<void> {
+  const pods = await podUids(cluster);
+  await replaceOperator();
+  // This edit affects no pod. The status for its generation can only come from the operator that now leads.
+  settleSeconds += 1;
+  await cluster.apply({ ...spec, splitBrain: { settleSeconds } });
+  expect((await cluster.ready(1)).status?.operation).toBeUndefined();
+  await expectStateKept();
+  expect(await podUids(cluster)).toEqual(pods);
+  expect((await cluster.pods())[0]?.status.containerStatuses).toMatchObject([{ restartCount: 0 }]);
+  expect((await cluster.kubectl("logs", "orders-0")).match(/Start executing job 'counter'/g)).toHaveLength(1);
+}
+
+async function expectRestoreAfter(replaceOperator: () => Promise<void>): Promise<void> {
+  await cluster.apply({ ...spec, suspend: true });
+  await cluster.waitFor("the stop", (now) => condition(now, "Suspended")?.status === "True");
+  await replaceOperator();
+  await cluster.apply(spec);
+  await cluster.ready(1);
+  reader = await nextReader(reader, target);
+  await expectStateKept();
+}
+
+beforeAll(async () => {
+  operator = await operatorFor(installation.watches, { name: installation.name, version: newestEngine });
+  await switchToRelease(installation, release);
+  await operator.leads();
+  await cluster.apply(spec);
+  await uploadVersionedJar(cluster, newestEngine);
+  await job.apply(versionedSpec(job.name, { version: "v1" }));
+  await cluster.ready(1);
+  reader = await nextReader(undefined, target);
+  await reader.fill("stock", stock);
+  await expectStateKept();
+});
+beforeEach(() => onTestFailed(() => printState(cluster, operator)));
+afterAll(() => operator?.end());
+
+test("the upgrade restarts neither the member nor the job", () => expectNoRestartBy(upgrade));
+
+test("after a rollback, the release restores what the new operator saved", () => expectRestoreAfter(rollBack));
+
+test("after another upgrade, the new operator restores what the release saved", () => expectRestoreAfter(upgrade));
+
+test("a rollback restarts neither the member that the new operator built nor the job", () =>
+  expectNoRestartBy(rollBack));
