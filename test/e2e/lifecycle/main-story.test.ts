@@ -1,6 +1,6 @@
 /**
  * The one test of `npm test` that runs on a real Kubernetes. It follows one cluster through its life, so each test
- * depends on the one before.
+ * depends on the one before. It starts few members; create-to-delete.test.ts has the changes between three and five.
  */
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
@@ -39,8 +39,14 @@ test("the operator that Helm installed forms a cluster of three members", async 
   expect(condition(await cluster.ready(3), "QuorumMet")?.status).toBe("True");
 });
 
+test("each member has the patch against lost snapshot entries", async () => {
+  for (const pod of ["orders-0", "orders-1", "orders-2"]) {
+    expect(await cluster.kubectl("logs", pod), pod).toContain("The patch against lost snapshot entries is installed.");
+  }
+});
+
 test("a streaming job runs, and a client writes to a map", async () => {
-  await submitSampleJob(clusterHost, target, { name: "count", keys });
+  await submitSampleJob(clusterHost, target, { name: "count", keys, protected: false });
   reader = await nextReader(undefined, target);
   progress = await waitForCount(reader, { count: 100, keys, timeoutMillis: 120_000 });
   expect(progress.bad).toBe(0);
@@ -51,29 +57,29 @@ test("an even number of members is rejected", async () => {
   await expect(apply({ replicas: 4 })).rejects.toThrow(/odd/);
 });
 
-test("a scale-up keeps the job's state", async () => {
-  await apply({ replicas: 5 });
-  await cluster.ready(5);
-  progress = await waitForNewProgress(reader, progress);
-});
-
 test("a scale-down moves a member's data and the job before the member shuts down", async () => {
-  const [log] = await Promise.all([cluster.kubectl("logs", "--follow", "orders-4"), apply({ replicas: 3 })]);
+  const [log] = await Promise.all([cluster.kubectl("logs", "--follow", "orders-2"), apply({ replicas: 1 })]);
   expect(log).toMatch(/while jobs keep running.*Restarting 1 job.*holds no more data.*SHUTTING_DOWN/s);
-  await cluster.ready(3);
+  await cluster.ready(1);
   progress = await waitForNewProgress(reader, progress);
 });
 
 test("a stop leaves no member running", async () => {
-  await apply({ suspend: true });
+  await apply({ replicas: 1, suspend: true });
   await cluster.waitFor("Suspended", (now) => condition(now, "Suspended")?.status === "True");
   expect((await cluster.pods()).filter(({ metadata }) => /^orders-\d+$/.test(metadata.name))).toEqual([]);
 });
 
 test("a start restores the map and resumes the job with no update lost or repeated", async () => {
-  await apply({ suspend: false });
-  await cluster.ready(3);
+  await apply({ replicas: 1, suspend: false });
+  await cluster.ready(1);
   reader = await nextReader(reader, target);
   await waitForNewProgress(reader, progress);
   expect(await reader.differing("stock", stock)).toBe(0);
+});
+
+test("a scale-up keeps the job's state", async () => {
+  await apply({ replicas: 3 });
+  await cluster.ready(3);
+  await waitForNewProgress(reader, progress);
 });

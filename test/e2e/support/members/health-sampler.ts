@@ -1,4 +1,5 @@
 import { port } from "../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { until } from "../../../cluster/run.ts";
 import type { TestedCluster } from "./jet-clusters.ts";
 
 /** The health that one member reported at one point in time. */
@@ -15,6 +16,8 @@ export interface HealthSample {
 }
 
 export interface HealthSampler {
+  /** Waits until this many members have responded. */
+  heardFrom(members: number): Promise<void>;
   /**
    * Stops sampling.
    * @returns all samples in the order in which the responses arrived.
@@ -62,6 +65,10 @@ export function sampleHealth(cluster: TestedCluster): HealthSampler {
   };
   const watching = watchPods();
   return {
+    async heardFrom(members) {
+      const heard = async () => new Set(samples.map(({ uid }) => uid)).size >= members || undefined;
+      await until(`${members} members to respond`, heard, { timeoutMillis: 60_000, everyMillis });
+    },
     async stop() {
       stopped = true;
       await watching;

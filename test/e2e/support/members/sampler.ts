@@ -40,6 +40,8 @@ export interface Sampler {
    * @throws Error after 2 minutes.
    */
   whole(): Promise<void>;
+  /** Waits until the samples so far satisfy the predicate. */
+  until(what: string, holds: (samples: readonly Sample[]) => boolean): Promise<void>;
   /**
    * Stops sampling.
    * @returns all samples in order.
@@ -74,6 +76,9 @@ export function sample(cluster: TestedCluster, size: number): Sampler {
       const from = Date.now();
       const seen = async () => samples.views.find(({ at, whole }) => at >= from && whole);
       await until("a complete member view", seen, { timeoutMillis: 120_000, everyMillis: everyMillis });
+    },
+    async until(what, holds) {
+      await until(what, async () => holds(samples.status) || undefined, { timeoutMillis: 120_000, everyMillis });
     },
     async stop() {
       stopped = true;
