@@ -29,6 +29,7 @@ const tasks = {
   "test:sim": "scripts/test.ts",
   "test:integration": "scripts/test.ts",
   "test:e2e": "scripts/test.ts",
+  "test:durations": "scripts/update-durations.ts",
 };
 
 function fail(message) {

@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { countLine, type FileResult } from "./results.ts";
 
@@ -19,6 +19,15 @@ export function writeReport(run: Run, directory: string): string {
   writeFileSync(`${base}.json`, `${JSON.stringify(run, undefined, 1)}\n`);
   writeFileSync(`${base}.md`, reportPage(run));
   return `${base}.md`;
+}
+
+/** Reads the reports that `writeReport` has written, the oldest first. */
+export function readRuns(directory: string): Pick<Run, "task" | "files">[] {
+  if (!existsSync(directory)) return [];
+  return readdirSync(directory)
+    .filter((name) => /^\d.*-test.*\.json$/.test(name))
+    .sort()
+    .map((name) => JSON.parse(readFileSync(join(directory, name), "utf8")));
 }
 
 function reportPage({ task, commit, startedAt, files }: Run): string {

@@ -1,17 +1,14 @@
+import { relative } from "node:path";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
-import { slowFiles } from "./tiers.ts";
+import { secondsOf } from "./durations.ts";
 
 /**
- * Starts known slow files first. In a fresh clone, Vitest orders files by size, which is a poor predictor of a cluster
- * test's duration.
+ * Starts the slowest files first. Each worker takes the next file when it is free, so all end at about the same time.
+ * In a fresh clone, Vitest orders files by size, which is a poor predictor of a cluster test's duration.
  */
 export class SlowFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    return (await super.sort(files)).sort((a, b) => rank(a) - rank(b));
+    const seconds = ({ moduleId }: TestSpecification) => secondsOf(relative(this.ctx.config.root, moduleId));
+    return (await super.sort(files)).sort((a, b) => seconds(b) - seconds(a));
   }
-}
-
-function rank({ moduleId }: TestSpecification): number {
-  const index = slowFiles.findIndex((file) => moduleId.endsWith(`/${file}`));
-  return index < 0 ? slowFiles.length : index;
 }

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { inNetworkNamespace } from "../isolated.ts";
 import { command, StageFailed } from "../stages.ts";
+import { balancedShares } from "./durations.ts";
 import { countTests, type FileResult, readReport } from "./results.ts";
 import type { Suite } from "./tiers.ts";
 
@@ -25,8 +26,7 @@ export interface SuiteRun {
 
 /** Runs files of one project of `vitest.config.ts`. @returns the results so far even if the run failed. */
 export async function runSuite(suite: Suite, options: SuiteOptions): Promise<SuiteRun> {
-  const count = Math.min(options.processes ?? 1, options.files.length);
-  const shares = Array.from({ length: count }, (_, share) => options.files.filter((_, at) => at % count === share));
+  const shares = balancedShares(options.files, options.processes ?? 1);
   const runs = await Promise.all(shares.map((files) => runVitest(suite, { ...options, files })));
   const files = runs.flatMap((run) => run.files);
   return { files, failure: runs.find((run) => run.failure)?.failure ?? failedTests(suite, files) };

@@ -1,7 +1,7 @@
 /**
  * Decides which command runs which test file.
  * - `quick`: `npm test`, which runs before every commit.
- * - `cluster`: `npm run test:cluster`, which runs with `npm test` before every merge. Together they have a budget of 70
+ * - `cluster`: `npm run test:cluster`, which runs with `npm test` before every merge. Together they have a budget of 55
  * minutes.
  * - `full`: only `npm run test:full`, which runs the other tiers too.
  */
@@ -94,28 +94,6 @@ export const fullOnlyFiles = [
     "plugin/submit",
     "plugin/sql",
   ]),
-];
-
-/** These start first, in this order, so that no worker is left alone with a slow file at the end of a run. */
-export const slowFiles = [
-  ...paths("e2e", [
-    "archive/kills",
-    "archive/losses",
-    "install/upgrade-from-first-release",
-    "failures/operator-killed",
-    "jobs/kafka",
-    "jobs/postgres",
-  ]),
-  ...paths("e2e", [
-    "chaos/short-run",
-    "lifecycle/create-to-delete",
-    "failures/split-brain",
-    "archive/stop-and-start",
-    "lifecycle/manual-changes",
-    "lifecycle/spec-changes",
-    "hot-restart/stop-and-start",
-  ]),
-  ...paths("sim", ["simulation", "kills", "conditions"]),
 ];
 
 /** A file that is not listed runs before every merge, so a new test cannot be forgotten. */

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { select, type Task } from "../../../scripts/test/selection.ts";
-import { fullOnlyFiles, quickFiles, slowFiles } from "../../../scripts/test/tiers.ts";
+import { fullOnlyFiles, quickFiles } from "../../../scripts/test/tiers.ts";
 
 const selectedFiles = (task: Task, ...argv: string[]) => select(task, argv).flatMap(({ files }) => files);
 
@@ -12,11 +12,11 @@ test("npm test runs the checks, the unit tests, a short simulation and one end-t
 });
 
 test.each([
-  "lifecycle/spec-changes",
   "lifecycle/create-to-delete",
   "failures/split-brain",
   "hot-restart/stop-and-start",
-  "archive/stop-and-start",
+  "install/upgrade-and-rollback",
+  "backup/automatic-restore",
 ])("test:cluster includes %s", (name) => {
   expect(selectedFiles("test:cluster")).toContain(`test/e2e/${name}.test.ts`);
 });
@@ -29,9 +29,7 @@ test("each file runs exactly once: in npm test, in test:cluster, or only in test
 
 test("every listed file exists", () => {
   const repositoryRoot = join(import.meta.dirname, "../../..");
-  expect(
-    [...quickFiles, ...fullOnlyFiles, ...slowFiles].filter((file) => !existsSync(join(repositoryRoot, file))),
-  ).toEqual([]);
+  expect([...quickFiles, ...fullOnlyFiles].filter((file) => !existsSync(join(repositoryRoot, file)))).toEqual([]);
 });
 
 test("parts and files run in the task's order, and a named file runs whatever its tier", () => {
