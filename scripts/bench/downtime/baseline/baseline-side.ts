@@ -10,7 +10,7 @@ import { templateHash } from "../../../../src/jetcluster/core/desired/pod/pod-te
 import type { Side, SideContext } from "../side.ts";
 import type { TimelineEvent } from "../steps.ts";
 import { type Baseline, desiredContext } from "./baseline-context.ts";
-import { rollOutTemplate, scale, writeConfig } from "./change-members.ts";
+import { rollOutTemplate, scale } from "./change-members.ts";
 import { restartWithNewVersion, stopAndStart } from "./stop-and-start.ts";
 import { deploy, resubmit, upgradeJob } from "./submit-jobs.ts";
 
@@ -29,7 +29,6 @@ export async function createBaselineSide(context: SideContext, settings: Operato
     nextAttempt: () => attempt++,
   };
   await requireSameTemplate(baseline);
-  await writeConfig(baseline);
   return {
     scale: (members) => scale(baseline, members),
     rollOutTemplate: (members) => rollOutTemplate(baseline, members),

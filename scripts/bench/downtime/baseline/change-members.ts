@@ -1,7 +1,6 @@
 /** Adds, removes and replaces members. Only one member leaves at a time, and only while its jobs are running. */
 
 import type { V1PodDisruptionBudget } from "@kubernetes/client-node";
-import { parseDocument } from "yaml";
 import { childNames } from "../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { configMap } from "../../../../src/jetcluster/core/desired/config-map.ts";
 import { podTemplate } from "../../../../src/jetcluster/core/desired/pod/pod-template.ts";
@@ -50,21 +49,11 @@ export async function setReplicas({ cluster: { handle } }: Baseline, replicas: n
   await mergePatch(handle, `${statefulSet}?fieldManager=accept-data-loss`, { spec: { replicas } });
 }
 
-/** Writes the operator's configuration with the engine's default wait for the election of a master, which no spec can set. */
-export async function writeConfig(baseline: Baseline): Promise<void> {
-  const { handle } = baseline.cluster;
-  const data = { ...configMap(desiredContext(baseline)).data };
-  const config = parseDocument(data["hazelcast.yaml"] ?? "");
-  config.deleteIn(["hazelcast", "network", "join", "tcp-ip", "connection-timeout-seconds"]);
-  data["hazelcast.yaml"] = config.toString({ lineWidth: 0 });
-  await mergePatch(handle, handle.at("configmaps", childNames(handle.name).config), { data });
-}
-
 export async function writeTemplate(baseline: Baseline): Promise<void> {
   const { handle } = baseline.cluster;
   const names = childNames(handle.name);
   const context = desiredContext(baseline);
-  await writeConfig(baseline);
+  await mergePatch(handle, handle.at("configmaps", names.config), { data: configMap(context).data });
   const patch = [{ op: "replace", path: "/spec/template", value: podTemplate(context) }];
   const statefulSet = handle.at("apps/statefulsets", names.statefulSet);
   await handle.api.request("PATCH", statefulSet, patch, "application/json-patch+json");

@@ -1,5 +1,4 @@
 import { stringify } from "yaml";
-import { joinConfig } from "../../../../src/jetcluster/core/desired/engine-config/member-discovery-config.ts";
 import { shorterDelayOptions } from "../../../../src/jetcluster/core/desired/pod/shorten-engine-delays.ts";
 import { desiredContext } from "../../../unit/jetcluster/core/desired/desired-fixture.ts";
 
@@ -60,7 +59,7 @@ export function joinObjects(join: JoinCase): readonly { readonly path: string; r
   ];
 }
 
-function engineConfig({ namespace, name, image, variant }: JoinCase) {
+function engineConfig({ namespace, name, image }: JoinCase) {
   const domain = `${name}.${namespace}.svc.cluster.local`;
   const isPlatform = !image.includes("jet");
   return {
@@ -75,7 +74,6 @@ function engineConfig({ namespace, name, image, variant }: JoinCase) {
         ...(isPlatform && { "auto-detection": { enabled: false } }),
         multicast: { enabled: false },
         kubernetes: { enabled: true, "service-dns": domain, "service-dns-timeout": 30 },
-        ...(variant === "operator" && { "tcp-ip": joinConfig(desiredContext())["tcp-ip"] }),
       },
     },
     ...(isPlatform && { jet: { enabled: true } }),

@@ -1,5 +1,4 @@
 import { childNames } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
-import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
 import { placementFile, requiredPlacements } from "../pod/wait-for-zone-and-address.ts";
 
@@ -14,8 +13,9 @@ export function joinConfig(context: DesiredContext) {
   return {
     "auto-detection": { enabled: false },
     multicast: { enabled: false },
-    // With any discovery, members that start together wait for this timeout, 5 s by default, before they elect a master.
-    "tcp-ip": { enabled: false, ...(!keepsStateOnMemberVolumes(context) && { "connection-timeout-seconds": 1 }) },
+    // Do not shorten `connection-timeout-seconds`, which applies to any discovery. If it ends during a join, a member of
+    // 5.7.0 forgets its master and drops out for minutes.
+    "tcp-ip": { enabled: false },
     ...discovery(context),
   };
 }

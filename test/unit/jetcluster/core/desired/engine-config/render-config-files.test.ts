@@ -44,7 +44,7 @@ describe("the engine configuration", () => {
     expect(hazelcast({}, version).network.join).toEqual({
       "auto-detection": { enabled: false },
       multicast: { enabled: false },
-      "tcp-ip": { enabled: false, "connection-timeout-seconds": 1 },
+      "tcp-ip": { enabled: false },
       kubernetes: { enabled: true, "service-dns": "orders-members", "service-dns-timeout": 30 },
     });
   });
