@@ -35,7 +35,31 @@ export const fullOnlyFiles = [
     "engine/partition-groups",
     "archive/own-serializer",
   ]),
-  ...paths("integration", ["engine/partition-markers"]),
+  ...paths("integration", ["engine/partition-markers", "engine/compression", "engine/joining", "engine/passive-crash"]),
+  ...paths("integration", ["engine/refused-passive", "engine/serialization-change", "desired/slow-join"]),
+  // Each of these has a shorter case before a merge, in the file that its comment names.
+  ...paths("e2e", [
+    "archive/helper-pods", // desired/helper-pods
+    "archive/stop-and-start", // lifecycle/main-story and lifecycle/create-to-delete
+    "backup/scheduled-backups", // backup/automatic-restore
+    "chaos/short-run", // failures/split-brain and failures/lost-partitions
+    "hot-restart/volumes", // hot-restart/stop-and-start
+    "install/publish-release", // install/dockerfile
+    "lifecycle/manual-changes", // lifecycle/create-to-delete and desired/children
+    "lifecycle/refused-by-kubernetes", // plugin/why
+    "lifecycle/without-archive", // plugin/why
+    "members/engine-versions", // desired/rendered-config and archive/other-minor-version
+    "members/own-pod", // desired/class-path-download and desired/start-command
+  ]),
+  ...paths("integration", [
+    "archive/copy-snapshot", // jobs/rollouts
+    "archive/slow-restore", // archive/lossless
+    "controller/claim-retention", // desired/claims and lifecycle/create-to-delete
+    "controller/operator-lease", // kube/leader-election
+    "engine/suspension", // lifecycle/create-to-delete
+    "kube/controller", // controller/second-controller
+    "launcher/deploy", // jobs/rollouts
+  ]),
   // These are too slow to run before every merge.
   ...paths("e2e", ["failures/sequential-failures"]),
   ...paths("integration", ["engine/memory-accuracy"]),

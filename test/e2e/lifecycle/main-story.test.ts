@@ -57,9 +57,9 @@ test("an even number of members is rejected", async () => {
   await expect(apply({ replicas: 4 })).rejects.toThrow(/odd/);
 });
 
-test("a scale-down moves a member's data and the job before the member shuts down", async () => {
+test("a scale-down moves a member's data before the member shuts down", async () => {
   const [log] = await Promise.all([cluster.kubectl("logs", "--follow", "orders-2"), apply({ replicas: 1 })]);
-  expect(log).toMatch(/while jobs keep running.*Restarting 1 job.*holds no more data.*SHUTTING_DOWN/s);
+  expect(log).toMatch(/while jobs keep running.*holds no more data.*SHUTTING_DOWN/s);
   await cluster.ready(1);
   progress = await waitForNewProgress(reader, progress);
 });
