@@ -3,6 +3,7 @@ import { isOwnedEnv, isOwnedProperty } from "../../jetcluster/core/desired/engin
 import type { Draft } from "./draft-spec-with-notes.ts";
 import { dropReason, moveLicense, moveProperty } from "./move-or-drop-managed-keys.ts";
 import { noteSecretOptions } from "./note-required-classes-and-secrets.ts";
+import { heapWarning } from "./warn-about-dropped-settings.ts";
 import { asList, asTree } from "./yaml-tree.ts";
 
 /** Converts the JVM options and environment variables of the chart. Both can override the engine's configuration. */
@@ -15,10 +16,18 @@ export function importJavaOptions(key: string, options: unknown, draft: Draft): 
   const text = [options].flat().join(" ");
   // Each option must be a single word in the spec.
   const words = text.replace(/(--add-\w+)\s+/g, "$1=").split(/\s+/);
-  const distinct = [...new Set(words)].filter((word) => word !== "");
+  const distinct = withoutOverridden(words.filter((word) => word !== ""));
   if (distinct.length > maxOptions)
     draft.note("error", key, `has ${distinct.length} options; at most ${maxOptions} are read`);
   else for (const option of distinct) importJavaOption(key, option, draft);
+}
+
+/** The JVM uses the last value of a setting. Other options can add up, so only their exact repetitions are removed. */
+function withoutOverridden(options: readonly string[]): string[] {
+  const settingOf = (option: string) =>
+    /^(-D[^=]+|-XX:MaxRAMPercentage)/.exec(option)?.[0] ?? option.replace(/^-XX:[+-]/, "-XX:");
+  const lastIndexes = new Map(options.map((option, index) => [settingOf(option), index]));
+  return options.filter((option, index) => lastIndexes.get(settingOf(option)) === index);
 }
 
 function importJavaOption(parent: string, option: string, draft: Draft): void {
@@ -35,9 +44,10 @@ function importJavaOption(parent: string, option: string, draft: Draft): void {
   else if (property.startsWith("hz.")) draft.note("warning", key, overrideWarning);
   else if (property === "hazelcast.partition.count" || isOwnedProperty(property))
     moveProperty(key, property, value, draft);
+  else if (/^-(Xmx|XX:MaxHeapSize|XX:MaxRAM)/.test(name)) draft.note("warning", key, heapWarning);
   else if (instead !== undefined) draft.note("dropped", key, dropReason(instead));
   else {
-    draft.set("jvm.options", [...new Set([...asList(draft.get("jvm.options")), option])]);
+    draft.set("jvm.options", [...asList(draft.get("jvm.options")).filter((earlier) => earlier !== option), option]);
     draft.note("moved", key, "to spec.jvm.options");
     noteSecretOptions(key, option, draft);
     if (/\$[{(A-Z]/.test(option)) draft.note("warning", key, "uses a variable. Replace it with its value");
@@ -57,22 +67,24 @@ export function importEnvironment(variables: unknown, draft: Draft): void {
   if (!Array.isArray(variables)) draft.note("error", "env", "must be a list of variables with name and value");
   // As in a pod, the last definition of a name wins.
   const byName = new Map(asList(variables).map((variable) => [String(asTree(variable)["name"]), variable]));
-  for (const [name, variable] of byName) {
-    const key = `env ${name}`;
-    const { value, valueFrom } = asTree(variable);
-    const secret = asTree(valueFrom)["secretKeyRef"];
-    const isLicense = /^(HZ|JET|HAZELCAST)_LICEN[SC]E_?KEY$/.test(name);
-    if (isLicense && secret !== undefined) draft.move(key, "licenseKeySecretRef", secret);
-    else if (isLicense) moveLicense(key, draft);
-    else if (name === "HZ_CLUSTERNAME" && value !== undefined) draft.move(key, "clusterName", value);
-    else if (/JAVA_\w*OPT/.test(name) && isOwnedEnv(name) && value !== undefined) importJavaOptions(key, value, draft);
-    else if (name.startsWith("HZ_")) draft.note("warning", key, overrideWarning);
-    else if (Object.hasOwn(ownedEnvironment, name))
-      draft.note("dropped", key, dropReason(ownedEnvironment[name] ?? ""));
-    else {
-      draft.append("env", variable);
-      draft.note("moved", key, "to spec.env");
-      noteSecretOptions(key, [name, value].join("="), draft);
-    }
+  for (const [name, variable] of byName) importVariable(name, variable, draft);
+}
+
+function importVariable(name: string, variable: unknown, draft: Draft): void {
+  const key = `env ${name}`;
+  const { value, valueFrom } = asTree(variable);
+  const secret = asTree(valueFrom)["secretKeyRef"];
+  const isLicense = /^(HZ|JET|HAZELCAST)_LICEN[SC]E_?KEY$/.test(name);
+  if (isLicense && secret !== undefined) draft.move(key, "licenseKeySecretRef", secret);
+  else if (isLicense) moveLicense(key, draft);
+  else if (name === "HZ_CLUSTERNAME" && value !== undefined) draft.move(key, "clusterName", value);
+  else if (/JAVA_\w*OPT/.test(name) && isOwnedEnv(name) && value !== undefined) importJavaOptions(key, value, draft);
+  else if (name.startsWith("HZ_")) draft.note("warning", key, overrideWarning);
+  else if (name === "MAX_HEAP_SIZE") draft.note("warning", key, heapWarning);
+  else if (Object.hasOwn(ownedEnvironment, name)) draft.note("dropped", key, dropReason(ownedEnvironment[name] ?? ""));
+  else {
+    draft.append("env", variable);
+    draft.note("moved", key, "to spec.env");
+    noteSecretOptions(key, [name, value].join("="), draft);
   }
 }

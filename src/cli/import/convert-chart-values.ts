@@ -3,6 +3,7 @@ import { importEnvironment, importJavaOptions } from "./convert-chart-jvm-option
 import { importPod } from "./convert-chart-pod-settings.ts";
 import type { Draft } from "./draft-spec-with-notes.ts";
 import { moveLicense, persistenceWarning } from "./move-or-drop-managed-keys.ts";
+import { portWarning } from "./warn-about-dropped-settings.ts";
 import { asList, asTree, isTree, parseBoolean, removeNulls, type Tree, take, valueAt } from "./yaml-tree.ts";
 
 /**
@@ -75,6 +76,10 @@ const distinctiveKeys = [
   ...chartOnlyKeys.filter((key) => /^(hazelcast|jet)\./.test(key)),
 ];
 const isDistinctive = (values: unknown) => distinctiveKeys.some((key) => valueAt(values, key.split(".")) !== undefined);
+
+/** Whether the values name Hazelcast's image or configure its members. Other charts also have a key `mancenter`. */
+export const describesMembers = ({ mancenter: _, ...values }: Tree) =>
+  isDistinctive(values) || isPublicImage(valueAt(values, ["image", "repository"]));
 
 /** Returns the values of Hazelcast's chart, which are the whole file or the section of a subchart. */
 export function findChartValues(tree: Tree, draft: Draft): Tree | undefined {
@@ -245,6 +250,11 @@ function importExternalAccess(section: Tree, draft: Draft): void {
 }
 
 function noteDroppedValues(values: Tree, draft: Draft): void {
+  const otherPort = portWarning(valueAt(values, ["service", "port"]));
+  if (otherPort !== undefined) {
+    take(values, "service.port");
+    draft.note("warning", "service.port", otherPort);
+  }
   for (const [key, value] of Object.entries(values)) {
     const reason = Object.hasOwn(dropReasonByValueKey, key) ? dropReasonByValueKey[key] : undefined;
     const isPartlyMoved = ["service", "serviceAccount", "metrics", "jet"].includes(key) || reason === undefined;

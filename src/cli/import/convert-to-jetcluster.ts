@@ -3,10 +3,11 @@ import { jetClusterKind } from "../../api/jetcluster/labels-annotations-and-name
 import { newestVersion } from "../../jetcluster/core/model/spec/engine-capabilities.ts";
 import type { Input } from "../read-file-or-stdin.ts";
 import { addEmbeddedFiles, addRoots, collectSources, noteConfigMapReference, type Sources } from "./collect-sources.ts";
-import { importChartValues } from "./convert-chart-values.ts";
+import { describesMembers, importChartValues } from "./convert-chart-values.ts";
 import { importHazelcast, importHazelcastJet } from "./convert-hazelcast-yaml.ts";
 import { Draft, type Note } from "./draft-spec-with-notes.ts";
 import { noteChangedDefaults } from "./note-changed-defaults.ts";
+import { noteRemainingSteps } from "./note-remaining-steps.ts";
 import { checkSpec } from "./validate-spec-against-crd.ts";
 import { importHazelcastObject } from "./vendor-operator/convert-hazelcast-object.ts";
 import { importJetJobObject } from "./vendor-operator/convert-jet-job-object.ts";
@@ -79,6 +80,7 @@ function importCluster(sources: Sources, { name, version, licenseSecret }: Impor
   }
   noteChangedDefaults(sources, draft);
   checkSpec(draft);
+  noteRemainingSteps(draft);
   const { apiVersion, kind } = jetClusterKind;
   const cluster = { apiVersion, kind, metadata: { name }, spec: inReadingOrder(draft.spec) };
   const bytes = Buffer.byteLength(JSON.stringify(cluster));
@@ -91,8 +93,20 @@ function importChart({ source, values }: { source: string; values: Tree }, sourc
   const hasJetFiles = ["yaml", "configurationFiles", "existingConfigMap"].some((key) => key in asTree(values["jet"]));
   const section = hasJetFiles ? "jet" : "hazelcast";
   const isJetChart = hasJetFiles || /hazelcast-jet/.test(String(asTree(values["image"])["repository"]));
+  const keys = Object.keys(values);
+  // A release that uses all of the chart's defaults has no values.
+  const isRecognized = keys.length === 0 || describesMembers(values);
+  const earlierNotes = draft.notes.length;
   addChartFiles({ source, values, section }, sources, draft);
   importChartValues(values, draft);
+  if (!isRecognized && !draft.notes.slice(earlierNotes).some(({ kind }) => kind === "moved")) {
+    const advice = "If these are the values of Hazelcast's chart, add cluster.memberCount";
+    draft.note(
+      "error",
+      source,
+      `has no value that can be converted; its first keys are: ${keys.slice(0, 5).join(", ")}. ${advice}`,
+    );
+  }
   if (isJetChart) defaultVersion(newestJetVersion, draft);
 }
 

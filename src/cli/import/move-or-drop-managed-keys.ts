@@ -2,6 +2,7 @@ import { agrees } from "../../api/jetcluster/engine-keys/managed-key-accepted-va
 import { type OwnedKey, ownedProperties } from "../../api/jetcluster/operator-managed-settings.ts";
 import type { Draft } from "./draft-spec-with-notes.ts";
 import { noteRequirements } from "./note-required-classes-and-secrets.ts";
+import { portWarning, restApiWarning } from "./warn-about-dropped-settings.ts";
 import { asTree, isTree, parseBoolean, type Tree, take } from "./yaml-tree.ts";
 
 /** Moves the engine keys that the operator manages to their fields of the spec, or drops them with an explanation. */
@@ -18,12 +19,15 @@ export const persistenceWarning =
   "for Enterprise persistence, set spec.losslessRestart.mode to HotRestart";
 export const encryptionWarning = "was dropped. Traffic is not encrypted unless you add a service mesh";
 
-/** These keys make the cluster safer, so the user gets a warning when one of them is dropped. */
+/** The cluster behaves differently without these keys, so the user gets a warning when one of them is dropped. */
 const warningByKey: Readonly<Record<string, string>> = {
   "network.ssl": encryptionWarning,
   "network.symmetric-encryption": encryptionWarning,
   "network.socket-interceptor": "was dropped. Restrict access with spec.network.clients instead",
   "advanced-network": "was dropped, including any TLS settings. Members and clients use port 5701 without encryption",
+  "network.public-address":
+    "was dropped, so clients outside Kubernetes cannot reach the members. Set spec.externalAccess",
+  "lite-member": "was dropped, so every member holds data and needs the memory for it",
   persistence: persistenceWarning,
   "hot-restart-persistence": persistenceWarning,
   "jet.lossless-restart-enabled": persistenceWarning,
@@ -43,7 +47,8 @@ export function takeManagedKeys(config: Tree, managed: readonly OwnedKey[], pref
 
 function handleKey(key: string, value: unknown, { path, accepts, alternative }: OwnedKey, draft: Draft): void {
   const name = path.join(".");
-  const [field, warning] = [specFieldByKey[name], warningByKey[name]];
+  const field = specFieldByKey[name];
+  const warning = dropWarning(name, value);
   const isOff = parseBoolean(isTree(value) ? value["enabled"] : value) === false;
   if (field !== undefined) draft.move(key, field, value);
   else if (name === "license-key") moveLicense(key, draft);
@@ -53,6 +58,11 @@ function handleKey(key: string, value: unknown, { path, accepts, alternative }: 
     draft.note("dropped", key, "it agrees with what the operator sets");
   } else if (warning) draft.note("warning", key, warning);
   else draft.note("dropped", key, dropReason(alternative));
+}
+
+function dropWarning(name: string, value: unknown): string | undefined {
+  if (name === "network.port") return portWarning(value);
+  return name === "network.rest-api" ? restApiWarning(value) : warningByKey[name];
 }
 
 /** Turns the CRD's advice to remove a key into the reason why the key was dropped. */
@@ -65,6 +75,7 @@ export const dropReason = (alternative: string) =>
 export function moveLicense(key: string, draft: Draft): void {
   const secret = asTree(draft.get("licenseKeySecretRef"))["name"] ?? "hazelcast-license";
   if (draft.get("licenseKeySecretRef") === undefined) draft.set("licenseKeySecretRef", { name: secret, key: "key" });
+  draft.note("moved", key, "to spec.licenseKeySecretRef");
   draft.note(
     "warning",
     key,

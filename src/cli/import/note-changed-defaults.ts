@@ -18,8 +18,4 @@ export function noteChangedDefaults({ deployment }: Sources, draft: Draft): void
   if (deployment) {
     ifUnset("podSecurityContext.runAsUser", "defaults to 1000. Hazelcast's chart and operator use 65534");
   }
-  if (draft.get("externalAccess") !== undefined) {
-    draft.note("warning", "spec.externalAccess", "needs the value rbac.externalAccess in the operator's chart");
-  }
-  draft.note("warning", "spec.network.clients", "list your clients here. A NetworkPolicy blocks all others");
 }

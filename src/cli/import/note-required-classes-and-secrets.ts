@@ -1,6 +1,7 @@
 import { isSecretName, withoutSecrets } from "../../lib/mask-secrets.ts";
 import type { Draft } from "./draft-spec-with-notes.ts";
-import { parseBoolean, type Tree, valueAt } from "./yaml-tree.ts";
+import { findEnterpriseSettings } from "./find-enterprise-settings.ts";
+import { type Tree, valueAt } from "./yaml-tree.ts";
 
 /** Reports valid settings that need something beyond the configuration: a license, classes, variables or a Secret. */
 
@@ -11,23 +12,11 @@ interface RequirementsContext {
 
 export function checkRequirements(config: Tree, { prefix, version }: RequirementsContext, draft: Draft): void {
   if (draft.get("licenseKeySecretRef") === undefined) {
-    for (const path of enterpriseSettings(config, version)) {
+    for (const path of findEnterpriseSettings(config, version)) {
       draft.note("error", `${prefix}${path}`, "needs Hazelcast Enterprise; remove it, or pass --license-secret");
     }
   }
   for (const value of valuesOf(config, { path: prefix.slice(0, -1), name: "" })) noteRequirements(value, draft);
-}
-
-/** Returns the settings that prevent the Community Edition from starting. */
-function enterpriseSettings(config: Tree, version: string): string[] {
-  const at = (path: string) => valueAt(config, path.split("."));
-  const switches = ["security.enabled", "native-memory.enabled", "user-code-namespaces.enabled"];
-  const hasFreeCp = /^(4|5\.[2-4])\./.test(version);
-  const cpMembers = "cp-subsystem.cp-member-count";
-  return [
-    ...switches.filter((path) => parseBoolean(at(path))),
-    ...(!hasFreeCp && Number(at(cpMembers) ?? 0) !== 0 ? [cpMembers] : []),
-  ];
 }
 
 interface Value {

@@ -38,7 +38,8 @@ describe("a hazelcast.yaml", () => {
           (key) => `moved hazelcast.${key}`,
         ),
         ...["jet.cooperativeThreadCount", "map.orders.in-memory-format"].map((key) => `changed hazelcast.${key}`),
-        ...["network.port", "network.join", "network.ssl", "jet.enabled", "queue", "management-center.url"].map(
+        "warning hazelcast.network.port",
+        ...["network.join", "network.ssl", "jet.enabled", "queue", "management-center.url"].map(
           (key) => `dropped hazelcast.${key}`,
         ),
         "dropped hazelcast.properties.hazelcast.phone.home.enabled",
@@ -113,7 +114,7 @@ describe("the values of the Helm chart", () => {
     expect(parseNotes(result)).toEqual(
       expect.arrayContaining([
         "changed cluster.memberCount",
-        "dropped hazelcast.javaOpts -Xmx2g",
+        "warning hazelcast.javaOpts -Xmx2g",
         "dropped service.clusterIP",
         "dropped mancenter",
         "warning env HZ_NETWORK_RESTAPI_ENABLED",

@@ -1,0 +1,22 @@
+import type { Draft } from "./draft-spec-with-notes.ts";
+
+/** Warns of what the user must still set, in the finished spec or in the operator's chart, before jobs and clients work. */
+export function noteRemainingSteps(draft: Draft): void {
+  const needsValue = (name: string) => `needs the value ${name} in the operator's chart`;
+  if (draft.get("resourceUpload") === false && !String(draft.get("version")).startsWith("4.")) {
+    draft.note(
+      "warning",
+      draft.describe("resourceUpload"),
+      "is false, so JetJobs with a JAR cannot run. Set it to true if you need them",
+    );
+  }
+  if (draft.get("externalAccess") !== undefined)
+    draft.note("warning", "spec.externalAccess", needsValue("rbac.externalAccess"));
+  if (draft.get("externalAccess.nodeAddress") === "ExternalIP") {
+    draft.note("warning", "spec.externalAccess.nodeAddress", needsValue("rbac.nodes"));
+  }
+  if (draft.get("zoneAware") === true) {
+    draft.note("warning", "spec.zoneAware", `${needsValue("rbac.nodes")} before Kubernetes 1.35`);
+  }
+  draft.note("warning", "spec.network.clients", "list your clients here. A NetworkPolicy blocks all others");
+}
