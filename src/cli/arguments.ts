@@ -1,4 +1,5 @@
 import { parseArgs } from "node:util";
+import { distance } from "fastest-levenshtein";
 import { type KindNames, refersToKind } from "../api/common/api-group-and-kind-names.ts";
 import { maxNameLength, namePattern } from "../api/common/validation-limits.ts";
 import { jetClusterKind } from "../api/jetcluster/labels-annotations-and-names.ts";
@@ -38,6 +39,8 @@ export function commandOptions({ options, accepts }: Command): Options {
 export interface ParsedArguments {
   /** Undefined if no command was given, with or without `--help`. */
   readonly command: Command | undefined;
+  /** Set if the help of a word with subcommands was requested, as in `backup --help`. */
+  readonly group?: string;
   readonly positionals: readonly string[];
   readonly optionValues: OptionValues<Options>;
 }
@@ -55,16 +58,12 @@ export function parseArguments(argv: readonly string[], commands: readonly Comma
   const last = subcommands.length > 0 ? positionals[1] : first;
   if (!last) {
     const { optionValues } = parseTokens(argv, globalOptions);
-    if (optionValues["help"]) return { command: undefined, positionals: [], optionValues };
+    if (optionValues["help"]) return { command: undefined, group: first.value, positionals: [], optionValues };
     throw new UsageError(`${first.value}: missing subcommand; valid commands: ${commandNames(subcommands)}`);
   }
   const name = last === first ? first.value : `${first.value} ${last.value}`;
   const command = commands.find((each) => each.name === name);
-  if (!command) {
-    throw new UsageError(
-      `unknown command "${name}"; valid commands: ${commandNames(last === first ? commands : subcommands)}`,
-    );
-  }
+  if (!command) throw unknownCommand(name, last === first ? commands : subcommands);
   const rest = argv.filter((_, index) => index !== first.index && index !== last.index);
   const { optionValues, words, afterDashes } = parseTokens(rest, acceptedOptions(command));
   // Show the help even if the positional arguments are invalid.
@@ -73,6 +72,16 @@ export function parseArguments(argv: readonly string[], commands: readonly Comma
     positionals: optionValues["help"] ? words : parsePositionals(command, words, afterDashes),
     optionValues,
   };
+}
+
+/** Like kubectl, suggests the commands that are within two edits of the input or begin with it. */
+function unknownCommand(given: string, candidates: readonly Command[]): UsageError {
+  const typed = given.toLowerCase();
+  const isSimilar = (text: string) => distance(typed, text) <= 2 || (typed !== "" && text.startsWith(typed));
+  const similar = candidates.filter(({ name }) => [name, ...name.split(" ")].some(isSimilar));
+  if (similar.length === 0)
+    return new UsageError(`unknown command "${given}"; valid commands: ${commandNames(candidates)}`);
+  return new UsageError(`unknown command "${given}"; did you mean ${similar.map(({ name }) => name).join(" or ")}?`);
 }
 
 /** Rewrites kubectl's forms `help COMMAND`, `version` and `options`, which may follow connection flags, to flags. */

@@ -20,29 +20,13 @@ import { stop } from "./commands/stop.ts";
 import { submit } from "./commands/submit.ts";
 import { why } from "./commands/why.ts";
 
-/** All commands, in the order in which the help lists them. */
-export const commands = [
-  status,
-  why,
-  plan,
-  check,
-  submit,
-  stop,
-  start,
-  restart,
-  accept,
-  backupCreate,
-  backupList,
-  backupRestore,
-  snapshot,
-  retainedList,
-  retainedDelete,
-  jobs,
-  sql,
-  maps,
-  logs,
-  dashboard,
-  report,
-  importCommand,
-  completion,
-];
+/** All commands, under the headings and in the order of the help. */
+export const commandsByHeading = {
+  Inspecting: [status, why, jobs, logs, dashboard, check, report],
+  "Deploying and operating": [plan, submit, stop, start, restart, accept],
+  "Backups and job state": [backupCreate, backupList, backupRestore, snapshot, retainedList, retainedDelete],
+  "Querying data": [sql, maps],
+  "Setting up": [importCommand, completion],
+};
+
+export const commands = Object.values(commandsByHeading).flat();

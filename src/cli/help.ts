@@ -1,4 +1,4 @@
-import { commandOptions } from "./arguments.ts";
+import { commandOptions, findSubcommands } from "./arguments.ts";
 import type { Command, Option, Options, Positional } from "./command-definition.ts";
 
 /** Shown at the end of the plugin's help and of docs/guide/kubectl-jet.md. */
@@ -9,17 +9,37 @@ export const exitCodes = [
   [3, "`why` or `plan` found a blocker, or an item of `check` did not pass"],
 ] as const;
 
-export function formatOverviewHelp(commands: readonly Command[]): string {
-  const width = Math.max(...commands.map(({ name }) => name.length));
+export function formatOverviewHelp(commandsByHeading: Readonly<Record<string, readonly Command[]>>): string {
+  const width = nameWidth(Object.values(commandsByHeading).flat());
+  const sections = Object.entries(commandsByHeading).map(
+    ([heading, commands]) => `${heading}:\n${formatCommands(commands, width)}`,
+  );
   return `Usage: kubectl jet COMMAND [NAME] [options]
 
 Inspects and operates the Hazelcast Jet clusters and jobs that jet-operator manages.
 
-${commands.map(({ name, description }) => `  ${name.padEnd(width)}  ${description}\n`).join("")}
+${sections.join("\n")}
 Run kubectl jet COMMAND --help for details on a command, or kubectl jet --version for the version.
 
 Exit codes:
 ${exitCodes.map(([code, meaning]) => `  ${code}  ${meaning}\n`).join("")}`;
+}
+
+/** The help of a word that has subcommands, such as `backup`. */
+export function formatGroupHelp(group: string, commands: readonly Command[]): string {
+  const subcommands = findSubcommands(group, commands);
+  return `Usage: kubectl jet ${group} COMMAND [options]
+
+Commands:
+${formatCommands(subcommands, nameWidth(subcommands))}
+Run kubectl jet ${group} COMMAND --help for details on a command.
+`;
+}
+
+const nameWidth = (commands: readonly Command[]) => Math.max(...commands.map(({ name }) => name.length));
+
+function formatCommands(commands: readonly Command[], width: number): string {
+  return commands.map(({ name, description }) => `  ${name.padEnd(width)}  ${description}\n`).join("");
 }
 
 export function formatCommandHelp(command: Command): string {

@@ -4,14 +4,14 @@ import { printableText } from "../terminal/escape-control-characters.ts";
 import { openSession, type Session } from "./api-server-session.ts";
 import { checkNamespace, checkOutput, expandBuiltInCommands, parseArguments } from "./arguments.ts";
 import type { Command } from "./command-definition.ts";
-import { commands } from "./command-list.ts";
+import { commands, commandsByHeading } from "./command-list.ts";
 import { connectLikeKubectl } from "./connection/connect-like-kubectl.ts";
 import { connectionOptions, formatConnectionFlags, type Target } from "./connection/connection-flags.ts";
 import { type Environment, readKubeconfigFiles } from "./connection/kubeconfig-files.ts";
 import type { LoginOptions } from "./connection/login-programs.ts";
 import { LoginError, Refused, UsageError } from "./errors.ts";
 import { apiErrorMessage } from "./fetch-clusters.ts";
-import { formatCommandHelp, formatOptions, formatOverviewHelp } from "./help.ts";
+import { formatCommandHelp, formatGroupHelp, formatOptions, formatOverviewHelp } from "./help.ts";
 import { completeArguments, formatCompletion } from "./shell-completion-candidates.ts";
 import { convertJsonToYaml, type Terminal } from "./terminal-output-formatting.ts";
 
@@ -65,9 +65,10 @@ async function runCommand(
     await terminal.print(`These flags work as in kubectl, after the word jet:\n\n${formatOptions(connectionOptions)}`);
     return 0;
   }
-  const { command, optionValues, positionals } = parseArguments(argv, commands);
+  const { command, group, optionValues, positionals } = parseArguments(argv, commands);
   if (optionValues["help"]) {
-    await terminal.print(command ? formatCommandHelp(command) : formatOverviewHelp(commands));
+    if (command) await terminal.print(formatCommandHelp(command));
+    else await terminal.print(group ? formatGroupHelp(group, commands) : formatOverviewHelp(commandsByHeading));
     return 0;
   }
   if (!command) throw new UsageError(`missing command; valid commands: ${commands.map(({ name }) => name).join(", ")}`);

@@ -12,13 +12,16 @@ import { Refused, UsageError } from "./errors.ts";
 import { isJetJob, objectTitle, readCluster } from "./fetch-clusters.ts";
 import { readJetJob } from "./jetjob/fetch-jet-jobs.ts";
 import { type EditResult, printEditResult } from "./print-patch-result.ts";
+import { hasRestarted } from "./restart-progress.ts";
 
 export const waitOptions = {
   wait: { type: "boolean", description: "wait until the operator has finished" },
   timeout: { type: "string", value: "TIME", description: "time limit of --wait, or 0 for none; default: 1h" },
 } as const satisfies Options;
 
-type Goal = "stopped" | "started";
+type Goal = "stopped" | "started" | "restarted";
+
+const waitingForOperator = "Waiting for the operator.";
 
 /**
  * Validates the flags, so call it before the edit.
@@ -32,7 +35,8 @@ export function prepareWait(call: Invocation<typeof waitOptions>, goal: Goal) {
     if (!wait) return printEditResult(call, { ...edit, notes: [...edit.notes, waitNote(session, edit.object, goal)] });
     await printEditResult(call, edit);
     const show = createProgressPrinter(call.terminal);
-    const [title, began] = [objectTitle(edit.object), performance.now()];
+    const title = objectTitle(edit.object);
+    const began = performance.now();
     await poll(session, async (waitedMillis) => {
       const pending = await describePending(session, edit.object, goal);
       if (pending === undefined) return true;
@@ -49,22 +53,29 @@ export function prepareWait(call: Invocation<typeof waitOptions>, goal: Goal) {
 async function describePending(session: Session, edited: JetCluster | JetJob, goal: Goal): Promise<string | undefined> {
   try {
     const object = await (isJetJob(edited) ? readJetJob : readCluster)(session, edited.metadata.name);
-    if (hasReached(object, goal)) return undefined;
-    if (object.status?.observedGeneration !== object.metadata.generation) return "Waiting for the operator.";
-    const [obstacle] = isJetJob(object) ? findJetJobObstacles(object) : findObstacles(object);
-    return obstacle?.observed ?? findCondition(object, "Ready")?.message ?? "Waiting for the operator.";
+    if (Boolean(object.spec.suspend) !== (goal === "stopped")) {
+      throw new Refused(`${objectTitle(object)} has not ${goal}, because spec.suspend was changed in the meantime`);
+    }
+    if (object.status?.observedGeneration !== object.metadata.generation) return waitingForOperator;
+    const isDone = goal === "restarted" ? await hasRestarted(session, edited, object) : hasReached(object, goal);
+    return isDone ? undefined : describeWait(object, goal);
   } catch (error) {
     if (error instanceof TransportError) return "The API server does not respond.";
     throw error;
   }
 }
 
-/** @throws Refused if it never will */
-function hasReached(object: JetCluster | JetJob, goal: Goal): boolean {
-  if (Boolean(object.spec.suspend) !== (goal === "stopped")) {
-    throw new Refused(`${objectTitle(object)} has not ${goal}, because spec.suspend was changed back`);
+function describeWait(object: JetCluster | JetJob, goal: Goal): string {
+  const ready = findCondition(object, "Ready");
+  if (goal === "restarted" && ready?.status === "True") {
+    return (isJetJob(object) ? undefined : object.status?.pendingTemplate?.reason) ?? waitingForOperator;
   }
-  if (object.status?.observedGeneration !== object.metadata.generation) return false;
+  const [obstacle] = isJetJob(object) ? findJetJobObstacles(object) : findObstacles(object);
+  return obstacle?.observed ?? ready?.message ?? waitingForOperator;
+}
+
+/** @throws Refused if it never will */
+function hasReached(object: JetCluster | JetJob, goal: "stopped" | "started"): boolean {
   const isTrue = (type: string) => findCondition(object, type)?.status === "True";
   if (!isJetJob(object)) return goal === "stopped" ? isTrue("Suspended") : isTrue("Ready") && !isTrue("Suspended");
   const phase = object.status?.phase;
@@ -77,6 +88,10 @@ function hasReached(object: JetCluster | JetJob, goal: Goal): boolean {
 
 function waitNote(session: Session, object: JetCluster | JetJob, goal: Goal): string {
   const { namespace, name } = object.metadata;
+  // `kubectl wait` would return at once, because the object is still Ready.
+  if (goal === "restarted") {
+    return `To follow the progress: ${session.plugin(`status ${isJetJob(object) ? "jetjob/" : ""}${name} -n ${namespace}`)}`;
+  }
   const { type, ...states } = isJetJob(object)
     ? { type: "jetjob", stopped: "'jsonpath={.status.phase}=Suspended'", started: "'condition=Ready'" }
     : { type: "jetcluster", stopped: "condition=Suspended", started: "condition=Ready" };

@@ -5,7 +5,7 @@ import { namespacedName } from "../fetch-clusters.ts";
 import { restartJetJob } from "../jetjob/edit-jet-job.ts";
 import { readClusterOrJetJob } from "../jetjob/fetch-jet-jobs.ts";
 import { annotationPatch, editCluster, pausedNotice } from "../patch-cluster.ts";
-import { printEditResult } from "../print-patch-result.ts";
+import { prepareWait, waitOptions } from "../wait-for-edit.ts";
 
 export const restart = defineCommand({
   name: "restart",
@@ -14,14 +14,15 @@ export const restart = defineCommand({
 A JetCluster with one member is saved, stopped and started again.
 A JetJob gets a new revision with the current values of its Secrets. A spec that was rolled back is tried again.`,
   positionals: [{ name: "NAME", required: true }],
-  options: {},
-  examples: ["kubectl jet restart orders", "kubectl jet restart jetjob/fraud"],
+  options: waitOptions,
+  examples: ["kubectl jet restart orders --wait", "kubectl jet restart jetjob/fraud"],
   accepts: { json: true, jetJobs: true },
   async run(call) {
+    const finish = prepareWait(call, "restarted");
     const session = call.connect();
     const at = new Date(call.now).toISOString();
     const { job } = await readClusterOrJetJob(session, call.positionals[0] ?? "");
-    if (job) return printEditResult(call, await restartJetJob(session, job, at));
+    if (job) return finish(session, await restartJetJob(session, job, at));
     const { cluster, changed } = await editCluster(session, call.positionals[0] ?? "", (current) => {
       if (current.spec.suspend || current.spec.replicas === 0) {
         throw new Refused(
@@ -30,10 +31,7 @@ A JetJob gets a new revision with the current values of its Secrets. A spec that
       }
       return annotationPatch(current, annotation.restartAt, at);
     });
-    const notes = [
-      ...pausedNotice(session, cluster),
-      `To follow the progress: ${session.plugin(`status ${cluster.metadata.name} -n ${cluster.metadata.namespace}`)}`,
-    ];
-    return printEditResult(call, { object: cluster, changed, message: "restart requested", notes });
+    const notes = pausedNotice(session, cluster);
+    return finish(session, { object: cluster, changed, message: "restart requested", notes });
   },
 });

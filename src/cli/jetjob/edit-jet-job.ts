@@ -39,9 +39,5 @@ export async function restartJetJob(session: Session, { metadata }: JetJob, at: 
     if (job.spec.suspend) throw new Refused(`${objectTitle(job)} is stopped: ${session.plugin(`start ${target}`)}`);
     return annotationPatch(job, annotation.restartAt, at);
   });
-  return {
-    ...edit,
-    message: "restart requested",
-    notes: [`To follow the progress: ${session.plugin(`status ${target}`)}`],
-  };
+  return { ...edit, message: "restart requested", notes: [] };
 }

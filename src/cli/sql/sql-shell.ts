@@ -1,6 +1,6 @@
 /** The interactive shell of `kubectl jet sql`. Its history is not saved, because statements can contain passwords. */
 
-import { createInterface } from "node:readline";
+import { createInterface, type Interface } from "node:readline";
 import { printableText } from "../../terminal/escape-control-characters.ts";
 import { Refused } from "../errors.ts";
 import { apiErrorMessage } from "../fetch-clusters.ts";
@@ -20,11 +20,14 @@ const help = `End each statement with a semicolon. Ctrl-C cancels a query.
   exit        leaves the shell, as does Ctrl-D
 `;
 
+const historySize = 1_000;
+
 export const cancelledNote = "Cancelled. A statement that changes data may still take effect.\n";
 
 export async function runShell(shell: Shell): Promise<void> {
   const { input, output } = shell;
-  const editor = createInterface({ input, output, terminal: true, historySize: 1_000, prompt: "sql> " });
+  const editor = createInterface({ input, output, terminal: true, historySize, prompt: "sql> " });
+  const remember = keepStatementHistory(editor);
   let typed = "";
   let running: AbortController | undefined;
   /** Counts the lines that were pasted or typed ahead. They are skipped after a failure, because they may depend on what failed. */
@@ -51,14 +54,36 @@ export async function runShell(shell: Shell): Promise<void> {
     else if (typed === "" && /^\s*(exit|quit|\\q)[\s;]*$/i.test(line)) break;
     else {
       running = new AbortController();
-      const incomplete = await tryInput(shell, `${typed}${line}\n`, running.signal);
+      // Node 24 separates the lines of a recalled statement with carriage returns.
+      const text = `${typed}${line.replaceAll("\r", "\n")}\n`;
+      remember(text, typed);
+      const incomplete = await tryInput(shell, text, running.signal);
       if (incomplete === undefined) lines.toSkip = lines.waiting;
-      [typed, running] = [incomplete ?? "", undefined];
+      typed = incomplete ?? "";
+      running = undefined;
     }
     prompt();
   }
   editor.close();
   if (typed !== "") output.write("\nThe last input was not run, because it does not end with a semicolon.\n");
+}
+
+/**
+ * Makes the Up key recall whole statements instead of single lines. Line breaks are kept, because they end comments and
+ * can be part of a literal.
+ * @returns a function that records the input so far, in place of its earlier lines
+ */
+function keepStatementHistory(editor: Interface): (text: string, earlierLines: string) => void {
+  let statements: readonly string[] = [];
+  let editorHistory: string[] = [];
+  editor.on("history", (history) => {
+    editorHistory = history;
+  });
+  return (text, earlierLines) => {
+    if (text.trim() === "") return;
+    statements = [text.trimEnd(), ...statements.slice(earlierLines === "" ? 0 : 1)].slice(0, historySize);
+    editorHistory.splice(0, editorHistory.length, ...new Set(statements));
+  };
 }
 
 /** @returns undefined after reporting a failure */

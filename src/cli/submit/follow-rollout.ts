@@ -52,19 +52,19 @@ function describesWrite(job: JetJob, written: WrittenJob): boolean {
   return written.action !== "restarted" || newestRevision(job) > newestRevision(written.job);
 }
 
-function newestRevision({ status = {} }: JetJob): number {
+export function newestRevision({ status = {} }: JetJob): number {
   return Math.max(
     ...[status.rollout, status.lastError, ...(status.revisions ?? [])].map((each) => each?.revision ?? 0),
   );
 }
 
 /** A JetJob is also at rest when its cluster was stopped before the rollout. It then has a blocker. */
-function hasSucceeded(job: JetJob): boolean {
+export function hasSucceeded(job: JetJob): boolean {
   return findCondition(job, "Reconciling")?.reason === "UpToDate" && !job.status?.blockedBy?.length;
 }
 
 /** A stalled JetJob without a blocker is about to leave the failure of an earlier spec behind. */
-function describeFailure(job: JetJob): string | undefined {
+export function describeFailure(job: JetJob): string | undefined {
   const { blockedBy: [blocker] = [], rollout, jobStatus, revision } = job.status ?? {};
   const needsUser = findCondition(job, "Stalled")?.status === "True" || (blocker?.check === "JobFailed" && !rollout);
   if (!blocker || !needsUser) return undefined;

@@ -20,8 +20,13 @@ afterAll(() => api.stop());
  * Each case has the arguments and two texts that the error must contain: the invalid input and the valid alternatives.
  */
 const invalidArguments: readonly (readonly [argv: readonly string[], given: string, accepted: string])[] = [
-  [[], "status", "status, why, plan"],
-  [["stauts"], '"stauts"', "status, why, plan"],
+  [[], "status", "status, why, jobs"],
+  [["stauts"], '"stauts"', "did you mean status"],
+  [["bakup", "list"], '"bakup"', "did you mean backup create or backup list"],
+  [["backup", "lst"], '"backup lst"', "did you mean backup list?"],
+  [["dash"], '"dash"', "did you mean dashboard?"],
+  [["frobnicate"], '"frobnicate"', "status, why, jobs"],
+  [["restart", "orders", "--timeout=1m"], "--timeout=1m", "--wait"],
   [["stop"], "NAME", "--help"],
   [["stop", "orders", "stock"], '"stock"', "NAME"],
   [["stop", "Orders"], '"Orders"', "a-z"],
@@ -45,7 +50,7 @@ const invalidArguments: readonly (readonly [argv: readonly string[], given: stri
   [["stop", "orders", "--timeout=1m"], "--timeout=1m", "--wait"],
   [["check", "orders", "--skip=zones,all"], '"all"', "network, ready"],
   [["completion", "csh"], '"csh"', "bash or zsh"],
-  [["help", "stauts"], '"stauts"', "status, why, plan"],
+  [["help", "stauts"], '"stauts"', "did you mean status"],
   [["status", "--all-namespaces=no"], "--all-namespaces=no", "flag --all-namespaces does not"],
   [["status", "--context", "nowhere"], '"nowhere"', '"test", "prod eu"'],
   [["status", "--kubeconfig", "/nonexistent/config"], '"/nonexistent/config"', "--help"],
@@ -96,6 +101,16 @@ describe("help", () => {
     for (const { name, description } of commands)
       expect(printed).toMatch(new RegExp(`^  ${name} +${description}$`, "m"));
     for (const [exitCode] of exitCodes) expect(printed).toMatch(new RegExp(`^  ${exitCode}  `, "m"));
+  });
+
+  test("groups the commands under headings", async () => {
+    expect((await api.plugin("--help")).printed).toMatch(/\n\nQuerying data:\n {2}sql .*\n {2}maps .*\n\n/);
+  });
+
+  test.each(["backup --help", "help backup"])("%s lists only the subcommands", async (line) => {
+    const { code, printed } = await api.plugin(...line.split(" "));
+    expect(code).toBe(0);
+    expect(printed.match(/(?<=^ {2})\w+( \w+)?/gm)).toEqual(["backup create", "backup list", "backup restore"]);
   });
 
   test.each(commands.map(({ name }) => name))(

@@ -74,12 +74,20 @@ describe("rows", () => {
   });
 });
 
+const up = "\x1b[A";
+
 test.each([
   ["joins lines", ["SELECT ';\r", "exit\r", "'; SHOW\r", "JOBS;\r"], ["SELECT ';\nexit\n'", "SHOW\nJOBS"]],
   ["skips the rest of a paste after an error", ["A;\rFAIL;\rB;\r", "C;\r"], ["A", "FAIL", "C"]],
   ["discards its input on Ctrl-C", ["DELETE\r", "FROM", "\x03", "A;\r"], ["A"]],
   ["cancels a query on Ctrl-C", ["STREAM;\r", "\x03", "A;\r"], ["STREAM", "A"]],
   ["runs nothing incomplete at the end", ["DELETE FROM a\r"], []],
+  [
+    "recalls a whole statement with its line breaks",
+    ["A -- note\r", "'b\r", "c';\r", up, "\r", up, "\r"],
+    Array(3).fill("A -- note\n'b\nc'"),
+  ],
+  ["recalls an older statement for editing", ["A\r", "B;\r", "C;\r", up, up, "\x7f", " D;\r"], ["A\nB", "C", "A\nB D"]],
   ["has commands", ["\\maps\r", "\\oops\r", "\\maps my map;\r", "exit\r", "A;\r"], ["all maps", "my map"]],
 ])("the shell %s", async (_, keys, expected) => {
   const [input, ran] = [new PassThrough(), [] as string[]];
