@@ -80,6 +80,10 @@ describe.each([
     await run(["npm", "install", "--no-audit", "--no-fund", ...(await source())], shell);
   });
 
+  test("need no other package", async () => {
+    expect(await run(["ls", "node_modules"], shell)).toBe("jet-operator\n");
+  });
+
   test("start on the machine's Node", async () => {
     const [path, version] = JSON.parse(
       await run(["node", "-p", "JSON.stringify([process.execPath, process.version])"], shell),
