@@ -4348,6 +4348,38 @@ spec:
                       description: Heap that each member needs at any cluster size.
                       minimum: 0
                       format: int64
+                    possiblyFixedBytes:
+                      type: integer
+                      description: Further heap of each member that may hold replicated maps, so that more members would not free it.
+                      minimum: 0
+                      format: int64
+                    largestUnit:
+                      type: object
+                      description: The largest data that migrates in one piece, such as a queue or a map's partition. Absent if it is small.
+                      required:
+                        - kind
+                        - name
+                        - bytes
+                        - bufferBytes
+                      properties:
+                        kind:
+                          type: string
+                          description: Kind of the data structure, such as queue.
+                          maxLength: 1024
+                        name:
+                          type: string
+                          description: Name of the data structure.
+                          maxLength: 1024
+                        bytes:
+                          type: integer
+                          description: Estimated serialized size of the unit.
+                          minimum: 0
+                          format: int64
+                        bufferBytes:
+                          type: integer
+                          description: Additional heap that a member needs while it sends its units.
+                          minimum: 0
+                          format: int64
                     replicaBytes:
                       type: array
                       description: "Heap that the data takes in the whole cluster: first for the owners, then for each partition backup."

@@ -3,6 +3,12 @@
 /** The share of a heap that a change may fill. Partition migrations and the garbage collector need the rest. */
 export const maxHeapShare = 0.75;
 
+/** Migration buffers of up to this share of a heap are part of that rest. */
+export const bufferReserveShare = 0.05;
+
+/** A buffer is a Java array, so more than this cannot migrate with any heap. */
+export const maxUnitBytes = 2 ** 31 - 9;
+
 /** A suggested size stays well below the maximum, so that it still works after the data has grown a little. */
 const suggestedHeapShare = 0.6;
 const mebibyte = 1024 * 1024;

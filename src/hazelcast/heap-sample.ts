@@ -11,6 +11,31 @@ export interface HeapSample {
   readonly indexBytes: number;
   /** The memory of replicated maps, of which every member has a full copy. */
   readonly replicatedBytes: number;
+  /** The most that replicated maps in OBJECT format can take in addition. The engine does not measure them. */
+  readonly unsizedReplicatedBytes: number;
+  /** The large units that the member owns or holds as backups. Undefined if its agent does not report them. */
+  readonly units: readonly MigrationUnit[] | undefined;
+  /** The time since the last OutOfMemoryError that the engine caught. Only the agent reports it. */
+  readonly outOfMemoryAgeMillis: number | undefined;
   /** The number of full garbage collections since the member started. */
   readonly fullCollections: number;
+  /** The number of garbage collections of any kind. */
+  readonly allCollections: number;
 }
+
+/** A queue, list, set or ringbuffer, or one partition of another structure. It migrates in a single buffer. */
+export interface MigrationUnit {
+  readonly kind: string;
+  readonly name: string;
+  readonly bytes: number;
+}
+
+/** What a client can find out about a queue, list, set or ringbuffer. */
+export interface CollectionSize extends Pick<MigrationUnit, "kind" | "name"> {
+  readonly items: number;
+  /** Undefined if no item was read. A set can only be read as a whole. */
+  bytes?: number;
+}
+
+/** The most that an item is assumed to take if only the number of items is known. */
+export const maxUnsizedItemBytes = 100_000;

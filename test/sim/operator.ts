@@ -138,7 +138,7 @@ export class OperatorProcess {
     const withoutLoad = () => Promise.reject(new Error("the load of jobs is not simulated"));
     const jobLoad = { graph: withoutLoad, cpu: withoutLoad, sample: withoutLoad, closeConnection: () => {} };
     const withoutHeaps = () => Promise.reject(new Error("heaps are not simulated"));
-    const heaps = { sample: withoutHeaps, sampleWithoutGarbage: withoutHeaps };
+    const heaps = { sample: withoutHeaps, sampleWithoutGarbage: withoutHeaps, collectionSizes: withoutHeaps };
     return createJetClusterController({
       client,
       caches,

@@ -33,6 +33,7 @@ final class AgentMetrics implements DynamicMetricsProvider {
             Node node = ((HazelcastInstanceProxy) awaitMember()).getOriginal().node;
             // The registry holds its providers weakly.
             node.nodeEngine.getMetricsRegistry().registerDynamicMetricsProvider(INSTANCE);
+            HeapMetrics.register(node.nodeEngine);
         } catch (InterruptedException | RuntimeException | LinkageError failure) {
             System.out.println("The agent publishes no metrics, because of " + failure);
         }

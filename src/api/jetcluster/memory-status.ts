@@ -23,6 +23,20 @@ export const memoryStatus = z
       .describe("The settings that resulted in these heaps.")
       .exactOptional(),
     fixedBytes: amount().describe("Heap that each member needs at any cluster size."),
+    possiblyFixedBytes: amount()
+      .describe("Further heap of each member that may hold replicated maps, so that more members would not free it.")
+      .exactOptional(),
+    largestUnit: z
+      .object({
+        kind: name().describe("Kind of the data structure, such as queue."),
+        name: name().describe("Name of the data structure."),
+        bytes: amount().describe("Estimated serialized size of the unit."),
+        bufferBytes: amount().describe("Additional heap that a member needs while it sends its units."),
+      })
+      .describe(
+        "The largest data that migrates in one piece, such as a queue or a map's partition. Absent if it is small.",
+      )
+      .exactOptional(),
     replicaBytes: z
       .array(amount())
       .max(maxReplicas)

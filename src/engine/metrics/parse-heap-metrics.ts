@@ -1,5 +1,6 @@
-import type { HeapSample } from "../../hazelcast/heap-sample.ts";
+import { type HeapSample, maxUnsizedItemBytes } from "../../hazelcast/heap-sample.ts";
 import { readMetricsBlob } from "./decode-metrics-blob.ts";
+import { clientFacingName } from "./non-map-object-sizes.ts";
 
 const mapRoles: Readonly<Record<string, "Owner" | "Backup">> = {
   ownedEntryMemoryCost: "Owner",
@@ -8,6 +9,7 @@ const mapRoles: Readonly<Record<string, "Owner" | "Backup">> = {
 
 const metricNames = [
   ...["maxMemory", "usedMemory", "majorCount", "memoryCost", "ownedEntryCount", "backupEntryCount"],
+  ...["minorCount", "unknownCount", "replicatedBytes", "migrationUnitBytes", "outOfMemoryErrorAge"],
   ...Object.keys(mapRoles),
 ];
 
@@ -31,7 +33,46 @@ export function parseHeapMetrics(blob: Buffer): HeapSample | undefined {
     maps,
     entries: total("map", "ownedEntryCount") + total("map", "backupEntryCount"),
     indexBytes: total("map.index", "memoryCost"),
-    replicatedBytes: total("replicatedMap", "ownedEntryMemoryCost"),
+    ...replicatedMaps(measured),
+    units: migrationUnits(measured),
+    outOfMemoryAgeMillis: fromAgent(measured, "outOfMemoryErrorAge")[0]?.value,
     fullCollections: total("gc", "majorCount"),
+    allCollections: total("gc", "majorCount") + total("gc", "minorCount") + total("gc", "unknownCount"),
+  };
+}
+
+type Measurements = ReturnType<typeof readMetricsBlob>;
+
+function fromAgent(measured: Measurements, name: string): Measurements {
+  return measured.filter(({ prefix, metric }) => prefix === "jetOperator" && metric === name);
+}
+
+function migrationUnits(measured: Measurements): HeapSample["units"] {
+  // The agent publishes this metric whenever it has measured all partitions.
+  if (fromAgent(measured, "replicatedBytes").length === 0) return undefined;
+  return fromAgent(measured, "migrationUnitBytes").map(({ tags, value }) => ({
+    kind: tags.get("kind") ?? "",
+    name: clientFacingName(tags.get("name") ?? ""),
+    bytes: value,
+  }));
+}
+
+/** The record of an entry and its place in the hash table, which no statistic includes. */
+const bytesPerReplicatedEntry = 100;
+/** Objects can take several times as much heap as their serialized form. */
+const maxObjectGrowth = 4;
+
+function replicatedMaps(measured: Measurements): Pick<HeapSample, "replicatedBytes" | "unsizedReplicatedBytes"> {
+  const named = (name: string) =>
+    measured.filter(({ prefix, metric }) => prefix === "replicatedMap" && metric === name);
+  const total = (some: Measurements) => some.reduce((sum, { value }) => sum + value, 0);
+  const costs = named("ownedEntryMemoryCost").filter(({ value }) => value > 0);
+  const sized = new Set(costs.map(({ subject }) => subject));
+  const counts = named("ownedEntryCount");
+  const unsized = total(counts.filter(({ subject }) => !sized.has(subject))) * maxUnsizedItemBytes;
+  const serialized = fromAgent(measured, "replicatedBytes")[0]?.value;
+  return {
+    replicatedBytes: Math.max(total(costs), serialized ?? 0) + total(counts) * bytesPerReplicatedEntry,
+    unsizedReplicatedBytes: serialized === undefined ? unsized : Math.min(unsized, maxObjectGrowth * serialized),
   };
 }

@@ -77,6 +77,8 @@ export interface ClusterOptions {
   readonly sections?: Readonly<Record<string, object>>;
   /** JVM options for the compiler and the garbage collector. The default favors startup time over throughput. */
   readonly javaOptions?: readonly string[];
+  /** The `java` program. Defaults to the machine's. */
+  readonly javaProgram?: string;
   /** Whether the members load the operator's Java agent, as they do in pods. Defaults to true. */
   readonly agent?: boolean;
   /** How long each member may take to start. Defaults to two minutes. */
@@ -98,7 +100,12 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
   let next = 1;
   const add = async (host = `${network}.${next++}`, own = sections) => {
     rmSync(join(directory, host), { recursive: true, force: true });
-    const java = [...javaFlags(host, heap, join(directory, host)), ...javaOptions, ...agentOptions];
+    const java = [
+      options.javaProgram ?? "java",
+      ...javaFlags(host, heap, join(directory, host)),
+      ...javaOptions,
+      ...agentOptions,
+    ];
     const member = await startMember({
       name,
       host,
@@ -139,7 +146,7 @@ interface MemberStartOptions {
   readonly host: string;
   readonly network: string;
   readonly version: string;
-  /** The JVM flags. */
+  /** The program and its flags. */
   readonly java: readonly string[];
   readonly partitions: number;
   readonly classPath: string;
@@ -170,7 +177,7 @@ async function startMember({
   );
   writeFileSync(join(config, "hazelcast-jet.yaml"), "hazelcast-jet:\n  instance:\n    cooperative-thread-count: 2\n");
   // With `--pdeathsig`, the kernel kills the member when the thread that started it ends, even by SIGKILL.
-  const argv = ["setpriv", "--pdeathsig", "KILL", "--", "java", ...java, "-cp", classPath, "TestMember"];
+  const argv = ["setpriv", "--pdeathsig", "KILL", "--", ...java, "-cp", classPath, "TestMember"];
   const [program = "", ...args] = argv;
   const child = spawn(program, args, { stdio: ["pipe", "pipe", "pipe"] });
   const memberConsole = attachConsole(child);

@@ -3,18 +3,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import type { MemoryUsage } from "../../../src/api/jetcluster/memory-status.ts";
-import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
-import { createHeapClient } from "../../../src/engine/metrics/heap-client.ts";
 import { maxHeapShare } from "../../../src/hazelcast/heap-capacity.ts";
-import { measureHeaps } from "../../../src/jetcluster/controller/memory/measure-heaps.ts";
 import { estimateMemoryUsage } from "../../../src/jetcluster/core/model/memory/estimate-memory-usage.ts";
 import { afterMemberLoss, neededHeapBytes } from "../../../src/jetcluster/core/model/memory/predict-heap-use.ts";
 import { observe } from "../../unit/jetcluster/core/observation-fixture.ts";
 import { eventually } from "./eventually.ts";
-import { clusterName, enginesToTest, startCluster, type TestCluster } from "./members.ts";
+import { heapClient, heapTargets, measureBeforeUpdate, signal } from "./measure-members.ts";
+import { enginesToTest, startCluster, type TestCluster } from "./members.ts";
 
-const client = createHeapClient(podOrLoopbackAddresses());
-const { signal } = new AbortController();
 const observation = observe({ size: 3 });
 
 interface Workload {
@@ -58,33 +54,16 @@ function shareWithoutOneMember(usage: MemoryUsage): number {
 }
 
 async function predict(cluster: TestCluster) {
-  const members = cluster.members.map(({ address }) => ({
-    name: address.host,
-    uuid: address.host,
-    target: { address, clusterName },
-  }));
   const sampled = await Promise.all(
-    members.map(async ({ name, target }) => {
-      const answer = await client.sample(target, signal);
+    heapTargets(cluster.members).map(async ({ name, target }) => {
+      const answer = await heapClient.sample(target, signal);
       if (!answer.known || !answer.value) throw new Error(`no sample: ${JSON.stringify(answer)}`);
       return { name, sample: answer.value, uncountedBytes: 0 };
     }),
   );
-  const request = {
-    ...observation,
-    members,
-    membersKey: "",
-    specKey: "",
-    isChanging: false,
-    matchesSpec: false,
-    targetSize: 3,
-    change: "UpdatePods",
-  } as const;
-  const answer = await measureHeaps({ client, now: Date.now }, {}, request, signal);
-  if (!answer.known || !answer.value) throw new Error(`no measurement: ${JSON.stringify(answer)}`);
   return {
     fromStatistics: shareWithoutOneMember(estimateMemoryUsage(sampled)),
-    predicted: shareWithoutOneMember(answer.value),
+    predicted: shareWithoutOneMember(await measureBeforeUpdate(cluster.members)),
   };
 }
 

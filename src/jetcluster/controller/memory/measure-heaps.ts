@@ -7,7 +7,7 @@
 import type { MemoryUsage } from "../../../api/jetcluster/memory-status.ts";
 import { type Answer, known } from "../../../engine/known-or-unknown.ts";
 import type { HeapClient } from "../../../engine/metrics/heap-client.ts";
-import type { HeapSample } from "../../../hazelcast/heap-sample.ts";
+import type { CollectionSize, HeapSample } from "../../../hazelcast/heap-sample.ts";
 import { estimateMemoryUsage, sum, unexplainedBytes } from "../../core/model/memory/estimate-memory-usage.ts";
 import { collectionTiming } from "../timing.ts";
 import { hasRoom, type MemoryRequest } from "./memory-request.ts";
@@ -42,11 +42,14 @@ export async function measureHeaps(
   const sampled = await sampleAll(request, client.sample, signal);
   if (!sampled.known) return sampled;
   if (!sampled.value) return known(undefined);
+  const [first] = request.members;
+  const lacksUnits = first && sampled.value.some(({ sample }) => !sample.units);
+  const estimate = estimator(lacksUnits ? await client.collectionSizes(first.target, signal) : []);
   const last = state.lastCollection;
   const uncounted = carryOverUncounted(last, sampled.value);
   if (last) last.uncounted = uncounted;
   const usage = estimate(sampled.value, uncounted);
-  if (!needsCollection(request, { sampled: sampled.value, usage, last }, now())) return known(usage);
+  if (!needsCollection(request, { sampled: sampled.value, usage, last, estimate }, now())) return known(usage);
   const answer = await sampleAll(request, client.sampleWithoutGarbage, signal);
   // A collection that does not finish suggests a full heap, so a change then has to fit together with the garbage.
   const collected = answer.known ? answer.value : request.change && sampled.value;
@@ -89,11 +92,14 @@ function carryOverUncounted(last: Collection | undefined, sampled: readonly Samp
   return new Map(sampled.map(({ name, sample }) => [name, Math.min(expected(name), unexplainedBytes(sample))]));
 }
 
-function needsCollection(
-  request: MemoryRequest,
-  { sampled, usage, last }: { sampled: readonly Sampled[]; usage: MemoryUsage; last: Collection | undefined },
-  now: number,
-): boolean {
+interface Findings {
+  readonly sampled: readonly Sampled[];
+  readonly usage: MemoryUsage;
+  readonly last: Collection | undefined;
+  readonly estimate: ReturnType<typeof estimator>;
+}
+
+function needsCollection(request: MemoryRequest, { sampled, usage, last, estimate }: Findings, now: number): boolean {
   if (hasRoom(request, estimate(sampled, unexplainedByMember(sampled)))) return false;
   const previous = last?.key === collectionKey(request) ? last : undefined;
   // The change pauses the jobs anyway.
@@ -107,8 +113,12 @@ function needsCollection(
   return !hasRoom(request, usage) && hasWaited(collectionTiming.maxBackoffMillis);
 }
 
-function estimate(sampled: readonly Sampled[], uncounted: ReadonlyMap<string, number>): MemoryUsage {
-  return estimateMemoryUsage(sampled.map((member) => ({ ...member, uncountedBytes: uncounted.get(member.name) ?? 0 })));
+function estimator(sizes: readonly CollectionSize[]) {
+  return (sampled: readonly Sampled[], uncounted: ReadonlyMap<string, number>) =>
+    estimateMemoryUsage(
+      sampled.map((member) => ({ ...member, uncountedBytes: uncounted.get(member.name) ?? 0 })),
+      sizes,
+    );
 }
 
 function unexplainedByMember(sampled: readonly Sampled[]): Map<string, number> {

@@ -5,6 +5,7 @@ import type { KnownMember } from "../../core/model/membership/member-facts.ts";
 import {
   afterMemberLoss,
   afterScaleDown,
+  canScaleUp,
   duringRollingUpdate,
   fitsInHeap,
 } from "../../core/model/memory/predict-heap-use.ts";
@@ -29,7 +30,7 @@ export interface MemoryRequest extends Pick<Observation, "cluster" | "pods"> {
   /** The size that the cluster should have. */
   readonly targetSize: number;
   /** The change that is about to begin. */
-  readonly change: "ScaleDown" | "UpdatePods" | undefined;
+  readonly change: "ScaleUp" | "ScaleDown" | "UpdatePods" | undefined;
 }
 
 /** @param joined all members if they form one complete view, and otherwise none */
@@ -62,7 +63,8 @@ export function memoryRequest(observation: Observation, joined: readonly KnownMe
 function requestedChange(observation: Observation, size: number): MemoryRequest["change"] {
   const { spec } = observation.cluster;
   const desired = targetReplicas(observation);
-  if (spec.suspend || desired === 0 || desired > size) return undefined;
+  if (spec.suspend || desired === 0 || size === 0) return undefined;
+  if (desired > size) return "ScaleUp";
   if (desired < size) return "ScaleDown";
   return podSpecChanged(observation) && !nextWindow(observation) ? "UpdatePods" : undefined;
 }
@@ -71,6 +73,8 @@ function requestedChange(observation: Observation, size: number): MemoryRequest[
 export function hasRoom(request: MemoryRequest, usage: MemoryUsage): boolean {
   const { spec } = request.cluster;
   switch (request.change) {
+    case "ScaleUp":
+      return canScaleUp(request, usage);
     case "ScaleDown":
       return fitsInHeap(request, usage, afterScaleDown(usage, request.targetSize));
     case "UpdatePods":

@@ -2,24 +2,43 @@ import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { MemoryUsage } from "../../../api/jetcluster/memory-status.ts";
 import { keepsStateOnMemberVolumes, keepsStateWhenStopped } from "../../../api/jetcluster/spec/lossless-restart.ts";
 import { memoryLimitFor } from "../../../hazelcast/heap-capacity.ts";
+import type { MigrationUnit } from "../../../hazelcast/heap-sample.ts";
 import { formatCount, formatSize } from "../../../lib/format-numbers.ts";
-import { afterMemberLoss, fitsInHeap, type HeapTarget, neededHeapBytes } from "../model/memory/predict-heap-use.ts";
+import { isCollection } from "../model/memory/largest-migration-unit.ts";
+import {
+  afterMemberLoss,
+  cannotMigrate,
+  canScaleUp,
+  fitsInHeap,
+  type HeapTarget,
+  neededHeapBytes,
+} from "../model/memory/predict-heap-use.ts";
 import type { Observation } from "../model/observation.ts";
 
 export function describeHeapNeed(observation: Observation, usage: MemoryUsage, target: HeapTarget): string {
   const needed = neededHeapBytes(observation, usage, target);
   const { size, absent, heapBytes } = target;
   const situation = absent === 0 ? `with ${formatCount(size, "member")}` : `while one of ${size} members is away`;
+  const unit = target.migrates ? usage.largestUnit : undefined;
+  if (unit && cannotMigrate(usage)) return `${describeUnit(unit)} migrates in one piece, which cannot exceed 2 GiB`;
+  const cause = unit
+    ? `, because ${describeUnit(unit)} migrates in one piece, with up to ${formatSize(unit.bufferBytes)} of buffers`
+    : "";
   return (
     `${situation}, the data needs about ${formatSize(needed)} per member, ` +
-    `which is ${Math.ceil((100 * needed) / heapBytes)}% of the ${formatSize(heapBytes)} heap`
+    `which is ${Math.ceil((100 * needed) / heapBytes)}% of the ${formatSize(heapBytes)} heap${cause}`
   );
+}
+
+export function describeUnit(unit: MigrationUnit): string {
+  return `${isCollection(unit) ? "" : "a partition of "}the ${unit.kind} ${unit.name} (${formatSize(unit.bytes)})`;
 }
 
 /** Returns the smallest larger cluster that has room, or undefined if more members do not help. */
 export function sufficientSize(observation: Observation, usage: MemoryUsage, target: HeapTarget): number | undefined {
   // Members with their own volumes start at the size at which they stopped.
   if (keepsStateOnMemberVolumes(observation) && observation.statefulSet?.replicas === 0) return undefined;
+  if (target.migrates && !canScaleUp(observation, usage)) return undefined;
   for (let size = target.size + 1 + (target.size % 2); size <= statusLimit.members; size += 2) {
     if (fitsInHeap(observation, withAllBackups(observation, usage), { ...target, size })) return size;
   }
@@ -41,6 +60,9 @@ export function withAllBackups({ cluster }: Observation, usage: MemoryUsage): Me
 
 /** Names the ways to make room that the operator will not refuse in turn. */
 export function moreMemoryRemedy(observation: Observation, usage: MemoryUsage, target: HeapTarget): string {
+  const unit = target.migrates ? usage.largestUnit : undefined;
+  const remove = unit ? `remove data from the ${unit.kind} ${unit.name}` : "remove data";
+  if (unit && cannotMigrate(usage)) return remove;
   const size = sufficientSize(observation, usage, target);
   // With this limit, the resulting cluster also survives the loss of a member.
   const needed = neededHeapBytes(observation, usage, { ...target, absent: target.size > 1 ? 1 : 0 });
@@ -57,5 +79,5 @@ export function moreMemoryRemedy(observation: Observation, usage: MemoryUsage, t
       `${raise} and then stop and start the cluster (spec.suspend), because it is too full for a rolling update`,
     );
   }
-  return [...ways, ...(running > 0 ? ["remove data"] : [])].join("; or ");
+  return [...ways, ...(running > 0 ? [remove] : [])].join("; or ");
 }

@@ -1,8 +1,9 @@
 /** Estimates the members' live heap from their metrics, in which the used heap includes garbage. */
 
 import { type MemoryUsage, maxReplicas } from "../../../../api/jetcluster/memory-status.ts";
-import type { HeapSample } from "../../../../hazelcast/heap-sample.ts";
+import type { CollectionSize, HeapSample, MigrationUnit } from "../../../../hazelcast/heap-sample.ts";
 import { sameJson } from "../../../../lib/same-json.ts";
+import { inferCollections, inferHotPartitions, largestUnit } from "./largest-migration-unit.ts";
 
 /** The live heap of an empty member. */
 export const baselineBytes = 20_000_000;
@@ -22,7 +23,51 @@ export function unexplainedBytes(sample: HeapSample): number {
   return Math.max(0, sample.usedBytes - baselineBytes - sample.replicatedBytes - sample.indexBytes - maps);
 }
 
-export function estimateMemoryUsage(sampled: readonly SampledMember[]): MemoryUsage {
+/** @param collections the operator's own estimates, if a member's agent reports no units */
+export function estimateMemoryUsage(
+  sampled: readonly SampledMember[],
+  collections: readonly CollectionSize[] = [],
+): MemoryUsage {
+  const samples = sampled.map(({ sample }) => sample);
+  const inferred = inferCollections(
+    collections,
+    sampled.map(({ uncountedBytes }) => uncountedBytes),
+  );
+  const hot = samples.every(({ units }) => units) ? [] : inferHotPartitions(samples);
+  const unit = largestUnit(
+    [...samples.map(({ units = [] }) => units), ...[...inferred, ...hot].map((each) => [each])],
+    Math.min(...samples.map(({ maxBytes }) => maxBytes)),
+  );
+  const possiblyFixedBytes = roundUp(Math.min(...sampled.map(possiblyReplicatedBytes)));
+  return {
+    ...estimateData(withUnitsCounted(sampled, inferred)),
+    ...(possiblyFixedBytes > 0 && { possiblyFixedBytes }),
+    ...(unit && { largestUnit: unit }),
+  };
+}
+
+function possiblyReplicatedBytes({ sample, uncountedBytes }: SampledMember): number {
+  return Math.min(sample.unsizedReplicatedBytes, uncountedBytes - mapsDuringSnapshots(sample).jobStateBytes);
+}
+
+/** A unit is live data even before a garbage collection has shown it. One with an unknown owner goes to the likeliest member. */
+function withUnitsCounted(sampled: readonly SampledMember[], inferred: readonly MigrationUnit[]): SampledMember[] {
+  const [likeliest] = sampled.toSorted(
+    (a, b) => b.uncountedBytes - a.uncountedBytes || unexplainedBytes(b.sample) - unexplainedBytes(a.sample),
+  );
+  return sampled.map((member) => {
+    const { sample, uncountedBytes } = member;
+    const owned = sum((sample.units ?? []).filter((unit) => !isInStatistics(sample, unit)).map(({ bytes }) => bytes));
+    const known = Math.max(owned, ...(member === likeliest ? inferred.map(({ bytes }) => bytes) : []));
+    return { ...member, uncountedBytes: Math.max(uncountedBytes, Math.min(known, unexplainedBytes(sample))) };
+  });
+}
+
+function isInStatistics({ maps }: HeapSample, { kind, name }: MigrationUnit): boolean {
+  return kind === "replicated map" || (kind === "map" && maps.some((map) => map.name === name && map.bytes > 0));
+}
+
+function estimateData(sampled: readonly SampledMember[]): MemoryUsage {
   const clusterMaps = new Map<string, MapBytes>();
   let unreplicated = 0;
   const members = sampled.map(({ name, sample, uncountedBytes }) => {
@@ -90,6 +135,8 @@ export function isSimilarUsage(before: MemoryUsage, now: MemoryUsage): boolean {
     const earlier = before.members[index];
     if (earlier?.name !== name) return false;
     const isClose = (a: number, b: number) => Math.abs(a - b) <= heapBytes * negligibleHeapShare;
+    if (!isClose(before.largestUnit?.bufferBytes ?? 0, now.largestUnit?.bufferBytes ?? 0)) return false;
+    if (!isClose(before.fixedBytes, now.fixedBytes)) return false;
     // The maximum heap varies slightly under the parallel collector.
     if (!isClose(earlier.heapBytes, heapBytes)) return false;
     return isClose(earlier.usedBytes, usedBytes) || Math.max(earlier.usedBytes, usedBytes) < nearlyEmptyBytes;

@@ -2,7 +2,7 @@
 
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import type { MemoryUsage } from "../../../../api/jetcluster/memory-status.ts";
-import { maxHeapShare } from "../../../../hazelcast/heap-capacity.ts";
+import { bufferReserveShare, maxHeapShare, maxUnitBytes } from "../../../../hazelcast/heap-capacity.ts";
 import { parseQuantity } from "../../../../lib/quantity.ts";
 import { membersByZone } from "../membership/group-members-by-zone.ts";
 import type { Observation } from "../observation.ts";
@@ -16,13 +16,29 @@ export interface HeapTarget {
   /** 1 if any one of them may be absent, as in a rolling update, an eviction or a failure. */
   readonly absent: 0 | 1;
   readonly heapBytes: number;
+  /** True if the data gets there by partition migrations, as opposed to a restore. */
+  readonly migrates?: boolean;
 }
 
 export function fitsInHeap(placed: Placed, usage: MemoryUsage, target: HeapTarget, share = maxHeapShare): boolean {
+  if (target.migrates && cannotMigrate(usage)) return false;
   return neededHeapBytes(placed, usage, target) <= target.heapBytes * share;
 }
 
-export function neededHeapBytes(placed: Placed, usage: MemoryUsage, { size, absent }: HeapTarget): number {
+export function cannotMigrate({ largestUnit }: MemoryUsage): boolean {
+  return largestUnit !== undefined && largestUnit.bytes > maxUnitBytes;
+}
+
+/** Any member may have to send the largest unit, because it can move several times during one change. */
+export function neededHeapBytes(placed: Placed, usage: MemoryUsage, target: HeapTarget): number {
+  const buffers = target.migrates ? (usage.largestUnit?.bufferBytes ?? 0) : 0;
+  // Data that may be replicated is assumed to grow with fewer members, but not to shrink with more.
+  const notFreed =
+    (usage.possiblyFixedBytes ?? 0) * Math.max(0, 1 - usage.members.length / (target.size - target.absent));
+  return dataBytes(placed, usage, target) + notFreed + Math.max(0, buffers - target.heapBytes * bufferReserveShare);
+}
+
+function dataBytes(placed: Placed, usage: MemoryUsage, { size, absent }: HeapTarget): number {
   const groups = partitionGroupSizes(placed, size);
   const layouts = absent === 0 ? [groups] : [...new Set(groups)].map((members) => withoutMember(groups, members));
   const even = Math.max(...layouts.map((layout) => evenlySpreadBytes(usage, layout)));
@@ -81,11 +97,24 @@ export function desiredHeapBytes(spec: JetClusterSpec, usage: MemoryUsage | unde
 
 /** The members that remain after a failure. The only member of a cluster just has to hold its own data. */
 export function afterMemberLoss(usage: MemoryUsage, size = usage.members.length): HeapTarget {
-  return { size, absent: size > 1 ? 1 : 0, heapBytes: smallestHeapBytes(usage) };
+  return { size, absent: size > 1 ? 1 : 0, heapBytes: smallestHeapBytes(usage), migrates: size > 1 };
 }
 
 export function afterScaleDown(usage: MemoryUsage, size: number): HeapTarget {
-  return { size, absent: 0, heapBytes: smallestHeapBytes(usage) };
+  return { size, absent: 0, heapBytes: smallestHeapBytes(usage), migrates: true };
+}
+
+/** A scale-up and a change that has begun may fill more of the heap, because refusing them has a cost too. */
+export const relaxedHeapShare = 0.85;
+
+/** The present members may have to send the largest unit before any other data has left them. */
+export function duringScaleUp(usage: MemoryUsage): HeapTarget {
+  return afterScaleDown(usage, usage.members.length);
+}
+
+/** However full the heaps are, members can be added as long as the data migrates in small pieces. */
+export function canScaleUp(placed: Placed, usage: MemoryUsage): boolean {
+  return !usage.largestUnit || fitsInHeap(placed, usage, duringScaleUp(usage), relaxedHeapShare);
 }
 
 /** Members with the old heap take over the first member's data, and those with the new heap take over the last one's. */

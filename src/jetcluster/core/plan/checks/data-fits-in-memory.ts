@@ -18,8 +18,10 @@ import {
   afterScaleDown,
   desiredHeapBytes,
   duringRollingUpdate,
+  duringScaleUp,
   fitsInHeap,
   type HeapTarget,
+  relaxedHeapShare,
   smallestHeapBytes,
 } from "../../model/memory/predict-heap-use.ts";
 import { targetReplicas } from "../../model/spec/desired-and-current-replicas.ts";
@@ -27,8 +29,13 @@ import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
 import type { Blocker } from "../step/step.ts";
 import { type Gate, noActionNeeded } from "./gates.ts";
 
-/** A change that has begun may fill more of the heap, so that a little growth does not interrupt it halfway. */
-const maxHeapShareOnceBegun = 0.85;
+/** A failed measurement does not hold up a scale-up, which may be the remedy for it. */
+export const fitsDuringScaleUp: Gate = (context) => {
+  const { usage, pending, hasFailed } = context.memory ?? {};
+  if (isRiskAccepted(context)) return undefined;
+  if (pending !== undefined && !hasFailed) return notMeasured(context, pending);
+  return usage?.largestUnit && shortage(context, usage, duringScaleUp(usage), relaxedHeapShare);
+};
 
 export function fitsAfterScaleDown(size: number): Gate {
   return (context) => {
@@ -52,7 +59,7 @@ function checkRunningCluster(
   const { usage, pending } = context.memory ?? {};
   if (isRiskAccepted(context)) return undefined;
   if (pending !== undefined) return notMeasured(context, pending);
-  return usage && shortage(context, usage, targetFor(usage), change === "Begun" ? maxHeapShareOnceBegun : maxHeapShare);
+  return usage && shortage(context, usage, targetFor(usage), change === "Begun" ? relaxedHeapShare : maxHeapShare);
 }
 
 /** Refuses a full restart into smaller heaps while the members still run. Any other one needs no extra memory. */

@@ -8,6 +8,7 @@ import { observationTime } from "../../model/observation.ts";
 import { targetReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { isStopRequested } from "../../model/spec/stop-or-restart-needed.ts";
 import { healthy } from "../checks/cluster-health.ts";
+import { fitsDuringScaleUp } from "../checks/data-fits-in-memory.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown, jobsWouldStrand } from "../checks/job-status-and-quorum.ts";
 import { allNodesReachable } from "../checks/pods-ready-or-terminated.ts";
@@ -20,7 +21,7 @@ import { type Step, waitOrBlocked } from "../step/step.ts";
  * are added, because both sides could otherwise grow to more than half of the former size.
  */
 export function scaleUp(context: LedgerContext, target: number): Step {
-  const blocker = healthy(context) ?? placementKnown(context, target);
+  const blocker = healthy(context) ?? placementKnown(context, target) ?? fitsDuringScaleUp(context);
   if (blocker) return waitOrBlocked(blocker);
   const from = context.replicas;
   const next = recordMembershipChange(context.ledger, { replicas: target, to: target }, observationTime(context));

@@ -30,10 +30,15 @@ function setUp() {
     entries: 0,
     indexBytes: 0,
     replicatedBytes: 0,
+    unsizedReplicatedBytes: 0,
+    units: [],
+    outOfMemoryAgeMillis: undefined,
+    allCollections: 0,
     fullCollections: heap.fullCollections,
   });
   const client: HeapClient = {
     sample: async () => (heap.responds ? known(sample(heap.garbage)) : unknown("NoAnswer", "timed out")),
+    collectionSizes: async () => [],
     sampleWithoutGarbage() {
       counts.collections += 1;
       return Promise.resolve(known(sample(0)));
