@@ -3983,6 +3983,10 @@ spec:
                       type: string
                       description: The numbers behind the recommendation, and any remedy.
                       maxLength: 4096
+                    signal:
+                      type: string
+                      description: What those numbers measure, such as Cpu or Heap.
+                      maxLength: 128
                     time:
                       type: string
                       description: When those numbers were measured.
@@ -4404,6 +4408,14 @@ spec:
                         type: integer
                         minimum: 0
                         format: int64
+                restartedOutOfHeap:
+                  type: array
+                  description: Pods whose member restarted after it ran out of heap.
+                  maxItems: 99
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: string
+                    maxLength: 1024
                 notKept:
                   type: array
                   description: Data that a stop would lose, or that was lost if the cluster is stopped. Lists at most 100 items and omits those that match spec.losslessRestart.mayLose.

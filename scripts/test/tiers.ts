@@ -63,6 +63,7 @@ export const fullOnlyFiles = [
   // These are too slow to run before every merge.
   ...paths("e2e", ["failures/sequential-failures"]),
   ...paths("integration", ["engine/memory-accuracy", "engine/migration-units"]),
+  ...paths("integration", ["engine/oversized-migration", "engine/garbage-collectors"]),
   ...paths("integration", ["chart/documented-installations"]),
   ...paths("e2e", ["jobs/blocked-sinks"]),
   ...paths("e2e", ["failures/full-heaps", "failures/out-of-heap"]),

@@ -24,6 +24,7 @@ export const autoscalingStatus = z
     recommendedMembers: amount().describe("Size that the cluster should have."),
     reason: shortText().describe("Reason for the recommendation, such as Overloaded or HotKey."),
     message: longText().describe("The numbers behind the recommendation, and any remedy."),
+    signal: shortText().describe("What those numbers measure, such as Cpu or Heap.").exactOptional(),
     time: time().describe("When those numbers were measured."),
     job: name().describe("The job that decides the size.").exactOptional(),
     stage: name().describe("The stage that limits that job.").exactOptional(),

@@ -271,6 +271,11 @@ export const status = z
       .meta({ ...atomic, description: "The last used accept value of each action since the spec was edited." })
       .exactOptional(),
     memory: memoryStatus.exactOptional(),
+    restartedOutOfHeap: z
+      .array(name())
+      .max(statusLimit.members)
+      .meta({ ...atomic, description: "Pods whose member restarted after it ran out of heap." })
+      .exactOptional(),
     notKept: z
       .array(notKept)
       .max(statusLimit.notKept)

@@ -7,7 +7,8 @@ export const autoscalingReasons = {
   Overloaded: { meaning: "A job, the CPU or the data needs more members." },
   Underused: { meaning: "Fewer members would be enough. They are recommended once the delay has passed." },
   AtMaxReplicas: {
-    meaning: "The load or the data needs more than `maxReplicas` members, or more members would hardly free any heap.",
+    meaning:
+      "The load or the data needs more than `maxReplicas` members, more members would hardly free any heap, or the data is too large to migrate to them.",
     advice: "Give each member more resources, or raise `maxReplicas` if the cluster has reached it.",
   },
   HotKey: {
@@ -28,7 +29,7 @@ export const autoscalingReasons = {
     advice: "Look for a blocked sink or an idle source partition.",
   },
   GarbageCollection: {
-    meaning: "A member spends over 20% of its time on garbage collection, which looks like load.",
+    meaning: "A member spends over 20% of its time in garbage collection pauses, which looks like load.",
     advice: "Raise the memory limit.",
   },
 } satisfies Record<string, Explanation>;

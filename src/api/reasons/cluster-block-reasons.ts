@@ -204,7 +204,7 @@ export const blockReasons = {
     resolution: "RefusedEdit",
     meaning:
       "The data would not [fit in the heaps](scaling.md#the-memory-check) during or after the change. In " +
-      "`MemorySafe`, it would not fit after the loss of a member, and evictions are blocked.",
+      "`MemorySafe`, it would not fit after the loss of a member, which blocks evictions, or a running member had an `OutOfMemoryError`.",
     advice:
       "Use the number of members or the memory limit in the message, remove data, or accept the risk with the command in the message.",
   },
@@ -219,7 +219,7 @@ export const blockReasons = {
       "Partition backups are being rebuilt, partitions are migrating, or their [markers](failures.md#how-a-loss-is-detected) are being counted.",
     advice:
       "Read the members' logs. After a member was wrongly suspected of failure, migrations can pause for five " +
-      "minutes (`hazelcast.partition.migration.timeout`).",
+      "minutes (`hazelcast.partition.migration.timeout`). A migration that [runs out of heap](scaling.md#large-queues-and-hot-partitions) never ends by itself.",
   },
   PassiveSide: {
     resolution: "NeedsUser",

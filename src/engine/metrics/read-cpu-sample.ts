@@ -7,12 +7,22 @@ export interface CpuSample {
   /** Milliseconds since the epoch, on the member's clock. */
   readonly collectedAt: number;
   readonly cpuMillis: number;
+  /** The engine's figure, which includes the concurrent cycles of ZGC and Shenandoah. */
   readonly garbageCollectionMillis: number;
+  /** The pauses alone, which only the agent reports. */
+  readonly pauseMillis?: number | undefined;
   readonly processors: number;
 }
 
 /** `unknownTime` is left out, because it includes the concurrent phases of collectors, which pause nothing. */
-const metricNames = ["processCpuTime", "os.processCpuTime", "availableProcessors", "minorTime", "majorTime"];
+const metricNames = [
+  "processCpuTime",
+  "os.processCpuTime",
+  "availableProcessors",
+  "minorTime",
+  "majorTime",
+  "pauseTime",
+];
 
 /** @returns undefined if the member reports no CPU time, as in a JVM without Hazelcast's `--add-opens` options */
 export async function readCpuSample(session: ProtocolSession): Promise<CpuSample | undefined> {
@@ -23,5 +33,6 @@ export async function readCpuSample(session: ProtocolSession): Promise<CpuSample
   const [cpuMillis, processors] = [read("processCpuTime") / 1e6, read("availableProcessors")];
   if (!(cpuMillis > 0 && processors > 0)) return undefined;
   const garbageCollectionMillis = read("minorTime") + read("majorTime");
-  return { collectedAt: metrics.collectedAt, cpuMillis, garbageCollectionMillis, processors };
+  const pauseMillis = measured.find(({ metric }) => metric === "pauseTime")?.value;
+  return { collectedAt: metrics.collectedAt, cpuMillis, garbageCollectionMillis, pauseMillis, processors };
 }

@@ -148,6 +148,8 @@ export const heapSampleTiming = {
   maxIntervalMillis: 120_000,
   /** Members collect their metrics every five seconds by default. */
   metricsDelayMillis: 5_500,
+  /** How often members are asked for OutOfMemoryErrors while partitions migrate. */
+  migrationIntervalMillis: 30_000,
 };
 
 /** The pauses between requested garbage collections. */

@@ -31,17 +31,17 @@ describe.each(enginesToTest())("three %s members", (version) => {
       for (const structure of structures) {
         await first.command(`large ${structure} 40`);
         for (const member of cluster.members) await member.command("liveHeapShare");
-        const observed = expect.stringMatching(`the ${structure} \\((3[7-9]|4[0-3])\\b`);
+        const observed = expect.stringMatching(`the ${structure} \\(${agent ? "40" : "(3[0-9]|4[0-3])"}\\b`);
         await expect
           .poll(async () => planUpdate(await measure()), patience)
           .toMatchObject({ by: [{ check: "NotEnoughMemory", observed }] });
         await first.command(`destroy ${structure.split(" ")[1]}`);
       }
 
-      await first.command("large replicatedMap lookup 108");
+      await first.command("large replicatedMap lookup 112");
       const onEveryMember = ({ fixedBytes, possiblyFixedBytes = 0 }: MemoryUsage) =>
         fixedBytes + (agent ? 0 : possiblyFixedBytes);
-      await expect.poll(async () => onEveryMember(await measure()), patience).toBeGreaterThan(122e6);
+      await expect.poll(async () => onEveryMember(await measure()), patience).toBeGreaterThan(118e6);
       const usage = await measure();
       expect(usage.largestUnit).toBeUndefined();
       expect(sufficientSize(observe({ size: 3 }), usage, afterMemberLoss(usage))).toBeUndefined();

@@ -33,8 +33,12 @@ export const refuseLargeReads: HeapCheck = async (_, { bytes }) => {
 };
 
 /** A member that does not publish its metrics cannot be checked, and is read anyway. */
-export function createHeapCheck(heaps: HeapClient, clusterName: string, signal: AbortSignal): HeapCheck {
-  const measure = async (method: keyof HeapClient, member: MemberTarget) => {
+export function createHeapCheck(
+  heaps: Omit<HeapClient, "collectionSizes">,
+  clusterName: string,
+  signal: AbortSignal,
+): HeapCheck {
+  const measure = async (method: keyof typeof heaps, member: MemberTarget) => {
     const answer = await heaps[method](member, signal);
     if (answer.known) return answer.value;
     if (answer.why === "Refused") return undefined;

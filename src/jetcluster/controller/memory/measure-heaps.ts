@@ -9,12 +9,15 @@ import { type Answer, known } from "../../../engine/known-or-unknown.ts";
 import type { HeapClient } from "../../../engine/metrics/heap-client.ts";
 import type { CollectionSize, HeapSample } from "../../../hazelcast/heap-sample.ts";
 import { estimateMemoryUsage, sum, unexplainedBytes } from "../../core/model/memory/estimate-memory-usage.ts";
+import type { OutOfMemoryReport } from "../../core/model/memory/memory-facts.ts";
 import { collectionTiming } from "../timing.ts";
 import { hasRoom, type MemoryRequest } from "./memory-request.ts";
+import { outOfMemoryReports } from "./read-out-of-memory-errors.ts";
 
 export interface CollectionState {
   /** The result of the last requested garbage collection. */
   lastCollection?: Collection;
+  outOfMemory?: readonly OutOfMemoryReport[];
 }
 
 interface Collection {
@@ -41,6 +44,7 @@ export async function measureHeaps(
 ): Promise<Answer<MemoryUsage | undefined>> {
   const sampled = await sampleAll(request, client.sample, signal);
   if (!sampled.known) return sampled;
+  state.outOfMemory = outOfMemoryReports(sampled.value ?? []);
   if (!sampled.value) return known(undefined);
   const [first] = request.members;
   const lacksUnits = first && sampled.value.some(({ sample }) => !sample.units);

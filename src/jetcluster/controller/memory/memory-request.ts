@@ -19,6 +19,8 @@ import { podSpecChanged, runningClusterName } from "../../core/model/spec/stop-o
 export interface MemoryRequest extends Pick<Observation, "cluster" | "pods"> {
   /** Empty while the members' statistics do not add up, because one is missing or data is being moved. */
   readonly members: readonly { readonly name: string; readonly uuid: string; readonly target: MemberTarget }[];
+  /** The members that respond while partitions migrate. Empty during a stop or a start, which must have no clients. */
+  readonly migrating: MemoryRequest["members"];
   /** Identifies the members. */
   readonly membersKey: string;
   /** Identifies the spec and the change. */
@@ -38,17 +40,15 @@ export function memoryRequest(observation: Observation, joined: readonly KnownMe
   const { cluster, pods, specHash } = observation;
   const ledger = observedLedger(observation);
   const isSettled = ledger && !ledger.operation && joined.every(({ safe, migrations }) => safe && migrations === 0);
-  const clusterName = runningClusterName(observation);
-  const members = (isSettled ? pods : []).flatMap(({ name, uid, address }) => {
-    const uuid = joined.find(({ podUid }) => podUid === uid)?.uuid;
-    if (uuid === undefined || address === undefined) return [];
-    return [{ name, uuid, target: { address: { host: address, port: port.member }, clusterName } }];
-  });
+  const members = targetsOf(observation, isSettled ? joined : []);
+  const responding = observation.members.filter((member) => member.known);
+  const isMigrating = ledger && !ledger.operation && responding.some(({ safe, migrations }) => !safe || migrations > 0);
   const change = ledger?.changing ? undefined : requestedChange(observation, members.length);
   return {
     cluster,
     pods,
     members,
+    migrating: targetsOf(observation, isMigrating ? responding : []),
     membersKey: members.map(({ uuid }) => uuid).join(),
     specKey: [cluster.metadata.generation, specHash, change].join(),
     isChanging: ledger?.changing !== undefined,
@@ -58,6 +58,15 @@ export function memoryRequest(observation: Observation, joined: readonly KnownMe
     change,
     targetSize: targetReplicas(observation),
   };
+}
+
+function targetsOf(observation: Observation, members: readonly KnownMember[]): MemoryRequest["members"] {
+  const clusterName = runningClusterName(observation);
+  return observation.pods.flatMap(({ name, uid, address }) => {
+    const uuid = members.find(({ podUid }) => podUid === uid)?.uuid;
+    if (uuid === undefined || address === undefined) return [];
+    return [{ name, uuid, target: { address: { host: address, port: port.member }, clusterName } }];
+  });
 }
 
 function requestedChange(observation: Observation, size: number): MemoryRequest["change"] {

@@ -1,5 +1,6 @@
 import type { MemoryUsage } from "../../../api/jetcluster/memory-status.ts";
 import type { HeapClient } from "../../../engine/metrics/heap-client.ts";
+import { sameJson } from "../../../lib/same-json.ts";
 import { isSimilarUsage } from "../../core/model/memory/estimate-memory-usage.ts";
 import type { MemoryFacts } from "../../core/model/memory/memory-facts.ts";
 import { heapSettings, smallestHeapBytes } from "../../core/model/memory/predict-heap-use.ts";
@@ -7,6 +8,7 @@ import { beginBackgroundWork, type WorkOwner } from "../observe/background-work-
 import { heapSampleTiming } from "../timing.ts";
 import { type CollectionState, measureHeaps } from "./measure-heaps.ts";
 import type { MemoryRequest } from "./memory-request.ts";
+import { readOutOfMemoryErrors } from "./read-out-of-memory-errors.ts";
 
 /** Measures the members' heaps in the background. A reconcile never waits for a measurement. */
 export interface MemorySource {
@@ -17,6 +19,8 @@ export interface MemorySource {
 export interface MemoryState extends WorkOwner, CollectionState {
   memory?: Measurement;
   isMeasuringMemory?: boolean;
+  /** When to look for errors of the present migrations. Most migrations end before that. */
+  migrationCheckAt?: number | undefined;
   /** The members of the last request, and when their metrics will reflect the last migration. */
   settledMembers?: { readonly key: string; readonly metricsCurrentAt: number };
 }
@@ -38,31 +42,51 @@ interface Dependencies {
 export function createMemorySource(deps: Dependencies): MemorySource {
   return {
     observe(state, request) {
-      const [last, now] = [state.memory, deps.now()];
-      if (state.settledMembers?.key !== request.membersKey) {
-        state.settledMembers = {
-          key: request.membersKey,
-          metricsCurrentAt: last ? now + heapSampleTiming.metricsDelayMillis : now,
-        };
-      }
-      const isCurrent = last !== undefined && appliesTo(last, request);
-      const isDue = !isCurrent || now - last.at >= last.validForMillis;
-      const canMeasure = request.members.length > 0 && now >= state.settledMembers.metricsCurrentAt;
-      if (isDue && canMeasure && !state.isMeasuringMemory) {
-        refresh(deps, state, request).catch((error: unknown) => deps.onError(state.key, error));
-      }
-      if (isCurrent) return last.facts;
-      const usage = lastUsage(state, request);
-      // A recent measurement is good enough for the next member of a change, because it holds for any cluster size.
-      if (request.isChanging && last && now - last.at < heapSampleTiming.maxIntervalMillis) return { usage };
-      // Members that cannot be measured must not hold up the change that repairs them.
-      return request.members.length === 0 ? { usage } : { usage, pending: "the members' heaps are being measured" };
+      checkMigrations(deps, state, request).catch((error: unknown) => deps.onError(state.key, error));
+      const facts = observeUsage(deps, state, request);
+      return state.outOfMemory?.length ? { ...facts, outOfMemory: state.outOfMemory } : facts;
     },
   };
 }
 
+async function checkMigrations(deps: Dependencies, state: MemoryState, { migrating }: MemoryRequest): Promise<void> {
+  const next = deps.now() + heapSampleTiming.migrationIntervalMillis;
+  state.migrationCheckAt = migrating.length === 0 ? undefined : (state.migrationCheckAt ?? next);
+  if (deps.now() < (state.migrationCheckAt ?? next)) return;
+  state.migrationCheckAt = next;
+  const work = beginBackgroundWork(state);
+  const before = state.outOfMemory ?? [];
+  state.outOfMemory = await readOutOfMemoryErrors(deps.client, migrating, before, work.signal).finally(() =>
+    work.finish(),
+  );
+  if (!work.signal.aborted && !sameJson(before, state.outOfMemory)) deps.onChange(state.key, undefined);
+}
+
+function observeUsage(deps: Dependencies, state: MemoryState, request: MemoryRequest): MemoryFacts {
+  const [last, now] = [state.memory, deps.now()];
+  if (state.settledMembers?.key !== request.membersKey) {
+    state.settledMembers = {
+      key: request.membersKey,
+      metricsCurrentAt: last ? now + heapSampleTiming.metricsDelayMillis : now,
+    };
+  }
+  const isCurrent = last !== undefined && appliesTo(last, request);
+  const isDue = !isCurrent || now - last.at >= last.validForMillis;
+  const canMeasure = request.members.length > 0 && now >= state.settledMembers.metricsCurrentAt;
+  if (isDue && canMeasure && !state.isMeasuringMemory) {
+    refresh(deps, state, request).catch((error: unknown) => deps.onError(state.key, error));
+  }
+  if (isCurrent) return last.facts;
+  const usage = lastUsage(state, request);
+  // A recent measurement is good enough for the next member of a change, because it holds for any cluster size.
+  if (request.isChanging && last && now - last.at < heapSampleTiming.maxIntervalMillis) return { usage };
+  // Members that cannot be measured must not hold up the change that repairs them.
+  return request.members.length === 0 ? { usage } : { usage, pending: "the members' heaps are being measured" };
+}
+
 async function refresh(deps: Dependencies, state: MemoryState, request: MemoryRequest): Promise<void> {
   const work = beginBackgroundWork(state);
+  const errorsBefore = state.outOfMemory;
   state.isMeasuringMemory = true;
   const answer = await measureHeaps(deps, state, request, work.signal).finally(() => {
     state.isMeasuringMemory = false;
@@ -83,7 +107,7 @@ async function refresh(deps: Dependencies, state: MemoryState, request: MemoryRe
     ? Math.min(heapSampleTiming.maxIntervalMillis, 2 * last.validForMillis)
     : heapSampleTiming.minIntervalMillis;
   state.memory = { at: deps.now(), validForMillis, membersKey: request.membersKey, specKey: request.specKey, facts };
-  if (!isUnchanged) deps.onChange(state.key, request.change);
+  if (!isUnchanged || !sameJson(errorsBefore, state.outOfMemory)) deps.onChange(state.key, request.change);
 }
 
 function withHeapSettings(usage: MemoryUsage, before: MemoryUsage | undefined, request: MemoryRequest): MemoryUsage {

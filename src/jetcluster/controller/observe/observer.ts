@@ -17,6 +17,7 @@ import { observedLedger, runningEngine } from "../../core/model/observed-ledger.
 import { runningClusterName } from "../../core/model/spec/stop-or-restart-needed.ts";
 import { unreadableKinds } from "../informer-caches.ts";
 import type { LoadRequest, LoadSource } from "../load/sample-job-load.ts";
+import { hasConcurrentCollector } from "../load/sample-member-cpu.ts";
 import type { MarkerSource } from "../loss/check-partition-markers.ts";
 import { memoryRequest } from "../memory/memory-request.ts";
 import type { MemorySource } from "../memory/memory-source.ts";
@@ -210,6 +211,7 @@ function loadRequest(
       members: (maySample ? steadyStateMembers(cached, members) : []).flatMap(
         (member) => selectMemberTarget([member], runningClusterName(cached)) ?? [],
       ),
+      hasConcurrentCollector: hasConcurrentCollector(spec),
       limitCores: parseQuantity(String(spec.resources?.limits?.["cpu"] ?? "")),
     },
   };

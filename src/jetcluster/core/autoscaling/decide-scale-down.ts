@@ -41,6 +41,7 @@ function judgeSize(evidence: Evidence, smaller: number): Decision {
   return {
     recommendedMembers: smaller,
     reason: "Underused",
+    signal: job && !unproven ? "Capacity" : "Cpu",
     message: findings.join(" "),
     ...(job && { job: job.name }),
   };
@@ -76,7 +77,8 @@ function jobVeto(evidence: Evidence, jobs: readonly JobSummary[], size: number):
     if (job.state !== "KeepingUp")
       return { ...keep(evidence, `The job ${job.name} is working through a backlog.`), job: job.name };
     const use = utilization(evidence, job, size) ?? 0;
-    if (use > evidence.targetUtilization) return { ...keep(evidence, describeUse(job, use, size)), job: job.name };
+    if (use > evidence.targetUtilization)
+      return { ...keep(evidence, describeUse(job, use, size), "Capacity"), job: job.name };
   }
   return undefined;
 }
@@ -104,7 +106,7 @@ function cpuVeto(evidence: Evidence, size: number): Decision | undefined {
   if (!cpu) return observe(evidence, "The members have not all reported their CPU time for a whole window.");
   const expected = isProven(evidence, size) ? cpu.busiest : (cpu.busiest * evidence.size) / size;
   return expected > maxCpuShare
-    ? keep(evidence, `${describeCpu(cpu.busiest)} That is too much for ${size} members.`)
+    ? keep(evidence, `${describeCpu(cpu.busiest)} That is too much for ${size} members.`, "Cpu")
     : undefined;
 }
 
@@ -115,10 +117,13 @@ function safetyVeto(evidence: Evidence, size: number, maxHeapShare: number): Dec
     return keep(
       evidence,
       `After the loss of one of ${size} members, the data would fill ${formatPercent(share)} of a heap.`,
+      "Heap",
     );
   }
   const refusal = evidence.refusalAt(size);
-  return refusal === undefined ? undefined : keep(evidence, `A scale-down is not possible: ${refusal}.`);
+  return refusal === undefined
+    ? undefined
+    : keep(evidence, `A scale-down is not possible: ${refusal.observed}.`, refusal.check);
 }
 
 function describeUse({ name, peakRate }: JobSummary, use: number, size: number): string {
@@ -126,10 +131,11 @@ function describeUse({ name, peakRate }: JobSummary, use: number, size: number):
 }
 
 const describeCpu = (busiest: number) => `The busiest member uses ${formatPercent(busiest)} of its CPU.`;
-const keep = ({ size }: Evidence, message: string): Decision => ({
+const keep = ({ size }: Evidence, message: string, signal?: string): Decision => ({
   recommendedMembers: size,
   reason: "RightSize",
   message,
+  ...(signal && { signal }),
 });
 const observe = (evidence: Evidence, message: string): Decision => ({
   ...keep(evidence, message),

@@ -16,18 +16,30 @@ export function decideScaleUp(evidence: Evidence): Decision | undefined {
 
 function forLoad(evidence: Evidence): Decision[] {
   const { jobs, cpu } = evidence.window;
-  if (cpu && cpu.garbageCollection > maxGarbageCollectionShare) {
+  if (cpu?.garbageCollection !== undefined && cpu.garbageCollection > maxGarbageCollectionShare) {
     const finding = `A member spends ${formatPercent(cpu.garbageCollection)} of its time on garbage collection.`;
-    return [refuse(evidence, "GarbageCollection", finding)];
+    return [{ signal: "Pauses", ...refuse(evidence, "GarbageCollection", finding) }];
   }
   const allKeepUp = jobs.filter(({ state }) => state === "KeepingUp").length === evidence.jobs.length;
   if (cpu?.isSaturated && allKeepUp) {
-    return [grow(evidence, evidence.size + 2, `The members use ${formatPercent(cpu.mean)} of their CPU.`)];
+    return [
+      {
+        signal: "Cpu",
+        ...grow(evidence, evidence.size + 2, `The members use ${formatPercent(cpu.mean)} of their CPU.`),
+      },
+    ];
   }
   return jobs.flatMap((job) => {
     const decision = forJob(evidence, job);
-    return decision ? [{ ...decision, job: job.name, ...(job.bottleneck && { stage: job.bottleneck.stage }) }] : [];
+    return decision
+      ? [{ signal: lagSignal(job), ...decision, job: job.name, ...(job.bottleneck && { stage: job.bottleneck.stage }) }]
+      : [];
   });
+}
+
+function lagSignal({ lagGrowth }: JobSummary): string {
+  if (lagGrowth === undefined) return "Queues";
+  return lagGrowth < 0 ? "FallingLag" : "GrowingLag";
 }
 
 function forJob(evidence: Evidence, job: JobSummary): Decision | undefined {
@@ -80,11 +92,15 @@ function forMemory(evidence: Evidence): Decision | undefined {
     needed > size ? `${finding}, and ${formatPercent(heapShareAt(needed))} with ${needed} members.` : `${finding}.`;
   // Replicated maps and single large partitions take the same room at any size.
   const helps = heapShareAt(needed) <= 0.9 * heapShareAt(size);
-  return helps ? grow(evidence, needed, message) : refuse(evidence, "AtMaxReplicas", message);
+  return { signal: "Heap", ...(helps ? grow(evidence, needed, message) : refuse(evidence, "AtMaxReplicas", message)) };
 }
 
 function grow(evidence: Evidence, wanted: number, message: string): Decision {
   if (evidence.size >= evidence.maxSize) return refuse(evidence, "AtMaxReplicas", message);
+  if (evidence.scaleUpRefusal !== undefined) {
+    const finding = `${message} A scale-up is not possible: ${evidence.scaleUpRefusal}.`;
+    return { ...refuse(evidence, "AtMaxReplicas", finding), signal: "LargestUnit" };
+  }
   return { recommendedMembers: Math.min(wanted, evidence.maxSize), reason: "Overloaded", message };
 }
 

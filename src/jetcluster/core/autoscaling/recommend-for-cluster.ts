@@ -8,12 +8,18 @@ import { contentHash } from "../../../lib/hash.ts";
 import { parseQuantity } from "../../../lib/quantity.ts";
 import { truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import { isLedgerIdle } from "../ledger/ledger.ts";
-import { withAllBackups } from "../messages/explain-memory-shortage.ts";
+import { describeHeapNeed, withAllBackups } from "../messages/explain-memory-shortage.ts";
 import type { ClusterContext } from "../model/cluster-context.ts";
 import { jobsWithoutDryRuns } from "../model/jobs/managed-jobs.ts";
 import { loadWindowMillis } from "../model/load/load-history.ts";
 import { hasLoss } from "../model/loss/list-unresolved-losses.ts";
-import { afterMemberLoss, neededHeapBytes, smallestHeapBytes } from "../model/memory/predict-heap-use.ts";
+import {
+  afterMemberLoss,
+  canScaleUp,
+  duringScaleUp,
+  neededHeapBytes,
+  smallestHeapBytes,
+} from "../model/memory/predict-heap-use.ts";
 import { runningEngine } from "../model/observed-ledger.ts";
 import { desiredReplicas } from "../model/spec/desired-and-current-replicas.ts";
 import { isStopRequested } from "../model/spec/stop-or-restart-needed.ts";
@@ -53,6 +59,7 @@ export function recommendForCluster(context: ClusterContext): AutoscalingStatus 
     jobs: jobInputs(context),
     cpu: context.cpu ?? [],
     heapShareAt: heapPrediction(context, size),
+    scaleUpRefusal: scaleUpRefusal(context),
     refusalAt: (smaller) => scaleDownRefusal(context, smaller),
   });
   const warning = [...unsuitableSettings(spec, settings.maxReplicas), ...snapshotWarning(context)].join(" ");
@@ -88,10 +95,18 @@ function heapPrediction(context: ClusterContext, currentSize: number): Recommend
     neededHeapBytes(context, withAllBackups(context, usage), afterMemberLoss(usage, size)) / smallestHeapBytes(usage);
 }
 
+function scaleUpRefusal(context: ClusterContext): string | undefined {
+  const usage = context.memory?.usage;
+  return usage && !canScaleUp(context, usage) ? describeHeapNeed(context, usage, duringScaleUp(usage)) : undefined;
+}
+
 /** Asks the gates that can refuse a scale-down for long, because a refused change would turn Ready off. */
-function scaleDownRefusal(context: ClusterContext, size: number): string | undefined {
+function scaleDownRefusal(context: ClusterContext, size: number): ReturnType<RecommenderInputs["refusalAt"]> {
   const fragile = jobInputs(context).find(({ takesSnapshots }) => !takesSnapshots);
-  if (fragile) return `job ${fragile.name} is not known to take snapshots, so it could lose its state in the restart`;
+  if (fragile) {
+    const observed = `job ${fragile.name} is not known to take snapshots, so it could lose its state in the restart`;
+    return { check: `NoSnapshots ${fragile.id}`, observed };
+  }
   const refresh = context.cluster.spec.jobs.quorumRefresh === "Automatic" && runningEngine(context).jobConfigUpdate;
   const jobs = [...context.jobsById.keys()].map((id) => ({ id, refresh }));
   return firstBlocker(context, [
@@ -99,7 +114,7 @@ function scaleDownRefusal(context: ClusterContext, size: number): string | undef
     (seen) => jobsWouldStrand(seen, size, jobs),
     runningProtectionMet(size),
     noUnacceptedSnapshotLoss(membershipChangeReliance(context, size)),
-  ])?.observed;
+  ]);
 }
 
 function snapshotWarning(context: ClusterContext): string[] {

@@ -111,10 +111,10 @@ function toStatus(
   capacities: readonly JobCapacity[],
 ): AutoscalingStatus {
   const message = truncateText(decision.message, statusLimit.text);
-  const gist = (of: Omit<TimedDecision, "reason">, text: string) =>
-    [of.recommendedMembers, of.sufficientMembers, of.job, of.stage, text.replace(/\d[\d.]*/g, "")].join();
+  const identity = (of: Omit<TimedDecision, "reason">) =>
+    [of.recommendedMembers, of.sufficientMembers, of.job, of.stage, of.signal ?? of.message].join();
   const isSame =
-    !isSpecNew && previous?.reason === decision.reason && gist(previous, previous.message) === gist(decision, message);
+    !isSpecNew && previous?.reason === decision.reason && identity(previous) === identity({ ...decision, message });
   const { lastChange, delayFactor = 1 } = previous ?? {};
   return {
     ...decision,

@@ -25,7 +25,9 @@ export interface RecommenderInputs {
   /** Predicts how full the fullest heap is at a size, after the loss of a member. Undefined without a measurement. */
   readonly heapShareAt: ((size: number) => number) | undefined;
   /** Returns why the planner would refuse a scale-down to this size. */
-  readonly refusalAt: (size: number) => string | undefined;
+  readonly refusalAt: (size: number) => { readonly check: string; readonly observed: string } | undefined;
+  /** Why the planner would refuse any scale-up. */
+  readonly scaleUpRefusal?: string | undefined;
 }
 
 export interface JobInputs {
@@ -41,6 +43,8 @@ export interface Decision {
   readonly recommendedMembers: number;
   readonly reason: AutoscalingReason;
   readonly message: string;
+  /** What the numbers in the message measure. Absent if it has none that change from sample to sample. */
+  readonly signal?: string;
   readonly job?: string;
   readonly stage?: string;
 }

@@ -43,12 +43,13 @@ export const demandAt = (lagGrowth: number) => 1 / (1 - Math.min(lagGrowthLimits
 
 export function summarizeWindow(inputs: RecommenderInputs): WindowSummary {
   const points = completeWindow(inputs, inputs.cpu);
+  const pauses = points?.flatMap(({ garbageCollection }) => garbageCollection ?? []) ?? [];
   return {
     jobs: inputs.jobs.flatMap((job) => summarizeJob(inputs, job) ?? []),
     cpu: points && {
       mean: average(points.map(({ mean }) => mean)),
       busiest: average(points.map(({ busiest }) => busiest)),
-      garbageCollection: average(points.map(({ garbageCollection }) => garbageCollection)),
+      garbageCollection: pauses.length > 0 ? average(pauses) : undefined,
       isSaturated: points.every(({ mean }) => mean > saturatedCpu),
     },
   };

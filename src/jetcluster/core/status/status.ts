@@ -17,7 +17,7 @@ import { jobsHealthy } from "./conditions/jobs-healthy.ts";
 import { jobsKeepingUp } from "./conditions/jobs-keeping-up.ts";
 import { jobsProtected } from "./conditions/jobs-protected.ts";
 import { losslessReady } from "./conditions/lossless-ready.ts";
-import { memorySafe } from "./conditions/memory-safe.ts";
+import { memorySafe, podsRestartedOutOfHeap } from "./conditions/memory-safe.ts";
 import { minorityLossSafe } from "./conditions/minority-loss-safe.ts";
 import { partitionsSafe } from "./conditions/partitions-safe.ts";
 import { quorumMet } from "./conditions/quorum-met.ts";
@@ -107,7 +107,7 @@ export function buildStatus(assessment: Assessment): JetClusterStatus {
     ...jobsStatus(assessment),
     ...loadStatus(assessment),
     ...(autoscaling && { autoscaling }),
-    ...(context.memory?.usage && { memory: context.memory.usage }),
+    ...memoryStatus(assessment),
     ...jobsToSubmitStatus(assessment),
     ...jobLockStatus(assessment),
     ...operationStatus(assessment),
@@ -142,4 +142,10 @@ function clusterIdStatus({ ledger, cluster }: Assessment): Pick<JetClusterStatus
 function jobLockStatus({ ledger, cluster }: Assessment): Pick<JetClusterStatus, "jobLock"> {
   const { jobLock } = ledger ?? cluster.status ?? {};
   return jobLock ? { jobLock } : {};
+}
+
+function memoryStatus(assessment: Assessment): Pick<JetClusterStatus, "memory" | "restartedOutOfHeap"> {
+  const memory = assessment.context.memory?.usage;
+  const restartedOutOfHeap = podsRestartedOutOfHeap(assessment).slice(0, statusLimit.members);
+  return { ...(memory && { memory }), ...(restartedOutOfHeap.length > 0 && { restartedOutOfHeap }) };
 }

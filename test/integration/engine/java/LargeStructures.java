@@ -1,6 +1,9 @@
 import com.hazelcast.core.HazelcastInstance;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 
 /** Fills the heap, with data or with garbage. */
@@ -56,9 +59,12 @@ final class LargeStructures {
         }
     }
 
-    static String destroy(HazelcastInstance member, String name) {
-        member.getDistributedObjects().stream().filter(each -> each.getName().equals(name)).forEach(each -> each.destroy());
-        return "destroyed";
+    /** Returns how many items remain. */
+    static String drain(HazelcastInstance member, String queue, int items) {
+        for (int left = items; left > 0; left -= 500) {
+            member.getQueue(queue).drainTo(new ArrayList<>(), Math.min(500, left));
+        }
+        return String.valueOf(member.getQueue(queue).size());
     }
 
     /** Produces up to 200 MB of garbage per second until the member ends. */
@@ -66,8 +72,8 @@ final class LargeStructures {
         byte[][] recent = new byte[100][];
         Thread thread = new Thread(() -> {
             while (true) {
-                java.util.Arrays.setAll(recent, index -> new byte[2_000]);
-                java.util.concurrent.locks.LockSupport.parkNanos(1_000_000);
+                Arrays.setAll(recent, index -> new byte[2_000]);
+                LockSupport.parkNanos(1_000_000);
             }
         });
         thread.setDaemon(true);

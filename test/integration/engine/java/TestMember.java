@@ -26,7 +26,7 @@ import static com.hazelcast.jet.Util.entry;
  * {@code damage job} (takes one entry out of each of its snapshots),
  * {@code export map name} (copies a job's snapshot map to an exported snapshot),
  * {@code safe} (whether all partition backups are in place), {@code liveHeapShare} (after a garbage collection),
- * {@code large kind name megabytes}, {@code destroy name} and {@code churn} (see {@link LargeStructures}),
+ * {@code large kind name megabytes}, {@code drain queue items} and {@code churn} (see {@link LargeStructures}),
  * {@code stall millis} (see {@link Stall}), {@code replicatedLookup} (see {@link ReplicatedLookup}), {@code negativeDnsSeconds},
  * {@code leave} (shuts down gracefully), {@code forgetful map}, {@code fill map entries valueBytes}, {@code clear map}, {@code right map valueBytes}, {@code show map},
  * {@code hold kind name from count} and {@code held kind name} (fill and show any structure), {@code put map key liveSeconds idleSeconds},
@@ -100,8 +100,8 @@ public final class TestMember {
                 return fill(jet, command[1], Integer.parseInt(command[2]), Integer.parseInt(command[3]));
             case "large":
                 return LargeStructures.fill(jet.getHazelcastInstance(), command[1], command[2], Integer.parseInt(command[3]));
-            case "destroy":
-                return LargeStructures.destroy(jet.getHazelcastInstance(), command[1]);
+            case "drain":
+                return LargeStructures.drain(jet.getHazelcastInstance(), command[1], Integer.parseInt(command[2]));
             case "churn":
                 return LargeStructures.churn();
             case "clear":

@@ -34,7 +34,7 @@ export interface CpuPoint {
   readonly mean: number;
   readonly busiest: number;
   /** The largest share of the time that any member spent on garbage collection. */
-  readonly garbageCollection: number;
+  readonly garbageCollection: number | undefined;
 }
 
 /** Returns the window of the load signals, or undefined if they are off. */

@@ -29,10 +29,7 @@ export function estimateMemoryUsage(
   collections: readonly CollectionSize[] = [],
 ): MemoryUsage {
   const samples = sampled.map(({ sample }) => sample);
-  const inferred = inferCollections(
-    collections,
-    sampled.map(({ uncountedBytes }) => uncountedBytes),
-  );
+  const inferred = inferCollections(collections, sampled.map(bytesBeyondJobState));
   const hot = samples.every(({ units }) => units) ? [] : inferHotPartitions(samples);
   const unit = largestUnit(
     [...samples.map(({ units = [] }) => units), ...[...inferred, ...hot].map((each) => [each])],
@@ -46,8 +43,12 @@ export function estimateMemoryUsage(
   };
 }
 
-function possiblyReplicatedBytes({ sample, uncountedBytes }: SampledMember): number {
-  return Math.min(sample.unsizedReplicatedBytes, uncountedBytes - mapsDuringSnapshots(sample).jobStateBytes);
+function possiblyReplicatedBytes(member: SampledMember): number {
+  return Math.min(member.sample.unsizedReplicatedBytes, bytesBeyondJobState(member));
+}
+
+function bytesBeyondJobState({ sample, uncountedBytes }: SampledMember): number {
+  return Math.max(0, uncountedBytes - mapsDuringSnapshots(sample).jobStateBytes);
 }
 
 /** A unit is live data even before a garbage collection has shown it. One with an unknown owner goes to the likeliest member. */

@@ -7,4 +7,12 @@ export interface MemoryFacts {
   readonly pending?: string;
   /** True if a member did not respond to the last measurement. */
   readonly hasFailed?: boolean;
+  /** The running members that recently had an OutOfMemoryError. */
+  readonly outOfMemory?: readonly OutOfMemoryReport[];
+}
+
+export interface OutOfMemoryReport {
+  readonly pod: string;
+  /** The member's largest migration unit, unless that is small. */
+  readonly unit?: { readonly kind: string; readonly name: string };
 }

@@ -8,6 +8,7 @@ import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossl
 import { maxHeapShare } from "../../../../hazelcast/heap-capacity.ts";
 import { terminationGraceSeconds } from "../../desired/member-timeouts.ts";
 import { explainTermination } from "../../messages/explain-container-termination.ts";
+import { explainStuckMigration } from "../../messages/explain-stuck-migration.ts";
 import { describeCommand, logCommand, type PodRef } from "../../messages/kubectl-commands.ts";
 import { remedyCommandFor, remedyFor } from "../../messages/kubernetes-error-remedies.ts";
 import type { ClusterContext } from "../cluster-context.ts";
@@ -87,6 +88,15 @@ function explainNonEngineCause(
 
 /** Returns undefined as long as waiting is the only advice for a terminating pod. */
 export function explainSlowTermination(pod: PodFacts, context: ClusterContext): Omit<UnreadyPod, "pod"> | undefined {
+  const stuck = context.members.some((member) => member.known && !member.safe) && explainStuckMigration(context);
+  if (stuck) {
+    const ref = {
+      namespace: context.cluster.metadata.namespace,
+      name: pod.name,
+      cluster: context.cluster.metadata.name,
+    };
+    return { ...stuck, observed: `terminating; ${stuck.observed}`, command: logCommand(ref, engineContainerName) };
+  }
   return explainFullHeap(pod, context) ?? explainLingeringProcess(pod, context);
 }
 

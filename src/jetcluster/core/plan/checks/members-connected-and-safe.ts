@@ -2,6 +2,7 @@
 
 import { formatCount } from "../../../../lib/format-numbers.ts";
 import { setActiveCommand, setActiveExecCommand } from "../../messages/change-cluster-state-commands.ts";
+import { explainStuckMigration } from "../../messages/explain-stuck-migration.ts";
 import { deletePodCommand } from "../../messages/kubectl-commands.ts";
 import { isStateSetByOperator } from "../../model/membership/cluster-state-set-by-operator.ts";
 import {
@@ -162,11 +163,13 @@ const noLiteMember: Gate = ({ members, views, cluster }) => {
 export const allPartitionsSafe: Gate = (context) => {
   const unsafe = context.members.filter((m) => m.known && (!m.safe || m.migrations > 0)).map((m) => m.pod);
   if (unsafe.length === 0) return undefined;
+  const stuck = explainStuckMigration(context);
   return {
     check: "PartitionsNotSafe",
-    observed: `partition backups are missing, or partitions are migrating, on ${unsafe.join(", ")}`,
+    observed: `partition backups are missing, or partitions are migrating, on ${unsafe.join(", ")}${stuck ? `; ${stuck.observed}` : ""}`,
     needed: "every partition backup in place, and no partition migrating",
-    remedy: "wait: the engine restores the partition backups; if this persists, check the members' logs",
+    remedy:
+      stuck?.remedy ?? "wait: the engine restores the partition backups; if this persists, check the members' logs",
   };
 };
 

@@ -6,7 +6,6 @@ import { afterMemberLoss, fitsInHeap, heapSettings } from "../../model/memory/pr
 import type { PodFacts } from "../../model/pods/pod-facts.ts";
 import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
 import { podSpecChanged } from "../../model/spec/stop-or-restart-needed.ts";
-import { previousCondition } from "../carry-over-previous-status.ts";
 import { type Assessment, unknownIfStopped } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 import { offersEvictionDespiteMemory } from "../offered-acceptances.ts";
@@ -17,7 +16,7 @@ const type = "MemorySafe";
 export function memorySafe(assessment: Assessment): ConditionResult {
   const stopped = unknownIfStopped(assessment, type);
   if (stopped) return stopped;
-  const problems = [killedForMemory, ranOutOfHeap, heapsTooFull, heapsExceedNode].flatMap(
+  const problems = [killedForMemory, ranOutOfHeap, runsOutOfHeap, heapsTooFull, heapsExceedNode].flatMap(
     (find) => find(assessment) ?? [],
   );
   const [first] = problems;
@@ -31,8 +30,8 @@ export function memorySafe(assessment: Assessment): ConditionResult {
     return { type, status: "Unknown", reason: "MemoryUnchecked", message };
   }
   const message = memory?.usage
-    ? "The data fits in the members' heaps, and no member has run out of memory."
-    : "No member has run out of memory. The members have reported no heap metrics, so their data is not checked.";
+    ? "The data fits in the members' heaps, and no member is known to have run out of memory."
+    : "No member is known to have run out of memory. The members have reported no heap metrics, so their data is not checked.";
   return { type, status: "True", reason: "EnoughMemory", message };
 }
 
@@ -64,19 +63,33 @@ function hasExhaustedHeap({ context }: Assessment, pod: PodFacts): boolean {
 
 /**
  * The last output of a killed container may lack the error. Its last measurement is then the evidence, and after the next
- * measurement only the previous condition is.
+ * measurement only the previous status is.
  */
-function ranOutOfHeap(assessment: Assessment): ConditionResult | undefined {
-  const previous = previousCondition(assessment.cluster, type);
-  const reported = previous?.reason === "KilledForMemory" ? previous.message.split(/[^\w-]+/) : [];
+export function podsRestartedOutOfHeap(assessment: Assessment): string[] {
+  const reported = assessment.cluster.status?.restartedOutOfHeap ?? [];
   const failed = assessment.context.pods.filter((pod) => {
     const { ended, terminating, name } = pod;
     if (!ended || terminating || ended.reason === "OOMKilled") return false;
     return ended.outOfMemory || reported.includes(name) || (!ended.recovered && hasExhaustedHeap(assessment, pod));
   });
+  return failed.map(({ name }) => name);
+}
+
+function ranOutOfHeap(assessment: Assessment): ConditionResult | undefined {
+  const failed = podsRestartedOutOfHeap(assessment);
   if (failed.length === 0) return undefined;
-  const message = `Restarted after an OutOfMemoryError or with a nearly full heap: ${podNames(failed)}. ${raiseLimit(assessment)}`;
+  const message = `Restarted after an OutOfMemoryError or with a nearly full heap: ${failed.join(", ")}. ${raiseLimit(assessment)}`;
   return { type, status: "False", reason: "KilledForMemory", message };
+}
+
+function runsOutOfHeap(assessment: Assessment): ConditionResult | undefined {
+  const reports = assessment.context.memory?.outOfMemory ?? [];
+  if (reports.length === 0) return undefined;
+  const unit = reports.find((report) => report.unit)?.unit;
+  const advice = unit ? `If partitions do not finish migrating, remove data from the ${unit.kind} ${unit.name}. ` : "";
+  const pods = reports.map(({ pod }) => pod).join(", ");
+  const message = `Had an OutOfMemoryError in the last half hour: ${pods}. ${advice}${raiseLimit(assessment)}`;
+  return { type, status: "False", reason: "NotEnoughMemory", message };
 }
 
 function heapsTooFull(assessment: Assessment): ConditionResult | undefined {
@@ -94,7 +107,7 @@ function heapsTooFull(assessment: Assessment): ConditionResult | undefined {
     ? ` Evictions are blocked. To allow them at the risk of losing data: ${acceptCommand(context, "lose-data")}`
     : "";
   // A single member that grows into a cluster must then survive the loss of a member too.
-  const remedy = moreMemoryRemedy(context, usage, { ...target, absent: 1 });
+  const remedy = moreMemoryRemedy(context, usage, { ...target, absent: 1, migrates: true });
   const message = `${risk}: ${describeHeapNeed(context, usage, target)}. To make room, ${remedy}.${exhausted}${evictions}`;
   return { type, status: "False", reason: "NotEnoughMemory", message };
 }

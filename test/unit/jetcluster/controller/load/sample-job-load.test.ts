@@ -6,8 +6,10 @@ import {
   type LoadRequest,
   type LoadSamplingState,
 } from "../../../../../src/jetcluster/controller/load/sample-job-load.ts";
+import { hasConcurrentCollector } from "../../../../../src/jetcluster/controller/load/sample-member-cpu.ts";
 import { graphOf, sampleAt } from "../../../hazelcast/job-sample-fixture.ts";
 import { manualClock } from "../../../kube/manual-clock.ts";
+import { observe as observeCluster } from "../../core/observation-fixture.ts";
 
 const vertex = "jdbcSink(jdbc:postgresql://db/shop?password=hunter2)";
 const target = { address: { host: "10.0.0.1", port: 5701 }, clusterName: "orders" };
@@ -114,3 +116,33 @@ test("with autoscaling, records CPU use as a share of the limit, but only while 
     { members: 2, mean: 0.375, busiest: 0.5, garbageCollection: 0.125 },
   ]);
 });
+
+test.each([
+  ["-XX:+UseZGC", 0.125, 0.125],
+  ["-XX:+UseZGC", undefined, undefined],
+  ["-XX:+UseShenandoahGC", undefined, undefined],
+  ["-XX:+UseG1GC", undefined, 0.75],
+])(
+  "with %s and pauses of %s from the agent, garbage collection takes %s of the time",
+  async (option, paused, expected) => {
+    const { clock, observe, state } = createHarness({
+      async cpu(): ReturnType<JobLoadClient["cpu"]> {
+        const at = clock.wall();
+        return known({
+          collectedAt: at,
+          cpuMillis: at,
+          garbageCollectionMillis: 0.75 * at,
+          pauseMillis: paused && paused * at,
+          processors: 2,
+        });
+      },
+    });
+    const { spec } = observeCluster({ spec: { jvm: { options: [option] } } }).cluster;
+    observe({
+      ...request,
+      cpu: { members: [target], limitCores: 2, hasConcurrentCollector: hasConcurrentCollector(spec) },
+    });
+    await clock.pass(16_000);
+    expect(state.loadSampler?.cpuPoints).toMatchObject([{ garbageCollection: expected }]);
+  },
+);

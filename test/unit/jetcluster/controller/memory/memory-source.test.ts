@@ -19,6 +19,7 @@ function setUp() {
     garbage: 0,
     fullCollections: 0,
     responds: true,
+    errorAge: undefined as number | undefined,
   };
   const counts = { changes: 0, collections: 0 };
   const sample = (garbage: number): HeapSample => ({
@@ -32,7 +33,7 @@ function setUp() {
     replicatedBytes: 0,
     unsizedReplicatedBytes: 0,
     units: [],
-    outOfMemoryAgeMillis: undefined,
+    outOfMemoryAgeMillis: heap.errorAge,
     allCollections: 0,
     fullCollections: heap.fullCollections,
   });
@@ -149,4 +150,20 @@ test("continues from the status after a restart", async () => {
   heap.maps = { orders: 110 };
   expect(read({ status })?.usage).toBe(status.memory);
   expect(await measure({ status })).toBe(100);
+});
+
+test.each<[string, Case]>([
+  ["at rest", {}],
+  ["while partitions migrate", { member: { 1: { safe: false } } }],
+])("reports recent OutOfMemoryErrors %s", async (_, situation) => {
+  const { heap, counts, read, measure } = setUp();
+  await measure(situation);
+  const { changes } = counts;
+  heap.errorAge = 1_000;
+  await measure(situation);
+  expect(read(situation)?.outOfMemory).toHaveLength(3);
+  expect(counts.changes).toBe(changes + 1);
+  heap.errorAge = 3_600_000;
+  await measure(situation);
+  expect(read(situation)?.outOfMemory).toBeUndefined();
 });

@@ -80,6 +80,8 @@ const split = {
     [3, 4],
   ],
 };
+const largestUnit = { kind: "queue", name: "work", bytes: 3e8, bufferBytes: 9e8 };
+const withLargeQueue = { memory: { usage: { ...situation({}).memory!.usage!, largestUnit } } };
 const longAgo = "2026-01-01T10:00:00Z";
 const afterDelay = published({}, { underusedSince: longAgo });
 
@@ -126,6 +128,8 @@ describe("the recommendation for five members, when the scale-down delay has pas
     ],
     ["a blocked sink", { point: lagging(1) }, 5, "WatermarkStalled", "orders"],
     ["garbage collection", { point: lagging(0.2), cpu: { garbageCollection: 0.3 } }, 5, "GarbageCollection", "30%"],
+    ["unknown pauses", { point: lagging(0.2), cpu: { garbageCollection: undefined } }, 9, "Overloaded", "125%"],
+    ["a queue that cannot migrate", { point: lagging(0.2), facts: withLargeQueue }, 5, "AtMaxReplicas", "heap"],
     ["a split", { point: lagging(0.2), ...split }, 5, "Observing", "connected"],
     ["an unknown job list", { jobs: "timeout" }, 5, "Observing", "jobs"],
     ["old samples", { point: (second) => (second < 500 ? {} : undefined) }, 5, "Observing", "orders"],
@@ -231,4 +235,10 @@ describe("the planner", () => {
       step.kind === "effect" && step.effect.kind === "WriteLedger" && JSON.parse(writeLedger(step.effect.ledger)).v,
     ).toBe(1);
   });
+});
+
+test("keeps a message while only its numbers change, and replaces it when another signal decides", () => {
+  const before = published({ cpu: { busiest: 0.5 } }, { message: "Any wording." });
+  expect(recommendation({ ...before, cpu: { busiest: 0.6 } }).message).toBe("Any wording.");
+  expect(recommendation({ ...before, cpu: {}, data: 1.2 }).message).toContain("of a heap");
 });

@@ -167,6 +167,51 @@ describe("a running cluster", () => {
   });
 });
 
+describe("a queue that migrates in one piece", () => {
+  const unit = { kind: "queue", name: "work" };
+  const withQueue = (bytes: number, more: Case = {}): Observation => ({
+    ...observe({ size: 5, ...more }),
+    memory: { usage: { ...usageOf(5, 0.3), largestUnit: { ...unit, bytes, bufferBytes: 3 * bytes } } },
+  });
+
+  test.each<[string, Case]>([
+    ["scale-down", { spec: { replicas: 3 } }],
+    ["scale-up", { spec: { replicas: 7 } }],
+    ["rolling update", edited],
+  ])("refuses a %s by name, unless it is small or the risk is accepted", (_, change) => {
+    const observed = expect.stringContaining("the queue work (250");
+    const remedy = expect.not.stringContaining("spec.replicas");
+    expect(plan(withQueue(250e6, change))).toMatchObject({ by: [{ check: "NotEnoughMemory", observed, remedy }] });
+    expect(forecast(withQueue(50e6, change)).ends).toBe("Done");
+    expect(forecast(withQueue(250e6, { ...change, ...accepted })).ends).toBe("Done");
+  });
+
+  test("blocks evictions, but not the stop that it advises", () => {
+    expect(allowedDisruptions(clusterContext(withQueue(250e6)), true, 5)).toBe(0);
+    const [obstacle] = forecast(withQueue(250e6, { ...edited, ...archived, spec: archiveMode })).obstacles;
+    expect(obstacle?.remedy).toContain("stop and start");
+    const stopping = withQueue(250e6, { ...archived, spec: { ...archiveMode, suspend: true } });
+    expect(summarizeStep(plan(stopping))).toContain("WriteLedger Stop");
+  });
+
+  test("advises no memory limit beyond the size of a Java array", () => {
+    expect(plan(withQueue(3e9, edited))).toMatchObject({ by: [{ remedy: expect.stringMatching(/^remove data/) }] });
+  });
+
+  const migrating = { member: { 1: { safe: false } } };
+  const memory = { usage: usageOf(5, 0.1), outOfMemory: [{ pod: "orders-1", unit }] };
+
+  test.each<[string, Observation]>([
+    ["a member reports errors", { ...observe({ size: 5, ...migrating }), memory }],
+    ["that member is leaving", { ...observe({ size: 5, ...migrating, pod: { 1: { terminating: true } } }), memory }],
+    ["members cannot report errors", withQueue(250e6, migrating)],
+  ])("names the way out of its migration if %s", (_, observation) => {
+    const { blockedBy, conditions } = buildStatus(assess(observation, plan(observation)));
+    expect(blockedBy?.[0]?.remedy).toContain("move data out of the queue work");
+    expect(conditions?.find(({ type }) => type === "MemorySafe")?.status).toBe("False");
+  });
+});
+
 describe("a stopped cluster", () => {
   const ledger = formedLedger(5, {
     stopped: { lossless: true, at },

@@ -1,0 +1,66 @@
+/** Checks the pause time and the heap measurement of a member that produces garbage, under each collector. */
+
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
+import { createJobLoadClient } from "../../../src/engine/metrics/job-load-client.ts";
+import { newestEngineJdk } from "../../images/jdk.ts";
+import { heapClient, signal } from "./measure-members.ts";
+import { clusterName, startCluster } from "./members.ts";
+
+/** Adds up the pauses in the JVM's own log. */
+function loggedPauseMillis(file: string): number {
+  const pauses = readFileSync(file, "utf8").matchAll(/ Pause .* ([\d.]+)ms$/gm);
+  return [...pauses].reduce((total, [, millis]) => total + Number(millis), 0);
+}
+
+test.each([
+  "UseZGC",
+  "UseShenandoahGC",
+  "UseG1GC ExplicitGCInvokesConcurrent",
+  "UseZGC DisableExplicitGC",
+  "UseG1GC",
+  "UseSerialGC",
+  "UseParallelGC",
+])(
+  "with %s, only pauses count as garbage collection, and garbage does not count as data",
+  async (flags) => {
+    const directory = mkdtempSync(join(tmpdir(), "jet-gc-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const log = join(directory, "gc.log");
+    const javaOptions = [
+      ...flags.split(" ").map((flag) => `-XX:+${flag}`),
+      "-XX:TieredStopAtLevel=1",
+      `-Xlog:gc,gc+phases:${log}`,
+    ];
+    const javaProgram = (await newestEngineJdk()).java;
+    await using cluster = await startCluster({ version: "5.7.0", size: 1, heap: "400m", javaOptions, javaProgram });
+    const member = cluster.members[0]!;
+    const target = { address: member.address, clusterName };
+    await member.command("large list data 100");
+    await member.command("churn");
+    const pausedBefore = loggedPauseMillis(log);
+
+    const heap = await heapClient.sampleWithoutGarbage(target, signal);
+    const client = createJobLoadClient({ addresses: podOrLoopbackAddresses() });
+    onTestFinished(() => client.closeConnection(member.address));
+    const cpu = await client.cpu(target, signal);
+    if (!heap.known || !cpu.known) throw new Error(`no response: ${JSON.stringify({ heap, cpu })}`);
+    console.log(
+      flags,
+      heap.value?.usedBytes,
+      heap.value?.fullCollections,
+      JSON.stringify(cpu.value),
+      pausedBefore,
+      loggedPauseMillis(log),
+    );
+
+    expect(cpu.value?.pauseMillis).toBeGreaterThan(0.5 * pausedBefore - 50);
+    expect(cpu.value?.pauseMillis).toBeLessThan(1.5 * loggedPauseMillis(log) + 50);
+    const liveBytes = expect.toSatisfy((bytes: number) => bytes > 100e6 && bytes < 180e6);
+    expect(heap.value?.usedBytes).toEqual(flags.includes("Disable") ? undefined : liveBytes);
+  },
+  200_000,
+);
