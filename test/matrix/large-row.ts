@@ -73,7 +73,8 @@ export class LargeRow {
  * has finished. A late one makes the tested sizes a step larger, so it cannot hide a fault.
  */
 async function requestMeasurement(cluster: TestedCluster): Promise<void> {
-  await sleep(heapSampleTiming.metricsDelayMillis);
+  // The members estimate sizes in one round of metrics, and publish them in the next.
+  await sleep(2 * heapSampleTiming.metricsDelayMillis);
   const { generation = 0 } = (await cluster.read()).metadata;
   await patchSpec(cluster, { deletion: { timeoutSeconds: 600 + generation } });
   await cluster.waitFor("the edit to be seen", ({ status }) => (status?.observedGeneration ?? 0) > generation);

@@ -4,7 +4,7 @@ import { appendFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { groupBy } from "../../src/lib/group-by.ts";
-import { readPodLogs } from "../chaos/logs.ts";
+import { readPodLogs } from "../cluster/logs.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { cleanCluster } from "../e2e/support/archive/archived-clusters.ts";
 import { smallSpec } from "../e2e/support/jobs/job-cluster.ts";
@@ -16,8 +16,8 @@ import { withMatrixRows } from "./cluster-spec.ts";
 import type { Operation } from "./operations.ts";
 import { type Collector, collectorOptions, settings } from "./settings.ts";
 
-export const namespace = "jet-matrix";
-const clusterName = "features";
+export const namespace = `jet-${settings.name}`;
+const clusterName = `rows-${settings.name}`;
 const reportDirectory = join(import.meta.dirname, "../../test-reports");
 
 /** The time allowed for one operation and its checks. */
@@ -35,7 +35,7 @@ const lowCpuProperties = {
 /** Installs the operator with enough of a CPU share to keep up with busy members on a small machine. */
 export async function startOperator(): Promise<Release> {
   await up({}, console.log);
-  return await installOperator({ name: "matrix", watches: [namespace], values: ["--set=resources.requests.cpu=400m"] });
+  return await installOperator({ name: settings.name, watches: [namespace], values: ["--set=resources.requests.cpu=200m"] });
 }
 
 export interface Setup {
@@ -66,7 +66,7 @@ export function matrixSpec({ version, collector }: Setup, heapMebibytes: number)
   return withMatrixRows({
     ...smallSpec(version),
     // A small heap leaves the rest of the JVM as large as ever.
-    resources: { requests: { cpu: "150m", memory: "300Mi" }, limits: { memory: `${4 * heapMebibytes}Mi` } },
+    resources: { requests: { cpu: "75m", memory: "300Mi" }, limits: { memory: `${4 * heapMebibytes}Mi` } },
     jvm: { heapPercent: 25, options: [collectorOptions[collector]] },
     losslessRestart: { mode: "Archive", archive: { storage: { size: "4Gi" } } },
     backup: { keep: 2 },
@@ -104,7 +104,7 @@ export function memberLogsCell(since: number): Cell {
   const isNewError = (line: string) =>
     line.includes("java.lang.OutOfMemoryError") && Date.parse(line.split(" ", 1)[0] ?? "") >= since;
   const pods = readPodLogs(since)
-    .filter(({ pod, text }) => pod.startsWith(clusterName) && text.split("\n").some(isNewError))
+    .filter(({ pod, text }) => pod.startsWith(`${clusterName}-`) && text.split("\n").some(isNewError))
     .map(({ pod }) => pod);
   if (pods.length === 0) return { row: "logs", verdict: "Exact", detail: "" };
   return { row: "logs", verdict: "Failed", detail: `OutOfMemoryError in ${pods.join(", ")}` };

@@ -17,7 +17,10 @@ function chosen<Value extends string>(variable: string, accepted: readonly Value
 }
 
 export const settings = {
+  name: process.env["JET_MATRIX_NAME"] ?? "matrix",
   rows: new RegExp(process.env["JET_MATRIX_ROWS"] ?? "."),
+  /** All size runs together take many hours. These two are a structure on every member and one in a single partition. */
+  largeRows: new RegExp(process.env["JET_MATRIX_ROWS"] ?? "getReplicatedMap:OBJECT|getQueue"),
   submissions: chosen("JET_MATRIX_SUBMISSIONS", submissions),
   collectors: chosen<Collector>("JET_MATRIX_COLLECTORS", ["G1", "ZGC"]),
   operations: chosen(

@@ -1,7 +1,6 @@
 /** Shows that the matrix detects faults, by running some of its cells with a release that is known to have them. */
 
 import { beforeAll, expect, test } from "vitest";
-import { keepPodLogs } from "../../chaos/logs.ts";
 import { until } from "../../cluster/run.ts";
 import { failures } from "../../matrix/cells.ts";
 import { publishJars } from "../../matrix/cluster-spec.ts";
@@ -9,6 +8,7 @@ import { startJavaClient } from "../../matrix/java-client.ts";
 import { heapMebibytes, LargeRow } from "../../matrix/large-row.ts";
 import { emptyNamespace, matrixSpec, memberLogsCell, namespace, startOperator } from "../../matrix/matrix-run.ts";
 import { operations } from "../../matrix/operations.ts";
+import { settings } from "../../matrix/settings.ts";
 import { SmallRows } from "../../matrix/small-rows.ts";
 import { naming } from "../../naming.ts";
 import { switchToRelease } from "../support/operator/released-chart.ts";
@@ -19,9 +19,8 @@ const setup = { version: "5.7.0", collector: "G1" } as const;
 const operation = (name: string) => operations.find((each) => each.name === name)!;
 
 beforeAll(async () => {
-  keepPodLogs();
   const operator = await startOperator();
-  await switchToRelease({ name: "matrix", namespace: operator.namespace, watches: namespace }, release);
+  await switchToRelease({ name: settings.name, namespace: operator.namespace, watches: namespace }, release);
   return () => operator.end();
 });
 

@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { keepPodLogs } from "../../chaos/logs.ts";
 import { publishJars } from "../../matrix/cluster-spec.ts";
 import { startJavaClient } from "../../matrix/java-client.ts";
 import { heapMebibytes, LargeRow, stepMegabytes } from "../../matrix/large-row.ts";
@@ -19,11 +18,10 @@ import type { TestedCluster } from "../support/members/jet-clusters.ts";
 
 const client = await startJavaClient(newestEngine);
 const rows = (await client.call("rows", {}))
-  .filter(({ name, grows }) => grows && settings.rows.test(name))
+  .filter(({ name, grows }) => grows && settings.largeRows.test(name))
   .map(({ name }) => name);
 
 beforeAll(async () => {
-  keepPodLogs();
   const operator = await startOperator();
   return () => operator.end();
 });

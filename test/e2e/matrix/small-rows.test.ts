@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { keepPodLogs } from "../../chaos/logs.ts";
 import {
   columnMillis,
   emptyNamespace,
@@ -15,7 +14,6 @@ import { newestEngine, testedEngines } from "../support/members/engines.ts";
 import type { TestedCluster } from "../support/members/jet-clusters.ts";
 
 beforeAll(async () => {
-  keepPodLogs();
   const operator = await startOperator();
   return () => operator.end();
 });
