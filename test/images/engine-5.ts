@@ -9,7 +9,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import type { Progress } from "../cluster/binaries.ts";
 import { ensurePackages } from "../cluster/prerequisites.ts";
 import { run } from "../cluster/run.ts";
@@ -100,6 +100,9 @@ async function replaceEngine(target: string, version: string, progress: Progress
     rmSync(join(target, "lib", `${artifact}-${distribution}.jar`));
     copyFileSync(jar, join(target, "lib", `${artifact}-${version}.jar`));
   }
+  // The Jackson inside Hazelcast 5.7 needs this library, for example to write json-flat records to Kafka.
+  const annotations = await mavenArtifact("com.fasterxml.jackson.core:jackson-annotations:2.21", progress);
+  copyFileSync(annotations, join(target, "lib", basename(annotations)));
   // The XML files refer to the schema of their version, and the engine rejects the schema of any other version.
   const [older, newer] = [distribution, version].map((full) => full.split(".").slice(0, 2).join("."));
   const config = join(target, "config");

@@ -14,6 +14,7 @@ import { installOperator, type Release } from "../support/operator/operator-rele
 const cluster = testedCluster("jet-e2e-kafka-offsets", "streams");
 const job = testedJob(cluster, "copy", () => operator);
 const polling = { timeout: 120_000, interval: 1_000 };
+let keys: () => Promise<unknown[]>;
 let operator: Release | undefined;
 
 const mapping = (name: string, options = "") =>
@@ -59,9 +60,15 @@ test("warns about the mapping that skips a partition's first records if they arr
   await job.apply(spec);
   await traffic.sendUntil(Number.MAX_SAFE_INTEGER);
 
-  const keys = async () => (await reader.entries("seen")).map(([key]) => key);
+  keys = async () => (await reader.entries("seen")).map(([key]) => key);
   await expect
     .poll(keys, polling)
     .toEqual(expect.arrayContaining(["from_start:1", expect.stringMatching(/^from_end:/)]));
   expect(await keys()).not.toContain("from_end:1");
+});
+
+test("writes JSON to Kafka from SQL", async () => {
+  const writer = testedJob(cluster, "write", () => operator);
+  await writer.apply({ sql: { mappings: [mapping("written")], statement: "INSERT INTO written VALUES ('k', -1)" } });
+  await expect.poll(keys, polling).toContain("from_start:-1");
 });
