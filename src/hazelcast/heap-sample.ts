@@ -21,6 +21,8 @@ export interface HeapSample {
   readonly fullCollections: number;
   /** The number of garbage collections of any kind. */
   readonly allCollections: number;
+  /** Undefined while the agent of a new member may not have reported yet. */
+  readonly agent?: AgentReport | undefined;
 }
 
 /** A queue, list, set or ringbuffer, or one partition of another structure. It migrates in a single buffer. */
@@ -39,3 +41,10 @@ export interface CollectionSize extends Pick<MigrationUnit, "kind" | "name"> {
 
 /** The most that an item is assumed to take if only the number of items is known. */
 export const maxUnsizedItemBytes = 100_000;
+
+/** What the operator's Java agent publishes about itself in a member's metrics. */
+export interface AgentReport {
+  /** Undefined if the member has no agent, or that of operator 0.3.0. */
+  readonly version: number | undefined;
+  readonly snapshotsPatched: boolean;
+}

@@ -32,7 +32,10 @@ export const conditionTypes = {
       "The data would fit in the heaps after the loss of a member, no member has run out of memory, and the heaps fit on their nodes.",
   },
   JobsHealthy: { meaning: "Every active job is running or was suspended on request." },
-  JobsProtected: { meaning: "Every active job has split-brain protection." },
+  JobsProtected: {
+    meaning:
+      "Every active job has split-brain protection, and no member is known to lack the operator's fixes for jobs.",
+  },
   JobsKeepingUp: { meaning: "No job is [falling behind](monitoring.md#when-a-job-is-falling-behind) its input." },
   LosslessReady: { meaning: "A stop could save the state." },
   AllStateKept: { meaning: "The cluster holds nothing that a stop would drop." },
@@ -105,6 +108,11 @@ export const warningReasons = {
   JobsToSubmit: {
     meaning: "After an engine upgrade, jobs are waiting to be resubmitted.",
     advice: "Run the commands in `status.jobsToSubmit`. For jobs that you no longer need, accept `acknowledge-loss`.",
+  },
+  MembersUnpatched: {
+    meaning:
+      "Members lack [the snapshot patch](#snapshotincomplete), or run [the agent of operator 0.3.0](scaling.md#members-from-operator-030).",
+    advice: "Run `kubectl jet restart NAME`, unless the message names another cause.",
   },
   JobsUnprotected: {
     meaning: "Some jobs lack split-brain protection and would run on both sides of a split.",
@@ -205,7 +213,10 @@ export const warningReasons = {
 export const normalReasons = {
   Acting: { meaning: "The operator is carrying out a step." },
   AddressesInUse: { meaning: "Every member advertises its public address." },
-  AllProtected: { meaning: "Every active job has split-brain protection." },
+  AllProtected: {
+    meaning:
+      "Every active job has split-brain protection, and no member is known to lack the operator's fixes for jobs.",
+  },
   AllSafe: { meaning: "All partition backups are in place." },
   ArchiveVolume: { meaning: "The archive PVC is available for the next stop." },
   BackupKept: { meaning: "A good backup or archive exists." },

@@ -10,6 +10,7 @@ const mapRoles: Readonly<Record<string, "Owner" | "Backup">> = {
 const metricNames = [
   ...["maxMemory", "usedMemory", "majorCount", "memoryCost", "ownedEntryCount", "backupEntryCount"],
   ...["minorCount", "unknownCount", "replicatedBytes", "migrationUnitBytes", "outOfMemoryErrorAge"],
+  ...["agentVersion", "snapshotsPatched", "uptime"],
   ...Object.keys(mapRoles),
 ];
 
@@ -38,6 +39,7 @@ export function parseHeapMetrics(blob: Buffer): HeapSample | undefined {
     outOfMemoryAgeMillis: fromAgent(measured, "outOfMemoryErrorAge")[0]?.value,
     fullCollections: total("gc", "majorCount"),
     allCollections: total("gc", "majorCount") + total("gc", "minorCount") + total("gc", "unknownCount"),
+    agent: agentReport(measured, total("runtime", "uptime")),
   };
 }
 
@@ -45,6 +47,15 @@ type Measurements = ReturnType<typeof readMetricsBlob>;
 
 function fromAgent(measured: Measurements, name: string): Measurements {
   return measured.filter(({ prefix, metric }) => prefix === "jetOperator" && metric === name);
+}
+
+/** The agent begins to report only when its member has started. */
+const maxStartMillis = 300_000;
+
+function agentReport(measured: Measurements, uptimeMillis: number): HeapSample["agent"] {
+  const version = fromAgent(measured, "agentVersion")[0]?.value;
+  if (version === undefined && uptimeMillis < maxStartMillis) return undefined;
+  return { version, snapshotsPatched: fromAgent(measured, "snapshotsPatched")[0]?.value === 1 };
 }
 
 function migrationUnits(measured: Measurements): HeapSample["units"] {

@@ -2,7 +2,15 @@ import { existsSync } from "node:fs";
 import process from "node:process";
 import { expect, test } from "vitest";
 import { eventually } from "./eventually.ts";
-import { enginesToTest, fastStartOptions, startCluster } from "./members.ts";
+import { heapClient, signal } from "./measure-members.ts";
+import { clusterName, enginesToTest, fastStartOptions, startCluster, type TestMember } from "./members.ts";
+
+function reportOf({ address }: TestMember) {
+  return eventually(async () => {
+    const answer = await heapClient.sample({ address, clusterName }, signal);
+    return answer.known ? answer.value?.agent : undefined;
+  }, Boolean);
+}
 
 test.each(enginesToTest())("a job that reads a replicated map survives a graceful leave on %s", async (version) => {
   const javaOptions = [...(await fastStartOptions(version)), "-Dhazelcast.shutdownhook.policy=GRACEFUL"];
@@ -13,6 +21,7 @@ test.each(enginesToTest())("a job that reads a replicated map survives a gracefu
       () => master!.command("jobs"),
       (jobs) => /RUNNING;|FAILED/.test(jobs) && !jobs.includes("NOT_RUNNING"),
     );
+  expect(await reportOf(master!)).toEqual({ version: 2, snapshotsPatched: true });
   await master!.command("replicatedLookup");
   await settledJob();
   process.kill(leaving!.pid, "SIGTERM");
@@ -23,12 +32,17 @@ test.each(enginesToTest())("a job that reads a replicated map survives a gracefu
   expect(await settledJob()).toContain("RUNNING");
 });
 
-test("the option for failed DNS lookups takes effect", async () => {
-  const javaOptions = [...(await fastStartOptions("5.7.0")), "-Dsun.net.inetaddr.negative.ttl=1"];
+test("the options for failed DNS lookups and for the snapshot patch take effect", async () => {
+  const javaOptions = [
+    ...(await fastStartOptions("5.7.0")),
+    "-Dsun.net.inetaddr.negative.ttl=1",
+    "-Djetoperator.patchSnapshots=false",
+  ];
   await using cluster = await startCluster({
     version: "5.7.0",
     size: 1,
     javaOptions: [...javaOptions, "--add-exports=java.base/sun.net=ALL-UNNAMED"],
   });
   expect(await cluster.members[0]!.command("negativeDnsSeconds")).toBe("1");
+  expect(await reportOf(cluster.members[0]!)).toEqual({ version: 2, snapshotsPatched: false });
 });

@@ -9,7 +9,7 @@ import { type Answer, known } from "../../../engine/known-or-unknown.ts";
 import type { HeapClient } from "../../../engine/metrics/heap-client.ts";
 import type { CollectionSize, HeapSample } from "../../../hazelcast/heap-sample.ts";
 import { estimateMemoryUsage, sum, unexplainedBytes } from "../../core/model/memory/estimate-memory-usage.ts";
-import type { OutOfMemoryReport } from "../../core/model/memory/memory-facts.ts";
+import type { OutOfMemoryReport, PodAgentReport } from "../../core/model/memory/memory-facts.ts";
 import { collectionTiming } from "../timing.ts";
 import { hasRoom, type MemoryRequest } from "./memory-request.ts";
 import { outOfMemoryReports } from "./read-out-of-memory-errors.ts";
@@ -18,6 +18,7 @@ export interface CollectionState {
   /** The result of the last requested garbage collection. */
   lastCollection?: Collection;
   outOfMemory?: readonly OutOfMemoryReport[];
+  agents?: readonly PodAgentReport[] | undefined;
 }
 
 interface Collection {
@@ -45,6 +46,7 @@ export async function measureHeaps(
   const sampled = await sampleAll(request, client.sample, signal);
   if (!sampled.known) return sampled;
   state.outOfMemory = outOfMemoryReports(sampled.value ?? []);
+  state.agents = sampled.value && agentReports(request, sampled.value);
   if (!sampled.value) return known(undefined);
   const [first] = request.members;
   const lacksUnits = first && sampled.value.some(({ sample }) => !sample.units);
@@ -69,6 +71,13 @@ export async function measureHeaps(
     uncounted: collected ? unexplainedByMember(collected) : uncounted,
   };
   return known(collected ? estimate(collected, state.lastCollection.uncounted) : usage);
+}
+
+function agentReports({ pods }: MemoryRequest, sampled: readonly Sampled[]): PodAgentReport[] {
+  return pods.flatMap((pod) => {
+    const agent = sampled.find(({ name }) => name === pod.name)?.sample.agent;
+    return agent ? [{ ...agent, podUid: pod.uid }] : [];
+  });
 }
 
 async function sampleAll(

@@ -43,7 +43,7 @@ export function createMemorySource(deps: Dependencies): MemorySource {
   return {
     observe(state, request) {
       checkMigrations(deps, state, request).catch((error: unknown) => deps.onError(state.key, error));
-      const facts = observeUsage(deps, state, request);
+      const facts = { ...observeUsage(deps, state, request), ...(state.agents && { agents: state.agents }) };
       return state.outOfMemory?.length ? { ...facts, outOfMemory: state.outOfMemory } : facts;
     },
   };
@@ -86,7 +86,7 @@ function observeUsage(deps: Dependencies, state: MemoryState, request: MemoryReq
 
 async function refresh(deps: Dependencies, state: MemoryState, request: MemoryRequest): Promise<void> {
   const work = beginBackgroundWork(state);
-  const errorsBefore = state.outOfMemory;
+  const reportsBefore = [state.outOfMemory, state.agents];
   state.isMeasuringMemory = true;
   const answer = await measureHeaps(deps, state, request, work.signal).finally(() => {
     state.isMeasuringMemory = false;
@@ -107,7 +107,8 @@ async function refresh(deps: Dependencies, state: MemoryState, request: MemoryRe
     ? Math.min(heapSampleTiming.maxIntervalMillis, 2 * last.validForMillis)
     : heapSampleTiming.minIntervalMillis;
   state.memory = { at: deps.now(), validForMillis, membersKey: request.membersKey, specKey: request.specKey, facts };
-  if (!isUnchanged || !sameJson(errorsBefore, state.outOfMemory)) deps.onChange(state.key, request.change);
+  if (!isUnchanged || !sameJson(reportsBefore, [state.outOfMemory, state.agents]))
+    deps.onChange(state.key, request.change);
 }
 
 function withHeapSettings(usage: MemoryUsage, before: MemoryUsage | undefined, request: MemoryRequest): MemoryUsage {

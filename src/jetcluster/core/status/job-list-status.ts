@@ -3,9 +3,11 @@ import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { withoutSecrets } from "../../../lib/mask-secrets.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import { toApiTimestamp, truncateText } from "../../../lib/truncate-text-and-format-time.ts";
+import type { ClusterContext } from "../model/cluster-context.ts";
 import type { JobFacts } from "../model/jobs/engine-job-facts.ts";
 import { jobById } from "../model/jobs/job-status-queries.ts";
 import { jobsWithoutDryRuns } from "../model/jobs/managed-jobs.ts";
+import { areSnapshotsPatched } from "../model/jobs/snapshot-patch.ts";
 import { type MissingJob, missingJobs, vanishedStatus } from "../model/loss/detect-vanished-jobs.ts";
 import { findLoss } from "../model/loss/list-unresolved-losses.ts";
 import { splitSides } from "../model/membership/group-members-by-view.ts";
@@ -26,7 +28,9 @@ export function jobsStatus(assessment: Assessment): Pick<JetClusterStatus, "jobs
   const active = jobsWithoutDryRuns(context);
   const running = active.filter((job) => job.status === "RUNNING").length;
   // Sort the jobs, so that two reconciles with the same jobs produce the same status.
-  const shown = [...active.map(jobStatus), ...missingJobEntries(assessment)].sort((x, y) => (x.id < y.id ? -1 : 1));
+  const shown = [...active.map((job) => jobStatus(job, context)), ...missingJobEntries(assessment)].sort((x, y) =>
+    x.id < y.id ? -1 : 1,
+  );
   return { jobs: shown.slice(0, statusLimit.jobs), jobsListedAt, jobsSummary: `${running}/${active.length}` };
 }
 
@@ -105,7 +109,7 @@ function withUnknownStatus({ reason: _, suspendedBy: __, snapshot: ___, ...job }
   return { ...job, status: "UNKNOWN" };
 }
 
-function jobStatus(job: JobFacts): JobStatusEntry {
+function jobStatus(job: JobFacts, context: ClusterContext): JobStatusEntry {
   return {
     id: job.id,
     ...(job.name !== undefined && { name: truncateText(job.name, statusLimit.name) }),
@@ -116,7 +120,8 @@ function jobStatus(job: JobFacts): JobStatusEntry {
     ...(job.snapshotsOverdueSince !== undefined && {
       reason: `no snapshot since ${toApiTimestamp(job.snapshotsOverdueSince)}`,
     }),
-    ...snapshotFields(job),
+    // A JetJob waits while its snapshots are Unchecked, which patched members make unnecessary.
+    ...(job.completeness.kind === "Unchecked" && areSnapshotsPatched(context) ? {} : snapshotFields(job)),
   };
 }
 

@@ -2,6 +2,7 @@ import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
 import type { ClusterContext } from "../cluster-context.ts";
 import { isRunningOrStarting, startingJobs, unfinishedJobs } from "../jobs/job-status-queries.ts";
 import { isLongUnchecked } from "../jobs/snapshot-completeness.ts";
+import { areSnapshotsPatched } from "../jobs/snapshot-patch.ts";
 import { afterMemberLoss, fitsInHeap } from "../memory/predict-heap-use.ts";
 import { userAccepted } from "../spec/risk-acceptance-annotation.ts";
 import { evictionMayFailJobs } from "./outdated-agent.ts";
@@ -36,7 +37,9 @@ function jobsKeepTheirState(context: ClusterContext): boolean {
     .filter(isRunningOrStarting)
     .map((job) => job.completeness);
   if (snapshots.some(({ kind }) => kind === "Incomplete")) return false;
-  const beingCompared = snapshots.some((each) => each.kind === "Unchecked" && !isLongUnchecked(each, context.now));
+  const beingCompared =
+    !areSnapshotsPatched(context) &&
+    snapshots.some((each) => each.kind === "Unchecked" && !isLongUnchecked(each, context.now));
   // A job that is restarting may hang if another member leaves.
   const known = context.jobs?.known === true && !beingCompared && startingJobs(context).length === 0;
   return known || context.budget?.maxUnavailable !== 0;

@@ -7,6 +7,7 @@ import type { ClusterContext, LedgerContext } from "../../model/cluster-context.
 import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
 import { isRunningOrStarting, nameAndId, unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
 import { engineInFlightLimit } from "../../model/jobs/snapshot-completeness.ts";
+import { areSnapshotsPatched, isPatchReportPending } from "../../model/jobs/snapshot-patch.ts";
 import { findLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partitionShareCount } from "../../model/membership/group-members-by-zone.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
@@ -48,7 +49,26 @@ export function checkSnapshotLoss(
   const members = size > 0 ? Math.min(context.replicas, size + 1) : context.replicas;
   const combinedSizeGates: Gate[] = snapshots === "Together" ? [(seen) => snapshotsFitTogether(seen, members)] : [];
   const retryGates = archived ? [nothingLostByLastStop] : [];
-  return firstBlocker(context, [jobsKnown, ...retryGates, snapshotsComplete, snapshotsFit(size), ...combinedSizeGates]);
+  return firstBlocker(context, [
+    jobsKnown,
+    ...retryGates,
+    snapshotsComplete,
+    unlessPatched([snapshotsFit(size), ...combinedSizeGates]),
+  ]);
+}
+
+/** The limits on the size of snapshots apply only to an unpatched engine. */
+function unlessPatched(sizeGates: readonly Gate[]): Gate {
+  return (context) => {
+    const blocker = areSnapshotsPatched(context) ? undefined : firstBlocker(context, sizeGates);
+    if (!blocker || !isPatchReportPending(context)) return blocker;
+    return {
+      ...blocker,
+      check: "SnapshotUnchecked",
+      needed: "a report from every member that it has the snapshot patch",
+      remedy: `wait for the members' metrics; if this persists, ${blocker.remedy}`,
+    };
+  };
 }
 
 /**
@@ -70,7 +90,7 @@ export const snapshotsComplete: Gate = (context) => {
   const unchecked = jobs.flatMap((job) =>
     job.completeness.kind === "Unchecked" ? [{ job, why: job.completeness.why }] : [],
   );
-  if (unchecked.length === 0) return undefined;
+  if (unchecked.length === 0 || areSnapshotsPatched(context)) return undefined;
   return {
     check: "SnapshotUnchecked",
     observed: `it is not known yet whether large snapshots are complete: ${unchecked

@@ -4,6 +4,7 @@ import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
 import { hasDamagedSnapshot, isRunningOrStarting, nameAndId } from "../../model/jobs/job-status-queries.ts";
 import { jobsWithoutDryRuns, knownJetJobs } from "../../model/jobs/managed-jobs.ts";
 import { isLongUnchecked } from "../../model/jobs/snapshot-completeness.ts";
+import { areSnapshotsPatched } from "../../model/jobs/snapshot-patch.ts";
 import { findLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
 import { findMasterPod } from "../../model/membership/member-of-pod.ts";
@@ -61,7 +62,7 @@ function healthyUnlessInDoubt(assessment: Assessment): ConditionResult {
   const unchecked = jobs
     .filter((job) => job.status === "RUNNING" && isLongUnchecked(job.completeness, context.now))
     .map(nameAndId);
-  if (unchecked.length > 0) {
+  if (unchecked.length > 0 && !areSnapshotsPatched(context)) {
     const unknown = `It is not known whether the large snapshots of these jobs are complete: ${unchecked.join(", ")}.`;
     return { type, status: "Unknown", reason: "SnapshotUnchecked", message: unknown };
   }

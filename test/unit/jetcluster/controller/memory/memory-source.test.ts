@@ -19,6 +19,7 @@ function setUp() {
     garbage: 0,
     fullCollections: 0,
     responds: true,
+    agent: undefined as HeapSample["agent"],
     errorAge: undefined as number | undefined,
   };
   const counts = { changes: 0, collections: 0 };
@@ -33,6 +34,7 @@ function setUp() {
     replicatedBytes: 0,
     unsizedReplicatedBytes: 0,
     units: [],
+    agent: heap.agent,
     outOfMemoryAgeMillis: heap.errorAge,
     allCollections: 0,
     fullCollections: heap.fullCollections,
@@ -73,6 +75,15 @@ function setUp() {
   };
   return { heap, counts, read, measure };
 }
+
+test("a late report of the agents triggers a reconcile", async () => {
+  const { heap, counts, measure, read } = setUp();
+  await measure();
+  heap.agent = { version: 2, snapshotsPatched: true };
+  await measure();
+  expect(counts.changes).toBe(2);
+  expect(read()?.agents).toEqual(observe({ size: 3 }).pods.map(({ uid }) => ({ ...heap.agent, podUid: uid })));
+});
 
 test("garbage changes nothing and pauses no member", async () => {
   const { heap, counts, measure } = setUp();

@@ -1,0 +1,56 @@
+import { expect, test } from "vitest";
+import type { AgentReport } from "../../../../../src/hazelcast/heap-sample.ts";
+import { clusterContext } from "../../../../../src/jetcluster/core/model/cluster-context.ts";
+import { outdatedAgentHashes } from "../../../../../src/jetcluster/core/model/membership/outdated-agent.ts";
+import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
+import { agentWarning } from "../../../../../src/jetcluster/core/status/agent-warning.ts";
+import { statusOf } from "../jet-job-fixture.ts";
+import { type Case, now, observe } from "../observation-fixture.ts";
+import { summarizeStep } from "../plan/summarize-step.ts";
+
+const patched = { version: 2, snapshotsPatched: true };
+const unpatched = { version: 2, snapshotsPatched: false };
+const absent = { version: undefined, snapshotsPatched: false };
+
+/** All members but the first have the patch. */
+function withFirstAgent(first: AgentReport | undefined, scenario: Case) {
+  const observation = observe({ size: 5, ...scenario });
+  const agents = observation.pods.flatMap(({ uid, ordinal }) => {
+    const report = ordinal === 0 ? first : patched;
+    return report ? [{ ...report, podUid: uid }] : [];
+  });
+  return { ...observation, memory: { usage: undefined, agents } };
+}
+
+test.each([
+  [patched, true, undefined],
+  [undefined, true, undefined],
+  [unpatched, false, undefined],
+  [unpatched, true, expect.stringMatching(/: orders-0\. .*5\.7/)],
+  [absent, true, expect.stringMatching(/: orders-0\. .*restart-at/)],
+])("the warning for the agent %j and a job with state: %s", (agent, keepsState, expected) => {
+  expect(agentWarning(clusterContext(withFirstAgent(agent, { jobs: [{ keepsState }] })))).toEqual(expected);
+});
+
+test.each([
+  [true, "MembersUnpatched"],
+  [false, "JobsUnprotected"],
+])("JobsProtected names the outdated agent with split-brain protection: %s", (isProtected, reason) => {
+  const pod = { 1: { classesHash: outdatedAgentHashes[0] } };
+  const condition = statusOf({ size: 3, pod, jobs: [{ protected: isProtected }] }).condition("JobsProtected");
+  expect(condition).toMatchObject({ status: "False", reason, message: expect.stringMatching(/0\.3\.0.*restart-at/) });
+});
+
+const large = { kind: "Complete", chunks: 4_000, emitted: 9_000, stored: 9_000 } as const;
+
+test.each([
+  [patched, large, /^Scale 5→4/],
+  [patched, { kind: "Unchecked", chunks: 4_000, why: "not compared yet", since: now }, /^Scale 5→4/],
+  [patched, { ...large, kind: "Incomplete" }, /SnapshotIncomplete/],
+  [undefined, large, /^wait SnapshotUnchecked/],
+  [unpatched, large, /SnapshotsTooLarge/],
+  [absent, large, /SnapshotsTooLarge/],
+] as const)("a scale-down with the agent %j and the snapshots %j", (agent, completeness, expected) => {
+  const observation = withFirstAgent(agent, { spec: { replicas: 3 }, jobs: [{ completeness }] });
+  expect(summarizeStep(plan(observation))).toMatch(expected);
+});
