@@ -5,9 +5,9 @@ import { heapSampleTiming } from "../../src/jetcluster/controller/timing.ts";
 import { condition, type TestedCluster } from "../e2e/support/members/jet-clusters.ts";
 import { type Cell, judge, lossesNamedBefore } from "./cells.ts";
 import { type JavaClient, whileConnected } from "./java-client.ts";
+import { sizing } from "./matrix-run.ts";
 import { type Operation, patchSpec, Refusal } from "./operations.ts";
 
-export const heapMebibytes = 256;
 const itemBytes = 20_000;
 /** The safe size is found to within this many megabytes, which is 5% of a heap. */
 export const stepMegabytes = 13;
@@ -37,7 +37,7 @@ export class LargeRow {
       await this.growTo(this.#megabytes + stepMegabytes);
       if (condition(await this.#cluster.read(), "MemorySafe")?.status === "False") return this.#megabytes;
     }
-    throw new Error(`MemorySafe is not False with ${this.#megabytes} MB in heaps of ${heapMebibytes} MiB`);
+    throw new Error(`MemorySafe is not False with ${this.#megabytes} MB in heaps of ${sizing.large.heapMebibytes} MiB`);
   }
 
   /** Adds items, and lets the operator measure the result. */

@@ -23,9 +23,14 @@ const reportDirectory = join(import.meta.dirname, "../../test-reports");
 /** The time allowed for one operation and its checks. */
 export const columnMillis = 1_800_000;
 
-/** Each migration visits some hundred structures, and each poll for work visits a thousand processors. */
+export const sizing = {
+  // Each health check and each migration visits some hundred structures in every partition.
+  small: { heapMebibytes: 512, partitions: 13 },
+  large: { heapMebibytes: 256, partitions: 271 },
+};
+
+/** Each poll for work visits a thousand processors. */
 const lowCpuProperties = {
-  "hazelcast.partition.count": 71,
   "jet.idle.cooperative.min.microseconds": 50_000,
   "jet.idle.cooperative.max.microseconds": 100_000,
   "jet.idle.noncooperative.min.microseconds": 200_000,
@@ -62,16 +67,17 @@ export async function emptyNamespace(version: EngineVersion): Promise<TestedClus
   return await cleanCluster(namespace, clusterName);
 }
 
-export function matrixSpec({ version, collector }: Setup, heapMebibytes: number): JetClusterSpecInput {
+export function matrixSpec({ version, collector }: Setup, rows: keyof typeof sizing): JetClusterSpecInput {
+  const { heapMebibytes, partitions } = sizing[rows];
   return withMatrixRows({
     ...smallSpec(version),
     // A small heap leaves the rest of the JVM as large as ever.
-    resources: { requests: { cpu: "75m", memory: "300Mi" }, limits: { memory: `${4 * heapMebibytes}Mi` } },
+    resources: { requests: { cpu: "100m", memory: "300Mi" }, limits: { memory: `${4 * heapMebibytes}Mi` } },
     jvm: { heapPercent: 25, options: [collectorOptions[collector]] },
-    losslessRestart: { mode: "Archive", archive: { storage: { size: "4Gi" } } },
+    losslessRestart: { mode: "Archive", archive: { storage: { size: "4Gi" }, resources: { requests: { cpu: "200m" }, limits: { memory: "1Gi" } } } },
     backup: { keep: 2 },
     splitBrain: { settleSeconds: 5 },
-    config: { properties: lowCpuProperties },
+    config: { properties: { ...lowCpuProperties, "hazelcast.partition.count": partitions } },
   });
 }
 

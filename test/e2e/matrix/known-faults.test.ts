@@ -5,7 +5,7 @@ import { until } from "../../cluster/run.ts";
 import { failures } from "../../matrix/cells.ts";
 import { publishJars } from "../../matrix/cluster-spec.ts";
 import { startJavaClient } from "../../matrix/java-client.ts";
-import { heapMebibytes, LargeRow } from "../../matrix/large-row.ts";
+import { LargeRow } from "../../matrix/large-row.ts";
 import { emptyNamespace, matrixSpec, memberLogsCell, namespace, startOperator } from "../../matrix/matrix-run.ts";
 import { operations } from "../../matrix/operations.ts";
 import { settings } from "../../matrix/settings.ts";
@@ -30,7 +30,7 @@ test("fails an eviction during which a job reads a replicated map on a lite memb
     rows: /^(replicated|data)$/,
     submissions: ["client"],
   });
-  await cluster.apply(matrixSpec(setup, 512));
+  await cluster.apply(matrixSpec(setup, "small"));
   await cluster.ready(3);
   expect(failures(await rows.start())).toEqual([]);
   const { passage, run } = operation("eviction");
@@ -42,7 +42,7 @@ test("fails an eviction during which a job reads a replicated map on a lite memb
 test("fails a backup that reads a large replicated map in one request", async () => {
   const cluster = await emptyNamespace(setup.version);
   await publishJars(cluster, setup.version);
-  await cluster.apply(matrixSpec(setup, heapMebibytes));
+  await cluster.apply(matrixSpec(setup, "large"));
   await cluster.ready(3);
   using client = await startJavaClient(setup.version);
   await new LargeRow(cluster, client, "HazelcastInstance.getReplicatedMap:OBJECT").growTo(143);

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { publishJars } from "../../matrix/cluster-spec.ts";
 import { startJavaClient } from "../../matrix/java-client.ts";
-import { heapMebibytes, LargeRow, stepMegabytes } from "../../matrix/large-row.ts";
+import { LargeRow, stepMegabytes } from "../../matrix/large-row.ts";
 import {
   columnMillis,
   emptyNamespace,
@@ -30,7 +30,7 @@ afterAll(() => client[Symbol.dispose]());
 async function newCluster(setup: Setup): Promise<TestedCluster> {
   const cluster = await emptyNamespace(setup.version);
   await publishJars(cluster, setup.version);
-  await cluster.apply(matrixSpec(setup, heapMebibytes));
+  await cluster.apply(matrixSpec(setup, "large"));
   await cluster.ready(3);
   return cluster;
 }

@@ -25,7 +25,7 @@ describe.each(setups(testedEngines))("all small rows on $version with $collector
   beforeAll(async () => {
     cluster = await emptyNamespace(setup.version);
     rows = await SmallRows.prepare(cluster, setup.version, settings);
-    await cluster.apply(matrixSpec(setup, 512));
+    await cluster.apply(matrixSpec(setup, "small"));
     await cluster.ready(3);
   });
   afterAll(() => rows?.[Symbol.dispose]());
