@@ -13,6 +13,8 @@ export interface HeapSample {
   readonly replicatedBytes: number;
   /** The most that replicated maps in OBJECT format can take in addition. The engine does not measure them. */
   readonly unsizedReplicatedBytes: number;
+  /** The name of the replicated map with the most entries. */
+  readonly longestReplicatedMap?: string | undefined;
   /** The large units that the member owns or holds as backups. Undefined if its agent does not report them. */
   readonly units: readonly MigrationUnit[] | undefined;
   /** The time since the last OutOfMemoryError that the engine caught. Only the agent reports it. */

@@ -4357,6 +4357,22 @@ spec:
                       description: Further heap of each member that may hold replicated maps, so that more members would not free it.
                       minimum: 0
                       format: int64
+                    replicatedMaps:
+                      type: object
+                      description: The replicated maps, which a joining member requests all at once. Absent if they are small.
+                      required:
+                        - name
+                        - bytes
+                      properties:
+                        name:
+                          type: string
+                          description: Name of the one with the most entries.
+                          maxLength: 1024
+                        bytes:
+                          type: integer
+                          description: Estimated size of all of them.
+                          minimum: 0
+                          format: int64
                     largestUnit:
                       type: object
                       description: The largest data that migrates in one piece, such as a queue or a map's partition. Absent if it is small.

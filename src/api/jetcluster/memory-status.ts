@@ -26,6 +26,13 @@ export const memoryStatus = z
     possiblyFixedBytes: amount()
       .describe("Further heap of each member that may hold replicated maps, so that more members would not free it.")
       .exactOptional(),
+    replicatedMaps: z
+      .object({
+        name: name().describe("Name of the one with the most entries."),
+        bytes: amount().describe("Estimated size of all of them."),
+      })
+      .describe("The replicated maps, which a joining member requests all at once. Absent if they are small.")
+      .exactOptional(),
     largestUnit: z
       .object({
         kind: name().describe("Kind of the data structure, such as queue."),

@@ -73,7 +73,9 @@ const bytesPerReplicatedEntry = 100;
 /** Objects can take several times as much heap as their serialized form. */
 const maxObjectGrowth = 4;
 
-function replicatedMaps(measured: Measurements): Pick<HeapSample, "replicatedBytes" | "unsizedReplicatedBytes"> {
+function replicatedMaps(
+  measured: Measurements,
+): Pick<HeapSample, "replicatedBytes" | "unsizedReplicatedBytes" | "longestReplicatedMap"> {
   const named = (name: string) =>
     measured.filter(({ prefix, metric }) => prefix === "replicatedMap" && metric === name);
   const total = (some: Measurements) => some.reduce((sum, { value }) => sum + value, 0);
@@ -83,6 +85,7 @@ function replicatedMaps(measured: Measurements): Pick<HeapSample, "replicatedByt
   const unsized = total(counts.filter(({ subject }) => !sized.has(subject))) * maxUnsizedItemBytes;
   const serialized = fromAgent(measured, "replicatedBytes")[0]?.value;
   return {
+    longestReplicatedMap: counts.toSorted((a, b) => b.value - a.value)[0]?.subject,
     replicatedBytes: Math.max(total(costs), serialized ?? 0) + total(counts) * bytesPerReplicatedEntry,
     unsizedReplicatedBytes: serialized === undefined ? unsized : Math.min(unsized, maxObjectGrowth * serialized),
   };

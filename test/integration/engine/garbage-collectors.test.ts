@@ -25,7 +25,7 @@ test.each([
   "UseSerialGC",
   "UseParallelGC",
 ])(
-  "with %s, only pauses count as garbage collection, and garbage does not count as data",
+  "with %s, only pauses count as garbage collection, and the heap is measured if the JVM collects on request",
   async (flags) => {
     const directory = mkdtempSync(join(tmpdir(), "jet-gc-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
@@ -48,18 +48,12 @@ test.each([
     onTestFinished(() => client.closeConnection(member.address));
     const cpu = await client.cpu(target, signal);
     if (!heap.known || !cpu.known) throw new Error(`no response: ${JSON.stringify({ heap, cpu })}`);
-    console.log(
-      flags,
-      heap.value?.usedBytes,
-      heap.value?.fullCollections,
-      JSON.stringify(cpu.value),
-      pausedBefore,
-      loggedPauseMillis(log),
-    );
 
     expect(cpu.value?.pauseMillis).toBeGreaterThan(0.5 * pausedBefore - 50);
     expect(cpu.value?.pauseMillis).toBeLessThan(1.5 * loggedPauseMillis(log) + 50);
-    const liveBytes = expect.toSatisfy((bytes: number) => bytes > 100e6 && bytes < 180e6);
+    // What the member allocates during a concurrent cycle survives it, so that result is only an upper bound.
+    const most = /ZGC|Shenandoah|Concurrent/.test(flags) ? 330e6 : 180e6;
+    const liveBytes = expect.toSatisfy((bytes: number) => bytes > 100e6 && bytes < most);
     expect(heap.value?.usedBytes).toEqual(flags.includes("Disable") ? undefined : liveBytes);
   },
   200_000,

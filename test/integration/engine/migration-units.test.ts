@@ -15,22 +15,21 @@ const planUpdate = (usage: MemoryUsage) => plan({ ...observe({ size: 3, specHash
 
 const visibleToClients = ["queue a", "list b", "set c", "ringbuffer d", "map e"];
 const maps = { objects: { "in-memory-format": "OBJECT" } };
-const sections = { cache: { g: { "backup-count": 1 } } };
+const sections = { cache: { g: { eviction: { size: 10_000_000, "max-size-policy": "ENTRY_COUNT" } } } };
 
-describe.each(enginesToTest())("three %s members", (version) => {
+describe.each(enginesToTest())("%s members", (version) => {
   test.each([
-    { agent: true, structures: [...visibleToClients, "map objects", "multimap f", "cache g"] },
-    { agent: false, structures: visibleToClients },
+    { agent: true, size: 1, structures: [...visibleToClients, "map objects", "multimap f", "cache g"] },
+    { agent: false, size: 3, structures: visibleToClients },
   ])(
     "refuse an update for each large unit, and need no more members for a replicated map (agent: $agent)",
-    async ({ agent, structures }) => {
+    async ({ agent, size, structures }) => {
       const classPath = [await cacheApi()];
-      await using cluster = await startCluster({ version, size: 3, heap: "160m", agent, maps, sections, classPath });
+      await using cluster = await startCluster({ version, size, heap: "160m", agent, maps, sections, classPath });
       const first = cluster.members[0]!;
       const measure = () => measureBeforeUpdate(cluster.members);
       for (const structure of structures) {
         await first.command(`large ${structure} 40`);
-        for (const member of cluster.members) await member.command("liveHeapShare");
         const observed = expect.stringMatching(`the ${structure} \\(${agent ? "40" : "(3[0-9]|4[0-3])"}\\b`);
         await expect
           .poll(async () => planUpdate(await measure()), patience)
@@ -46,6 +45,6 @@ describe.each(enginesToTest())("three %s members", (version) => {
       expect(usage.largestUnit).toBeUndefined();
       expect(sufficientSize(observe({ size: 3 }), usage, afterMemberLoss(usage))).toBeUndefined();
     },
-    300_000,
+    400_000,
   );
 });

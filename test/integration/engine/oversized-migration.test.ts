@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from "vitest";
 import { readOutOfMemoryErrors } from "../../../src/jetcluster/controller/memory/read-out-of-memory-errors.ts";
+import { baselineBytes } from "../../../src/jetcluster/core/model/memory/estimate-memory-usage.ts";
 import {
   afterMemberLoss,
   canScaleUp,
@@ -10,7 +11,7 @@ import {
 } from "../../../src/jetcluster/core/model/memory/predict-heap-use.ts";
 import { observe } from "../../unit/jetcluster/core/observation-fixture.ts";
 import { heapClient, heapTargets, measureBeforeUpdate, signal } from "./measure-members.ts";
-import { enginesToTest, startCluster, type TestCluster } from "./members.ts";
+import { enginesToTest, startCluster, type TestCluster, type TestMember } from "./members.ts";
 
 const patience = { timeout: 90_000, interval: 1_000 };
 const errorsOf = ({ members }: TestCluster) => readOutOfMemoryErrors(heapClient, heapTargets(members), [], signal);
@@ -32,7 +33,7 @@ describe.each(enginesToTest())("when a second %s member joins", (version) => {
       await using cluster = await startCluster({ version, size: 1, heap: "216m", javaOptions });
       const usage = await fillQueue(cluster, 42);
       const target = { ...afterMemberLoss(usage), migrates: true };
-      expect(canScaleUp(observe({ size: 1 }), usage)).toBe(true);
+      expect(canScaleUp(observe({ size: 1 }), usage, 2)).toBe(true);
       expect(neededHeapBytes(observe({ size: 1 }), usage, target) / target.heapBytes).toBeGreaterThan(
         relaxedHeapShare - 0.1,
       );
@@ -44,10 +45,24 @@ describe.each(enginesToTest())("when a second %s member joins", (version) => {
     300_000,
   );
 
+  test("it receives the largest permitted replicated map", async () => {
+    await using cluster = await startCluster({ version, size: 1, heap: "216m" });
+    const first = cluster.members[0]!;
+    const copyOn = async (member: TestMember) => (await measureBeforeUpdate([member])).fixedBytes - baselineBytes;
+    await first.command("large replicatedMap lookup 80");
+    await expect.poll(() => copyOn(first), patience).toBeGreaterThan(80e6);
+    const usage = await measureBeforeUpdate([first]);
+    expect([2, 3].map((size) => canScaleUp(observe({ size: 1 }), usage, size))).toEqual([true, false]);
+    const second = await cluster.add();
+    await expect.poll(() => copyOn(second), patience).toBeGreaterThan(80e6);
+    await expect.poll(() => second.command("safe"), patience).toBe("true");
+    expect(await errorsOf(cluster)).toEqual([]);
+  }, 300_000);
+
   test("a refused queue causes errors that are reported with its name, until it is drained", async () => {
     await using cluster = await startCluster({ version, size: 1, heap: "216m" });
     const first = cluster.members[0]!;
-    expect(canScaleUp(observe({ size: 1 }), await fillQueue(cluster, 90))).toBe(false);
+    expect(canScaleUp(observe({ size: 1 }), await fillQueue(cluster, 90), 2)).toBe(false);
     await cluster.add();
     await expect
       .poll(() => errorsOf(cluster), patience)

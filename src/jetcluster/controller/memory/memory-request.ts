@@ -83,7 +83,7 @@ export function hasRoom(request: MemoryRequest, usage: MemoryUsage): boolean {
   const { spec } = request.cluster;
   switch (request.change) {
     case "ScaleUp":
-      return canScaleUp(request, usage);
+      return canScaleUp(request, usage, request.targetSize);
     case "ScaleDown":
       return fitsInHeap(request, usage, afterScaleDown(usage, request.targetSize));
     case "UpdatePods":

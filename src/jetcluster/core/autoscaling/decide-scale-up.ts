@@ -97,11 +97,14 @@ function forMemory(evidence: Evidence): Decision | undefined {
 
 function grow(evidence: Evidence, wanted: number, message: string): Decision {
   if (evidence.size >= evidence.maxSize) return refuse(evidence, "AtMaxReplicas", message);
-  if (evidence.scaleUpRefusal !== undefined) {
-    const finding = `${message} A scale-up is not possible: ${evidence.scaleUpRefusal}.`;
-    return { ...refuse(evidence, "AtMaxReplicas", finding), signal: "LargestUnit" };
-  }
-  return { recommendedMembers: Math.min(wanted, evidence.maxSize), reason: "Overloaded", message };
+  const recommendedMembers = Math.min(wanted, evidence.maxSize);
+  const refusal = evidence.scaleUpRefusalAt?.(recommendedMembers);
+  if (refusal === undefined) return { recommendedMembers, reason: "Overloaded", message };
+  if (recommendedMembers > evidence.size + 2) return grow(evidence, recommendedMembers - 2, message);
+  return {
+    ...refuse(evidence, "AtMaxReplicas", `${message} A scale-up is not possible: ${refusal}.`),
+    signal: "Buffers",
+  };
 }
 
 function refuse({ size }: Evidence, reason: AutoscalingReason, finding: string): Decision {

@@ -59,7 +59,7 @@ export function recommendForCluster(context: ClusterContext): AutoscalingStatus 
     jobs: jobInputs(context),
     cpu: context.cpu ?? [],
     heapShareAt: heapPrediction(context, size),
-    scaleUpRefusal: scaleUpRefusal(context),
+    scaleUpRefusalAt: (larger) => scaleUpRefusal(context, larger),
     refusalAt: (smaller) => scaleDownRefusal(context, smaller),
   });
   const warning = [...unsuitableSettings(spec, settings.maxReplicas), ...snapshotWarning(context)].join(" ");
@@ -95,9 +95,11 @@ function heapPrediction(context: ClusterContext, currentSize: number): Recommend
     neededHeapBytes(context, withAllBackups(context, usage), afterMemberLoss(usage, size)) / smallestHeapBytes(usage);
 }
 
-function scaleUpRefusal(context: ClusterContext): string | undefined {
+function scaleUpRefusal(context: ClusterContext, size: number): string | undefined {
   const usage = context.memory?.usage;
-  return usage && !canScaleUp(context, usage) ? describeHeapNeed(context, usage, duringScaleUp(usage)) : undefined;
+  return usage && !canScaleUp(context, usage, size)
+    ? describeHeapNeed(context, usage, duringScaleUp(usage, size))
+    : undefined;
 }
 
 /** Asks the gates that can refuse a scale-down for long, because a refused change would turn Ready off. */

@@ -26,8 +26,8 @@ export interface RecommenderInputs {
   readonly heapShareAt: ((size: number) => number) | undefined;
   /** Returns why the planner would refuse a scale-down to this size. */
   readonly refusalAt: (size: number) => { readonly check: string; readonly observed: string } | undefined;
-  /** Why the planner would refuse any scale-up. */
-  readonly scaleUpRefusal?: string | undefined;
+  /** Returns why the planner would refuse a scale-up to this size. */
+  readonly scaleUpRefusalAt?: (size: number) => string | undefined;
 }
 
 export interface JobInputs {

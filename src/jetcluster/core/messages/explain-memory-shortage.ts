@@ -11,6 +11,7 @@ import {
   canScaleUp,
   fitsInHeap,
   type HeapTarget,
+  largestTransfer,
   neededHeapBytes,
 } from "../model/memory/predict-heap-use.ts";
 import type { Observation } from "../model/observation.ts";
@@ -19,18 +20,26 @@ export function describeHeapNeed(observation: Observation, usage: MemoryUsage, t
   const needed = neededHeapBytes(observation, usage, target);
   const { size, absent, heapBytes } = target;
   const situation = absent === 0 ? `with ${formatCount(size, "member")}` : `while one of ${size} members is away`;
-  const unit = target.migrates ? usage.largestUnit : undefined;
-  if (unit && cannotMigrate(usage)) return `${describeUnit(unit)} migrates in one piece, which cannot exceed 2 GiB`;
-  const cause = unit
-    ? `, because ${describeUnit(unit)} migrates in one piece, with up to ${formatSize(unit.bufferBytes)} of buffers`
-    : "";
+  if (target.migrates && usage.largestUnit && cannotMigrate(usage)) {
+    return `${describeUnit(usage.largestUnit)} migrates in one piece, which cannot exceed 2 GiB`;
+  }
   return (
     `${situation}, the data needs about ${formatSize(needed)} per member, ` +
-    `which is ${Math.ceil((100 * needed) / heapBytes)}% of the ${formatSize(heapBytes)} heap${cause}`
+    `which is ${Math.ceil((100 * needed) / heapBytes)}% of the ${formatSize(heapBytes)} heap${describeTransfer(usage, target)}`
   );
 }
 
-export function describeUnit(unit: MigrationUnit): string {
+function describeTransfer(usage: MemoryUsage, target: HeapTarget): string {
+  const transfer = largestTransfer(usage, target);
+  if (!transfer) return "";
+  const event =
+    transfer.cause === "Join"
+      ? `each joining member requests the replicated map ${transfer.name} and any others (${formatSize(transfer.bytes)}) at once`
+      : `${describeUnit(transfer)} migrates in one piece`;
+  return `, because ${event}, with up to ${formatSize(transfer.bufferBytes)} of buffers`;
+}
+
+function describeUnit(unit: MigrationUnit): string {
   return `${isCollection(unit) ? "" : "a partition of "}the ${unit.kind} ${unit.name} (${formatSize(unit.bytes)})`;
 }
 
@@ -38,8 +47,10 @@ export function describeUnit(unit: MigrationUnit): string {
 export function sufficientSize(observation: Observation, usage: MemoryUsage, target: HeapTarget): number | undefined {
   // Members with their own volumes start at the size at which they stopped.
   if (keepsStateOnMemberVolumes(observation) && observation.statefulSet?.replicas === 0) return undefined;
-  if (target.migrates && !canScaleUp(observation, usage)) return undefined;
+  // The shortage is then caused by adding members.
+  if (target.joining !== undefined) return undefined;
   for (let size = target.size + 1 + (target.size % 2); size <= statusLimit.members; size += 2) {
+    if (target.migrates && !canScaleUp(observation, usage, size)) return undefined;
     if (fitsInHeap(observation, withAllBackups(observation, usage), { ...target, size })) return size;
   }
   return undefined;
@@ -60,7 +71,7 @@ export function withAllBackups({ cluster }: Observation, usage: MemoryUsage): Me
 
 /** Names the ways to make room that the operator will not refuse in turn. */
 export function moreMemoryRemedy(observation: Observation, usage: MemoryUsage, target: HeapTarget): string {
-  const unit = target.migrates ? usage.largestUnit : undefined;
+  const unit = largestTransfer(usage, target);
   const remove = unit ? `remove data from the ${unit.kind} ${unit.name}` : "remove data";
   if (unit && cannotMigrate(usage)) return remove;
   const size = sufficientSize(observation, usage, target);
@@ -73,7 +84,11 @@ export function moreMemoryRemedy(observation: Observation, usage: MemoryUsage, t
   const maximum =
     size !== undefined && sizeFields(observation, size).autoscaling ? " and spec.autoscaling.maxReplicas" : "";
   const ways = size === undefined ? [] : [`set spec.replicas${maximum} to ${size} or more`];
-  if (!needsStop) ways.push(raise);
+  const fitsInSteps = (target.joining ?? 0) > 2 && canScaleUp(observation, usage, target.size + 2);
+  if (fitsInSteps) ways.push("add two members at a time");
+  // The only member gets a new limit by a full restart, which waits for a refused resize.
+  if (running === 1 && target.joining) ways.push(`return to one member and first ${raise}`);
+  else if (!needsStop) ways.push(raise);
   else if (keepsStateWhenStopped(observation)) {
     ways.push(
       `${raise} and then stop and start the cluster (spec.suspend), because it is too full for a rolling update`,

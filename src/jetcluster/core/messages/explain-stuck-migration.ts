@@ -9,7 +9,8 @@ import type { Observation } from "../model/observation.ts";
 export function explainStuckMigration(observation: Observation): { observed: string; remedy: string } | undefined {
   const { usage, outOfMemory = [] } = observation.memory ?? {};
   const failed = outOfMemory.find(({ unit }) => unit);
-  const unit = failed?.unit ?? (usage && !canScaleUp(observation, usage) ? usage.largestUnit : undefined);
+  const unit =
+    failed?.unit ?? (usage && !canScaleUp(observation, usage, usage.members.length) ? usage.largestUnit : undefined);
   if (!unit) return undefined;
   const structure = `the ${unit.kind} ${unit.name}`;
   return {

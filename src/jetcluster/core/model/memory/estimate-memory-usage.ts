@@ -1,8 +1,10 @@
 /** Estimates the members' live heap from their metrics, in which the used heap includes garbage. */
 
+import { statusLimit } from "../../../../api/common/validation-limits.ts";
 import { type MemoryUsage, maxReplicas } from "../../../../api/jetcluster/memory-status.ts";
 import type { CollectionSize, HeapSample, MigrationUnit } from "../../../../hazelcast/heap-sample.ts";
 import { sameJson } from "../../../../lib/same-json.ts";
+import { truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
 import { inferCollections, inferHotPartitions, largestUnit } from "./largest-migration-unit.ts";
 
 /** The live heap of an empty member. */
@@ -39,7 +41,18 @@ export function estimateMemoryUsage(
   return {
     ...estimateData(withUnitsCounted(sampled, inferred)),
     ...(possiblyFixedBytes > 0 && { possiblyFixedBytes }),
+    ...replicatedMaps(samples, possiblyFixedBytes),
     ...(unit && { largestUnit: unit }),
+  };
+}
+
+function replicatedMaps(samples: readonly HeapSample[], unsizedBytes: number): Pick<MemoryUsage, "replicatedMaps"> {
+  const [fullest] = samples.toSorted((a, b) => b.replicatedBytes - a.replicatedBytes);
+  const bytes = roundUp((fullest?.replicatedBytes ?? 0) + unsizedBytes);
+  if (!fullest || bytes < fullest.maxBytes * negligibleHeapShare) return {};
+  // A map without statistics has no name in the metrics.
+  return {
+    replicatedMaps: { name: truncateText(fullest.longestReplicatedMap ?? "(unnamed)", statusLimit.name), bytes },
   };
 }
 
@@ -137,7 +150,7 @@ export function isSimilarUsage(before: MemoryUsage, now: MemoryUsage): boolean {
     if (earlier?.name !== name) return false;
     const isClose = (a: number, b: number) => Math.abs(a - b) <= heapBytes * negligibleHeapShare;
     if (!isClose(before.largestUnit?.bufferBytes ?? 0, now.largestUnit?.bufferBytes ?? 0)) return false;
-    if (!isClose(before.fixedBytes, now.fixedBytes)) return false;
+    if (!isClose(before.replicatedMaps?.bytes ?? 0, now.replicatedMaps?.bytes ?? 0)) return false;
     // The maximum heap varies slightly under the parallel collector.
     if (!isClose(earlier.heapBytes, heapBytes)) return false;
     return isClose(earlier.usedBytes, usedBytes) || Math.max(earlier.usedBytes, usedBytes) < nearlyEmptyBytes;

@@ -18,6 +18,8 @@ export interface HeapTarget {
   readonly heapBytes: number;
   /** True if the data gets there by partition migrations, as opposed to a restore. */
   readonly migrates?: boolean;
+  /** The members that a scale-up adds at once. */
+  readonly joining?: number;
 }
 
 export function fitsInHeap(placed: Placed, usage: MemoryUsage, target: HeapTarget, share = maxHeapShare): boolean {
@@ -29,9 +31,28 @@ export function cannotMigrate({ largestUnit }: MemoryUsage): boolean {
   return largestUnit !== undefined && largestUnit.bytes > maxUnitBytes;
 }
 
-/** Any member may have to send the largest unit, because it can move several times during one change. */
+type Transfer = NonNullable<MemoryUsage["largestUnit"]> & { readonly cause: "Migration" | "Join" };
+
+/**
+ * Returns the data that needs the most buffers on the way to the target, unless they are small. Any member may have to
+ * send the largest unit, because it can move several times during one change. Each member also serializes its share of
+ * the replicated maps for every member that joins, without waiting for the network.
+ */
+export function largestTransfer(
+  { largestUnit, replicatedMaps }: MemoryUsage,
+  target: HeapTarget,
+): Transfer | undefined {
+  const { size, absent, joining = absent, heapBytes, migrates } = target;
+  if (!migrates) return undefined;
+  const bufferBytes = Math.round(((replicatedMaps?.bytes ?? 0) * joining) / Math.max(1, size - absent));
+  if (replicatedMaps && bufferBytes > (largestUnit?.bufferBytes ?? heapBytes * bufferReserveShare)) {
+    return { ...replicatedMaps, kind: "replicated map", bufferBytes, cause: "Join" };
+  }
+  return largestUnit && { ...largestUnit, cause: "Migration" };
+}
+
 export function neededHeapBytes(placed: Placed, usage: MemoryUsage, target: HeapTarget): number {
-  const buffers = target.migrates ? (usage.largestUnit?.bufferBytes ?? 0) : 0;
+  const buffers = largestTransfer(usage, target)?.bufferBytes ?? 0;
   // Data that may be replicated is assumed to grow with fewer members, but not to shrink with more.
   const notFreed =
     (usage.possiblyFixedBytes ?? 0) * Math.max(0, 1 - usage.members.length / (target.size - target.absent));
@@ -108,13 +129,14 @@ export function afterScaleDown(usage: MemoryUsage, size: number): HeapTarget {
 export const relaxedHeapShare = 0.85;
 
 /** The present members may have to send the largest unit before any other data has left them. */
-export function duringScaleUp(usage: MemoryUsage): HeapTarget {
-  return afterScaleDown(usage, usage.members.length);
+export function duringScaleUp(usage: MemoryUsage, size: number): HeapTarget {
+  return { ...afterScaleDown(usage, usage.members.length), joining: size - usage.members.length };
 }
 
 /** However full the heaps are, members can be added as long as the data migrates in small pieces. */
-export function canScaleUp(placed: Placed, usage: MemoryUsage): boolean {
-  return !usage.largestUnit || fitsInHeap(placed, usage, duringScaleUp(usage), relaxedHeapShare);
+export function canScaleUp(placed: Placed, usage: MemoryUsage, size: number): boolean {
+  const target = duringScaleUp(usage, size);
+  return !largestTransfer(usage, target) || fitsInHeap(placed, usage, target, relaxedHeapShare);
 }
 
 /** Members with the old heap take over the first member's data, and those with the new heap take over the last one's. */

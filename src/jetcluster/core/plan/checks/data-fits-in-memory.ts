@@ -16,6 +16,7 @@ import type { ClusterContext } from "../../model/cluster-context.ts";
 import { baselineBytes } from "../../model/memory/estimate-memory-usage.ts";
 import {
   afterScaleDown,
+  canScaleUp,
   desiredHeapBytes,
   duringRollingUpdate,
   duringScaleUp,
@@ -30,12 +31,13 @@ import type { Blocker } from "../step/step.ts";
 import { type Gate, noActionNeeded } from "./gates.ts";
 
 /** A failed measurement does not hold up a scale-up, which may be the remedy for it. */
-export const fitsDuringScaleUp: Gate = (context) => {
+export function fitsDuringScaleUp(context: ClusterContext, size: number): Blocker | undefined {
   const { usage, pending, hasFailed } = context.memory ?? {};
   if (isRiskAccepted(context)) return undefined;
   if (pending !== undefined && !hasFailed) return notMeasured(context, pending);
-  return usage?.largestUnit && shortage(context, usage, duringScaleUp(usage), relaxedHeapShare);
-};
+  if (!usage || canScaleUp(context, usage, size)) return undefined;
+  return shortage(context, usage, duringScaleUp(usage, size), relaxedHeapShare);
+}
 
 export function fitsAfterScaleDown(size: number): Gate {
   return (context) => {

@@ -21,7 +21,7 @@ import { type Step, waitOrBlocked } from "../step/step.ts";
  * are added, because both sides could otherwise grow to more than half of the former size.
  */
 export function scaleUp(context: LedgerContext, target: number): Step {
-  const blocker = healthy(context) ?? placementKnown(context, target) ?? fitsDuringScaleUp(context);
+  const blocker = healthy(context) ?? placementKnown(context, target) ?? fitsDuringScaleUp(context, target);
   if (blocker) return waitOrBlocked(blocker);
   const from = context.replicas;
   const next = recordMembershipChange(context.ledger, { replicas: target, to: target }, observationTime(context));

@@ -212,6 +212,23 @@ describe("a queue that migrates in one piece", () => {
   });
 });
 
+test.each<[number, Case, string]>([
+  [0.45, edited, "WriteTemplate"],
+  [0.6, edited, "the replicated map lookup"],
+  [0.45, { spec: { replicas: 5 } }, "scaling up"],
+  [0.45, { spec: { replicas: 9 } }, "two members at a time"],
+  [0.6, { spec: { replicas: 1 } }, "scaling down"],
+])("counts a replicated map of %d heaps for each member that joins in %j", (share, change, expected) => {
+  const bytes = share * heapBytes;
+  const usage = {
+    ...usageOf(3, share),
+    fixedBytes: bytes,
+    replicaBytes: [],
+    replicatedMaps: { name: "lookup", bytes },
+  };
+  expect(JSON.stringify(plan({ ...observe({ size: 3, ...change }), memory: { usage } }))).toContain(expected);
+});
+
 describe("a stopped cluster", () => {
   const ledger = formedLedger(5, {
     stopped: { lossless: true, at },
