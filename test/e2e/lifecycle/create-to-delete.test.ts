@@ -4,6 +4,7 @@
  * depends on the previous ones.
  */
 import { afterAll, afterEach, beforeAll, describe } from "vitest";
+import { SmallRows } from "../../matrix/small-rows.ts";
 import { removeWithVolumes } from "../support/archive/archived-clusters.ts";
 import { testedEngines } from "../support/members/engines.ts";
 import { operatorFor, printState } from "../support/operator/operator-for.ts";
@@ -11,6 +12,7 @@ import { testDeletion } from "./story/deletion.ts";
 import { testDeletedPod, testDeletedStatefulSet, testKilledMember } from "./story/failures.ts";
 import { testClients, testFormation } from "./story/formation.ts";
 import { testIdleOperator } from "./story/idle.ts";
+import { storyRows, testMatrixRows } from "./story/matrix-rows.ts";
 import { testPendingTemplate } from "./story/pending-template.ts";
 import { testBadImage, testSuspendingRoll } from "./story/rolling-updates.ts";
 import { testPause, testRefusedScaleDown, testScaleDown, testScaleUp } from "./story/scaling.ts";
@@ -22,6 +24,8 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
   beforeAll(async () => {
     story.operator = await operatorFor(story.cluster.namespace, { name: "orders", version });
     await removeWithVolumes(story.cluster);
+    story.rows = await SmallRows.prepare(story.cluster, version, storyRows);
+    return () => story.rows[Symbol.dispose]();
   });
   afterEach(async ({ task }) => {
     if (task.result?.state === "fail") await printState(story.cluster, story.operator);
@@ -41,6 +45,7 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
   testPendingTemplate(story, () => {
     testKilledMember(story);
     testIdleOperator(story);
+    testMatrixRows(story);
   });
   testDeletedStatefulSet(story);
   testDeletion(story);

@@ -32,11 +32,13 @@ export function testPendingTemplate(story: Story, meanwhile: () => void): void {
   test("keeps the template pending until the user requests a restart", async () => {
     expect(await podUids(cluster)).toEqual(before);
     await story.expectJobProgress();
-    await annotate(cluster, annotation.restartAt, "two");
-    // The status still describes the previous rolling update until this one begins.
-    await cluster.waitFor("the rolling update", ({ status }) => status?.operation?.kind === "Roll");
-    await cluster.waitFor("the members to be replaced", isRolledOut, 3 * startMillis);
-    await cluster.ready(3);
+    await story.expectRowsKept("Live", async () => {
+      await annotate(cluster, annotation.restartAt, "two");
+      // The status still describes the previous rolling update until this one begins.
+      await cluster.waitFor("the rolling update", ({ status }) => status?.operation?.kind === "Roll");
+      await cluster.waitFor("the members to be replaced", isRolledOut, 3 * startMillis);
+      await cluster.ready(3);
+    });
     const after = await cluster.pods();
     for (const pod of after) expect(pod.spec.containers[0]!.image).toBe(renamed);
     for (const { metadata } of after) expect(before).not.toContain(metadata.uid);

@@ -1,4 +1,8 @@
+import { expect } from "vitest";
 import type { JetClusterSpecInput } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { failures, type Passage } from "../../../matrix/cells.ts";
+import { withMatrixRows } from "../../../matrix/cluster-spec.ts";
+import type { SmallRows } from "../../../matrix/small-rows.ts";
 import type { EngineClient } from "../../support/clients/clients.ts";
 import { waitForNewProgress } from "../../support/jobs/counting-job.ts";
 import { connectionTarget } from "../../support/jobs/job-cluster.ts";
@@ -18,21 +22,28 @@ export class Story {
   operator!: Release;
   reader!: EngineClient;
   progress!: JobProgress;
+  rows!: SmallRows;
 
   constructor(version: EngineVersion) {
     this.version = version;
     this.target = connectionTarget(this.cluster, version);
   }
 
-  readonly spec = (replicas: number, more: JetClusterSpecInput = {}): JetClusterSpecInput => ({
-    replicas,
-    version: this.version,
-    backupCount: 1,
-    resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "450Mi" } },
-    network: { clients: [{ podSelector: { matchLabels: this.target.labels } }] },
-    splitBrain: { settleSeconds: 10 },
-    ...more,
-  });
+  readonly spec = (replicas: number, more: JetClusterSpecInput = {}): JetClusterSpecInput =>
+    withMatrixRows({
+      replicas,
+      version: this.version,
+      backupCount: 1,
+      resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "700Mi" } },
+      network: { clients: [{ podSelector: { matchLabels: this.target.labels } }] },
+      splitBrain: { settleSeconds: 10 },
+      ...more,
+    });
+
+  /** Fails if the operation loses anything of the matrix's rows that the status did not name beforehand. */
+  async expectRowsKept(passage: Passage, operation: () => Promise<unknown>): Promise<void> {
+    expect(failures(await this.rows.across(passage, operation))).toEqual([]);
+  }
 
   /** Waits until the job `counter` has counted further, and fails if it has ever lost or repeated an update. */
   async expectJobProgress(): Promise<void> {
