@@ -52,14 +52,19 @@ export const fullOnlyFiles = [
     "members/own-pod", // desired/class-path-download and desired/start-command
   ]),
   ...paths("integration", [
+    "archive/archive-job", // lifecycle/main-story
     "archive/copy-snapshot", // jobs/rollouts
+    "archive/running-cluster", // backup/automatic-restore
+    "archive/settings.property", // archive/run-time-config
     "archive/slow-restore", // archive/lossless
+    "archive/user-classes", // archive/structures
     "controller/claim-retention", // desired/claims and lifecycle/create-to-delete
     "controller/operator-lease", // kube/leader-election
     "engine/suspension", // lifecycle/create-to-delete
     "kube/controller", // controller/second-controller
     "launcher/deploy", // jobs/rollouts
   ]),
+  ...paths("sim", ["kills"]), // simulation
   // These are too slow to run before every merge.
   ...paths("e2e", ["failures/sequential-failures"]),
   ...paths("integration", ["engine/memory-accuracy", "engine/migration-units"]),
