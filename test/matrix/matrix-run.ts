@@ -4,8 +4,8 @@ import { appendFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { groupBy } from "../../src/lib/group-by.ts";
-import { readPodLogs } from "../cluster/logs.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
+import { readPodLogs } from "../cluster/logs.ts";
 import { cleanCluster } from "../e2e/support/archive/archived-clusters.ts";
 import { smallSpec } from "../e2e/support/jobs/job-cluster.ts";
 import { type EngineVersion, importEngineImage, newestEngine } from "../e2e/support/members/engines.ts";
@@ -40,7 +40,11 @@ const lowCpuProperties = {
 /** Installs the operator with enough of a CPU share to keep up with busy members on a small machine. */
 export async function startOperator(): Promise<Release> {
   await up({}, console.log);
-  return await installOperator({ name: settings.name, watches: [namespace], values: ["--set=resources.requests.cpu=200m"] });
+  return await installOperator({
+    name: settings.name,
+    watches: [namespace],
+    values: ["--set=resources.requests.cpu=200m"],
+  });
 }
 
 export interface Setup {
@@ -74,7 +78,10 @@ export function matrixSpec({ version, collector }: Setup, rows: keyof typeof siz
     // A small heap leaves the rest of the JVM as large as ever.
     resources: { requests: { cpu: "100m", memory: "300Mi" }, limits: { memory: `${4 * heapMebibytes}Mi` } },
     jvm: { heapPercent: 25, options: [collectorOptions[collector]] },
-    losslessRestart: { mode: "Archive", archive: { storage: { size: "4Gi" }, resources: { requests: { cpu: "200m" }, limits: { memory: "1Gi" } } } },
+    losslessRestart: {
+      mode: "Archive",
+      archive: { storage: { size: "4Gi" }, resources: { requests: { cpu: "200m" }, limits: { memory: "1Gi" } } },
+    },
     backup: { keep: 2 },
     splitBrain: { settleSeconds: 5 },
     config: { properties: { ...lowCpuProperties, "hazelcast.partition.count": partitions } },

@@ -127,7 +127,11 @@ async function restore(cluster: TestedCluster): Promise<void> {
 async function stopAndStart(cluster: TestedCluster): Promise<void> {
   await patchSpec(cluster, { suspend: true });
   const isStopped = (now: JetCluster) => condition(now, "Suspended")?.status === "True";
-  await cluster.waitFor("the stop", isStopped).finally(() => patchSpec(cluster, { suspend: false }));
+  try {
+    await cluster.waitFor("the stop", isStopped);
+  } finally {
+    await patchSpec(cluster, { suspend: false });
+  }
   await settle(cluster);
 }
 

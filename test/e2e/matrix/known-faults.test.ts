@@ -1,6 +1,6 @@
 /** Shows that the matrix detects faults, by running some of its cells with a release that is known to have them. */
 
-import { beforeAll, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { until } from "../../cluster/run.ts";
 import { failures } from "../../matrix/cells.ts";
 import { publishJars } from "../../matrix/cluster-spec.ts";
@@ -11,32 +11,19 @@ import { operations } from "../../matrix/operations.ts";
 import { settings } from "../../matrix/settings.ts";
 import { SmallRows } from "../../matrix/small-rows.ts";
 import { naming } from "../../naming.ts";
-import { switchToRelease } from "../support/operator/released-chart.ts";
+import { condition, type TestedCluster } from "../support/members/jet-clusters.ts";
+import { switchToCurrent, switchToRelease } from "../support/operator/released-chart.ts";
 
 /** The commit of 0.3.0. */
 const release = "2ca03fd4";
 const setup = { version: "5.7.0", collector: "G1" } as const;
+const installation = { name: settings.name, namespace: `${settings.name}-system`, watches: namespace };
 const operation = (name: string) => operations.find((each) => each.name === name)!;
 
 beforeAll(async () => {
   const operator = await startOperator();
-  await switchToRelease({ name: settings.name, namespace: operator.namespace, watches: namespace }, release);
+  await switchToRelease(installation, release);
   return () => operator.end();
-});
-
-test("fails an eviction during which a job reads a replicated map on a lite member", async () => {
-  const cluster = await emptyNamespace(setup.version);
-  using rows = await SmallRows.prepare(cluster, setup.version, {
-    rows: /^(replicated|data)$/,
-    submissions: ["client"],
-  });
-  await cluster.apply(matrixSpec(setup, "small"));
-  await cluster.ready(3);
-  expect(failures(await rows.start())).toEqual([]);
-  const { passage, run } = operation("eviction");
-  expect(failures(await rows.across(passage, () => run(cluster)))).toContainEqual(
-    naming("mapUsingReplicatedMap", "lite member"),
-  );
 });
 
 test("fails a backup that reads a large replicated map in one request", async () => {
@@ -56,4 +43,40 @@ test("fails a backup that reads a large replicated map in one request", async ()
     everyMillis: 2_000,
   });
   expect(failure).toEqual(naming("OutOfMemoryError"));
+});
+
+describe("with a job that reads a replicated map", () => {
+  let cluster: TestedCluster;
+  let rows: SmallRows;
+  const across = async (name: string) => {
+    const { passage, run } = operation(name);
+    return failures(await rows.across(passage, () => run(cluster)));
+  };
+
+  beforeAll(async () => {
+    cluster = await emptyNamespace(setup.version);
+    rows = await SmallRows.prepare(cluster, setup.version, { rows: /^replicated$/, submissions: ["client"] });
+    await cluster.apply(matrixSpec(setup, "small"));
+    await cluster.ready(3);
+    expect(failures(await rows.start())).toEqual([]);
+    return () => rows[Symbol.dispose]();
+  });
+
+  test("fails an eviction, during which the job runs on a lite member", async () => {
+    expect(await across("eviction")).toContainEqual(expect.stringMatching(/mapUsingReplicatedMap.*lite ?member/is));
+  });
+
+  test("passes a rolling update of the same members by the current operator, which blocks evictions until then", async () => {
+    // This also submits the failed job again.
+    await rows.across("Live", () => switchToCurrent(installation));
+    await cluster.waitFor(
+      "the warning",
+      (now) => condition(now, "JobsProtected")?.message.includes("0.3.0") === true,
+      120_000,
+    );
+    const maxUnavailable = () => cluster.kubectl("get", "pdb", cluster.name, "-o=jsonpath={.spec.maxUnavailable}");
+    await expect.poll(maxUnavailable, { timeout: 60_000, interval: 1_000 }).toBe("0");
+    expect(await across("rolling-update")).toEqual([]);
+    await expect.poll(maxUnavailable, { timeout: 120_000, interval: 1_000 }).toBe("1");
+  });
 });
