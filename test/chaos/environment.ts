@@ -24,7 +24,7 @@ import { ensureImage } from "../images/images.ts";
 import { kafkaExampleJar } from "../images/job-images.ts";
 import { operatorRecipeWithout, type RemovedGate } from "./removed-gates.ts";
 
-export const namespace = "jet-chaos";
+const namespace = "jet-chaos";
 /** Maps have one partition backup by default, so this number applies to them too. */
 export const backupCount = 1;
 export const clusterSizes = { small: 3, large: 5 } as const;
