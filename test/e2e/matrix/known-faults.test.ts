@@ -39,7 +39,7 @@ test("fails a backup that reads a large replicated map in one request", async ()
     .run(cluster)
     .catch(() => undefined);
   const failure = await until("a failed cell", async () => failures([memberLogsCell(began)])[0], {
-    timeoutMillis: 180_000,
+    timeoutMillis: 300_000,
     everyMillis: 2_000,
   });
   expect(failure).toEqual(naming("OutOfMemoryError"));

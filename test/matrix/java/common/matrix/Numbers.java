@@ -10,14 +10,15 @@ import com.hazelcast.jet.pipeline.StreamSource;
 final class Numbers {
 
     private static final long RUN_LENGTH = 1_000_000;
-    private static final long INTERVAL_MILLIS = 500;
+    /** A pause of the job is caught up with only for this long. */
+    private static final long BACKLOG_MILLIS = 300;
 
     private long next = System.currentTimeMillis() / 1_000 * RUN_LENGTH;
     private long dueAt;
 
-    static StreamSource<Long> source() {
+    static StreamSource<Long> source(long intervalMillis) {
         return SourceBuilder.timestampedStream("numbers", context -> new Numbers())
-                .<Long>fillBufferFn(Numbers::fill)
+                .<Long>fillBufferFn((numbers, buffer) -> numbers.fill(buffer, intervalMillis))
                 .createSnapshotFn(numbers -> numbers.next)
                 .restoreSnapshotFn((numbers, saved) -> numbers.next = saved.get(0))
                 .build();
@@ -33,9 +34,9 @@ final class Numbers {
         return number - index(number);
     }
 
-    private void fill(SourceBuilder.TimestampedSourceBuffer<Long> buffer) {
-        if (System.currentTimeMillis() >= dueAt) {
-            dueAt = System.currentTimeMillis() + INTERVAL_MILLIS;
+    private void fill(SourceBuilder.TimestampedSourceBuffer<Long> buffer, long intervalMillis) {
+        long now = System.currentTimeMillis();
+        for (dueAt = Math.max(dueAt, now - BACKLOG_MILLIS); dueAt <= now; dueAt += intervalMillis) {
             buffer.add(next, next);
             next++;
         }

@@ -30,7 +30,9 @@ final class StreamJob extends MatrixJob.OfPipeline<StreamRow> {
     Pipeline pipeline() {
         String key = name;
         Pipeline pipeline = Pipeline.create();
-        StreamStage<Long> numbers = pipeline.readFrom(Numbers.source()).withNativeTimestamps(0);
+        // A member may lack its replicated maps for less than a second, and must make a lookup in that time.
+        long intervalMillis = rows.get(0).job.equals("replicated") ? 50 : 500;
+        StreamStage<Long> numbers = pipeline.readFrom(Numbers.source(intervalMillis)).withNativeTimestamps(0);
         numbers.writeTo(Sinks.map(HEADS, number -> key, number -> number)).setLocalParallelism(1);
         rows.forEach(row -> row.attach(numbers, name));
         return pipeline;
