@@ -48,5 +48,7 @@ export function currentJobError({ status }: JetJob) {
 /** Returns, for example, `Flowing, 1,200 in, 40 out`. */
 export function summarizeFlow({ flow }: JetJobStatus = {}): string | undefined {
   const { state, items } = flow ?? {};
-  return items ? `${state}, ${items.in.toLocaleString("en-US")} in, ${items.out.toLocaleString("en-US")} out` : state;
+  return items
+    ? `${state ?? "Unknown"}, ${items.in.toLocaleString("en-US")} in, ${items.out.toLocaleString("en-US")} out`
+    : state;
 }

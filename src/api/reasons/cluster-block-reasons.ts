@@ -206,7 +206,8 @@ export const blockReasons = {
       "The data would not [fit in the heaps](scaling.md#the-memory-check) during or after the change. In " +
       "`MemorySafe`, it would not fit after the loss of a member, which blocks evictions, or a running member had an `OutOfMemoryError`.",
     advice:
-      "Use the number of members or the memory limit in the message, remove data, or accept the risk with the command in the message.",
+      "Use the number of members or the memory limit in the message, remove data, or accept the risk with the command in the message. " +
+      "A save that [cannot read a structure](stop-and-start.md#very-large-or-unusual-data) has no acceptance.",
   },
   NotLossless: {
     resolution: "RefusedEdit",
@@ -219,7 +220,8 @@ export const blockReasons = {
       "Partition backups are being rebuilt, partitions are migrating, or their [markers](failures.md#how-a-loss-is-detected) are being counted.",
     advice:
       "Read the members' logs. After a member was wrongly suspected of failure, migrations can pause for five " +
-      "minutes (`hazelcast.partition.migration.timeout`). A migration that [runs out of heap](scaling.md#large-queues-and-hot-partitions) never ends by itself.",
+      "minutes (`hazelcast.partition.migration.timeout`). " +
+      "A migration that [runs out of heap](scaling.md#large-queues-and-hot-partitions) never ends by itself.",
   },
   PassiveSide: {
     resolution: "NeedsUser",

@@ -10,7 +10,7 @@ import { cacheApi } from "../archive/holdings.ts";
 import { measureBeforeUpdate } from "./measure-members.ts";
 import { enginesToTest, startCluster } from "./members.ts";
 
-const patience = { timeout: 40_000, interval: 1_000 };
+const polling = { timeout: 40_000, interval: 1_000 };
 const planUpdate = (usage: MemoryUsage) => plan({ ...observe({ size: 3, specHash: "edited" }), memory: { usage } });
 
 const visibleToClients = ["queue a", "list b", "set c", "ringbuffer d", "map e"];
@@ -32,7 +32,7 @@ describe.each(enginesToTest())("%s members", (version) => {
         await first.command(`large ${structure} 40`);
         const observed = expect.stringMatching(`the ${structure} \\(${agent ? "40" : "(3[0-9]|4[0-3])"}\\b`);
         await expect
-          .poll(async () => planUpdate(await measure()), patience)
+          .poll(async () => planUpdate(await measure()), polling)
           .toMatchObject({ by: [{ check: "NotEnoughMemory", observed }] });
         await first.command(`destroy ${structure.split(" ")[1]}`);
       }
@@ -40,7 +40,7 @@ describe.each(enginesToTest())("%s members", (version) => {
       await first.command("large replicatedMap lookup 112");
       const onEveryMember = ({ fixedBytes, possiblyFixedBytes = 0 }: MemoryUsage) =>
         fixedBytes + (agent ? 0 : possiblyFixedBytes);
-      await expect.poll(async () => onEveryMember(await measure()), patience).toBeGreaterThan(118e6);
+      await expect.poll(async () => onEveryMember(await measure()), polling).toBeGreaterThan(118e6);
       const usage = await measure();
       expect(usage.largestUnit).toBeUndefined();
       expect(sufficientSize(observe({ size: 3 }), usage, afterMemberLoss(usage))).toBeUndefined();

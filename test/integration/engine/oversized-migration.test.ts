@@ -13,13 +13,13 @@ import { observe } from "../../unit/jetcluster/core/observation-fixture.ts";
 import { heapClient, heapTargets, measureBeforeUpdate, signal } from "./measure-members.ts";
 import { enginesToTest, startCluster, type TestCluster, type TestMember } from "./members.ts";
 
-const patience = { timeout: 90_000, interval: 1_000 };
+const polling = { timeout: 90_000, interval: 1_000 };
 const errorsOf = ({ members }: TestCluster) => readOutOfMemoryErrors(heapClient, heapTargets(members), [], signal);
 
 async function fillQueue({ members }: TestCluster, megabytes: number) {
   await members[0]!.command(`large queue work ${megabytes}`);
   await expect
-    .poll(async () => (await measureBeforeUpdate(members)).largestUnit?.bytes, patience)
+    .poll(async () => (await measureBeforeUpdate(members)).largestUnit?.bytes, polling)
     .toBeGreaterThan(megabytes * 1e6);
   return measureBeforeUpdate(members);
 }
@@ -38,8 +38,8 @@ describe.each(enginesToTest())("when a second %s member joins", (version) => {
         relaxedHeapShare - 0.1,
       );
       const second = await cluster.add();
-      await expect.poll(async () => (await measureBeforeUpdate([second])).largestUnit?.name, patience).toBe("work");
-      await expect.poll(() => second.command("safe"), patience).toBe("true");
+      await expect.poll(async () => (await measureBeforeUpdate([second])).largestUnit?.name, polling).toBe("work");
+      await expect.poll(() => second.command("safe"), polling).toBe("true");
       expect(await errorsOf(cluster)).toEqual([]);
     },
     300_000,
@@ -50,12 +50,12 @@ describe.each(enginesToTest())("when a second %s member joins", (version) => {
     const first = cluster.members[0]!;
     const copyOn = async (member: TestMember) => (await measureBeforeUpdate([member])).fixedBytes - baselineBytes;
     await first.command("large replicatedMap lookup 80");
-    await expect.poll(() => copyOn(first), patience).toBeGreaterThan(80e6);
+    await expect.poll(() => copyOn(first), polling).toBeGreaterThan(80e6);
     const usage = await measureBeforeUpdate([first]);
     expect([2, 3].map((size) => canScaleUp(observe({ size: 1 }), usage, size))).toEqual([true, false]);
     const second = await cluster.add();
-    await expect.poll(() => copyOn(second), patience).toBeGreaterThan(80e6);
-    await expect.poll(() => second.command("safe"), patience).toBe("true");
+    await expect.poll(() => copyOn(second), polling).toBeGreaterThan(80e6);
+    await expect.poll(() => second.command("safe"), polling).toBe("true");
     expect(await errorsOf(cluster)).toEqual([]);
   }, 300_000);
 
@@ -65,10 +65,10 @@ describe.each(enginesToTest())("when a second %s member joins", (version) => {
     expect(canScaleUp(observe({ size: 1 }), await fillQueue(cluster, 90), 2)).toBe(false);
     await cluster.add();
     await expect
-      .poll(() => errorsOf(cluster), patience)
+      .poll(() => errorsOf(cluster), polling)
       .toEqual([{ pod: "orders-0", unit: { kind: "queue", name: "work" } }]);
     expect(await first.command("safe")).toBe("false");
     expect(await first.command("drain work 3500")).toBe("1000");
-    await expect.poll(() => first.command("safe"), patience).toBe("true");
+    await expect.poll(() => first.command("safe"), polling).toBe("true");
   }, 300_000);
 });

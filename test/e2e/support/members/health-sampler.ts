@@ -66,8 +66,8 @@ export function sampleHealth(cluster: TestedCluster): HealthSampler {
   const watching = watchPods();
   return {
     async heardFrom(members) {
-      const heard = async () => new Set(samples.map(({ uid }) => uid)).size >= members || undefined;
-      await until(`${members} members to respond`, heard, { timeoutMillis: 60_000, everyMillis });
+      const haveResponded = async () => new Set(samples.map(({ uid }) => uid)).size >= members || undefined;
+      await until(`${members} members to respond`, haveResponded, { timeoutMillis: 60_000, everyMillis });
     },
     async stop() {
       stopped = true;

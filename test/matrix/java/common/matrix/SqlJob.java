@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongUnaryOperator;
 
-/** A streaming SQL job. The engine's generator saves no position, so the job passes if it goes on to write exact results. */
+/** A streaming SQL job. The engine's generator saves no position, so the job passes if it continues to write exact results. */
 final class SqlJob extends MatrixJob<SqlJob.Query> {
 
     SqlJob(String name, List<Row> rows) {
