@@ -71,7 +71,14 @@ export function execCommand({ namespace, name }: Ref, command: string): string {
  * The command is safe only for a node that is powered off, because Kubernetes then removes the node's pods without
  * confirming that they have stopped.
  */
-export function outOfServiceCommand({ namespace, name }: Ref): string {
-  const node = `$(kubectl get pod -n ${namespace} ${name} -o 'jsonpath={.spec.nodeName}')`;
-  return `kubectl taint node "${node}" node.kubernetes.io/out-of-service=:NoExecute`;
+export function outOfServiceCommand(pod: Ref): string {
+  return `kubectl taint node ${nodeOf(pod)} node.kubernetes.io/out-of-service=:NoExecute`;
+}
+
+export function nodeStatusCommand(pod: Ref): string {
+  return `kubectl get node ${nodeOf(pod)}`;
+}
+
+function nodeOf({ namespace, name }: Ref): string {
+  return `"$(kubectl get pod -n ${namespace} ${name} -o 'jsonpath={.spec.nodeName}')"`;
 }

@@ -4,7 +4,7 @@ import { label } from "../../../../api/jetcluster/labels-annotations-and-names.t
 import { formatCount } from "../../../../lib/format-numbers.ts";
 import { groupBy } from "../../../../lib/group-by.ts";
 import type { Millis } from "../../../../lib/millis.ts";
-import { outOfServiceCommand } from "../../messages/kubectl-commands.ts";
+import { nodeStatusCommand, outOfServiceCommand } from "../../messages/kubectl-commands.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { memberOfPod } from "../../model/membership/member-of-pod.ts";
 import { explainSlowTermination, type UnreadyPod, unreadyPods } from "../../model/pods/explain-unready-pods.ts";
@@ -139,8 +139,11 @@ export function isOnUnreachableNode(pod: PreviousPod, { now }: ClusterContext): 
   return pod.nodeLost || (pod.deletionDeadline !== undefined && now > pod.deletionDeadline + unreachableAfterMillis);
 }
 
-function nodeUnreachable(lost: readonly PreviousPod[], { cluster }: ClusterContext): Blocker {
+/** The taint ends every pod of a node, so it is offered only if Kubernetes reports that the node is silent. */
+function nodeUnreachable(pods: readonly PreviousPod[], { cluster }: ClusterContext): Blocker {
+  const lost = pods.filter(({ nodeLost }) => nodeLost);
   const first = lost[0];
+  if (!first) return terminationOverdue(pods, cluster.metadata.namespace);
   return {
     check: "NodeUnreachable",
     observed: `the node of ${lost.map((pod) => pod.name).join(", ")} does not report, so it is not known whether the member still runs`,
@@ -149,7 +152,20 @@ function nodeUnreachable(lost: readonly PreviousPod[], { cluster }: ClusterConte
       "recover the node; if it is permanently shut down: " +
       "kubectl taint node NODE node.kubernetes.io/out-of-service=:NoExecute. " +
       "No pod is ever force-deleted by the operator",
-    command: first && outOfServiceCommand({ namespace: cluster.metadata.namespace, name: first.name }),
+    command: outOfServiceCommand({ namespace: cluster.metadata.namespace, name: first.name }),
+  };
+}
+
+function terminationOverdue(pods: readonly PreviousPod[], namespace: string): Blocker {
+  const names = pods.map(({ name }) => name);
+  return {
+    check: "NodeUnreachable",
+    observed: `still terminating after the grace period: ${names.join(", ")}; it is not known whether the node works or the member still runs`,
+    needed: "these pods fully terminated",
+    remedy:
+      "check the node first. If it is Ready, look at the pod's finalizers and events and at the kubelet's log. " +
+      "Only if it is powered off, mark it as out of service, which removes all its pods",
+    command: names[0] && nodeStatusCommand({ namespace, name: names[0] }),
   };
 }
 

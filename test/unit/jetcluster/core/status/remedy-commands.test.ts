@@ -40,6 +40,12 @@ const cases: readonly [situation: string, about: Case, check: string, command: s
     "ForeignClusterState",
     "kubectl exec -n shop orders-0 -c engine -- hz-cluster-admin -c orders -o change-state -s active",
   ],
+  [
+    "a pod that outlives its grace period on a node that may work",
+    { size: 3, pod: { 1: { terminating: true, deletionDeadline: 0 } } },
+    "NodeUnreachable",
+    `kubectl get node "$(kubectl get pod -n shop orders-1 -o 'jsonpath={.spec.nodeName}')"`,
+  ],
   ["a node that does not report", { size: 3, pod: { 1: { nodeLost: true } } }, "NodeUnreachable", taint("orders-1")],
   [
     "a member that ends again and again",
