@@ -1,4 +1,5 @@
 import type { AddressPolicy } from "../../engine/allowed-address-policy.ts";
+import { createEngineRest } from "../../engine/rest/client.ts";
 import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 import type { Output } from "../command/inspect-volume.ts";
 import { UsageError } from "../command-line/parse-command-line.ts";
@@ -7,7 +8,7 @@ import { runBackupTask } from "./backup-task.ts";
 import { runCopySnapshotTask } from "./copy-snapshot-task.ts";
 import { serveHealth } from "./health-server.ts";
 import { progressLog } from "./progress-log.ts";
-import { resolveMembers } from "./resolve-member-addresses.ts";
+import { resolveMembers, withoutDroppedMember } from "./resolve-member-addresses.ts";
 import { runRestoreTask } from "./restore-task.ts";
 import { runSaveTask } from "./save-task.ts";
 import { formatTerminationMessage, writeTerminationMessage } from "./termination-message.ts";
@@ -53,15 +54,20 @@ async function runTask(given: Task, { output, signal, addresses }: ArchiveJobOpt
   if (given.kind === "copy-snapshot") return await runCopySnapshotTask(given, { output, signal, addresses });
   const log = given.kind === "backup" ? progressLog(output.printError) : undefined;
   await using health = await serveHealth(given.healthPort, log);
-  const task = given.kind === "backup" ? await withResolvedMembers(given) : given;
+  const task = given.kind === "backup" ? await withResolvedMembers(given, addresses, signal) : given;
   const access = { clusterName: task.clusterName, members: task.members, ...(addresses && { addresses }) };
   const options = { access, health, signal };
   if (task.kind === "save") return await runSaveTask(task, options);
   return task.kind === "backup" ? await runBackupTask(task, options) : await runRestoreTask(task, options);
 }
 
-async function withResolvedMembers(task: BackupTask): Promise<BackupTask> {
+async function withResolvedMembers(
+  task: BackupTask,
+  addresses: AddressPolicy | undefined,
+  signal: AbortSignal,
+): Promise<BackupTask> {
   if (!task.membersOf) return task;
-  const members = await resolveMembers(task.membersOf, "the next backup runs when members are running");
+  const pods = await resolveMembers(task.membersOf, "the next backup runs when members are running");
+  const members = await withoutDroppedMember(pods, createEngineRest(addresses ? { addresses } : {}), signal);
   return { ...task, members, size: members.length };
 }
