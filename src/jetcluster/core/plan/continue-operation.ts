@@ -10,7 +10,7 @@ import { continueBootstrap } from "./lifecycle/bootstrap.ts";
 import { undoLatePassive } from "./lifecycle/reactivate-after-aborted-stop.ts";
 import { continueStart } from "./lifecycle/start.ts";
 import { continueStop, hasNothingToLose, stop } from "./lifecycle/stop.ts";
-import { recordMembersDuringChange } from "./loss/record-current-members.ts";
+import { identifyCluster } from "./loss/record-current-members.ts";
 import { continueMembershipChange } from "./scaling/continue-membership-change.ts";
 import type { Step } from "./step/step.ts";
 
@@ -27,7 +27,7 @@ function preemptOperation(context: LedgerContext): Step | undefined {
   const verified = operation?.kind === "Stop" ? recordVerifiedArchive(context, operation) : undefined;
   if (verified) return verified;
   const restore = mayRestoreDuringOperation(context) ? restoreAfterPartialLoss(context) : undefined;
-  return restore ?? recordMembersDuringChange(context);
+  return restore ?? identifyCluster(context);
 }
 
 function nextStep(context: LedgerContext): Step | undefined {

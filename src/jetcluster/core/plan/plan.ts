@@ -26,7 +26,7 @@ import { stopIfRequested } from "./lifecycle/stop.ts";
 import { trackJobs } from "./lifecycle/track-lost-and-resubmitted-jobs.ts";
 import { detectLostPartitions } from "./loss/detect-lost-partitions.ts";
 import { detectPartialLoss } from "./loss/detect-partial-loss.ts";
-import { recordMembers } from "./loss/record-current-members.ts";
+import { identifyCluster, recordMembers } from "./loss/record-current-members.ts";
 import { blockOnTotalLoss } from "./loss/total-loss.ts";
 import { firstStep, type Rule, requires, unlessDeleting, withRepair } from "./rule-combinators.ts";
 import { deleteSurplusClaim } from "./scaling/delete-surplus-pvcs.ts";
@@ -48,7 +48,7 @@ const rules: readonly Rule[] = [
   bootstrap,
   recoverLedger,
   withRepair([
-    // These rules apply even during an operation. They record lost members and jobs, whatever the cause.
+    // These rules record facts. They come before the operations, which may wait for hours.
     enforceReplicas,
     deleteUnwantedArchiveJob,
     deleteUnwantedImageCheck,
@@ -59,14 +59,15 @@ const rules: readonly Rule[] = [
     trackJobs,
     recordMemoryRisk,
     recordMemberPods,
+    recordMembers,
+    recordNewestBackup,
     followRecommendation,
     // Continue the operation in progress, or handle a stopped cluster.
     continueOperation,
     selectBackup,
     startIfStopped,
     // No operation is in progress. First handle problems and the user's decisions.
-    recordMembers,
-    recordNewestBackup,
+    identifyCluster,
     restoreAfterTotalLoss,
     restoreAfterPartialLoss,
     withJobLockRespected(stopIfRequested),

@@ -15,7 +15,9 @@ import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
 import { runningClusterName } from "../../model/spec/stop-or-restart-needed.ts";
 import { backupBlocker } from "../checks/archive/archive-volume-usable.ts";
+import { checkMajorityActive, membersAccountedFor } from "../checks/cluster-health.ts";
 import { nextLockRequest } from "../checks/jet-jobs-and-lock.ts";
+import { markersCounted } from "../checks/unacknowledged-data-loss.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
 
@@ -25,8 +27,6 @@ export function backupSource(context: ClusterContext): BackupSource | undefined 
   if (!cluster.spec.backup || !statefulSet || !ledger || backupBlocker(context)) return undefined;
   const isLost =
     hasLoss(context, "Total") || partialLossSinceArchive(context) !== undefined || ledger.earlierLoss?.certain;
-  // Jobs that the operator suspended for a membership change would be copied as if the user had suspended them.
-  const isRunningNormally = !ledger.stopped && !ledger.operation && suspendedJobs(ledger).length === 0;
   // Backups already pause for a request, so that none starts as the lock is granted and none keeps a JetJob waiting.
   const isJobBeingReplaced = ledger.jobLock !== undefined || nextLockRequest(context) !== undefined;
   return {
@@ -34,9 +34,14 @@ export function backupSource(context: ClusterContext): BackupSource | undefined 
     clusterName: runningClusterName(context),
     mapStores: statefulSet.mapStores ?? mapStoresFromSpec(cluster.spec),
     ...(context.config?.running && { declared: context.config.running.declared }),
-    clusterId: isRunningNormally && !isLost && !isJobBeingReplaced ? ledger.clusterId : undefined,
+    clusterId: isRunningNormally(ledger) && !isLost && !isJobBeingReplaced ? ledger.clusterId : undefined,
     retainedNonce: ledger.archive?.nonce,
   };
+}
+
+/** Jobs that the operator suspended for a membership change would be copied as if the user had suspended them. */
+function isRunningNormally(ledger: Ledger): boolean {
+  return !ledger.stopped && !ledger.operation && suspendedJobs(ledger).length === 0;
 }
 
 /**
@@ -53,7 +58,10 @@ function prefixTakeOver({ cluster: { spec }, ledger }: ClusterContext): Pick<Bac
 /** Records the newest good backup as the archive to restore from, if it is newer than the archive of the last stop. */
 export function recordNewestBackup(context: LedgerContext): Step | undefined {
   const { ledger } = context;
-  if (backupBlocker(context)) return undefined;
+  if (backupBlocker(context) || !isRunningNormally(ledger)) return undefined;
+  // While members come and go, it is not known yet whether the backup lacks partitions.
+  if (ledger.changing && ((membersAccountedFor(context) && checkMajorityActive(context)) || markersCounted(context)))
+    return undefined;
   const [newest] = (context.archive?.backups ?? [])
     .flatMap(({ phase, result }) => (result && terminalPhases.includes(phase) ? [result] : []))
     .filter((result) => holdsIntactState(context, result.clusterId) && !overlapsOperation(ledger, result))
@@ -76,11 +84,12 @@ const terminalPhases: readonly ArchiveJobFacts["phase"][] = ["Succeeded", "Faile
 const beganAt = ({ since = "" }: ArchiveResult) => Date.parse(since) || 0;
 
 /**
- * Whether the backup started during a membership change or a restore. Jobs that the operator had suspended would then
- * look suspended by the user, and maps may have been incomplete.
+ * Whether the backup may have started during an earlier operation, which a membership change can replace without ending
+ * it. Jobs that the operator had suspended would then look suspended by the user, and maps may have been incomplete.
  */
-function overlapsOperation({ lastOperation }: Ledger, backup: ArchiveResult): boolean {
-  return lastOperation !== undefined && beganAt(backup) < Date.parse(lastOperation.finishedAt);
+function overlapsOperation({ lastOperation, changing }: Ledger, backup: ArchiveResult): boolean {
+  const end = changing?.since ?? lastOperation?.finishedAt;
+  return end !== undefined && beganAt(backup) < Date.parse(end);
 }
 
 /** Whether a JetJob may have been replacing its job during the backup, which would then lack that job. */

@@ -1,9 +1,18 @@
-/** Combines the gates on pods and members into the levels of health that steps require. */
+/**
+ * The levels of health that steps require, from the highest to the lowest. A step takes the lowest one that makes it safe.
+ * - `healthy`: every member is present. Adding a member, or removing one that holds data, needs this.
+ * - `majorityAlone`: the absent pods run no process. This is enough to save, restore, and change jobs.
+ * - `membersAccountedFor`: the same, without counting the pods of an unfinished scale-up. This is enough to record facts.
+ * - `checkMajorityActive`: the absent members may still run. This is enough to undo a stop.
+ */
 
+import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
+import { remainingMemberCount } from "../../ledger/ledger.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { dataMemberCount, undividedView } from "../../model/membership/group-members-by-view.ts";
-import { anyCannotJoin } from "../../model/pods/find-stuck-and-non-member-pods.ts";
+import { anyCannotJoin, cannotJoin, expectedPodSlots } from "../../model/pods/find-stuck-and-non-member-pods.ts";
+import type { PodSlot } from "../../model/pods/pod-state-per-ordinal.ts";
 import type { Blocker } from "../step/step.ts";
 import { firstBlocker, type Gate } from "./gates.ts";
 import {
@@ -44,8 +53,8 @@ export const steadyStateGates: readonly Gate[] = [
 ];
 
 /**
- * Every member is present, agrees with the others, is active, and can be lost without data loss. Most steps require
- * this, and the Ready condition reports it.
+ * Every member is present, agrees with the others, is active, and can be lost without data loss. The Ready condition
+ * reports this.
  */
 export const healthy: Gate = (context) => firstBlocker(context, [...steadyStateGates, allPartitionsSafe]);
 
@@ -67,8 +76,7 @@ export function isHealthy(context: ClusterContext): boolean {
 export function checkMajorityActive(context: LedgerContext): Blocker | undefined {
   const { quorumBase } = context.ledger;
   const blocker = healthy(context);
-  if (!blocker || firstBlocker(context, [surplusPodsGone, remainingMembersSafe, clusterActive, noMemberLeaving]))
-    return blocker;
+  if (!blocker || firstBlocker(context, presentMembersGates)) return blocker;
   const present = dataMemberCount(undividedView(context.views));
   return present >= majorityOf(quorumBase) ? undefined : blocker;
 }
@@ -78,7 +86,7 @@ export function checkMajorityActive(context: LedgerContext): Blocker | undefined
  * no data.
  */
 export const remainingMembersHealthy: Gate = (context) =>
-  firstBlocker(context, [allNodesReachable, surplusPodsGone, remainingMembersSafe, clusterActive, noMemberLeaving]);
+  firstBlocker(context, [allNodesReachable, ...presentMembersGates]);
 
 /**
  * Returns the gates for removing the last member. Normally the whole cluster must be healthy. If one of the pods to be
@@ -88,4 +96,48 @@ export function scaleDownGates(context: ClusterContext, target: number): readonl
   return anyCannotJoin(context, target)
     ? [remainingMembersHealthy, noMemberJoining, remainingPodsReady(target)]
     : [healthy];
+}
+
+const presentMembersGates: readonly Gate[] = [surplusPodsGone, remainingMembersSafe, clusterActive, noMemberLeaving];
+
+/** A majority is healthy, and no other member can be running. */
+export const majorityAlone: Gate = (context) => allowingAbsentPods(context, healthy);
+
+/** Like `majorityAlone`, but pods that a scale-up has added do not raise the majority. No job may start on this basis. */
+export const membersAccountedFor: Gate = (context) =>
+  allowingAbsentPods(context, healthy, { base: context.ledger && remainingMemberCount(context.ledger) });
+
+interface Absence {
+  readonly isAbsent?: (slot: PodSlot, context: ClusterContext) => boolean;
+  /** What the members that are present must pass. */
+  readonly gates?: readonly Gate[];
+  /** The size of which they must be a majority. */
+  readonly base?: number | undefined;
+}
+
+/**
+ * Passes if `complete` does, or if each pod is either absent or part of one view that holds a majority. With less, the
+ * absent pods could form a larger cluster. Members with volumes are never absent, because their data outlives them.
+ */
+export function allowingAbsentPods(
+  context: ClusterContext,
+  complete: Gate,
+  { isAbsent = runsNoProcess, gates = presentMembersGates, base = context.ledger?.quorumBase }: Absence = {},
+): Blocker | undefined {
+  const blocker = complete(context);
+  if (!blocker || base === undefined || keepsStateOnMemberVolumes(context)) return blocker;
+  const absent = expectedPodSlots(context).filter((slot) => isAbsent(slot, context)).length;
+  const present = connectedMemberCount(context);
+  const isMajority = absent > 0 && present >= majorityOf(base) && present + absent === context.replicas;
+  return isMajority && !firstBlocker(context, gates) ? undefined : blocker;
+}
+
+/** A pod of an earlier StatefulSet keeps its successor from being created, and its member may still run. */
+export function runsNoProcess(slot: PodSlot, { earlierPods }: ClusterContext): boolean {
+  const waitsBehindRejectedPod = !slot.pod && slot.phase === "Pending";
+  return (cannotJoin(slot) || waitsBehindRejectedPod) && !earlierPods.some(({ ordinal }) => ordinal === slot.ordinal);
+}
+
+export function connectedMemberCount({ views }: ClusterContext): number {
+  return dataMemberCount(undividedView(views));
 }

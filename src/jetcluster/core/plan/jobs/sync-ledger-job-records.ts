@@ -28,7 +28,7 @@ import {
 import { membersMissingFrom, undividedView, type View } from "../../model/membership/group-members-by-view.ts";
 import { observationTime } from "../../model/observation.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
-import { isHealthy } from "../checks/cluster-health.ts";
+import { membersAccountedFor } from "../checks/cluster-health.ts";
 import { consumeEarlierAcceptance } from "../loss/detect-partial-loss.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
@@ -79,7 +79,7 @@ function currentJobRecords(context: LedgerContext, before: LedgerJobRecords): Le
   // cluster.
   if (!view) return views.views.length > 1 ? withSettled(before, undefined) : before;
   if (!isJobListFromRecordedCluster(context)) return before;
-  const isClusterHealthy = isHealthy(context);
+  const isClusterHealthy = membersAccountedFor(context) === undefined;
   const known = [...before.waiting, ...before.vanished.flatMap(({ waited }) => waited ?? [])];
   const again = known.map((job) =>
     suspendedAgain(job, context, isAnyMemberMissing(context.ledger.members ?? [], view)),
@@ -116,7 +116,7 @@ function suspendedAgain(waiting: WaitingJob, context: ClusterContext, missing: b
 }
 
 /**
- * Whether the job is still waiting to be resumed. This is evaluated only when all members form one view, because an
+ * Whether the job is still waiting to be resumed. This is evaluated only when all running members form one view, because an
  * unresponsive part of the cluster may have a copy of the job. A record is dropped if the job is running, has ended, is
  * gone or is damaged, or if it has run since and the user suspended it.
  */

@@ -1,30 +1,30 @@
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
+import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { currentIdentity } from "../../model/membership/current-cluster-identity.ts";
 import { readyToSave } from "../checks/archive/save-with-absent-pods.ts";
-import { isHealthy, steadyStateGates } from "../checks/cluster-health.ts";
+import { membersAccountedFor, steadyStateGates } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import type { Step } from "../step/step.ts";
 import { detectTotalLoss } from "./total-loss.ts";
 
-/**
- * Records the members in the ledger whenever all of them are present. `detectTotalLoss` plans that write, and reports a
- * total loss if they are a different cluster. In Archive mode, `readyToSave` does not wait for pods that are not members
- * and hold no data. They stay out of the record, so that they neither count as lost later nor delay a scheduled backup.
- */
+/** Records the members, or a total loss if they are a different cluster. It never waits. */
 export function recordMembers(context: LedgerContext): Step | undefined {
-  const isComplete = usesArchive(context)
-    ? allRecordedMembersPresent(context) || !firstBlocker(context, [readyToSave])
-    : isHealthy(context);
-  return isComplete ? detectTotalLoss(context) : undefined;
+  const step = identifyCluster(context);
+  return step?.kind === "effect" ? step : undefined;
 }
 
 /**
- * Records the members during a membership change, as in steady state. A rolling update replaces every member, which
- * must not look like a loss.
+ * Like `recordMembers`, but waits while it is unknown whether new members are the same cluster. Pods that run no process
+ * stay out of the record, so that they neither count as lost later nor delay a scheduled backup.
  */
-export function recordMembersDuringChange(context: LedgerContext): Step | undefined {
-  return tooFewMembersRecorded(context) && isHealthy(context) ? detectTotalLoss(context) : undefined;
+export function identifyCluster(context: LedgerContext): Step | undefined {
+  const { operation, stopped, changing } = context.ledger;
+  if (operation || stopped) return undefined;
+  if (changing && !tooFewMembersRecorded(context) && !hasLoss(context, "Total")) return undefined;
+  const isKnownForSave = () =>
+    !changing && usesArchive(context) && (allRecordedMembersPresent(context) || !readyToSave(context));
+  return !membersAccountedFor(context) || isKnownForSave() ? detectTotalLoss(context) : undefined;
 }
 
 /**

@@ -60,7 +60,7 @@ export function whyLossUnknown({
   views,
   live,
 }: Assessment): Pick<ConditionResult, "reason" | "message"> | undefined {
-  if (ledger?.formedSize === undefined || ledger.stopped || currentOperation) return undefined;
+  if (ledger?.formedSize === undefined || ledger.stopped || ledger.operation) return undefined;
   if (live === 0) {
     return {
       reason: "MembersUnknown",
@@ -74,6 +74,7 @@ export function whyLossUnknown({
       "None of the members that were last connected answers. Whether jobs or data are lost will be known when all members are connected.";
     return { reason: "MembersReplaced", message };
   }
+  if (currentOperation) return undefined;
   const backups = currentBackupCount(context);
   // A pod that held no data when the members were last recorded is not in the list.
   const size = Math.min(formedSize, before.length || formedSize);

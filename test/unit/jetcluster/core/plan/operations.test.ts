@@ -32,6 +32,7 @@ import {
   uuidAt,
   viewWith,
 } from "../observation-fixture.ts";
+import { observeAfterRecording } from "./absent-pods-fixture.ts";
 import { summarizeStep } from "./summarize-step.ts";
 
 const at = "2026-01-01T11:00:00.000Z";
@@ -1264,7 +1265,7 @@ const cases: Record<string, [string, Case, string][]> = {
 
 describe.each(Object.entries(cases))("%s", (_, table) => {
   test.each(table)("%s", (_, scenario, expected) => {
-    expect(summarizeStep(plan(observe(scenario)))).toBe(expected);
+    expect(summarizeStep(plan(observeAfterRecording(scenario)))).toBe(expected);
   });
 });
 

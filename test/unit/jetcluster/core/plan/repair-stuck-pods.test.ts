@@ -26,6 +26,7 @@ import {
   withOperationRecord,
 } from "../legacy-ledger-fixture.ts";
 import { type Case, clusterUid, formedLedger, now, observe, uuidAt } from "../observation-fixture.ts";
+import { observeAfterRecording } from "./absent-pods-fixture.ts";
 import { summarizeStep } from "./summarize-step.ts";
 
 /** A corrected spec must reach pods that cannot run with their current template, whatever operation is in progress. */
@@ -463,7 +464,7 @@ const cases: Record<string, [string, Case, string][]> = {
 
 describe.each(Object.entries(cases))("a corrected spec when %s", (_, table) => {
   test.each(table)("%s", (_, scenario, expected) => {
-    expect(summarizeStep(plan(observe(scenario)))).toBe(expected);
+    expect(summarizeStep(plan(observeAfterRecording(scenario)))).toBe(expected);
   });
 });
 

@@ -1,10 +1,12 @@
 import { expect, test } from "vitest";
 import type { JetClusterStatus } from "../../../../../src/api/jetcluster/jet-cluster.ts";
 import { annotation, finalizer } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { observedLedger } from "../../../../../src/jetcluster/core/model/observed-ledger.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts";
 import { type Case, clusterUid, formedLedger, now, observe } from "../observation-fixture.ts";
+import { observeAfterRecording } from "../plan/absent-pods-fixture.ts";
 
 const lostAt = "2026-01-01T11:00:00.000Z";
 const accept = (action: string) =>
@@ -145,7 +147,8 @@ const cases: readonly [situation: string, about: Case, check: string, command: s
 ];
 
 test.each(cases)("the status has the complete remedy command for %s", (_, scenario, check, command) => {
-  const blocked = statusAt(scenario).blockedBy?.find((each) => each.check === check);
+  const ledger = observedLedger(observeAfterRecording(scenario));
+  const blocked = statusAt({ ...scenario, ...(ledger && { ledger }) }).blockedBy?.find((each) => each.check === check);
   expect(blocked, "the check is reported").toBeDefined();
   expect(blocked?.command).toBe(command);
 });

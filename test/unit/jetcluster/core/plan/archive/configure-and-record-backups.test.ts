@@ -4,7 +4,7 @@ import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger
 import { recordTotalLoss, withPartialLoss } from "../../../../../../src/jetcluster/core/ledger/loss-transitions.ts";
 import { beginRestore, enterLoading } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { beginArchiveStop, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
-
+import { recordMembershipChange } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import type {
   ArchiveFacts,
   ArchiveJobFacts,
@@ -15,6 +15,7 @@ import { backupSource } from "../../../../../../src/jetcluster/core/plan/archive
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
 import { type Case, clusterUid, formedLedger, observe, uuidAt } from "../../observation-fixture.ts";
+import { growingTo, plannedLedger, withPendingPods } from "../absent-pods-fixture.ts";
 
 /** Tests the backups that the CronJob makes of a running cluster. */
 const at = "2026-01-01T11:00:00.000Z";
@@ -181,4 +182,24 @@ test.each([
   ],
 ])("decides whether to schedule backups of %s", (_, ledger, clusterId) => {
   expect(backupSource(clusterContext(observe(cluster({ ledger }))))?.clusterId).toBe(clusterId);
+});
+
+describe.each([5, 7])("while a scale-up to %i members waits for room", (size) => {
+  const growing = { ...growingTo(size, 90), archive: older };
+  const waiting = (ledger: Ledger) =>
+    cluster({ ...withPendingPods(3, size), spec: { ...spec, replicas: size }, ledger });
+
+  test("a backup is recorded", () => {
+    expect(archiveAfter(waiting(growing))).toMatchObject({ generation: 9 });
+  });
+
+  test("a backup is not recorded if the change has suspended jobs", () => {
+    const ledger = recordMembershipChange(growing, { suspended: [{ id: "r", refresh: false }] }, at);
+    expect(archiveAfter(waiting(ledger))).toBeUndefined();
+  });
+
+  test("a total loss is recorded", () => {
+    const ledger = { ...growing, members: ["a", "b", "c"], clusterId: "before" };
+    expect(plannedLedger(observe(waiting(ledger)))?.stateLost).toMatchObject({ clusterId: "before" });
+  });
 });

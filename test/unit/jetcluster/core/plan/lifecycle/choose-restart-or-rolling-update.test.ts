@@ -6,6 +6,7 @@ import { buildStatus } from "../../../../../../src/jetcluster/core/status/status
 import { naming } from "../../../../../naming.ts";
 import { beginLegacyRollout } from "../../legacy-ledger-fixture.ts";
 import { type Case, clusterUid, formedLedger, now, observe } from "../../observation-fixture.ts";
+import { observeAfterRecording } from "../absent-pods-fixture.ts";
 import { summarizeStep } from "../summarize-step.ts";
 
 const nightly = { name: "nightly", schedule: "0 2 * * *", durationSeconds: 3_600, timeZone: "Europe/Berlin" };
@@ -56,7 +57,9 @@ describe("outside all maintenance windows", () => {
       "wait PodsNotReady",
     ],
   ])("%s", (_, scenario, expected) => {
-    expect(summarizeStep(plan(observe({ ledger: formedLedger(scenario.size ?? 0), ...scenario })))).toBe(expected);
+    expect(summarizeStep(plan(observeAfterRecording({ ledger: formedLedger(scenario.size ?? 0), ...scenario })))).toBe(
+      expected,
+    );
   });
 });
 

@@ -6,9 +6,10 @@ import { isRefusedEdit } from "../../../../../../src/jetcluster/core/plan/step/i
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
 import { ledgerAfter } from "../../backup-fixture.ts";
 import { type Case, formedLedger, observe } from "../../observation-fixture.ts";
+import { observeAfterRecording } from "../absent-pods-fixture.ts";
 import { summarizeStep } from "../summarize-step.ts";
 
-const next = (scenario: Case) => summarizeStep(plan(observe(scenario)));
+const next = (scenario: Case) => summarizeStep(plan(observeAfterRecording(scenario)));
 const strict = { id: "r", protected: true, quorum: 3 };
 
 describe("a scale-down that is refused because of a protected job", () => {
