@@ -156,7 +156,14 @@ export const ledgerSchema = z.object({
    * at once than there are partition backups. After a loss `duringChange`, no member is removed until the user decides.
    */
   partLost: z
-    .object({ at: z.string(), says: z.string(), certain: z.boolean(), duringChange: z.literal(true).optional() })
+    .object({
+      at: z.string(),
+      says: z.string(),
+      certain: z.boolean(),
+      duringChange: z.literal(true).optional(),
+      /** The only evidence is that members were missing, and the markers are older than that. */
+      refutable: z.literal(true).optional(),
+    })
     .optional(),
   /** Every partition of this cluster was given a marker entry, so a partition without one has lost its data since. */
   markers: z.object({ clusterId: z.string(), withMultiMap: z.boolean() }).optional(),

@@ -64,7 +64,10 @@ export function acknowledgeLostJobs(ledger: Ledger, accepted: string): Ledger {
  * Records a certain or possible partial loss of state. The archive is not overwritten until the user has decided how to
  * continue.
  */
-export function withPartialLoss(ledger: Ledger, partLost: NonNullable<Ledger["partLost"]>): Ledger {
+export function withPartialLoss(
+  ledger: Ledger,
+  { refutable: _, ...partLost }: NonNullable<Ledger["partLost"]>,
+): Ledger {
   const loss = `some jobs or data ${partLost.certain ? "are" : "may be"} lost: ${partLost.says}`;
   return {
     ...withNextEpoch(ledger),
@@ -81,7 +84,11 @@ function lossInChange({ changing }: Ledger, loss: string): Pick<Ledger, "changin
 
 /** Like `withPartialLoss`, for a loss whose only evidence is that members were missing. */
 export function withInferredLoss(ledger: Ledger, partLost: NonNullable<Ledger["partLost"]>): Ledger {
-  const next = withPartialLoss(ledger, partLost);
+  const recorded = withPartialLoss(ledger, partLost);
+  const hasMarkers = ledger.markers?.withMultiMap && ledger.markers.clusterId === ledger.clusterId;
+  const next: Ledger = hasMarkers
+    ? { ...recorded, partLost: { ...partLost, ...recorded.partLost, refutable: true } }
+    : recorded;
   const isRefutable = ledger.markers?.clusterId === ledger.clusterId && ledger.changing?.loss === undefined;
   return next.changing && isRefutable ? { ...next, changing: { ...next.changing, lossInferred: true } } : next;
 }
@@ -97,8 +104,21 @@ export function withoutLossInChange(ledger: Ledger): Ledger {
 
 /** Records that the partition markers were written. Without a record, they are written again. */
 export function withMarkers(ledger: Ledger, markers: Ledger["markers"]): Ledger {
-  const { markers: _, ...rest } = withNextEpoch(ledger);
+  const { markers: _, ...rest } = withLossIrrefutable(ledger);
   return { ...rest, ...(markers && { markers }) };
+}
+
+/** Markers that were missing or have been written again cannot show that nothing was lost. */
+export function withLossIrrefutable(ledger: Ledger): Ledger {
+  if (!ledger.partLost) return withNextEpoch(ledger);
+  const { refutable: _, ...partLost } = ledger.partLost;
+  return { ...withNextEpoch(ledger), partLost };
+}
+
+/** Records that the markers have refuted a possible loss. */
+export function withoutPartialLoss(ledger: Ledger): Ledger {
+  const { partLost: _, ...rest } = withNextEpoch(ledger);
+  return rest;
 }
 
 /** Records the user's acknowledgment of a loss. */

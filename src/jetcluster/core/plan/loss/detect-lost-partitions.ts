@@ -1,9 +1,18 @@
 import type { Ledger } from "../../ledger/ledger.ts";
-import { withMarkers, withoutLossInChange, withPartialLoss } from "../../ledger/loss-transitions.ts";
+import {
+  withLossIrrefutable,
+  withMarkers,
+  withoutLossInChange,
+  withoutPartialLoss,
+  withPartialLoss,
+} from "../../ledger/loss-transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
+import { lostAtOnce } from "../../model/loss/detect-simultaneous-member-loss.ts";
 import { lossShownByMarkers } from "../../model/loss/loss-shown-by-markers.ts";
 import { areMarkersMissing, type CountedMarkers } from "../../model/loss/partition-marker-facts.ts";
 import { undividedView } from "../../model/membership/group-members-by-view.ts";
+import { userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
+import { majorityAlone } from "../checks/cluster-health.ts";
 import { markersCounted } from "../checks/unacknowledged-data-loss.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
@@ -22,8 +31,20 @@ export function detectLostPartitions(context: LedgerContext): Step | undefined {
   if (unconfirmed) return waitOrBlocked(unconfirmed);
   if (markers?.kind !== "Counted") return undefined;
   if (areMarkersMissing(markers)) return recordMissingMarkers(context, markers);
-  const isRefuted = ledger.changing?.lossInferred && ledger.partLost && markers.missingInMultiMap === 0;
-  return isRefuted ? writeLedger(context, withoutLossInChange(ledger), "no partition was lost") : undefined;
+  return markers.missingInMultiMap === 0 ? refuteLoss(context) : undefined;
+}
+
+/** The multimap's markers have one backup, so if all are present, no data with a backup has lost a partition. */
+function refuteLoss(context: LedgerContext): Step | undefined {
+  const { ledger } = context;
+  const message = "no partition was lost";
+  if (!ledger.partLost) return undefined;
+  if (ledger.changing)
+    return ledger.changing.lossInferred && writeLedger(context, withoutLossInChange(ledger), message);
+  if (!ledger.partLost.refutable || userAccepted(context, "restore-archive")) return undefined;
+  // Until the new members are recorded, the same loss would be inferred again.
+  if (majorityAlone(context) || lostAtOnce(context)) return undefined;
+  return writeLedger(context, withoutPartialLoss(ledger), message);
 }
 
 function recordMissingMarkers(context: LedgerContext, count: CountedMarkers): Step | undefined {
@@ -36,6 +57,7 @@ function recordMissingMarkers(context: LedgerContext, count: CountedMarkers): St
   });
   // An absent member may be cut off and bring its data back, so the markers stay as they are until all are present.
   if ((undividedView(context.views)?.members.length ?? 0) < context.replicas) {
+    if (earlier?.refutable) return writeLedger(context, withLossIrrefutable(ledger), "partition markers are missing");
     return found && !earlier ? writeLedger(context, record({ ...found, certain: false }), found.says) : undefined;
   }
   if (!found) return writeLedger(context, withMarkers(ledger, undefined), "partitions lost only their markers");

@@ -1,10 +1,16 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { readLedger, writeLedger } from "../../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
-import { withInferredLoss, withPartialLoss } from "../../../../../../src/jetcluster/core/ledger/loss-transitions.ts";
+import {
+  withInferredLoss,
+  withMarkers,
+  withPartialLoss,
+} from "../../../../../../src/jetcluster/core/ledger/loss-transitions.ts";
 import type { MarkerFacts } from "../../../../../../src/jetcluster/core/model/loss/partition-marker-facts.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import * as firstRelease from "../../../../../fixtures/planners/f63df2d.mjs";
 import { type Case, formedLedger, observe } from "../../observation-fixture.ts";
+import { plannedLedger } from "../absent-pods-fixture.ts";
 
 const ledger = formedLedger(5, { markers: { clusterId: "cluster-id", withMultiMap: true } });
 const planWith = (markers: MarkerFacts, more: Case) =>
@@ -63,6 +69,31 @@ test.each([
   const lost = record({ ...ledger, changing }, { at, says: "evidence", certain: false });
   const step = planWith({ kind: "Counted", partitions: 271, missingInMap: 0, missingInMultiMap: 0 }, { ledger: lost });
   if (step.kind !== "effect" || step.effect.kind !== "WriteLedger") throw new Error(JSON.stringify(step));
-  expect(step.effect.ledger.partLost).toEqual({ at, says: "evidence", certain: false, duringChange });
+  expect(step.effect.ledger.partLost).toEqual({
+    at,
+    says: "evidence",
+    certain: false,
+    ...(duringChange ? { duringChange } : { refutable: true }),
+  });
   expect(step.effect.ledger.lastOperation?.result === "Abandoned").toBe(duringChange === true);
+});
+
+describe("a possible loss after members were missing together", () => {
+  const doubt = { at: "2026-01-01T11:00:00.000Z", says: "2 of 5 members were missing at once", certain: false };
+  const inferred = withInferredLoss(ledger, doubt);
+  const complete = { kind: "Counted", partitions: 271, missingInMap: 0, missingInMultiMap: 0 } as const;
+
+  test("is cleared by complete markers", () => {
+    const next = plannedLedger({ ...observe({ size: 5, ledger: inferred }), markers: complete });
+    expect(next).toEqual({ ...ledger, epoch: inferred.epoch + 1 });
+  });
+
+  test.each<[string, Ledger, MarkerFacts]>([
+    ["were first written after it", withMarkers(withInferredLoss(formedLedger(5), doubt), ledger.markers), complete],
+    ["were written again", withMarkers(inferred, ledger.markers), complete],
+    ["are not its only evidence", withPartialLoss(inferred, inferred.partLost!), complete],
+    ["do not cover data with one backup", inferred, { ...complete, missingInMultiMap: undefined }],
+  ])("stays if the markers %s", (_, recorded, markers) => {
+    expect(planWith(markers, { ledger: recorded }).kind).toBe("done");
+  });
 });
