@@ -39,6 +39,8 @@ export class GroundTruth {
   membersChangedAt = 0;
   /** When a member was last missing, unsafe or unreachable. */
   unhealthyAt = never;
+  #majorityAloneAt = never;
+  #isMajorityAlone = false;
   #together = "";
   /** The number of members when pods and view last matched. */
   settledSize = 0;
@@ -93,6 +95,11 @@ export class GroundTruth {
   wasWholeAndReachable(size: number): boolean {
     const at = Math.min(this.#podsAt.get(size) ?? never, this.#viewAt.get(size - this.#withoutRoom()) ?? never);
     return this.recently(this.#reachableAt) && this.recently(at);
+  }
+
+  /** True if a majority of the quorum base was in one safe view within the window, and no other pod had an address. */
+  wasMajorityAlone(): boolean {
+    return this.recently(this.#majorityAloneAt);
   }
 
   /** True if all subclusters were PASSIVE at the direct poll before a write, or at any time since. */
@@ -162,6 +169,7 @@ export class GroundTruth {
     if (this.#seen.reachable) this.#reachableAt = now;
     const { pods, view, reachable } = this.#seen;
     if (pods === undefined || view !== pods || !reachable) this.unhealthyAt = now;
+    if (this.#isMajorityAlone) this.#majorityAloneAt = now;
     if (this.#seen.passive) this.#passiveAt = now;
   }
 
@@ -186,6 +194,11 @@ export class GroundTruth {
       passive: engine.subclusters.every((subcluster) => subcluster.state === "PASSIVE"),
       reachable: engine.joined.every((member) => network.reachedByOperator(member.address)),
     };
+    const { view = 0 } = this.#seen;
+    this.#isMajorityAlone =
+      view < replicas &&
+      2 * view > (this.#world.ledger?.quorumBase ?? replicas) &&
+      pods.filter((pod) => pod.status?.podIP !== undefined).length === view;
     this.lasted();
     if (!this.settled()) return;
     this.settledSize = replicas;

@@ -39,8 +39,9 @@ export const resumeOnQuorum: Invariant = {
     // An operation lists its jobs when it begins. The engine does not report who suspended a job after that.
     const early = (job.suspensionAskedAt ?? Number.POSITIVE_INFINITY) < jobListTime(world) - observationWindowMillis;
     if (job.suspendedBy === "person" && early) return `${job.id} was suspended by its user`;
+    const isRestoredMajority = operation?.archive !== undefined && world.truth.wasMajorityAlone();
     // Jobs that an aborted stop had suspended do not wait for members that were lost in the meantime.
-    if (operation?.kind !== "Stop" && !world.truth.wasWhole(specReplicas(world.statefulSet)))
+    if (operation?.kind !== "Stop" && !isRestoredMajority && !world.truth.wasWhole(specReplicas(world.statefulSet)))
       return `${job.id} resumed while the cluster was not whole`;
     return checkMajority(world, job, subcluster.members.length);
   },

@@ -38,7 +38,8 @@ export async function observeJobs(
   const connected = undividedView(membershipViews(partialObservation))?.members.length ?? 0;
   const hasMajority = connected * 2 > size;
   const ledger = observedLedger(cached);
-  if (joined.length === 0 || (joined.length < size && (!hasMajority || awaitsEmptyMembers(ledger)))) return undefined;
+  const awaitsMore = awaitsEmptyMembers(ledger) && !(isPodRejected(state) && joined.length === cached.pods.length);
+  if (joined.length === 0 || (joined.length < size && (!hasMajority || awaitsMore))) return undefined;
   const isIdle = ledger !== undefined && isLedgerIdle(ledger) && !mayResume(cached.cluster, ledger);
   // Autoscaling begins a change without an edit of the spec.
   const keepsSize = (ledger?.autoscaledReplicas ?? size) === size;
@@ -58,6 +59,12 @@ export async function observeJobs(
     },
     signal,
   );
+}
+
+/** Whether the last events said that a pod cannot be created, for example because of a quota. */
+function isPodRejected({ warningEvents }: PerClusterState): boolean {
+  const events = warningEvents?.reading?.facts.warningEvents ?? [];
+  return events.some(({ object, uid }) => uid === undefined && object.startsWith("Pod/"));
 }
 
 /**

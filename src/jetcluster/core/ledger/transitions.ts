@@ -96,7 +96,7 @@ export function enterStep(ledger: Ledger, step: LedgerOperation["step"], at: str
  * Finishes the operation after a single view of exactly the ordinals 0…size−1 was seen, with all members safe. Only
  * here may `quorumBase` fall, because no member outside that view is left that could count toward a majority. The exact
  * set of members matters for that, not just their number. After an aborted stop, members may be missing, so
- * `quorumBase` does not fall then.
+ * `quorumBase` does not fall then. A restore may also end without some members, but only if `quorumBase` is its size.
  */
 export function finishOperation(ledger: Ledger, size: number, at: string, message?: string): Ledger {
   const { operation, changing, submitAgain, rolloutInterrupted, ...rest } = withNextEpoch(ledger);

@@ -6,6 +6,8 @@ import { userAccepted } from "../model/spec/risk-acceptance-annotation.ts";
 import { isStopRequested } from "../model/spec/stop-or-restart-needed.ts";
 import { recordVerifiedArchive } from "./archive/await-and-record-archive.ts";
 import { restoreAfterPartialLoss } from "./archive/restore-after-partial-loss.ts";
+import { restoreAfterTotalLoss } from "./archive/restore-after-total-loss.ts";
+import { isHealthy, membersAccountedFor } from "./checks/cluster-health.ts";
 import { continueBootstrap } from "./lifecycle/bootstrap.ts";
 import { undoLatePassive } from "./lifecycle/reactivate-after-aborted-stop.ts";
 import { continueStart } from "./lifecycle/start.ts";
@@ -27,7 +29,7 @@ function preemptOperation(context: LedgerContext): Step | undefined {
   const verified = operation?.kind === "Stop" ? recordVerifiedArchive(context, operation) : undefined;
   if (verified) return verified;
   const restore = mayRestoreDuringOperation(context) ? restoreAfterPartialLoss(context) : undefined;
-  return restore ?? identifyCluster(context);
+  return restore ?? identifyCluster(context) ?? restoreInsteadOfChange(context);
 }
 
 function nextStep(context: LedgerContext): Step | undefined {
@@ -65,4 +67,10 @@ function stopsImmediately(context: LedgerContext): boolean {
 function mayRestoreDuringOperation(context: LedgerContext): boolean {
   const { operation } = context.ledger;
   return operation?.kind !== "Start" || operation.step === "Releasing";
+}
+
+/** A change that lacks a pod may never finish, and after a total loss it has no data to protect. */
+function restoreInsteadOfChange(context: LedgerContext): Step | undefined {
+  const lacksPod = context.ledger.changing && !isHealthy(context) && !membersAccountedFor(context);
+  return lacksPod ? restoreAfterTotalLoss(context) : undefined;
 }

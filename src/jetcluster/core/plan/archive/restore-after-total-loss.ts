@@ -12,7 +12,7 @@ import { lossAcknowledgement, requiredAcceptValue, userAccepted } from "../../mo
 import { archiveVolumeExists, volumeFree } from "../checks/archive/archive-volume-usable.ts";
 import { automaticRestoreVerdict } from "../checks/archive/automatic-restore-allowed.ts";
 import { loweredQuorum } from "../checks/archive/enough-members-for-archived-jobs.ts";
-import { healthy } from "../checks/cluster-health.ts";
+import { membersAccountedFor } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown, noJobs } from "../checks/job-status-and-quorum.ts";
 import { archiveVersionMatches } from "../checks/upgrade/minor-version-compatible.ts";
@@ -58,7 +58,14 @@ function stopEmptyMembers(
   if (jobDeletion) return jobDeletion;
   // With the policy, clients are kept out, and the status has said that an acceptance discards new jobs.
   const emptiness = usesAutomaticRestore(context.cluster, context.ledger) ? [] : [noJobs];
-  const gates = [healthy, jobsKnown, archiveVolumeExists, volumeFree, archiveVersionMatches(archive), ...emptiness];
+  const gates = [
+    membersAccountedFor,
+    jobsKnown,
+    archiveVolumeExists,
+    volumeFree,
+    archiveVersionMatches(archive),
+    ...emptiness,
+  ];
   const blocker = firstBlocker(context, gates);
   if (blocker) return waitOrBlocked(blocker);
   const size = context.replicas;

@@ -31,13 +31,14 @@ import {
 } from "../../model/spec/risk-acceptance-annotation.ts";
 import { archiveVolumeExists, lostArchiveRemedy, volumeFree } from "../checks/archive/archive-volume-usable.ts";
 import { enoughMembersForArchive, loweredQuorum } from "../checks/archive/enough-members-for-archived-jobs.ts";
+import { orRestorableMajority } from "../checks/archive/restore-into-majority.ts";
 import { checkRestoredJobs } from "../checks/archive/restored-jobs-match-archive.ts";
-import { healthyBeforeProbes } from "../checks/cluster-health.ts";
+import { connectedMemberCount, healthyBeforeProbes, majorityAlone } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown, noJobs } from "../checks/job-status-and-quorum.ts";
 import { desiredProtectionMet } from "../checks/split-brain-minimum-size.ts";
 import { needsManualResubmission } from "../checks/upgrade/minor-version-compatible.ts";
-import { resumeJobs, resumeNextJob } from "../jobs/suspend-and-resume-for-operation.ts";
+import { resumeNextJob } from "../jobs/suspend-and-resume-for-operation.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 import { handleRejectedData } from "./handle-unrestorable-data.ts";
@@ -108,7 +109,7 @@ export function startHeldRestore(context: LedgerContext, operation: StartOperati
  * @param archive the archive that the ledger names
  */
 export function continueRestore(context: LedgerContext, operation: StartOperation, archive: Archive): Step {
-  const blocker = firstBlocker(context, [healthyBeforeProbes, jobsKnown]);
+  const blocker = firstBlocker(context, [orRestorableMajority(healthyBeforeProbes), jobsKnown]);
   if (blocker) return waitOrBlocked(blocker);
   switch (operation.step) {
     case "Joining":
@@ -121,8 +122,7 @@ export function continueRestore(context: LedgerContext, operation: StartOperatio
     case "Releasing":
       if (haveMembersChanged(context) && noJobResumedYet(context, operation)) return restoreIntoMembers(context);
       if (isAnotherCluster(context)) return recordLossAfterRestore(context, archive);
-      // Jobs need no ready pods, but clients do, so only the end of the start waits for the probes.
-      return resumeNextJob(context) ?? resumeJobs(context, () => finishRestore(context, operation, archive));
+      return resumeNextJob(context) ?? finishRestore(context, operation, archive);
   }
 }
 
@@ -324,12 +324,16 @@ function hasRestorePodSucceeded({ archive }: ClusterContext): boolean {
 }
 
 function finishRestore(context: LedgerContext, { to, dropped: skipped }: StartOperation, archive: Archive): Step {
+  // Jobs need no ready pods, but clients do, so only the end of the start waits for the probes.
+  const blocker = majorityAlone(context);
+  if (blocker) return waitOrBlocked(blocker);
+  const present = connectedMemberCount(context);
   const notRestored = skipped && `not restored, but still in ${archiveName(archive)}: ${skipped.join(", ")}`;
   const notSaved = archive.dropped && `dropped by the stop: ${archive.dropped.join(", ")}`;
   const missing = [notRestored, notSaved].filter((text) => text !== undefined).join("; ");
   const next = finishOperation(context.ledger, to, observationTime(context), missing === "" ? undefined : missing);
   const effect = { kind: "WriteLedger", ledger: next } as const;
   if (notRestored)
-    return planEffect(context, effect, `started ${formatCount(to, "member")}; ${notRestored}`, "DataDropped");
-  return planEffect(context, effect, `started: ${to} members, fully restored from ${archiveName(archive)}`);
+    return planEffect(context, effect, `started ${formatCount(present, "member")}; ${notRestored}`, "DataDropped");
+  return planEffect(context, effect, `started: ${present} members, fully restored from ${archiveName(archive)}`);
 }

@@ -73,12 +73,16 @@ export const fitsAfterFullRestart: Gate = (context) => {
 };
 
 /** @param archive undefined if the members restore from their own volumes */
-export function fitsAfterRestore(context: ClusterContext, archive: Archive | undefined): Blocker | undefined {
+export function fitsAfterRestore(
+  context: ClusterContext,
+  archive: Archive | undefined,
+  members = targetReplicas(context),
+): Blocker | undefined {
   const { cluster, ledger } = context;
   const measured = context.memory?.usage;
   const heapBytes = desiredHeapBytes(cluster.spec, measured) ?? (measured && smallestHeapBytes(measured));
   if (heapBytes === undefined || isRiskAccepted(context)) return undefined;
-  const size = archive ? targetReplicas(context) : (ledger?.formedSize ?? 1);
+  const size = archive ? members : (ledger?.formedSize ?? 1);
   // However full the cluster was, its newest state can return to the members that it ran on.
   const isNewest = !archive?.live || ledger?.pendingRestore?.automatic;
   if (measured && isNewest && size >= measured.members.length && !isSmallerHeap(heapBytes, measured)) return undefined;

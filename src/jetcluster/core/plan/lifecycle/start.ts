@@ -15,6 +15,7 @@ import { isOtherMinorVersion, minorVersion } from "../../model/spec/compare-mino
 import { targetReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { isStopRequested, podSpecChanged } from "../../model/spec/stop-or-restart-needed.ts";
 import { continueRestore, startFromArchive, startHeldRestore } from "../archive/start-from-archive.ts";
+import { orRestorableMajority } from "../checks/archive/restore-into-majority.ts";
 import { healthy, membershipCompleteGates } from "../checks/cluster-health.ts";
 import { fitsAfterRestore } from "../checks/data-fits-in-memory.ts";
 import { firstBlocker } from "../checks/gates.ts";
@@ -85,7 +86,8 @@ export function continueStart(context: LedgerContext, operation: StartOperation)
   const active = blocksJoining ? ensureActive(context) : undefined;
   if (active?.kind === "effect") return active;
   if (incomplete && isPermanentlySplit(context, operation)) return resolvePassiveSplit(context, size);
-  if (incomplete) return awaitMembers(context, operation, incomplete);
+  const tooFew = orRestorableMajority(() => incomplete)(context);
+  if (tooFew) return awaitMembers(context, operation, tooFew);
   if (operation.archive !== undefined && ledger.archive) {
     return continueRestore(context, operation, ledger.archive);
   }

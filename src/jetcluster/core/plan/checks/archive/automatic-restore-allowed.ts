@@ -17,8 +17,8 @@ export type RestoreVerdict =
 const nodeStatusLagMillis = 60_000;
 
 /**
- * Only members whose pods are gone are examined. The caller must also require a healthy cluster, which proves that
- * every remaining pod runs a new member.
+ * Only members whose pods are gone are examined. The caller must also require `membersAccountedFor`, which proves that
+ * every remaining pod runs a new member or none.
  * @returns undefined unless all state is lost and `spec.backup.autoRestore` is set
  */
 export function automaticRestoreVerdict(context: ClusterContext): RestoreVerdict | undefined {

@@ -60,3 +60,8 @@ function quorumsAboveSize({ jobs, live }: Archive, size: number): QuorumRequirem
   const others = live && live.quorum > least ? [{ jobsText: "a job of the backup", quorum: live.quorum }] : [];
   return [...known, ...others].filter(({ quorum }) => quorum > size);
 }
+
+/** Returns the number of members that all protected jobs of the archive can run with. */
+export function highestQuorum({ jobs, live }: Archive): number {
+  return Math.max(live?.quorum ?? 0, ...jobs.map(({ quorum }) => quorum));
+}

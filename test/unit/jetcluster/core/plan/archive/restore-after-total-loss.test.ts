@@ -80,7 +80,7 @@ const rows: [string, Case, string][] = [
     "Scale 3→0 Stop/Halting Q3",
   ],
   [
-    "first applies a corrected spec to a pod that cannot run",
+    "stops the empty members although a pod cannot run, so that all get the corrected spec",
     accepted({
       specHash: "new",
       templateHash: "new",
@@ -88,7 +88,7 @@ const rows: [string, Case, string][] = [
       ledger: { ...lostWith(saved), members: [0, 1].map(uuidAt) },
       pod: { 2: { ready: false, address: undefined, waitingReason: "ImagePullBackOff" } },
     }),
-    "WriteTemplate Roll/Replacing Q3",
+    "Scale 3→0 Stop/Halting Q3",
   ],
   [
     "ignores an acceptance for another generation of the spec",
