@@ -84,7 +84,9 @@ const stateKept: JobInvariant = {
 };
 
 function requireOneView({ base, wholeAt }: JobWorld, what: string): string | undefined {
-  return base.truth.recently(wholeAt) ? undefined : `${what} without one view of all members`;
+  return base.truth.recently(wholeAt) || base.truth.wasMajorityAlone()
+    ? undefined
+    : `${what} without one view of all running members`;
 }
 
 const oneView: JobInvariant = {

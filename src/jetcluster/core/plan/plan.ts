@@ -75,8 +75,8 @@ const rules: readonly Rule[] = [
     resumeNextWaitingJob,
     withJobLockRespected(applySpecChanges),
     // The cluster matches the spec. Let a JetJob replace its job, clean up, and report a change that waits for a maintenance window.
-    requires(healthy),
     grantJobLock,
+    requires(healthy),
     deleteSurplusClaim,
     requires(lockHolderKnown),
     postponeChange,

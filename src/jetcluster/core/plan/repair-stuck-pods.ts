@@ -51,12 +51,14 @@ export function repair(context: LedgerContext, step: Step): Step | undefined {
 }
 
 /**
- * Whether a repair may replace the step. It may replace any wait. If no pod runs, only a repair can make progress, so
+ * Whether a repair may replace the step. It may replace a wait. If no pod runs, only a repair can make progress, so
  * it may also replace a step that is blocked on the user.
  */
 function isStalled(context: ClusterContext, step: Step): boolean {
+  // The holder of the lock can finish without the pod, but not once a change has begun.
+  if (step.kind === "wait") return step.for.check !== "JobLockHeld";
   const needsNoMembers = isStopRequested(context) && !keepsStateWhenStopped(context);
-  return step.kind === "wait" || (step.kind === "blocked" && !needsNoMembers && noPodRuns(context));
+  return step.kind === "blocked" && !needsNoMembers && noPodRuns(context);
 }
 
 /**

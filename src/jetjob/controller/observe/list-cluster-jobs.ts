@@ -20,6 +20,8 @@ interface ListRequest {
   readonly targets: readonly MemberTarget[];
   /** The number of members that the cluster should have. Undefined while that number is changing. */
   readonly size: number | undefined;
+  /** The same, without the pods that cannot start. */
+  readonly workingSize?: number | undefined;
   readonly jobName: string;
   readonly maxAgeMillis: number;
   /** For this long, the details of a job are reused while its status stays the same. */
@@ -112,7 +114,9 @@ async function listAgain(
   const confirmation = answer.known ? confirmJobList(memory.history, answer.value.list, at) : undefined;
   memory.history = confirmation?.history;
   const members =
-    answer.known && answer.value.list.members.length === request.size ? answer.value.list.members.join() : undefined;
+    answer.known && answer.value.list.members.length === (request.workingSize ?? request.size)
+      ? answer.value.list.members.join()
+      : undefined;
   if (members !== memory.stable?.members)
     memory.stable = members === undefined ? undefined : { members, since: deps.now() };
   const trust = { isConfirmed: confirmation?.isConfirmed ?? false, stableSince: memory.stable?.since ?? deps.now() };

@@ -10,6 +10,7 @@ import {
   describeClusterForJobs,
   memberAddresses,
   ownStatefulSet,
+  workingSize,
 } from "../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
 import { resources } from "../../../kube/resource-types.ts";
 import { getUncached } from "../../../runtime/ensure-child.ts";
@@ -100,6 +101,7 @@ async function observeCluster(
       clusterVersion: `${resourceVersion}/${cached.ledgerEpoch}`,
       targets,
       size: isBusy ? undefined : cached.size,
+      workingSize: isBusy ? undefined : workingSize(cached),
       jobName: jetJob.metadata.name,
       maxAgeMillis: depth === "BeforeEffect" || state.needsNewJobList ? 0 : sharedListMillis,
       // Each status write of a busy cluster reconciles all its JetJobs, which need the details only for their status.

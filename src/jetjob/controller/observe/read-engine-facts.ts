@@ -6,6 +6,7 @@ import type { Job } from "../../../engine/jobs/list-jobs.ts";
 import { type Answer, known } from "../../../engine/known-or-unknown.ts";
 import { hasEnded } from "../../../hazelcast/job-status.ts";
 import { hasUnfinishedSnapshot, snapshotsOverdueSince } from "../../../hazelcast/overdue-snapshots.ts";
+import { workingSize } from "../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
 import { stagingKey } from "../../core/desired/helper-inputs.ts";
 import { readJobStamp } from "../../core/ledger/job-stamp.ts";
 import { hasUsedCluster, type JobLedger, knowsJob } from "../../core/ledger/ledger.ts";
@@ -159,7 +160,8 @@ async function readReports(
 
 function listProblem({ listed, cluster }: EngineRequest, jobs: readonly EngineJob[]): string | undefined {
   const { members, clusterId, isConfirmed } = listed;
-  if (members.length !== cluster.size) return `${members.length} of ${cluster.size} members are connected`;
+  if (members.length !== cluster.size && members.length !== workingSize(cluster))
+    return `${members.length} of ${cluster.size} members are connected`;
   // Only the cluster's planner can tell whether state was lost with the members, so it must have seen them first.
   const isRecorded = clusterId === cluster.clusterId && members.every((uuid) => cluster.members.includes(uuid));
   if (!isRecorded && cluster.unavailable?.kind !== "StateLost")
@@ -169,13 +171,15 @@ function listProblem({ listed, cluster }: EngineRequest, jobs: readonly EngineJo
   return unreadable && `the record of job ${unreadable.id} could not be read`;
 }
 
-async function memberProblem({ rest }: JobEngineClients, { targets, cluster, signal }: EngineRequest) {
-  if (targets.length !== cluster.size) return `${targets.length} of ${cluster.size} member pods are running`;
+async function memberProblem({ rest }: JobEngineClients, { targets, cluster, listed, signal }: EngineRequest) {
+  const connected = listed.members.length;
+  if (targets.length < connected) return `${targets.length} of ${cluster.size} member pods are running`;
+  if (targets.length > connected) return `${targets.length} member pods are running, and ${connected} are connected`;
   const answers = await Promise.all(targets.map(({ address }) => rest.health(address, signal)));
   const problems = answers.map((answer) => {
     if (!answer.known) return `a member does not respond (${answer.reason})`;
     const { clusterSize, clusterState, nodeState, clusterSafe, migrationQueueSize } = answer.value;
-    if (clusterSize !== cluster.size) return `a member is connected to ${clusterSize} of ${cluster.size} members`;
+    if (clusterSize !== connected) return `a member is connected to ${clusterSize} of ${cluster.size} members`;
     if (clusterState !== "ACTIVE") return `the cluster state is ${clusterState}`;
     if (nodeState !== "ACTIVE") return `a member is ${nodeState}`;
     return clusterSafe && migrationQueueSize === 0 ? undefined : "not all partition backups are in place";

@@ -51,7 +51,7 @@ export interface ClusterForJobs extends RestoreForJobs {
   readonly clusterName: string;
   /** The size of the last complete view. */
   readonly size: number | undefined;
-  /** The members' UUIDs when the cluster was last seen complete. */
+  /** The members' UUIDs when all pods were last accounted for. Pods that cannot start are left out. */
   readonly members: readonly string[];
   readonly clusterId: string | undefined;
   readonly unavailable: ClusterUnavailable | undefined;
@@ -71,6 +71,14 @@ export interface ClusterForJobs extends RestoreForJobs {
   readonly heldJobs: readonly string[];
   /** The jobs that were not carried over to another minor version. Their state is in a snapshot of the same name. */
   readonly awaitingResubmission: readonly { readonly name: string; readonly hasState: boolean }[];
+}
+
+/**
+ * Returns how many members a JetJob must find. The cluster's planner records fewer members than the cluster's size only
+ * if the other pods run no process.
+ */
+export function workingSize({ size, members }: Pick<ClusterForJobs, "size" | "members">): number | undefined {
+  return size !== undefined && members.length >= majorityOf(size) ? Math.min(size, members.length) : size;
 }
 
 /** Returns undefined for the StatefulSet of another owner, such as an earlier cluster of the same name. */
@@ -167,13 +175,14 @@ export function describeUnresolvedLoss({ stateLost, partLost, jobs }: Ledger): s
  * list has settled. The exception is the job of the lock's holder, which may have been suspended for a copy.
  */
 function heldJobs({ spec }: JetCluster, ledger: Ledger): string[] {
-  const { jobs, jobLock, quorumBase, formedSize = 0 } = ledger;
+  const { jobs, jobLock, quorumBase, formedSize, members = [] } = ledger;
+  const present = workingSize({ size: formedSize, members }) ?? 0;
   const waiting = (jobs?.waiting ?? []).filter(
     ({ name, size }) =>
       jobLock === undefined ||
       name !== jobLock.name ||
       spec.jobs.resume === "Manual" ||
-      formedSize < majorityOf(Math.max(quorumBase, size)),
+      present < majorityOf(Math.max(quorumBase, size)),
   );
   return [...new Set([...suspendedJobs(ledger), ...waiting].map(({ id }) => id))];
 }

@@ -1,12 +1,14 @@
 /** Gates on the cluster's JetJobs and on the lock that one of them may hold while it replaces its job. */
 
+import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
 import type { JobLock } from "../../ledger/ledger.ts";
 import { isLedgerIdle } from "../../ledger/ledger.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { describeUnresolvedLoss } from "../../model/jobs/cluster-for-jet-jobs.ts";
+import { jobsStrandedAtSize } from "../../model/jobs/job-status-queries.ts";
 import { areJetJobsLoading, areJetJobsUnknown, knownJetJobs } from "../../model/jobs/managed-jobs.ts";
 import type { Blocker } from "../step/step.ts";
-import { isHealthy } from "./cluster-health.ts";
+import { connectedMemberCount, isHealthy, majorityAlone } from "./cluster-health.ts";
 import { type Gate, noActionNeeded } from "./gates.ts";
 
 /** Holds back a decision that depends on the JetJobs for the moment that a new operator process needs to list them. */
@@ -59,5 +61,15 @@ export function nextLockRequest(context: ClusterContext): JobLock | undefined {
     .sort((a, b) => Date.parse(a.since) - Date.parse(b.since) || (a.name < b.name ? -1 : 1));
   if (!oldest || !ledger || ledger.jobLock || context.deleting) return undefined;
   const isAvailable = isLedgerIdle(ledger) && !ledger.stopped && describeUnresolvedLoss(ledger) === undefined;
-  return isAvailable && isHealthy(context) ? { name: oldest.name, uid: oldest.uid, token: oldest.token } : undefined;
+  return isAvailable && canReplaceJobs(context)
+    ? { name: oldest.name, uid: oldest.uid, token: oldest.token }
+    : undefined;
+}
+
+/** The engine takes a new job's quorum from the members that are present, so their majority must be the cluster's. */
+export function canReplaceJobs(context: ClusterContext): boolean {
+  if (isHealthy(context)) return true;
+  const present = connectedMemberCount(context);
+  const keepsQuorum = majorityOf(present) >= majorityOf(context.ledger?.quorumBase ?? context.replicas);
+  return keepsQuorum && !majorityAlone(context) && jobsStrandedAtSize(context, present).length === 0;
 }

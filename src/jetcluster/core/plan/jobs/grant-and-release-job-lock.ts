@@ -11,8 +11,7 @@ import { areJetJobsUnknown, knownJetJobs } from "../../model/jobs/managed-jobs.t
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { observationTime } from "../../model/observation.ts";
 import { cannotReadJobs } from "../../model/spec/stop-or-restart-needed.ts";
-import { isHealthy } from "../checks/cluster-health.ts";
-import { jobLockHeld, lockHolderKnown, nextLockRequest } from "../checks/jet-jobs-and-lock.ts";
+import { canReplaceJobs, jobLockHeld, lockHolderKnown, nextLockRequest } from "../checks/jet-jobs-and-lock.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitFor } from "../step/step.ts";
 import { resumeNextWaitingJob } from "./resume-jobs-after-member-loss.ts";
@@ -38,12 +37,13 @@ export function releaseJobLock(context: LedgerContext): Step | undefined {
 
 /**
  * Wraps a rule that begins operations. An operation waits while the lock is held, and otherwise goes before any request
- * for the lock. An operation that is blocked until the user acts does not hold up the JetJobs.
+ * for the lock. An operation that waits for the user or for a pod does not hold up the JetJobs.
  */
 export function withJobLockRespected(rule: (context: LedgerContext) => Step | undefined) {
   return (context: LedgerContext): Step | undefined => {
     const step = rule(context);
-    if (step?.kind === "blocked") return grantJobLock(context) ?? step;
+    const waitsForPod = step?.kind === "wait" && step.for.check === "PodsNotReady";
+    if (step?.kind === "blocked" || waitsForPod) return grantJobLock(context) ?? step;
     const { jobLock } = context.ledger;
     if (!step || !jobLock || overridesLock(context, step)) return step;
     return resumeNextWaitingJob(context) ?? waitFor(lockHolderKnown(context) ?? jobLockHeld(context, jobLock));
@@ -51,11 +51,11 @@ export function withJobLockRespected(rule: (context: LedgerContext) => Step | un
 }
 
 /**
- * The holder makes progress only in a healthy cluster in which its job can run, so the lock must not hold back a change
+ * The holder makes progress only in a cluster in which its job can be replaced and run, so the lock must not hold back a change
  * that may bring this about. The gates of each operation decide whether it is safe in an unhealthy cluster.
  */
 function overridesLock(context: LedgerContext, step: Step): boolean {
-  if (context.deleting || hasLoss(context, "Total") || !isHealthy(context) || cannotReadJobs(context)) return true;
+  if (context.deleting || hasLoss(context, "Total") || !canReplaceJobs(context) || cannotReadJobs(context)) return true;
   const addsMembers = step.kind === "effect" && step.effect.kind === "Scale" && step.effect.to > step.effect.from;
   return addsMembers && jobsNeedMoreMembers(context);
 }

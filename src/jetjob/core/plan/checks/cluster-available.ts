@@ -2,8 +2,10 @@
 
 import { statusLimit } from "../../../../api/common/validation-limits.ts";
 import type { JobBlockReason } from "../../../../api/reasons/job-reasons.ts";
+import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
 import { patchCommand } from "../../../../jetcluster/core/messages/kubectl-commands.ts";
 import type { ClusterUnavailable } from "../../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
+import { workingSize } from "../../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
 import type { ClusterFacts, JobObservation } from "../../model/observation.ts";
 import { explainClusterCommand } from "../step/kubectl-commands.ts";
 import { type JobBlocker, type JobStep, onlyWait, waitFor } from "../step/step.ts";
@@ -41,10 +43,10 @@ const unavailableReasons: Record<ClusterUnavailable["kind"], readonly [JobBlockR
   Stopped: ["ClusterStopped", "start the cluster"],
 };
 
-/** Requires an idle cluster whose members are all in one safe view, and a confirmed list of its jobs. */
+/** Requires an idle cluster whose running members are all in one safe view, and a confirmed list of its jobs. */
 export function clusterAvailable({ jetJob, cluster, engine }: Observed): JobBlocker | undefined {
   const command = explainClusterCommand(jetJob);
-  const needed = `an idle cluster ${jetJob.spec.cluster} with all its members connected`;
+  const needed = `an idle cluster ${jetJob.spec.cluster} with a majority of its members, and all that run, connected`;
   if (cluster?.unavailable) {
     const [check, remedy] = unavailableReasons[cluster.unavailable.kind];
     const isStoppedDuringDeletion = check === "ClusterStopped" && jetJob.metadata.deletionTimestamp !== undefined;
@@ -113,6 +115,21 @@ export function noEarlierLoss({ jetJob, cluster }: Observed): JobBlocker | undef
     needed: "your decision whether the job starts without an earlier job's state",
     remedy:
       "restore an older copy of the cluster, or acknowledge the loss on the JetCluster, which deploys the job as a new one",
+    command: explainClusterCommand(jetJob),
+  };
+}
+
+/** The engine takes a new job's quorum from the members that are present. With a lower one, it could run on two sides of a split. */
+export function newJobGetsFullQuorum({ jetJob, cluster }: Observed): JobBlocker | undefined {
+  if (cluster?.size === undefined) return undefined;
+  const present = workingSize(cluster) ?? 0;
+  const quorum = majorityOf(cluster.size);
+  if (majorityOf(present) >= quorum) return undefined;
+  return {
+    check: "ClusterUnavailable",
+    observed: `a job that is submitted to ${present} of ${cluster.size} members would get a quorum of ${majorityOf(present)} instead of ${quorum}`,
+    needed: `${2 * quorum - 2} connected members`,
+    remedy: "make room for the missing pods, or lower spec.replicas of the JetCluster",
     command: explainClusterCommand(jetJob),
   };
 }

@@ -5,6 +5,7 @@
 
 import { maxHeapShare, memoryLimitFor, roomForUpload } from "../../../../hazelcast/heap-capacity.ts";
 import { patchCommand } from "../../../../jetcluster/core/messages/kubectl-commands.ts";
+import { workingSize } from "../../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
 import { formatSize } from "../../../../lib/format-numbers.ts";
 import type { UploadLimit } from "../../desired/helper-inputs.ts";
 import { type RolloutContext, returnsToStableRevision } from "../../model/job-context.ts";
@@ -14,7 +15,8 @@ import { type JobBlocker, onlyWait } from "../step/step.ts";
 
 /** A rollback has no limit, because the output is paused and its jar was in the members a moment ago. */
 export function uploadLimit(context: RolloutContext): UploadLimit | undefined {
-  const { memory, size = 1 } = context.cluster;
+  const { memory } = context.cluster;
+  const size = workingSize(context.cluster) ?? 1;
   const member = fullestMember(context);
   if (!memory || !member || returnsToStableRevision(context) || isAccepted(context.jetJob, acceptance(context)))
     return undefined;

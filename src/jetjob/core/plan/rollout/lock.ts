@@ -1,4 +1,5 @@
 import { type RolloutContext, timeOf } from "../../model/job-context.ts";
+import { newJobGetsFullQuorum } from "../checks/cluster-available.ts";
 import { explainClusterCommand } from "../step/kubectl-commands.ts";
 import { type JobStep, onlyWait, record, waitFor } from "../step/step.ts";
 import { nextAttempt } from "./transitions.ts";
@@ -10,6 +11,8 @@ import { nextAttempt } from "./transitions.ts";
  */
 export function acquireLock(context: RolloutContext): JobStep | undefined {
   const { rollout, cluster, jetJob } = context;
+  const tooFew = newJobGetsFullQuorum(context);
+  if (tooFew) return waitFor(tooFew);
   if (!rollout.lock) {
     const lock = { token: String(nextAttempt(context)), since: timeOf(context) };
     return record(context, { rollout: { ...rollout, lock } }, "requesting the cluster's lock");

@@ -12,7 +12,12 @@ import { edit, ledgerOf, unavailable } from "../../core/job-fixture.ts";
 import { canceling, copied, preparing, submitting, verifying } from "../../core/situations.ts";
 
 /** Reads the facts from members that respond as in the observation, and lists the requests that they receive. */
-async function read(observation: JobObservation, depth: Depth, holdsName: Answer<boolean> = known(false)) {
+async function read(
+  observation: JobObservation,
+  depth: Depth,
+  holdsName: Answer<boolean> = known(false),
+  { connected = 3, recorded = 3, running = 3 } = {},
+) {
   const { engine, cluster, jetJob } = observation;
   if (!engine.known) throw new Error("the situation has no engine facts");
   const requests: string[] = [];
@@ -21,7 +26,7 @@ async function read(observation: JobObservation, depth: Depth, holdsName: Answer
     return answer;
   };
   const health = {
-    clusterSize: 3,
+    clusterSize: connected,
     clusterState: "ACTIVE",
     nodeState: "ACTIVE",
     clusterSafe: true,
@@ -40,12 +45,18 @@ async function read(observation: JobObservation, depth: Depth, holdsName: Answer
   const members = ["a", "b", "c"];
   const record = { snapshot: engine.jobs.at(-1)?.details?.snapshot, suspension: { by: "User" } };
   const details = { config: known({}), record: known(record) };
-  const listed = { jobs: engine.jobs, members, clusterId: "c1", isConfirmed: true, details };
+  const listed = {
+    jobs: engine.jobs,
+    members: members.slice(0, connected),
+    clusterId: "c1",
+    isConfirmed: true,
+    details,
+  };
   const request = {
     jetJob,
     ledger: ledgerOf(observation),
-    cluster: { ...cluster, members },
-    targets: members,
+    cluster: { ...cluster, members: members.slice(0, recorded) },
+    targets: members.slice(0, running),
     listed,
     depth,
   };
@@ -86,4 +97,13 @@ describe("an observation before an effect", () => {
   test("does not ask about the name while a job has not ended, because that would suspend it", async () => {
     expect((await read(canceling, "BeforeEffect")).requests).not.toContain("name");
   });
+});
+
+test.each([
+  ["the cluster has recorded a majority without it", { connected: 2, recorded: 2, running: 2 }, undefined],
+  ["the cluster still counts it", { connected: 2, recorded: 3, running: 2 }, "2 of 3 members are connected"],
+  ["its pod runs", { connected: 2, recorded: 2, running: 3 }, "3 member pods are running, and 2 are connected"],
+  ["only a minority is left", { connected: 1, recorded: 1, running: 1 }, "1 of 3 members are connected"],
+])("the problem with a missing member if %s", async (_, members, problem) => {
+  expect((await read(copied, "BeforeEffect", known(false), members)).facts).toMatchObject({ known: true, problem });
 });

@@ -18,7 +18,8 @@ import {
   unreadable,
   withJetJob,
 } from "../../jet-job-fixture.ts";
-import { type Case, clusterUid, formedLedger, now, observe } from "../../observation-fixture.ts";
+import { type Case, clusterUid, formedLedger, now, observe, uuidAt } from "../../observation-fixture.ts";
+import { withPendingPods, withSilentNode } from "../absent-pods-fixture.ts";
 import { summarizeStep } from "../summarize-step.ts";
 
 const locked = formedLedger(3, { jobLock: lock });
@@ -195,5 +196,29 @@ describe("while the lock is held", () => {
     const { size: __, ...withoutStatefulSet } = held({ status, pods: [0, 1, 2] });
     expect(ledgerAfter(withoutStatefulSet)?.jobLock).toEqual(lock);
     expect(toClaimRecord(locked, "orders")).toEqual(toClaimRecord(formedLedger(3), "orders"));
+  });
+});
+
+describe("while pods are missing", () => {
+  test.each<[string, Case]>([
+    ["two of three members", withPendingPods(2, 3)],
+    ["four of five members", withPendingPods(4, 5)],
+    ["a scale-up that cannot begin", { ...withPendingPods(2, 3), spec: { replicas: 5 } }],
+  ])("the lock is granted with %s", (_, scenario) => {
+    expect(ledgerAfter(requested(scenario))?.jobLock).toEqual(lock);
+  });
+
+  test.each<[string, Case]>([
+    ["a new job would get a lower quorum", withPendingPods(3, 5)],
+    ["only a minority runs", withPendingPods(1, 3)],
+    ["a member may still run", withSilentNode],
+  ])("the lock is not granted if %s", (_, scenario) => {
+    expect(nextStep(requested(scenario))).toMatch(/PodsNotReady|NodeUnreachable/);
+  });
+
+  test("a stop waits for the holder of the lock", () => {
+    const ledger = { ...locked, members: [0, 1].map(uuidAt) };
+    const stopping = { ...archived, spec: { ...archiveMode, suspend: true }, metadata: { finalizers: [finalizer] } };
+    expect(nextStep(held({ ...withPendingPods(2, 3), ...stopping, ledger }))).toBe("wait JobLockHeld");
   });
 });
