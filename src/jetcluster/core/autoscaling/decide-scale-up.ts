@@ -20,7 +20,9 @@ function forLoad(evidence: Evidence): Decision[] {
     const finding = `A member spends ${formatPercent(cpu.garbageCollection)} of its time on garbage collection.`;
     return [{ signal: "Pauses", ...refuse(evidence, "GarbageCollection", finding) }];
   }
-  const allKeepUp = jobs.filter(({ state }) => state === "KeepingUp").length === evidence.jobs.length;
+  const allKeepUp = evidence.jobs.every(
+    ({ id, isSuspended }) => isSuspended || jobs.some((job) => job.id === id && job.state === "KeepingUp"),
+  );
   if (cpu?.isSaturated && allKeepUp) {
     return [
       {

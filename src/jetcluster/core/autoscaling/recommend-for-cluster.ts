@@ -11,7 +11,7 @@ import { isLedgerIdle } from "../ledger/ledger.ts";
 import { describeHeapNeed, withAllBackups } from "../messages/explain-memory-shortage.ts";
 import type { ClusterContext } from "../model/cluster-context.ts";
 import { jobsWithoutDryRuns } from "../model/jobs/managed-jobs.ts";
-import { loadWindowMillis } from "../model/load/load-history.ts";
+import { hasLoad, loadWindowMillis } from "../model/load/load-history.ts";
 import { hasLoss } from "../model/loss/list-unresolved-losses.ts";
 import {
   afterMemberLoss,
@@ -28,9 +28,10 @@ import { firstBlocker } from "../plan/checks/gates.ts";
 import { membershipChangeReliance, noUnacceptedSnapshotLoss } from "../plan/checks/job-snapshots-complete.ts";
 import { jobsWouldStrand } from "../plan/checks/job-status-and-quorum.ts";
 import { runningProtectionMet } from "../plan/checks/split-brain-minimum-size.ts";
-import { noLossDuringChange } from "../plan/checks/unacknowledged-data-loss.ts";
+import { noLossDuringChange, unacknowledgedPartialLoss } from "../plan/checks/unacknowledged-data-loss.ts";
 import { recommend } from "./recommend.ts";
 import type { JobInputs, RecommenderInputs } from "./recommender-types.ts";
+import { activeBackoff } from "./scale-up-backoff.ts";
 
 /** @returns undefined without `spec.autoscaling`, and until the cluster has formed */
 export function recommendForCluster(context: ClusterContext): AutoscalingStatus | undefined {
@@ -55,6 +56,7 @@ export function recommendForCluster(context: ClusterContext): AutoscalingStatus 
     scaleDownDelayMillis: 1_000 * settings.scaleDownDelaySeconds,
     previous: previous && previous.resourcesHash !== resourcesHash ? { ...previous, capacities: [] } : previous,
     isSpecNew: status?.observedGeneration !== context.cluster.metadata.generation,
+    isScaleUpWithdrawn: activeBackoff(context) !== undefined,
     unsteady: whyUnsteady(context, size),
     jobs: jobInputs(context),
     cpu: context.cpu ?? [],
@@ -62,7 +64,11 @@ export function recommendForCluster(context: ClusterContext): AutoscalingStatus 
     scaleUpRefusalAt: (larger) => scaleUpRefusal(context, larger),
     refusalAt: (smaller) => scaleDownRefusal(context, smaller),
   });
-  const warning = [...unsuitableSettings(spec, settings.maxReplicas), ...snapshotWarning(context)].join(" ");
+  const warning = [
+    ...backoffWarning(context),
+    ...unsuitableSettings(spec, settings.maxReplicas),
+    ...snapshotWarning(context),
+  ].join(" ");
   return { ...result, resourcesHash, ...(warning && { warning }) };
 }
 
@@ -80,10 +86,11 @@ function jobInputs(context: ClusterContext): JobInputs[] {
   return jobsWithoutDryRuns(context)
     .filter(({ status }) => status !== "FAILED" && status !== "COMPLETED")
     .sort((a, b) => (a.id < b.id ? -1 : 1))
-    .map(({ id, name, keepsState }) => ({
+    .map(({ id, name, keepsState, status }) => ({
       id,
       name: truncateText(name ?? id, statusLimit.name),
       takesSnapshots: keepsState === true,
+      isSuspended: !hasLoad({ status }),
       history: context.load?.get(id),
     }));
 }
@@ -103,7 +110,7 @@ function scaleUpRefusal(context: ClusterContext, size: number): string | undefin
 }
 
 /** Asks the gates that can refuse a scale-down for long, because a refused change would turn Ready off. */
-function scaleDownRefusal(context: ClusterContext, size: number): ReturnType<RecommenderInputs["refusalAt"]> {
+export function scaleDownRefusal(context: ClusterContext, size: number): ReturnType<RecommenderInputs["refusalAt"]> {
   const fragile = jobInputs(context).find(({ takesSnapshots }) => !takesSnapshots);
   if (fragile) {
     const observed = `job ${fragile.name} is not known to take snapshots, so it could lose its state in the restart`;
@@ -113,10 +120,18 @@ function scaleDownRefusal(context: ClusterContext, size: number): ReturnType<Rec
   const jobs = [...context.jobsById.keys()].map((id) => ({ id, refresh }));
   return firstBlocker(context, [
     noLossDuringChange,
+    unacknowledgedPartialLoss,
     (seen) => jobsWouldStrand(seen, size, jobs),
     runningProtectionMet(size),
     noUnacceptedSnapshotLoss(membershipChangeReliance(context, size)),
   ]);
+}
+
+function backoffWarning(context: ClusterContext): string[] {
+  const backoff = activeBackoff(context);
+  return backoff
+    ? [`The pods of the last scale-up could not start, so the next one waits until ${backoff.until}.`]
+    : [];
 }
 
 function snapshotWarning(context: ClusterContext): string[] {

@@ -87,10 +87,11 @@ function noteChangeOfSize(inputs: RecommenderInputs, previous: AutoscalingStatus
   const { underusedSince: _since, sufficientMembers: _members, ...kept } = previous;
   const wasRecommended =
     Math.sign(previous.recommendedMembers - previous.members) === Math.sign(size - previous.members);
-  const message =
-    wasRecommended && previous.reason !== "Observing"
-      ? previous.message
+  const otherCause =
+    inputs.isScaleUpWithdrawn && size < previous.members
+      ? "The new pods could not start."
       : "The size followed an edit, such as of replicas or maxReplicas.";
+  const message = wasRecommended && previous.reason !== "Observing" ? previous.message : otherCause;
   const lastChange = { from: previous.members, to: size, time: toApiTimestamp(now), message };
   return { ...kept, members: size, reason: "Observing", lastChange, delayFactor: nextDelayFactor(inputs, previous) };
 }

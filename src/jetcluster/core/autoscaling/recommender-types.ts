@@ -18,6 +18,8 @@ export interface RecommenderInputs {
   readonly previous: AutoscalingStatus | undefined;
   /** True if the previous message may quote settings that have changed since. */
   readonly isSpecNew?: boolean;
+  /** True during the pause after a scale-up whose pods could not start. */
+  readonly isScaleUpWithdrawn?: boolean;
   /** Why the samples do not describe a steady cluster of this size. */
   readonly unsteady: string | undefined;
   readonly jobs: readonly JobInputs[];
@@ -35,6 +37,7 @@ export interface JobInputs {
   readonly name: string;
   /** The engine does not say which jobs are batch jobs, but those have no use for snapshots. */
   readonly takesSnapshots: boolean;
+  readonly isSuspended?: boolean;
   /** Undefined if the job is suspended or not sampled. */
   readonly history: LoadHistory | undefined;
 }

@@ -77,6 +77,8 @@ export const ledgerSchema = z.object({
   formedSize: z.int().min(1).optional(),
   /** The size that autoscaling has chosen. Set only in its `Automatic` mode. */
   autoscaledReplicas: z.int().min(1).optional(),
+  /** No automatic scale-up begins before `until`, because the pods of the last `failures` ones could not start. */
+  scaleUpBackoff: z.object({ until: z.string(), failures: z.int().min(1) }).optional(),
   /** The members' UUIDs when the cluster was last seen complete and in steady state. */
   members: z.array(z.string()).optional(),
   /**

@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { AutoscalingStatus } from "../../../../../src/api/jetcluster/autoscaling-status.ts";
 import type { JetClusterSpecInput } from "../../../../../src/api/jetcluster/jet-cluster.ts";
 import { forecast } from "../../../../../src/jetcluster/core/forecast/predict-operator-steps.ts";
+import type { Ledger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { readLedger, writeLedger } from "../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
 import type { CpuPoint, LoadPoint } from "../../../../../src/jetcluster/core/model/load/load-history.ts";
 import type { Observation } from "../../../../../src/jetcluster/core/model/observation.ts";
@@ -12,7 +13,9 @@ import { assess } from "../../../../../src/jetcluster/core/status/condition-inpu
 import { eventsForStatusChange } from "../../../../../src/jetcluster/core/status/events-for-status-changes.ts";
 import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts";
 import { clusterFacts } from "../../../../../src/jetcluster/metrics/metric-values-from-status.ts";
-import { type Case, now, observe } from "../observation-fixture.ts";
+import { savedArchive } from "../archive-fixture.ts";
+import { type Case, formedLedger, now, observe } from "../observation-fixture.ts";
+import { growingTo, plannedLedger, withPendingPods } from "../plan/absent-pods-fixture.ts";
 
 interface Situation extends Case {
   /** The size in the ledger. It defaults to the current size, and 0 means none. */
@@ -241,4 +244,83 @@ test("keeps a message while only its numbers change, and replaces it when anothe
   const before = published({ cpu: { busiest: 0.5 } }, { message: "Any wording." });
   expect(recommendation({ ...before, cpu: { busiest: 0.6 } }).message).toBe("Any wording.");
   expect(recommendation({ ...before, cpu: {}, data: 1.2 }).message).toContain("of a heap");
+});
+
+describe("an automatic scale-up whose pods cannot start", () => {
+  const ledgerAfter = (minutes: number, present: number, more: Partial<Ledger> = {}) =>
+    plannedLedger(
+      situation({
+        ...withPendingPods(present, 7),
+        ledger: { ...growingTo(7, minutes), autoscaledReplicas: 7, ...more },
+      }),
+    );
+
+  test("waits for new nodes", () => {
+    expect(ledgerAfter(14, 3)).toBeUndefined();
+  });
+
+  test.each([
+    [3, 3],
+    [4, 3],
+    [5, 5],
+  ])("with room for %i members returns to %i", (present, autoscaledReplicas) => {
+    expect(ledgerAfter(15, present)).toMatchObject({
+      autoscaledReplicas,
+      scaleUpBackoff: { until: "2026-01-01T12:30:00Z" },
+    });
+  });
+
+  test("keeps a member that has joined if a job would lose its state in the restart", () => {
+    const ledger = { ...growingTo(5, 15), autoscaledReplicas: 5 };
+    expect(
+      plannedLedger(situation({ ...withPendingPods(4, 5), ledger, jobs: [{ ...job, keepsState: false }] })),
+    ).toBeUndefined();
+  });
+
+  test("is not repeated by the start after a stop", () => {
+    const ledger = { ...growingTo(5, 0), autoscaledReplicas: 5 };
+    const stopping = situation({ ...withPendingPods(3, 5), ledger, spec: { ...automatic, suspend: true } });
+    expect(plannedLedger(stopping)?.autoscaledReplicas).toBe(3);
+  });
+
+  test("pauses twice as long after a second failure", () => {
+    expect(ledgerAfter(15, 3, { scaleUpBackoff: { until: longAgo, failures: 1 } })?.scaleUpBackoff?.until).toBe(
+      "2026-01-01T13:00:00Z",
+    );
+  });
+
+  test("is repeated only after the pause, which the status names", () => {
+    const pausedUntil = (until: string) =>
+      published({
+        cpu: { mean: 0.99 },
+        ledger: formedLedger(5, { autoscaledReplicas: 5, scaleUpBackoff: { until, failures: 1 } }),
+      });
+    const soon = "2026-01-01T12:10:00Z";
+    expect(plannedLedger(situation(pausedUntil(soon)))).toBeUndefined();
+    expect(recommendation(pausedUntil(soon)).warning).toContain(soon);
+    expect(plannedLedger(situation(pausedUntil(longAgo)))?.autoscaledReplicas).toBe(7);
+  });
+});
+
+test("no member is removed while a partial loss is unacknowledged", () => {
+  const ledger = formedLedger(5, {
+    autoscaledReplicas: 5,
+    partLost: { at: longAgo, says: "9 partitions", certain: true },
+  });
+  expect(recommendation({ ...afterDelay, ledger })).toMatchObject({
+    recommendedMembers: 5,
+    message: expect.stringContaining("9 partitions"),
+  });
+});
+
+test("a suspended job does not prevent a scale-up for CPU", () => {
+  expect(
+    recommendation({ cpu: { mean: 0.99 }, jobs: [job, { id: "2", status: "SUSPENDED" }] }).recommendedMembers,
+  ).toBe(7);
+});
+
+test("a restore raises the size to the quorum of its backup", () => {
+  const archive = { ...savedArchive, live: { jobs: 1, quorum: 4 } };
+  const ledger = formedLedger(3, { autoscaledReplicas: 3, archive, stopped: { lossless: true, at: longAgo } });
+  expect(plannedLedger(observe({ size: 0, spec: automatic, ledger }))?.autoscaledReplicas).toBe(5);
 });
