@@ -19,6 +19,7 @@ import { backupCronJob } from "../../src/jetcluster/core/desired/archive/backup-
 import type { OperatorSettings } from "../../src/jetcluster/core/desired/desired-state-inputs.ts";
 import { type DesiredHashes, desiredHashes } from "../../src/jetcluster/core/desired/hashes-and-config-changes.ts";
 import { statefulSet } from "../../src/jetcluster/core/desired/stateful-set.ts";
+import { loadSampleIntervalMillis } from "../../src/jetcluster/core/model/load/load-history.ts";
 import type { Observation } from "../../src/jetcluster/core/model/observation.ts";
 import type { Engine } from "../../src/jetcluster/core/model/spec/engine-capabilities.ts";
 import type { Step } from "../../src/jetcluster/core/plan/step/step.ts";
@@ -33,6 +34,7 @@ import type { SharedInformers } from "../../src/runtime/shared-informers.ts";
 import { type ApiServer, namespace } from "./model/api-server.ts";
 import { createLaggingInformer, type Lag, type LaggingInformer } from "./model/informer.ts";
 import type { Timeline } from "./model/timeline.ts";
+import type { Usage } from "./model/usage.ts";
 import { queueDelayMillis, ReconcileLoop } from "./reconcile-loop.ts";
 
 export type Planner = (observation: Observation) => Step;
@@ -48,6 +50,7 @@ export interface OperatorParts {
   readonly markers: MarkerClient;
   readonly postToArchivePod: (path: string) => boolean;
   readonly lag: Lag;
+  readonly usage?: Usage | undefined;
   readonly plan: Planner;
   /**
    * Returns false once another process is the leader. A real operator loses its lease, and aborts all calls, seconds
@@ -90,6 +93,7 @@ export class OperatorProcess {
     this.#loop = new ReconcileLoop(shared, () => this.#controller.reconcile(this.#key, new AbortController().signal));
     this.#controller = this.#createController();
     this.#schedulePoll();
+    if (parts.usage) this.#reconcileAfterSamples();
     this.enqueue(100);
     parts.startJobController?.(shared);
   }
@@ -118,6 +122,14 @@ export class OperatorProcess {
       this.#schedulePoll(Math.max(0, next - timeline.now));
     };
     timeline.after(millis, () => this.alive && timeline.beside(poll()));
+  }
+
+  #reconcileAfterSamples(): void {
+    this.#parts.timeline.after(loadSampleIntervalMillis, () => {
+      if (!this.alive) return;
+      this.enqueue(queueDelayMillis);
+      this.#reconcileAfterSamples();
+    });
   }
 
   get #key(): string {
@@ -162,6 +174,7 @@ export class OperatorProcess {
           // In the simulation, every map entry has the same backup count as the jobs.
           stateSize: { observe: () => ({ known: true, bytes: 0, users: false, lacking: [], notKept: [] }) },
           memory: { observe: () => undefined },
+          ...this.#parts.usage?.sources(now),
           hashes: cachedHashes,
         },
         reconciler: {

@@ -38,6 +38,7 @@ import { createRandom, type Random } from "./model/random.ts";
 import { StatefulSetController } from "./model/stateful-set-controller.ts";
 import type { Subcluster } from "./model/subcluster.ts";
 import { Timeline } from "./model/timeline.ts";
+import type { Usage } from "./model/usage.ts";
 import { bindVolumes } from "./model/volumes.ts";
 import { type OperatorParts, OperatorProcess, type Planner } from "./operator.ts";
 import { RecordedJobFacts } from "./recorded-job-facts.ts";
@@ -66,6 +67,8 @@ export interface WorldOptions {
    * decide.
    */
   readonly fateOf?: (index: number) => WriteOutcome | undefined;
+  /** Without it, neither load nor heaps are measured. */
+  readonly usage?: Usage;
   readonly startJobController?: OperatorParts["startJobController"];
 }
 
@@ -88,6 +91,7 @@ export class World {
   readonly network = new Network();
   readonly engine: Engine;
   readonly kubelet: Kubelet;
+  readonly statefulSetController: StatefulSetController;
   readonly truth: GroundTruth;
   readonly archivePods: ArchivePods;
   readonly archiveTruth: ArchiveTruth;
@@ -171,7 +175,7 @@ export class World {
       startupSplit,
       groupOf,
     });
-    new StatefulSetController(this.api, this.timeline, this.random);
+    this.statefulSetController = new StatefulSetController(this.api, this.timeline, this.random);
     this.kubelet = new Kubelet(this.api, this.timeline, this.random, this.engine);
     collectGarbage(this.api, this.timeline, this.random);
     runDisruptionController(this.api, this.timeline, this.random);
@@ -285,6 +289,7 @@ export class World {
       ),
       markers: createSimMarkers(this.engine, this.engineFaults),
       lag,
+      usage: this.options.usage,
       plan: (observation) => this.#planned(name, observation),
       leads: () => this.operators.at(-1) === process,
       onEvent: (event) => void this.events.push(event),

@@ -1,6 +1,6 @@
 import { jetClusterResource } from "../../../src/api/jetcluster/group-version-resource.ts";
 import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
-import { desiredReplicas } from "../../../src/jetcluster/core/model/spec/desired-and-current-replicas.ts";
+import { withAutoscaledSize } from "../../../src/jetcluster/core/model/spec/desired-and-current-replicas.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 
 /** The maximum cache lag. The status cannot be more current than the caches. */
@@ -18,7 +18,7 @@ export const readyIsAccurate: Invariant = {
     const size = cluster.status?.replicas ?? 0;
     if (!truth.wasWhole(size, maxCacheLagMillis)) return `Ready=True of ${size} members that are not whole and safe`;
     const current = cluster.status?.observedGeneration === cluster.metadata.generation;
-    if (!current || size === desiredReplicas(cluster.spec)) return undefined;
-    return `Ready=True with ${size} members, ${desiredReplicas(cluster.spec)} are asked for`;
+    if (!current || size === withAutoscaledSize(cluster.spec, world.ledger?.formedSize)) return undefined;
+    return `Ready=True with ${size} members, ${withAutoscaledSize(cluster.spec, world.ledger?.formedSize)} are asked for`;
   },
 };

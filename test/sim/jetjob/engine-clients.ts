@@ -53,7 +53,8 @@ export function createJobEngineClients(parts: ClientParts): JobEngineClients {
       stamp: (target, name) => request(world, target, ({ maps }) => known(maps.stamps[name])),
       writeStamp: (target, name, stamp) =>
         change(world, target, "Done", ({ maps }) => void maps.writeStamp(name, stamp)),
-      removeJars: () => Promise.reject(new Error("no simulated JetJob has an uploaded jar")),
+      // The parts of an uploaded JAR are not modeled, so there are none to remove.
+      removeJars: (target) => request(world, target, () => known("Done" as const)),
       holdsName: (target, jobId) =>
         request(world, target, (subcluster) => known(parts.runner.holdsName(subcluster, jobId))),
     },

@@ -108,7 +108,7 @@ class HelperPod {
     const image = (this.#pod.spec as unknown as V1PodSpec).initContainers?.find(
       ({ name }) => name === jarContainerName,
     )?.image;
-    if (image === undefined) return undefined;
+    if (image === undefined) return this.#option("sha256");
     const digest = image.split("@sha256:")[1] ?? String(build).padStart(64, "0");
     const imageID = `${hasRegistry ? "example.com/job@" : ""}sha256:${digest}`;
     this.#pulled = { initContainerStatuses: [{ name: jarContainerName, imageID }] };

@@ -24,7 +24,9 @@ import { JobHistory } from "./job-history.ts";
 import { JobRunner } from "./job-runner.ts";
 import { requestedProgram } from "./programs.ts";
 
-export interface JobWorldOptions extends Pick<WorldOptions, "seed" | "spec" | "faults" | "fateOf" | "plan" | "client"> {
+export interface JobWorldOptions
+  extends Pick<WorldOptions, "seed" | "spec" | "faults" | "fateOf" | "plan" | "client" | "usage"> {
+  readonly moreInvariants?: readonly Invariant[];
   /** Wraps the JetJob planner with a mutation. */
   readonly planJob?: (plan: JobPlanner) => JobPlanner;
   /** Turns off all other invariants. */
@@ -56,13 +58,13 @@ export class JobWorld {
   #wasSplit = false;
   #restoreAcceptedAt = Number.POSITIVE_INFINITY;
 
-  constructor({ planJob: mutate, only, ...options }: JobWorldOptions) {
+  constructor({ planJob: mutate, only, moreInvariants = [], ...options }: JobWorldOptions) {
     this.#invariants = Object.entries(jobInvariants).filter(([name]) => only === undefined || name === only);
     this.#plan = mutate?.(planJob) ?? planJob;
     const onCommand = (command: Command) => this.#sent(command);
     this.base = new World({
       ...options,
-      invariants: [...(only ? [] : clusterInvariants), this.#hooks()],
+      invariants: [...(only ? [] : clusterInvariants), ...moreInvariants, this.#hooks()],
       startJobController: (process) =>
         startJobController({ world: this.base, runner: this.runner, process, onCommand }, (observation) =>
           this.#planned(observation),

@@ -1,5 +1,6 @@
 import type { KubeClient, ObjectRef } from "../../../src/kube/client/client.ts";
 import { apiError, TransportError } from "../../../src/kube/errors.ts";
+import type { Resource } from "../../../src/kube/resource-types.ts";
 import { ApiRejection, type ApiServer, type Author, type StoredObject } from "./api-server.ts";
 import type { Timeline } from "./timeline.ts";
 
@@ -95,12 +96,14 @@ export function createSimClient(api: ApiServer, timeline: Timeline, options: Cli
       if (!found) throw apiError(`get ${ref.name}`, 404, { reason: "NotFound" });
       return found as T;
     },
-    // The caches provide all other lists. The operator lists only Events directly, and the simulated controllers emit
-    // none.
-    async list() {
+    // The caches provide all other lists. The operator lists only Events directly, and only the StatefulSet has any.
+    async list<T>(resource: Resource, query?: { readonly fieldSelector?: string | undefined }) {
       requireAlive(options);
       await timeline.sleep(options.latency());
-      return { metadata: {}, items: [] };
+      return {
+        metadata: {},
+        items: (query?.fieldSelector?.includes("kind=StatefulSet") ? api.list(resource) : []) as T[],
+      };
     },
     replace: () => Promise.reject(new Error("the operator replaces nothing")),
     async create<T>(ref: ObjectRef, body: object, { dryRun }: ClientWriteOptions) {

@@ -1,6 +1,7 @@
 import { label } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { resources } from "../../../src/kube/resource-types.ts";
 import type { ApiServer, StoredObject } from "./api-server.ts";
+import { isMemberPod } from "./archive-pods.ts";
 import { controllerReference } from "./controller-reference.ts";
 import { podImage } from "./engine-versions.ts";
 import type { Random } from "./random.ts";
@@ -14,6 +15,10 @@ const author = "stateful-set-controller";
  * gone.
  */
 export class StatefulSetController {
+  /** The number of member pods that the namespace admits. */
+  quota = Number.POSITIVE_INFINITY;
+  /** Gives each pod a node of its own. No such Node object exists, so the node of a deleted pod counts as gone. */
+  namesNodes = false;
   readonly #api: ApiServer;
   readonly #timeline: Timeline;
   readonly #random: Random;
@@ -43,6 +48,10 @@ export class StatefulSetController {
     const replicas = specReplicas(statefulSet);
     for (let ordinal = 0; ordinal < replicas; ordinal += 1) {
       const pod = this.#api.get(resources.pods, `${name}-${ordinal}`);
+      if (!pod && this.#api.list(resources.pods).filter(isMemberPod).length >= this.quota) {
+        this.#reportQuota(name, `${name}-${ordinal}`);
+        break;
+      }
       if (!pod) this.#create(statefulSet, ordinal);
       else if (!pod.metadata.ownerReferences?.length) this.#adopt(statefulSet, pod);
     }
@@ -53,6 +62,12 @@ export class StatefulSetController {
     this.#api.change(author, resources.statefulSets, name, (object) => ({ ...object, status: this.#status(object) }));
   }
 
+  #reportQuota(statefulSet: string, name: string): void {
+    const message = `create Pod ${name} in StatefulSet ${statefulSet} failed error: pods "${name}" is forbidden: exceeded quota`;
+    const event = { metadata: { name }, type: "Warning", reason: "FailedCreate", message };
+    if (!this.#api.get(resources.events, name)) this.#api.create(author, resources.events, event);
+  }
+
   #create(statefulSet: StoredObject, ordinal: number): void {
     const template = statefulSet.spec?.template;
     const name = `${statefulSet.metadata.name}-${ordinal}`;
@@ -61,6 +76,7 @@ export class StatefulSetController {
       if (this.#api.get(resources.persistentVolumeClaims, claimName)) continue;
       this.#api.create(author, resources.persistentVolumeClaims, { metadata: { ...claim.metadata, name: claimName } });
     }
+    if (this.#api.get(resources.events, name)) this.#api.remove(author, resources.events, name);
     this.#api.create(author, resources.pods, {
       metadata: {
         name,
@@ -69,7 +85,10 @@ export class StatefulSetController {
         ownerReferences: [controllerReference(resources.statefulSets, statefulSet)],
       },
       // Copy only the template fields that the models read.
-      spec: { containers: [{ image: podImage(template) }] } as NonNullable<StoredObject["spec"]>,
+      spec: {
+        containers: [{ image: podImage(template) }],
+        ...(this.namesNodes && { nodeName: `node-${this.#api.version}` }),
+      } as NonNullable<StoredObject["spec"]>,
       status: { phase: "Pending" },
     });
   }

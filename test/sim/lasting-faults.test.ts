@@ -1,0 +1,72 @@
+import { describe, expect, test } from "vitest";
+import { finishOperation } from "../../src/jetcluster/core/ledger/transitions.ts";
+import { clusterContext } from "../../src/jetcluster/core/model/cluster-context.ts";
+import { observationTime } from "../../src/jetcluster/core/model/observation.ts";
+import { planEffect } from "../../src/jetcluster/core/plan/step/build-effect-step.ts";
+import { Counters } from "./counters.ts";
+import { lastingFaultLane, runScenario } from "./lasting/lane.ts";
+import { lastingFaults } from "./lasting/lasting-faults.ts";
+import type { Scenario } from "./lasting/scenario.ts";
+import { drawScenario, featureKinds } from "./lasting/scenario.ts";
+import type { Planner } from "./operator.ts";
+import { expectLaneToPass } from "./report.ts";
+import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
+
+const seedsFrom = (first: number, count: number) => Array.from({ length: count }, (_, index) => first + index);
+const fullRunSeeds = 300;
+
+const onePodMissing: Scenario = {
+  features: [],
+  fault: "no room for a replacement",
+  moment: "nothing",
+  size: 3,
+  story: "upgrade",
+  ending: "stop",
+};
+const noRoomToGrow = { features: ["autoscaling", "autoRestore"], fault: "no room for more pods" } as const;
+
+describe("while a fault lasts", { timeout: testTimeoutMillis }, () => {
+  test.each<[string, Partial<Scenario>]>([
+    ["a job is upgraded and the cluster restarts under a quota", { fault: "a quota" }],
+    [
+      "a total loss beside a dead node is restored",
+      { features: ["autoRestore"], fault: "a dead node", ending: "total loss" },
+    ],
+    ["a total loss during a scale-up is restored", { ...noRoomToGrow, story: "overload", ending: "total loss" }],
+    ["a scale-up is withdrawn, so that a job can resume", { ...noRoomToGrow, story: "suspension" }],
+  ])("%s", async (_, scenario) => {
+    const { violation, counters } = await runScenario({ ...onePodMissing, ...scenario }, firstSeed);
+    expect(violation).toBeUndefined();
+    expect(counters.entries().filter(([name]) => name.includes(", unless "))).toEqual([]);
+  });
+
+  test("random combinations of features keep working", async () => {
+    await expectLaneToPass(new Counters(), "lasting faults", () =>
+      lastingFaultLane(seedsFrom(firstSeed, isFullRun ? fullRunSeeds : 2)),
+    );
+  });
+
+  test("a full run combines each feature with every other one, and with every fault", () => {
+    const drawn = seedsFrom(firstSeed, fullRunSeeds)
+      .map(drawScenario)
+      .map(({ features, fault }): string[] => [...features, fault]);
+    const pairs = featureKinds.flatMap((one) =>
+      [...featureKinds, ...Object.keys(lastingFaults)].map((other) => [one, other]),
+    );
+    expect(pairs.filter((pair) => !drawn.some((kinds) => pair.every((kind) => kinds.includes(kind))))).toEqual([]);
+  });
+
+  test("a restore that ends without a connected majority is detected", async () => {
+    const plan =
+      (real: Planner): Planner =>
+      (observation) => {
+        const context = clusterContext(observation);
+        if (context.ledger?.operation?.kind !== "Start" || context.pods.length < context.replicas)
+          return real(observation);
+        const ledger = finishOperation(context.ledger, context.replicas, observationTime(context));
+        return planEffect(context, { kind: "WriteLedger", ledger }, "started");
+      };
+    const { violation } = await runScenario(onePodMissing, 1, { plan });
+    expect(violation?.invariant).toBe("finishOnlyWhenComplete");
+  });
+});

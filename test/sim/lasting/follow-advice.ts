@@ -1,0 +1,33 @@
+/** A user who knows nothing but the status, and runs the first command that it prints. */
+
+import { jetClusterResource } from "../../../src/api/jetcluster/group-version-resource.ts";
+import { annotation } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
+import { clusterName } from "../stored-cluster.ts";
+import type { World } from "../world.ts";
+
+export function followAdvice(world: World): void {
+  const { blockedBy = [], conditions = [] } = world.cluster?.status ?? {};
+  for (const { command = "" } of blockedBy) {
+    const pod = /^kubectl taint node "\$\(kubectl get pod -n \S+ (\S+) /.exec(command)?.[1];
+    if (pod !== undefined) taintNodeOf(world, pod);
+  }
+  const loss = conditions.find(({ type }) => type === "StateLost")?.message ?? "";
+  const value = /jet-operator.io\/accept=([\w/-]+)/.exec(loss)?.[1];
+  if (value === undefined || loss.includes("the automatic restore, which")) return;
+  world.note(`person accepts ${value}`);
+  world.counters.add("advice: acceptance");
+  world.api.change("person", jetClusterResource, clusterName, ({ metadata, ...object }) => ({
+    ...object,
+    metadata: { ...metadata, annotations: { ...metadata.annotations, [annotation.accept]: value } },
+  }));
+}
+
+function taintNodeOf(world: World, name: string): void {
+  const pod = world.api.get(resources.pods, name);
+  if (!pod) return;
+  world.note(`person marks the node of ${name} as out of service`);
+  world.counters.add("advice: taint");
+  if (world.kubelet.memberOf(pod)) world.violated("adviceLosesNothing", `the member of ${name} still runs`);
+  else world.api.remove("person", resources.pods, name);
+}

@@ -1,0 +1,175 @@
+/** What must still work while a fault lasts. */
+
+import { outcomeOf } from "../jetjob/convergence.ts";
+import type { JobWorld } from "../jetjob/job-world.ts";
+import { deleteJetJob, deploy, editJob, suspend, unsuspend } from "../jetjob/user-actions.ts";
+import { specReplicas } from "../model/stateful-set-controller.ts";
+import { heapBytes, type Usage } from "../model/usage.ts";
+import { edit } from "../user-actions.ts";
+import type { World } from "../world.ts";
+import type { Scenario } from "./scenario.ts";
+import { jobSpecOf } from "./scenario.ts";
+
+export interface Run {
+  readonly world: JobWorld;
+  readonly base: World;
+  readonly scenario: Scenario;
+  readonly usage: Usage;
+}
+
+export interface Goal {
+  readonly name: string;
+  /** Asks for something, and returns a test of whether it has happened. */
+  readonly begin: (run: Run) => () => boolean;
+  /** Names what the step lacks, if the status reports it and the models confirm it. The later goals of its story are left out. */
+  readonly obstacle?: (run: Run) => string | undefined;
+}
+
+const memberCount = ({ engine }: World) => engine.joined.length;
+const lacksMembers = (base: World) => memberCount(base) < specReplicas(base.statefulSet);
+const statusNames = ({ cluster }: World, text: RegExp) => text.test(JSON.stringify(cluster?.status));
+const runningProgram = ({ base }: Run, name: string) => {
+  const job = base.engine.largest?.jobs.named(name);
+  return job?.status === "RUNNING" ? job.deployment?.program : undefined;
+};
+
+/** A limit of the planner: a change that the user has asked for keeps its turn until it has all its pods. */
+function unfinishedChange({ base, scenario }: Run): string | undefined {
+  const { changing, formedSize = 0 } = base.ledger ?? {};
+  const hasOldMembers = base.engine.joined.filter(({ ordinal }) => ordinal < formedSize).length === formedSize;
+  if (!changing || (scenario.features.includes("autoscaling") && hasOldMembers)) return undefined;
+  return lacksMembers(base) && statusNames(base, /PodsNotReady/) ? "a change lacks a pod" : undefined;
+}
+
+function fullVolume({ base, scenario }: Run): string | undefined {
+  return scenario.fault === "a full volume" && statusNames(base, /BackupFailed|ArchiveFailed/)
+    ? "the volume is full"
+    : undefined;
+}
+
+function jobGoal(name: string, act: (run: Run) => void, isDone: (run: Run) => boolean): Goal {
+  const begin = (run: Run) => {
+    act(run);
+    return () => isDone(run);
+  };
+  return { name, begin, obstacle: unfinishedChange };
+}
+
+export const deployed = (name: string) =>
+  jobGoal(
+    "a JetJob is deployed",
+    ({ world, scenario }) => deploy(name, "jar", jobSpecOf(scenario)).act(world),
+    ({ world }) => outcomeOf(world.jetJob(name)) === "Ready",
+  );
+
+export const upgraded = (program: string) =>
+  jobGoal(
+    "a JetJob is upgraded",
+    ({ world, scenario }) => editJob(world, "a", () => jobSpecOf(scenario, program)),
+    (run) => runningProgram(run, "a") === program && outcomeOf(run.world.jetJob("a")) === "Ready",
+  );
+
+const suspended = jobGoal(
+  "a JetJob is suspended",
+  ({ world }) => suspend("a").act(world),
+  ({ base }) => base.engine.largest?.jobs.named("a")?.status === "SUSPENDED",
+);
+
+const resumed = jobGoal(
+  "a JetJob is resumed",
+  ({ world }) => unsuspend("a").act(world),
+  (run) => runningProgram(run, "a") !== undefined,
+);
+
+const deleted = jobGoal(
+  "a JetJob is deleted",
+  ({ world }) => deleteJetJob("b").act(world),
+  (run) => !run.world.jetJob("b") && runningProgram(run, "b") === undefined,
+);
+
+export const backedUp: Goal = {
+  name: "a backup is recorded",
+  begin({ base }) {
+    const { now } = base.timeline;
+    return () => Date.parse(base.ledger?.archive?.at ?? "") > now;
+  },
+  obstacle: fullVolume,
+};
+
+export const grown: Goal = {
+  name: "autoscaling answers an overload",
+  begin({ base, scenario, usage }) {
+    if (!scenario.features.includes("autoscaling")) return () => true;
+    usage.busyMembers = scenario.size + 1;
+    return () => specReplicas(base.statefulSet) > scenario.size || base.ledger?.scaleUpBackoff !== undefined;
+  },
+  obstacle: ({ base }) => (lacksMembers(base) && statusNames(base, /PodsNotReady/) ? "a member is missing" : undefined),
+};
+
+const stopped: Goal = {
+  name: "a stop finishes",
+  begin({ base }) {
+    edit({ suspend: true }).act(base);
+    return () => base.ledger?.stopped?.lossless === true;
+  },
+  obstacle: (run) => fullVolume(run) ?? unfinishedChange(run),
+};
+
+/** An accepted restore may have brought back a job that was suspended, so this asks only that the job exists. */
+function isServing({ ledger, engine }: World): boolean {
+  return !ledger?.operation && !ledger?.stopped && !ledger?.stateLost && engine.largest?.jobs.named("a") !== undefined;
+}
+
+function tooFewToRestore({ base, usage }: Run): string | undefined {
+  const { operation, quorumBase = 0 } = base.ledger ?? {};
+  if (operation?.kind !== "Start" || !lacksMembers(base) || !statusNames(base, /PodsNotReady/)) return undefined;
+  if (quorumBase > operation.to || 2 * memberCount(base) <= quorumBase) return "the quorum base is higher";
+  return (2 * usage.dataBytes) / memberCount(base) > 0.75 * heapBytes ? "the data does not fit" : undefined;
+}
+
+const started: Goal = {
+  name: "a start finishes",
+  begin({ base }) {
+    edit({ suspend: false }).act(base);
+    return () => isServing(base);
+  },
+  obstacle: tooFewToRestore,
+};
+
+const lossRecorded: Goal = {
+  name: "a total loss is recorded",
+  begin({ base, world }) {
+    const before = base.ledger?.pendingRestore;
+    for (const member of base.engine.joined) base.engine.crash(member);
+    for (const history of world.histories.values()) history.mayGoBack = true;
+    return () => base.ledger?.stateLost !== undefined || (!before && base.ledger?.pendingRestore !== undefined);
+  },
+};
+
+const restored: Goal = {
+  name: "the recorded backup is restored",
+  begin({ base, scenario }) {
+    const recordedAt = base.ledger?.archive?.at ?? "";
+    const acceptances = base.counters.of("advice: acceptance");
+    return () => {
+      if (scenario.features.includes("autoRestore") && base.counters.of("advice: acceptance") > acceptances)
+        base.violated("autoRestore needs no command", "the user had to accept the restore");
+      return isServing(base) && (base.ledger?.restored?.stateAt ?? "") >= recordedAt;
+    };
+  },
+  obstacle: tooFewToRestore,
+};
+
+/** Each story is a sequence of goals that depend on each other. */
+export const stories: Record<Scenario["story"], readonly Goal[]> = {
+  upgrade: [upgraded("healthy_3")],
+  suspension: [suspended, grown, resumed],
+  deletion: [deployed("b"), deleted, grown],
+  overload: [grown, backedUp],
+};
+
+/** A run ends with one of these, because an obstacle in them leaves no cluster to continue with. */
+export const endings: Record<Scenario["ending"], readonly Goal[]> = {
+  stop: [stopped, started, upgraded("healthy_4")],
+  "total loss": [backedUp, lossRecorded, restored, backedUp],
+};

@@ -1,0 +1,58 @@
+/** Models how much of their CPU and heap the members use. It replaces the operator's samplers, and not what it concludes. */
+
+import type { ObserverDependencies } from "../../../src/jetcluster/controller/observe/observer.ts";
+import type { CpuPoint, LoadHistory } from "../../../src/jetcluster/core/model/load/load-history.ts";
+import { loadSampleIntervalMillis } from "../../../src/jetcluster/core/model/load/load-history.ts";
+import { heapSettings } from "../../../src/jetcluster/core/model/memory/predict-heap-use.ts";
+
+export const heapBytes = 1_000_000_000;
+const fixedBytes = 50_000_000;
+
+export class Usage {
+  /** The number of members that the jobs would keep fully busy. */
+  busyMembers = 0.3;
+  /** The size of the data without its partition backup. */
+  dataBytes = 10_000_000;
+
+  /** Returns the sources for one operator process, whose samples end with it. */
+  sources(now: () => number): Pick<ObserverDependencies, "load" | "memory"> {
+    return { load: this.#loadSource(now), memory: this.#memorySource() };
+  }
+
+  #loadSource(now: () => number): ObserverDependencies["load"] {
+    const since = now();
+    let samples: (CpuPoint & { readonly jobIds: readonly string[] })[] = [];
+    const historyOf = (id: string): LoadHistory => {
+      const keepingUp = { executionId: id, itemsPerSecond: 100, queueFill: 0, lagMillis: 0, slowStage: undefined };
+      const seen = samples.filter(({ jobIds }) => jobIds.includes(id));
+      return { since, points: seen.map(({ at, members }) => ({ ...keepingUp, at, members })) };
+    };
+    return {
+      observe: (state, request) => {
+        if (!request) return undefined;
+        const { jobIds = [], cpu, windowMillis } = request;
+        const members = cpu?.members.length ?? 0;
+        const at = now() - (now() % loadSampleIntervalMillis);
+        if (members > 0 && at !== samples.at(-1)?.at) {
+          const mean = Math.min(1, this.busyMembers / members);
+          samples = samples.filter((sample) => at - sample.at <= 2 * windowMillis);
+          samples.push({ at, members, mean, busiest: mean, garbageCollection: 0, jobIds });
+        }
+        Object.assign(state, { loadSampler: { cpuPoints: samples } });
+        return new Map(jobIds.map((id) => [id, historyOf(id)]));
+      },
+    };
+  }
+
+  #memorySource(): ObserverDependencies["memory"] {
+    return {
+      observe: (_, { cluster, members }) => {
+        if (members.length === 0) return { usage: cluster.status?.memory };
+        const usedBytes = Math.round(fixedBytes + (2 * this.dataBytes) / members.length);
+        const heaps = members.map(({ name }) => ({ name, heapBytes, usedBytes }));
+        const replicaBytes = [this.dataBytes, this.dataBytes];
+        return { usage: { members: heaps, fixedBytes, replicaBytes, sizedBy: heapSettings(cluster.spec) } };
+      },
+    };
+  }
+}
