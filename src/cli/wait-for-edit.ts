@@ -58,20 +58,27 @@ async function describePending(session: Session, edited: JetCluster | JetJob, go
     }
     if (object.status?.observedGeneration !== object.metadata.generation) return waitingForOperator;
     const isDone = goal === "restarted" ? await hasRestarted(session, edited, object) : hasReached(object, goal);
-    return isDone ? undefined : describeWait(object, goal);
+    return isDone ? undefined : describeWait(session, object, goal);
   } catch (error) {
     if (error instanceof TransportError) return "The API server does not respond.";
     throw error;
   }
 }
 
-function describeWait(object: JetCluster | JetJob, goal: Goal): string {
+function describeWait(session: Session, object: JetCluster | JetJob, goal: Goal): string {
   const ready = findCondition(object, "Ready");
   if (goal === "restarted" && ready?.status === "True") {
     return (isJetJob(object) ? undefined : object.status?.pendingTemplate?.reason) ?? waitingForOperator;
   }
   const [obstacle] = isJetJob(object) ? findJetJobObstacles(object) : findObstacles(object);
-  return obstacle?.observed ?? ready?.message ?? waitingForOperator;
+  const observed = obstacle?.observed ?? ready?.message ?? waitingForOperator;
+  const needsUser = findCondition(object, "Stalled")?.status === "True";
+  return needsUser ? `${observed}; for the remedy: ${commandAbout(session, "why", object)}` : observed;
+}
+
+function commandAbout(session: Session, command: string, object: JetCluster | JetJob): string {
+  const { namespace, name } = object.metadata;
+  return session.plugin(`${command} ${isJetJob(object) ? "jetjob/" : ""}${name} -n ${namespace}`);
 }
 
 /** @throws Refused if it never will */
@@ -89,9 +96,7 @@ function hasReached(object: JetCluster | JetJob, goal: "stopped" | "started"): b
 function waitNote(session: Session, object: JetCluster | JetJob, goal: Goal): string {
   const { namespace, name } = object.metadata;
   // `kubectl wait` would return at once, because the object is still Ready.
-  if (goal === "restarted") {
-    return `To follow the progress: ${session.plugin(`status ${isJetJob(object) ? "jetjob/" : ""}${name} -n ${namespace}`)}`;
-  }
+  if (goal === "restarted") return `To follow the progress: ${commandAbout(session, "status", object)}`;
   const { type, ...states } = isJetJob(object)
     ? { type: "jetjob", stopped: "'jsonpath={.status.phase}=Suspended'", started: "'condition=Ready'" }
     : { type: "jetcluster", stopped: "condition=Suspended", started: "condition=Ready" };

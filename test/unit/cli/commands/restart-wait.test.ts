@@ -63,6 +63,13 @@ test("names the maintenance window that the restart waits for", async () => {
   expect(await restart("orders")).toMatchObject(failure("remains in effect: members restart when maintenance window"));
 });
 
+test("says how to find the remedy when the restart is refused", async () => {
+  setCluster({
+    conditions: [condition("Ready", "False", "NotEnoughMemory"), condition("Stalled", "True", "NotEnoughMemory")],
+  });
+  expect(await restart("orders")).toMatchObject(failure("for the remedy: kubectl jet why orders"));
+});
+
 test("fails when the request is removed", async () => {
   const revert = () => Object.assign(api.objects, { jetclusters: [cluster("orders")] });
   expect(await restart("orders", revert)).toMatchObject(failure(annotation.restartAt));

@@ -11,7 +11,7 @@ import {
   sufficientSize,
   withAllBackups,
 } from "../../messages/explain-memory-shortage.ts";
-import { patchCommand } from "../../messages/kubectl-commands.ts";
+import { editCommand, patchCommand } from "../../messages/kubectl-commands.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { baselineBytes } from "../../model/memory/estimate-memory-usage.ts";
 import {
@@ -108,12 +108,17 @@ function usageOfArchive({ cluster: { spec } }: ClusterContext, { bytes, entries 
 function shortage(context: ClusterContext, usage: MemoryUsage, target: HeapTarget, share: number): Blocker | undefined {
   if (fitsInHeap(context, usage, target, share)) return undefined;
   const replicas = sufficientSize(context, usage, target);
+  const { metadata } = context.cluster;
   return {
     check: "NotEnoughMemory",
     observed: describeHeapNeed(context, usage, target),
     needed: `at most ${100 * share}% of each heap in use, because a member that runs out of heap loses data`,
     remedy: `${moreMemoryRemedy(context, usage, target)}; or, to proceed this once at the risk of losing data: ${acceptCommand(context, "exceed-memory")}`,
-    ...(replicas !== undefined && { command: patchCommand(context.cluster.metadata, sizeFields(context, replicas)) }),
+    // Without a command of its own, the blocker would suggest the acceptance.
+    command:
+      replicas === undefined
+        ? editCommand("jetcluster", metadata)
+        : patchCommand(metadata, sizeFields(context, replicas)),
     accepts: ["exceed-memory"],
   };
 }

@@ -181,7 +181,10 @@ describe("a queue that migrates in one piece", () => {
   ])("refuses a %s by name, unless it is small or the risk is accepted", (_, change) => {
     const observed = expect.stringContaining("the queue work (250");
     const remedy = expect.not.stringContaining("spec.replicas");
-    expect(plan(withQueue(250e6, change))).toMatchObject({ by: [{ check: "NotEnoughMemory", observed, remedy }] });
+    const command = expect.stringMatching(/^kubectl edit /);
+    expect(plan(withQueue(250e6, change))).toMatchObject({
+      by: [{ check: "NotEnoughMemory", observed, remedy, command }],
+    });
     expect(forecast(withQueue(50e6, change)).ends).toBe("Done");
     expect(forecast(withQueue(250e6, { ...change, ...accepted })).ends).toBe("Done");
   });
