@@ -1,5 +1,6 @@
 /** What must still work while a fault lasts. */
 
+import { majorityOf } from "../../../src/hazelcast/majority-arithmetic.ts";
 import { outcomeOf } from "../jetjob/convergence.ts";
 import type { JobWorld } from "../jetjob/job-world.ts";
 import { deleteJetJob, deploy, editJob, suspend, unsuspend } from "../jetjob/user-actions.ts";
@@ -23,6 +24,8 @@ export interface Goal {
   readonly begin: (run: Run) => () => boolean;
   /** Names what the step lacks, if the status reports it and the models confirm it. The later goals of its story are left out. */
   readonly obstacle?: (run: Run) => string | undefined;
+  /** Set if the later goals of its story must be reached despite an obstacle. */
+  readonly isIndependent?: true;
 }
 
 const memberCount = ({ engine }: World) => engine.joined.length;
@@ -41,6 +44,15 @@ function unfinishedChange({ base, scenario }: Run): string | undefined {
   return lacksMembers(base) && statusNames(base, /PodsNotReady/) ? "a change lacks a pod" : undefined;
 }
 
+/** A job that is submitted to too few members could later run on two sides of a split. */
+function lowerQuorum({ base, world }: Run): string | undefined {
+  const isLower = majorityOf(memberCount(base)) < majorityOf(specReplicas(base.statefulSet));
+  const isNamed = ["a", "b"].some((name) =>
+    JSON.stringify(world.jetJob(name)?.status ?? {}).includes("would get a quorum"),
+  );
+  return isLower && isNamed ? "the new job would get a lower quorum" : undefined;
+}
+
 function fullVolume({ base, scenario }: Run): string | undefined {
   return scenario.fault === "a full volume" && statusNames(base, /BackupFailed|ArchiveFailed/)
     ? "the volume is full"
@@ -52,7 +64,7 @@ function jobGoal(name: string, act: (run: Run) => void, isDone: (run: Run) => bo
     act(run);
     return () => isDone(run);
   };
-  return { name, begin, obstacle: unfinishedChange };
+  return { name, begin, obstacle: (run) => unfinishedChange(run) ?? lowerQuorum(run) };
 }
 
 export const deployed = (name: string) =>
@@ -98,6 +110,7 @@ export const backedUp: Goal = {
 
 export const grown: Goal = {
   name: "autoscaling answers an overload",
+  isIndependent: true,
   begin({ base, scenario, usage }) {
     if (!scenario.features.includes("autoscaling")) return () => true;
     usage.busyMembers = scenario.size + 1;

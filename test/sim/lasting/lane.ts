@@ -104,7 +104,7 @@ async function reaches(run: Run, goal: Goal): Promise<boolean> {
     const obstacle = waited > obstacleMillis && goal.obstacle?.(run);
     if (obstacle) {
       base.counters.add(`excused: ${goal.name}, unless ${obstacle}`);
-      return false;
+      return goal.isIndependent === true;
     }
     if (waited % adviceIntervalMillis === 0) followAdvice(base);
   }
