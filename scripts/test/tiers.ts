@@ -43,6 +43,7 @@ export const fullOnlyFiles = [
     "archive/stop-and-start", // lifecycle/main-story and lifecycle/create-to-delete
     "backup/scheduled-backups", // backup/automatic-restore
     "chaos/short-run", // failures/split-brain and failures/lost-partitions
+    "failures/dead-node", // failures/absent-pod
     "hot-restart/volumes", // hot-restart/stop-and-start
     "install/publish-release", // install/dockerfile
     "lifecycle/manual-changes", // lifecycle/create-to-delete and desired/children

@@ -11,6 +11,7 @@ import { takeCheckpoint } from "./checkpoint.ts";
 import type { Environment } from "./environment.ts";
 import { faults } from "./faults.ts";
 import type { EpisodeRecord, History, StepRecord, StepResult } from "./history.ts";
+import { lastingFaults } from "./lasting-faults.ts";
 import { startObserver } from "./observer.ts";
 import type { Episode, Schedule } from "./schedule.ts";
 import { clusterReportsLoss } from "./statuses.ts";
@@ -28,6 +29,7 @@ export async function drive(schedule: Schedule, environment: Environment, histor
   await using observer = startObserver(environment, history);
   using writers = startWriters(environment.clients, history);
   await writers.waitForProgress();
+  if (schedule.lasting) await lastingFaults[schedule.lasting](environment);
   for (const steps of episodesInTime(schedule)) {
     await acknowledgeLoss(environment.cluster, progress);
     const record: EpisodeRecord = { startedAt: Date.now(), steps: [] };

@@ -47,6 +47,8 @@ export interface Environment {
   readonly weight?: { readonly sqlJob: TestedJob; countMissingBallast(): Promise<number> };
   /** The size that was last requested. */
   replicas: number;
+  /** How many of these pods a lasting fault keeps away. */
+  absentPods: number;
 }
 
 const exampleSpec = (file: string) =>
@@ -121,7 +123,7 @@ export async function startEnvironment(parts: EnvironmentParts, progress: Progre
   progress("starting the jobs and the clients");
   const clients = await startClients(cluster);
   for (const job of jobs) await job.ready();
-  return { cluster, operator, bucket, jobs, clients, replicas: clusterSizes.small };
+  return { cluster, operator, bucket, jobs, clients, replicas: clusterSizes.small, absentPods: 0 };
 }
 
 async function startOperator(removedGate: RemovedGate | undefined, progress: Progress): Promise<Release> {

@@ -3,7 +3,7 @@
 import process from "node:process";
 import { parseArgs } from "node:util";
 import { parsePositiveInteger } from "../../scripts/bench/arguments.ts";
-import { createSchedule, parseSchedule } from "./schedule.ts";
+import { createSchedule, parseSchedule, withLastingFault } from "./schedule.ts";
 
 // A run erases its cluster, so the default is a spare one. The modules below read the name when they are imported.
 process.env["JET_CLUSTER"] ??= "b";
@@ -12,12 +12,13 @@ const { runChaos } = await import("./run-chaos.ts");
 
 const gateNames = removedGates.map(({ name }) => name).join(", ");
 
-const usage = `npm run chaos -- [--minutes=30 | --episodes=LIST] [--seed=N] [--keep]
+const usage = `npm run chaos -- [--minutes=30 | --episodes=LIST] [--seed=N] [--lasting=FAULT] [--keep]
 npm run chaos -- --remove-gate=NAME [--keep]
 
   --minutes       how long episodes keep starting, without the setup
   --episodes      runs exactly these episodes, such as roll+killMember,stopAndStart
   --seed          selects the episodes; the default is a random seed
+  --lasting       adds a fault that lasts for the whole run (absentPod, lostBucket)
   --keep          leaves the test cluster running afterwards
   --remove-gate   runs a fixed schedule against an operator without this safety gate (${gateNames})`;
 
@@ -28,6 +29,7 @@ function parseOptions(args: string[]) {
       minutes: { type: "string", default: "30" },
       seed: { type: "string", default: String(1 + Math.floor(Math.random() * 1_000_000)) },
       episodes: { type: "string" },
+      lasting: { type: "string" },
       keep: { type: "boolean" },
       "remove-gate": { type: "string" },
     },
@@ -41,7 +43,8 @@ function parseOptions(args: string[]) {
   const minutes = parsePositiveInteger("minutes", values.minutes);
   const seeded =
     values.episodes === undefined ? createSchedule({ seed, minutes }) : parseSchedule(values.episodes, seed);
-  const schedule = removedGate ? exposingSchedule(removedGate) : seeded;
+  const chosen = removedGate ? exposingSchedule(removedGate) : seeded;
+  const schedule = values.lasting === undefined ? chosen : withLastingFault(chosen, values.lasting);
   return { schedule, removedGate, afterwards: values.keep ? "Keep" : "Remove" } as const;
 }
 

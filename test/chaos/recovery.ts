@@ -38,11 +38,14 @@ async function findObstacle(environment: Environment, history: History): Promise
 }
 
 async function findObstacleInStatus(environment: Environment): Promise<string | undefined> {
-  const { cluster, replicas } = environment;
+  const { cluster, absentPods } = environment;
+  const replicas = environment.replicas - absentPods;
   const now = await cluster.read();
   const ready = condition(now, "Ready");
   if (ready?.observedGeneration !== now.metadata.generation) return "the operator has not seen the JetCluster's spec";
-  if (ready?.status !== "True") return `the JetCluster is not Ready (${ready?.reason}): ${ready?.message}`;
+  if (ready?.status !== (absentPods > 0 ? "False" : "True"))
+    return `the JetCluster has Ready=${ready?.status} (${ready?.reason}): ${ready?.message}`;
+  if (absentPods > 0 && now.status?.operation) return `the operation ${now.status.operation.kind} has not finished`;
   const updated = now.status?.updatedMembers;
   if (updated !== replicas) return `${updated} of ${replicas} members have the current template`;
   for (const { name, read } of allJobs(environment)) {
@@ -56,7 +59,8 @@ async function findObstacleInStatus(environment: Environment): Promise<string | 
 
 /** The next fault stays within the backups only if they are really in place, whatever the status says. */
 async function findObstacleInMembers(environment: Environment, { samples }: History): Promise<string | undefined> {
-  const { cluster, replicas } = environment;
+  const { cluster, absentPods } = environment;
+  const replicas = environment.replicas - absentPods;
   const jobs = allJobs(environment);
   const views = samples.at(-1)?.views ?? [];
   if (views.length !== replicas) return `${views.length} of ${replicas} members respond`;

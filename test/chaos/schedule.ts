@@ -11,6 +11,13 @@ export const faultKinds = [...memberFaultKinds, ...otherFaultKinds] as const;
 export const finalKinds = ["exceedBackups", "killInSequence"] as const;
 const stepKinds = [...actionKinds, ...faultKinds, ...finalKinds, "scaleDownTooFar", "freezeSink"] as const;
 
+/** The faults that can last for a whole run, with the steps that must wait for their end or would end them. */
+const excludedByLastingFault = {
+  absentPod: ["scale", "roll", "drain", "scaleDownTooFar"],
+  lostBucket: ["stopBucket"],
+};
+
+export type LastingKind = keyof typeof excludedByLastingFault;
 export type ActionKind = (typeof actionKinds)[number];
 export type FaultKind = (typeof faultKinds)[number] | "exceedBackups" | "freezeSink";
 
@@ -39,6 +46,7 @@ export interface Schedule {
   readonly requiredEpisodes: number;
   /** Runs last, because the cluster may need the user's decision afterwards. */
   readonly finalEpisode?: Episode;
+  readonly lasting?: LastingKind;
 }
 
 /** A run of at least this length is weighted, and has every action, every single fault and a second job. */
@@ -90,6 +98,17 @@ export function parseSchedule(text: string, seed: number): Schedule {
   };
   const episodes = text.split(",").map((episode) => episode.split("+").map(parseStep));
   return { seed, minutes: 0, jobCount: 1, weighted: true, episodes, requiredEpisodes: episodes.length };
+}
+
+/** Adds a fault that begins before the first episode and never ends. */
+export function withLastingFault(schedule: Schedule, name: string): Schedule {
+  const kinds = Object.keys(excludedByLastingFault) as LastingKind[];
+  const lasting = kinds.find((kind) => kind === name);
+  if (!lasting) throw new RangeError(`--lasting "${name}": expected one of ${kinds.join(", ")}`);
+  const episodes = schedule.episodes.map((steps) =>
+    steps.filter(({ kind }) => !excludedByLastingFault[lasting].includes(kind)),
+  );
+  return { ...schedule, lasting, episodes };
 }
 
 /** Returns one episode for each kind of action, and pairs each with a different kind of fault. */

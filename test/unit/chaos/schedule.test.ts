@@ -7,6 +7,7 @@ import {
   finalKinds,
   memberFaultKinds,
   parseSchedule,
+  withLastingFault,
 } from "../../chaos/schedule.ts";
 
 const schedules = Array.from({ length: 50 }, (_, index) => createSchedule({ seed: index + 1, minutes: 30 }));
@@ -54,4 +55,14 @@ test("an outage of the bucket comes with a backup, and a drain never comes with 
 test("runs the episodes that the command line lists, and rejects an unknown step", () => {
   expect(parseSchedule("roll+killMember,drain", 1).episodes.map(kindsOf)).toEqual([["roll", "killMember"], ["drain"]]);
   expect(() => parseSchedule("roll,kill", 1)).toThrow(/"kill".*killMember/);
+});
+
+test("a lasting fault leaves out the step that would end it, and an unknown one is refused", () => {
+  const schedule = createSchedule({ seed: 1, minutes: 30 });
+  const kinds = withLastingFault(schedule, "lostBucket")
+    .episodes.flat()
+    .map(({ kind }) => kind);
+  expect(kinds).toContain("backUp");
+  expect(kinds).not.toContain("stopBucket");
+  expect(() => withLastingFault(schedule, "flood")).toThrow('--lasting "flood": expected one of absentPod, lostBucket');
 });

@@ -18,7 +18,7 @@ export function testSuspendingRoll(story: Story): void {
     const since = Date.now();
     const health = sampleHealth(cluster);
     try {
-      await health.heardFrom(3);
+      await health.waitForResponses(3);
       await annotate(cluster, annotation.restartAt, "one");
       await cluster.waitFor("the job to be suspended", ({ status }) =>
         Boolean(status?.jobs?.some((each) => each.name === "counter" && each.status === "SUSPENDED")),

@@ -88,7 +88,7 @@ export function testScaleDown(story: Story): void {
     const first = await masterPod(cluster);
     const health = sampleHealth(cluster);
     try {
-      await health.heardFrom(5);
+      await health.waitForResponses(5);
       // The previous test has changed the spec, and only its PASSIVE state still holds up the scale-down.
       await setClusterState(cluster, "active");
       const { status } = await cluster.ready(3);

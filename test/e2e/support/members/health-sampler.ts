@@ -17,7 +17,7 @@ export interface HealthSample {
 
 export interface HealthSampler {
   /** Waits until this many members have responded. */
-  heardFrom(members: number): Promise<void>;
+  waitForResponses(members: number): Promise<void>;
   /**
    * Stops sampling.
    * @returns all samples in the order in which the responses arrived.
@@ -65,7 +65,7 @@ export function sampleHealth(cluster: TestedCluster): HealthSampler {
   };
   const watching = watchPods();
   return {
-    async heardFrom(members) {
+    async waitForResponses(members) {
       const haveResponded = async () => new Set(samples.map(({ uid }) => uid)).size >= members || undefined;
       await until(`${members} members to respond`, haveResponded, { timeoutMillis: 60_000, everyMillis });
     },
