@@ -33,6 +33,7 @@ describe("while a fault lasts", { timeout: testTimeoutMillis }, () => {
       { features: ["autoRestore"], fault: "a dead node", ending: "total loss" },
     ],
     ["a total loss during a scale-up is restored", { ...noRoomToGrow, story: "overload", ending: "total loss" }],
+    ["a rolling update gives way to a job upgrade and a stop", { fault: "a quota", moment: "a rolling update" }],
     ["a scale-up is withdrawn, so that a job can resume", { ...noRoomToGrow, story: "suspension" }],
   ])("%s", async (_, scenario) => {
     const { violation, counters } = await runScenario({ ...onePodMissing, ...scenario }, firstSeed);

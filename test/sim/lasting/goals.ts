@@ -36,12 +36,12 @@ const runningProgram = ({ base }: Run, name: string) => {
   return job?.status === "RUNNING" ? job.deployment?.program : undefined;
 };
 
-/** A limit of the planner: a change that the user has asked for keeps its turn until it has all its pods. */
-function unfinishedChange({ base, scenario }: Run): string | undefined {
+/** A limit of the planner: a scale-up that the user has asked for keeps its turn until it has its new pods. */
+function unfinishedScaleUp({ base, scenario }: Run): string | undefined {
   const { changing, formedSize = 0 } = base.ledger ?? {};
   const hasOldMembers = base.engine.joined.filter(({ ordinal }) => ordinal < formedSize).length === formedSize;
-  if (!changing || (scenario.features.includes("autoscaling") && hasOldMembers)) return undefined;
-  return lacksMembers(base) && statusNames(base, /PodsNotReady/) ? "a change lacks a pod" : undefined;
+  if (!changing || scenario.features.includes("autoscaling") || !hasOldMembers) return undefined;
+  return lacksMembers(base) && statusNames(base, /PodsNotReady/) ? "a scale-up lacks new pods" : undefined;
 }
 
 /** A job that is submitted to too few members could later run on two sides of a split. */
@@ -51,6 +51,12 @@ function lowerQuorum({ base, world }: Run): string | undefined {
     JSON.stringify(world.jetJob(name)?.status ?? {}).includes("would get a quorum"),
   );
   return isLower && isNamed ? "the new job would get a lower quorum" : undefined;
+}
+
+/** The engine can hang a job if the fault takes a member while that job starts. It then takes no final snapshot. */
+function hangingJob({ base }: Run): string | undefined {
+  const hangs = base.engine.largest?.jobs.named("a")?.status === "COMPLETING";
+  return hangs && statusNames(base, /is COMPLETING but has stored no state/) ? "a job hangs" : undefined;
 }
 
 function fullVolume({ base, scenario }: Run): string | undefined {
@@ -64,7 +70,7 @@ function jobGoal(name: string, act: (run: Run) => void, isDone: (run: Run) => bo
     act(run);
     return () => isDone(run);
   };
-  return { name, begin, obstacle: (run) => unfinishedChange(run) ?? lowerQuorum(run) };
+  return { name, begin, obstacle: (run) => unfinishedScaleUp(run) ?? lowerQuorum(run) ?? hangingJob(run) };
 }
 
 export const deployed = (name: string) =>
@@ -125,7 +131,7 @@ const stopped: Goal = {
     edit({ suspend: true }).act(base);
     return () => base.ledger?.stopped?.lossless === true;
   },
-  obstacle: (run) => fullVolume(run) ?? unfinishedChange(run),
+  obstacle: (run) => fullVolume(run) ?? unfinishedScaleUp(run) ?? hangingJob(run),
 };
 
 /** An accepted restore may have brought back a job that was suspended, so this asks only that the job exists. */

@@ -184,3 +184,9 @@ export function recordResubmitted(ledger: Ledger, left: readonly string[], accep
 export function markAcceptanceUsed(ledger: Ledger, accepted: string): Ledger {
   return { ...withNextEpoch(ledger), accepted };
 }
+
+/** Ends a membership change as a loss would, and keeps `quorumBase`. */
+export function interruptMembershipChange(ledger: Ledger, at: string, cause: string): Ledger {
+  const changing = ledger.changing && { loss: cause, ...ledger.changing };
+  return finishOperation({ ...ledger, changing }, ledger.quorumBase, at);
+}

@@ -49,7 +49,7 @@ function pendingPodChange(context: LedgerContext): PodChange | undefined {
 
 /**
  * Updates the pods that still have the old template. They are left over from an update outside the maintenance windows,
- * which gives the new template only to pods that cannot run, or from an update that a loss interrupted.
+ * which gives the new template only to pods that cannot run, or from an update that was interrupted.
  */
 function finishRollout(context: LedgerContext): Step | undefined {
   const mayBeUnfinished = context.cluster.spec.maintenanceWindows?.length || context.ledger.rolloutInterrupted;

@@ -11,6 +11,7 @@ import { isHanging } from "../jobs/handle-blocked-jobs.ts";
 import { refreshNextQuorum, resumeNextJob } from "../jobs/suspend-and-resume-for-operation.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
+import { interruptChange } from "./interrupt-change.ts";
 import { refreshQuorumsAfterScaleDown } from "./lower-job-quorums.ts";
 import { continueRollingUpdate, isRolloutAbandoned } from "./rolling-update.ts";
 import { scaleDown, sizeToKeep } from "./scale-down.ts";
@@ -23,6 +24,11 @@ import { updateRemainingPods } from "./update-remaining-pods.ts";
  * that.
  */
 export function continueMembershipChange(context: LedgerContext, changing: MembershipChange): Step {
+  const step = nextStep(context, changing);
+  return interruptChange(context, changing, step) ?? step;
+}
+
+function nextStep(context: LedgerContext, changing: MembershipChange): Step {
   // Ending the change lets the rules for losses offer the user's options. What is left to do begins as a new change.
   if (changing.loss !== undefined && isHealthy(context)) return finishMembershipChange(context, changing);
   const step = removeSurplusMember(context, changing) ?? continueRollingUpdate(context);

@@ -11,6 +11,7 @@ import { isStopRequested } from "../../model/spec/stop-or-restart-needed.ts";
 import { highestQuorum, loweredQuorum } from "../checks/archive/enough-members-for-archived-jobs.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
+import { newNodeMillis } from "./interrupt-change.ts";
 
 /**
  * Records the recommended size in the ledger, from where the usual rules scale to it with all their gates. A change
@@ -52,9 +53,6 @@ function sizeForStart(context: LedgerContext): number {
   if (!archive || !stopped?.lossless || loweredQuorum(context, archive, size)) return size;
   return withAutoscaledSize(context.cluster.spec, Math.max(size, highestQuorum(archive)));
 }
-
-/** The Kubernetes cluster autoscaler waits this long for a new node by default. */
-const newNodeMillis = 15 * 60_000;
 
 /** Gives up the pods of an automatic scale-up that cannot start. A restore does not wait for the deadline. */
 function withdrawScaleUp(context: LedgerContext): Step | undefined {

@@ -525,7 +525,11 @@ const cases: Record<string, [string, Case, string][]> = {
       "stops at a pod that does not come up",
       {
         size: 3,
-        ledger: rolling,
+        ledger: beginLegacyRollout(
+          formedLedger(3),
+          { size: 3, version: "5.7.0", jobs: [] },
+          new Date(now - 600_000).toISOString(),
+        ),
         pod: { ...outdated(0, 1), 2: { ready: false, address: undefined, waitingReason: "ImagePullBackOff" } },
         subclusters: [[0, 1]],
       },

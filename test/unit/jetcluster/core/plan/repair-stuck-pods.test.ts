@@ -384,7 +384,17 @@ const cases: Record<string, [string, Case, string][]> = {
     ],
     [
       "a pod that is still desired is waited for",
-      { size: 5, ledger: rollingFive, spec: { replicas: 5 }, pod: { 4: bad }, subclusters: [[0, 1, 2, 3]] },
+      {
+        size: 5,
+        ledger: beginLegacyRollout(
+          formedLedger(5),
+          { size: 5, version: "5.7.0", jobs: [] },
+          new Date(now - 600_000).toISOString(),
+        ),
+        spec: { replicas: 5 },
+        pod: { 4: bad },
+        subclusters: [[0, 1, 2, 3]],
+      },
       "wait PodsNotReady",
     ],
   ],

@@ -1,0 +1,40 @@
+import type { MembershipChange } from "../../ledger/ledger.ts";
+import { interruptMembershipChange } from "../../ledger/transitions.ts";
+import type { LedgerContext } from "../../model/cluster-context.ts";
+import { observationTime } from "../../model/observation.ts";
+import { expectedPodSlots } from "../../model/pods/find-stuck-and-non-member-pods.ts";
+import { recordPendingSuspensions } from "../archive/skip-stuck-jobs-in-save.ts";
+import { majorityAlone, runsNoProcess } from "../checks/cluster-health.ts";
+import { markersCounted } from "../checks/unacknowledged-data-loss.ts";
+import { isHanging } from "../jobs/handle-blocked-jobs.ts";
+import { resumeNextJob } from "../jobs/suspend-and-resume-for-operation.ts";
+import { repair } from "../repair-stuck-pods.ts";
+import { planEffect } from "../step/build-effect-step.ts";
+import type { Step } from "../step/step.ts";
+
+/** The Kubernetes cluster autoscaler waits this long for a new node by default. */
+export const newNodeMillis = 15 * 60_000;
+
+/**
+ * Ends a change that waits for a former member's pod, so that its suspended jobs, the JetJobs and a stop do not wait too.
+ * What is left to do begins as a new change when the pod is back. A scale-up that lacks only new pods is reverted instead.
+ * @param step the step that the change would take
+ */
+export function interruptChange(
+  context: LedgerContext,
+  { at, suspended }: MembershipChange,
+  step: Step,
+): Step | undefined {
+  const { formedSize = 0, quorumBase } = context.ledger;
+  const size = context.replicas;
+  // Only a complete view may lower the quorum base.
+  if (step.kind !== "wait" || quorumBase !== size || context.now - Date.parse(at) < newNodeMillis) return undefined;
+  const absent = expectedPodSlots(context).find((slot) => slot.ordinal < formedSize && runsNoProcess(slot, context));
+  if (!absent || majorityAlone(context) || markersCounted(context) || repair(context, step)) return undefined;
+  const resume = suspended && resumeNextJob(context, (job) => isHanging(context, job));
+  if (resume) return resume;
+  const cause = `${context.cluster.metadata.name}-${absent.ordinal} cannot start`;
+  const pending = recordPendingSuspensions(context, { jobs: suspended ?? [], from: size });
+  const ledger = interruptMembershipChange(pending, observationTime(context), cause);
+  return planEffect(context, { kind: "WriteLedger", ledger }, `the change is interrupted, because ${cause}`);
+}

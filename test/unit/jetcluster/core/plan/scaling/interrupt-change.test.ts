@@ -1,0 +1,38 @@
+import { expect, test } from "vitest";
+import { recordMembershipChange } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
+import { type Case, formedLedger, now, observe, uuidAt } from "../../observation-fixture.ts";
+import { growingTo, plannedLedger, withPendingPods, withSilentNode } from "../absent-pods-fixture.ts";
+
+const minutesAgo = (minutes: number) => new Date(now - minutes * 60_000).toISOString();
+const rolling = (minutes: number) =>
+  recordMembershipChange(formedLedger(3, { members: [0, 1].map(uuidAt) }), { rollout: true }, minutesAgo(minutes));
+const pending = withPendingPods(2, 3);
+
+test("interrupts a rolling update that lacks a pod, and continues it when the pod is back", () => {
+  const ledger = plannedLedger(observe({ ...pending, ledger: rolling(15) }));
+  expect(ledger).toMatchObject({
+    quorumBase: 3,
+    lastOperation: { result: "Abandoned", message: "orders-2 cannot start" },
+  });
+  expect(ledger?.changing).toBeUndefined();
+  const complete = { ...ledger!, members: [0, 1, 2].map(uuidAt) };
+  const back = observe({ size: 3, ledger: complete, pod: { 0: { templateHash: "old" } } });
+  expect(plannedLedger(back)?.changing?.rollout).toBe(true);
+});
+
+test.each<[string, Case]>([
+  ["a new node may still come", { ...pending, ledger: rolling(14) }],
+  ["the member may still run", { ...withSilentNode, ledger: rolling(60) }],
+  ["no majority is left", { ...withPendingPods(1, 3), ledger: rolling(60) }],
+  ["only the new pods of a scale-up are missing", { ...withPendingPods(3, 5), ledger: growingTo(5, 60) }],
+  [
+    "the end would lower the quorum base",
+    {
+      ...withPendingPods(3, 4),
+      spec: { replicas: 3 },
+      ledger: recordMembershipChange(formedLedger(5), { replicas: 4, to: 3 }, minutesAgo(60)),
+    },
+  ],
+])("keeps the change if %s", (_, scenario) => {
+  expect(plannedLedger(observe(scenario)) ?? scenario.ledger).toHaveProperty("changing");
+});
