@@ -9,6 +9,7 @@ import { lastingFaults } from "./lasting/lasting-faults.ts";
 import type { Scenario } from "./lasting/scenario.ts";
 import { drawScenario, featureKinds } from "./lasting/scenario.ts";
 import type { Planner } from "./operator.ts";
+import { planAsPreviousRelease } from "./released-planners.ts";
 import { expectLaneToPass } from "./report.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 
@@ -55,6 +56,15 @@ describe("while a fault lasts", { timeout: testTimeoutMillis }, () => {
       [...featureKinds, ...Object.keys(lastingFaults)].map((other) => [one, other]),
     );
     expect(pairs.filter((pair) => !drawn.some((kinds) => pair.every((kind) => kinds.includes(kind))))).toEqual([]);
+  });
+
+  test.each([
+    [2, "a backup is recorded"],
+    [3, "a JetJob is upgraded"],
+    [24, "the recorded backup is restored"],
+  ])("seed %i finds that the cluster planner of 0.3.0 misses the goal: %s", async (seed, goal) => {
+    const { violation } = await runScenario(drawScenario(seed), seed, { plan: () => planAsPreviousRelease });
+    expect(violation?.invariant).toBe(goal);
   });
 
   test("a restore that ends without a connected majority is detected", async () => {
