@@ -80,6 +80,10 @@ afterAll(() => down({ purge: true }, console.log));
 test("scheduled backups continue without a command", async () => {
   await loseNode(dead);
   await nextBackup();
+  // Ready is Unknown until Kubernetes notices that the node is gone.
+  expect(condition(await cluster.read(), "Ready")?.status).not.toBe("True");
+  await cluster.waitFor("the lost node", (now) => condition(now, "Ready")?.status === "False");
+  await nextBackup();
   expect(condition(await cluster.read(), "Ready")?.status).toBe("False");
 });
 

@@ -87,7 +87,8 @@ function waitUntilReadyForBackup(
     const cause = isObserved
       ? findCondition(cluster, "Ready")?.message
       : "The operator has not processed the spec yet.";
-    throw new Refused(`${namespacedName(cluster)} cannot be backed up now; try again when it is Ready. ${cause ?? ""}`);
+    const later = cluster.status?.operation ? "its operation has ended" : "it is Ready";
+    throw new Refused(`${namespacedName(cluster)} cannot be backed up now; try again when ${later}. ${cause ?? ""}`);
   });
 }
 

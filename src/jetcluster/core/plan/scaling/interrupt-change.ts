@@ -28,9 +28,14 @@ export function interruptChange(
   const { formedSize = 0, quorumBase } = context.ledger;
   const size = context.replicas;
   // Only a complete view may lower the quorum base.
-  if (step.kind !== "wait" || quorumBase !== size || context.now - Date.parse(at) < newNodeMillis) return undefined;
+  if (step.kind !== "wait" || quorumBase !== size) return undefined;
   const absent = expectedPodSlots(context).find((slot) => slot.ordinal < formedSize && runsNoProcess(slot, context));
   if (!absent || majorityAlone(context) || markersCounted(context) || repair(context, step)) return undefined;
+  const dueAt = Date.parse(at) + newNodeMillis;
+  if (context.now < dueAt) {
+    const outlook = `otherwise the change is interrupted at ${new Date(dueAt).toISOString()}, and jobs and backups continue`;
+    return { ...step, for: { ...step.for, remedy: `${step.for.remedy}; ${outlook}` } };
+  }
   const resume = suspended && resumeNextJob(context, (job) => isHanging(context, job));
   if (resume) return resume;
   const cause = `${context.cluster.metadata.name}-${absent.ordinal} cannot start`;

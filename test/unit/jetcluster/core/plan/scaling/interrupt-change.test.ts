@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { recordMembershipChange } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
+import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { type Case, formedLedger, now, observe, uuidAt } from "../../observation-fixture.ts";
 import { growingTo, plannedLedger, withPendingPods, withSilentNode } from "../absent-pods-fixture.ts";
 
@@ -18,6 +19,11 @@ test("interrupts a rolling update that lacks a pod, and continues it when the po
   const complete = { ...ledger!, members: [0, 1, 2].map(uuidAt) };
   const back = observe({ size: 3, ledger: complete, pod: { 0: { templateHash: "old" } } });
   expect(plannedLedger(back)?.changing?.rollout).toBe(true);
+});
+
+test("says when it will interrupt the change", () => {
+  const remedy = expect.stringContaining(`interrupted at ${minutesAgo(-10)}`);
+  expect(plan(observe({ ...pending, ledger: rolling(5) }))).toMatchObject({ for: { check: "PodsNotReady", remedy } });
 });
 
 test.each<[string, Case]>([
