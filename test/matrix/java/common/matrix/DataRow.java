@@ -63,11 +63,15 @@ final class DataRow<S extends DistributedObject> extends Row {
         open.apply(client, shortName()).destroy();
     }
 
-    Finding check(HazelcastInstance client, Items items) {
+    Finding check(HazelcastInstance client, Items items) throws Exception {
         S structure = open.apply(client, shortName());
         Finding lost = Finding.lost(kind + "/" + shortName(), "the content is gone");
         if (size == null) {
             return holds.test(structure, items) ? Finding.EXACT : lost;
+        }
+        if (kind.equals("replicated map")) {
+            // The size is that of one member's copy, which the engine completes every 30 seconds. See docs/guide/limits.md.
+            Wait.until(70, () -> size.applyAsLong(structure) == items.count());
         }
         long found = size.applyAsLong(structure);
         if (found != items.count()) {
