@@ -72,8 +72,14 @@ function describeWait(session: Session, object: JetCluster | JetJob, goal: Goal)
   }
   const [obstacle] = isJetJob(object) ? findJetJobObstacles(object) : findObstacles(object);
   const observed = obstacle?.observed ?? ready?.message ?? waitingForOperator;
+  if (goal === "started" && !isJetJob(object) && runsWithoutSomePods(object))
+    return `The cluster runs with ${object.status?.readyMembers} members, but is not Ready: ${observed}`;
   const needsUser = findCondition(object, "Stalled")?.status === "True";
   return needsUser ? `${observed}; for the remedy: ${commandAbout(session, "why", object)}` : observed;
+}
+
+function runsWithoutSomePods(cluster: JetCluster): boolean {
+  return findCondition(cluster, "Ready")?.reason === "PodsNotReady" && (cluster.status?.readyMembers ?? 0) > 0;
 }
 
 function commandAbout(session: Session, command: string, object: JetCluster | JetJob): string {

@@ -70,6 +70,13 @@ test("says how to find the remedy when the restart is refused", async () => {
   expect(await restart("orders")).toMatchObject(failure("for the remedy: kubectl jet why orders"));
 });
 
+test("the wait for a start says that the cluster already runs without a pod", async () => {
+  setCluster({ readyMembers: 2, conditions: [condition("Ready", "False", "PodsNotReady")] });
+  expect(await api.plugin("start", "orders", "--wait", "--timeout=2s")).toMatchObject(
+    failure("runs with 2 members, but is not Ready"),
+  );
+});
+
 test("fails when the request is removed", async () => {
   const revert = () => Object.assign(api.objects, { jetclusters: [cluster("orders")] });
   expect(await restart("orders", revert)).toMatchObject(failure(annotation.restartAt));
