@@ -7,7 +7,7 @@ import { byOperator, type Invariant } from "./invariant.ts";
 export const finishOnlyWhenComplete: Invariant = {
   name: "finishOnlyWhenComplete",
   message:
-    "an operation that sets the size ends only in a single complete and safe view of exactly that size, or a restore or an interrupted scale-up with a majority alone",
+    "an operation that sets the size ends only in one complete, safe view of that size, or a restore or an interrupted scale-up with a majority alone",
   committed(world, commit) {
     if (!byOperator(commit) || commit.resource !== resources.statefulSets || !commit.before) return undefined;
     const [before, after] = [storedLedger(commit.before), storedLedger(commit.object)];
