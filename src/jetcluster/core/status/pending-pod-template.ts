@@ -47,6 +47,7 @@ function outdatedPodsStatus({ ledger, context }: Assessment, hash: string): Pend
   const outdated = outdatedPods(context);
   if (replaces || outdated.length === 0) return {};
   const names = outdated.map((pod) => pod.name).sort();
-  const reason = `${outdated.length} of ${context.pods.length} pods were made from an earlier template (${names.join(", ")}); replaced ${rolloutTriggerText}`;
+  const trigger = ledger.rolloutInterrupted ? "when the cluster is healthy again" : rolloutTriggerText;
+  const reason = `${outdated.length} of ${context.pods.length} pods were made from an earlier template (${names.join(", ")}); replaced ${trigger}`;
   return { pendingTemplate: { hash, reason: truncateText(reason, statusLimit.text) } };
 }

@@ -37,8 +37,8 @@ export const noTotalLoss: Gate = (context) => {
         : `the JetCluster that had this name was deleted before its state could be saved (${lost.deletedAt}), so its jobs and data are lost${jobs}`,
     needed: verdict ? neededWithPolicy(verdict, decision) : decision,
     remedy: archive
-      ? `to stop all members, restore ${describeArchiveContents(archive)}, and lose what was written since the ` +
-        `loss: ${acceptCommand(context, "restore-archive")}; or, to continue without it, ${acknowledgeRemedy}`
+      ? `to stop all members, restore ${describeArchiveContents(archive)}, and lose what was written after that ` +
+        `copy: ${acceptCommand(context, "restore-archive")}; or, to continue without it, ${acknowledgeRemedy}`
       : acknowledgeRemedy,
     accepts: archive ? ["restore-archive", "acknowledge-loss"] : ["acknowledge-loss"],
   };

@@ -386,6 +386,12 @@ describe("status", () => {
     expect(statusAt({ size: 120, spec: { replicas: 3 }, ledger: formedLedger(3) }).members).toHaveLength(99);
   });
 
+  test("advises no restart for the rest of an interrupted rolling update", () => {
+    const ledger = formedLedger(3, { rolloutInterrupted: true });
+    const { pendingTemplate } = statusAt({ size: 3, pods: [0, 1], ledger, pod: { 1: { templateHash: "before" } } });
+    expect(pendingTemplate?.reason).toMatch(/replaced when the cluster is healthy again$/);
+  });
+
   test("names pods with an earlier template whose replacement was not requested, and how to replace them", () => {
     const scenario: Case = { size: 3, pod: { 1: { templateHash: "before" } } };
     expect(plan(observe(scenario))).toEqual({ kind: "done" });
