@@ -2,6 +2,7 @@ package matrix;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.function.BiFunctionEx;
 import com.hazelcast.function.BinaryOperatorEx;
 import com.hazelcast.map.EntryProcessor;
@@ -59,7 +60,11 @@ public final class OnMembers {
         @Override
         public Void call() throws InterruptedException {
             while (true) {
-                member.getMap(MAP).setAsync(MAP, true);
+                try {
+                    member.getMap(MAP).setAsync(MAP, true);
+                } catch (HazelcastInstanceNotActiveException leaving) {
+                    // The engine would store this exception as the task's result. See docs/guide/limits.md.
+                }
                 Thread.sleep(1_000);
             }
         }
