@@ -83,7 +83,9 @@ export async function checkStructureSizes(
   for (const [index, { kind, name, size }] of before.entries()) {
     const [entries = 0, after = 0] = [copied[index]?.entries, now[index]];
     const mayShrink = kind === "ringbuffer" || kind === "replicated map";
-    if (mayShrink ? size >= entries && entries >= after : size === entries && entries === after) continue;
+    // The size of a replicated map is only a lower bound, because all its copies can lag behind the partition owners.
+    const isTooLarge = entries > size && kind !== "replicated map";
+    if (mayShrink ? !isTooLarge && entries >= after : size === entries && entries === after) continue;
     const observed = `${kind} ${name} had ${size} entries before it was copied, ${after} after, and ${entries} in the copy`;
     const remedy = "if it fails again, look for a client that still writes";
     throw new ArchiveRefusedError("ContentChanged", observed, remedy);

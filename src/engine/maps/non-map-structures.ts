@@ -30,6 +30,7 @@ import { readRingbuffer } from "./read-structures/ringbuffer.ts";
 import {
   type Batches,
   type MemberAccess,
+  partitionOfEachMember,
   readWhole,
   referenceBytes,
   type StructureSource,
@@ -47,7 +48,10 @@ export interface NamedStructure {
  * @throws EngineError, MalformedError or NoAnswerError from every method, each naming the member and the structure
  */
 export interface ClusterStructures {
-  /** Returns the number of entries. For a multimap, this is the number of values. */
+  /**
+   * Returns the number of entries. For a multimap, this is the number of values. For a replicated map, it is the size
+   * of the fullest copy, which can be less than `read` yields.
+   */
   size(structure: NamedStructure): Promise<number>;
   /**
    * Yields all entries in order. Items of a structure without keys have empty keys. Read one structure at a time,
@@ -92,34 +96,23 @@ export function clusterStructures(target: StructuresTarget): ClusterStructures {
     response.catch((error: unknown) => Promise.reject(withLocation(`${kind} ${name}`, error)));
   const ask = <T>(location: StructureTarget, message: Message<T>) =>
     withStructureName(location, channelFor(location.partition ?? 0).request(message));
-  /**
-   * Every member has a full copy of a replicated map, but some lag slightly. Read from the member with the most
-   * entries.
-   */
-  const locateFullestCopy = async (structure: NamedStructure) => {
-    if (structure.kind !== "replicated map") return locate(structure);
-    const partitions = Array.from({ length: partitionCount }, (_, partition) => partition);
-    const locations = channels.flatMap((channel) => {
-      const partition = partitions.find((each) => channelFor(each) === channel);
-      return partition === undefined ? [] : [{ ...locate(structure), partition }];
-    });
-    const sizes = await Promise.all(locations.map((location) => ask(location, structureSize(location))));
-    return locations[sizes.indexOf(Math.max(...sizes))] ?? locate(structure);
-  };
   const size = async (structure: NamedStructure) => {
-    const location = await locateFullestCopy(structure);
-    return ask(location, structureSize(location));
+    const location = locate(structure);
+    const copies =
+      structure.kind === "replicated map"
+        ? partitionOfEachMember(target).map((partition) => ({ ...location, partition }))
+        : [location];
+    return Math.max(0, ...(await Promise.all(copies.map((copy) => ask(copy, structureSize(copy))))));
   };
   return {
     size,
     async *read(structure, requireHeap = target.requireHeap) {
-      const location = await locateFullestCopy(structure);
       const config = await memberConfig();
       const source: StructureSource = {
         ...target,
-        location,
+        location: locate(structure),
         requireHeap,
-        size: await ask(location, structureSize(location)),
+        size: await size(structure),
         settings: config === "" ? undefined : structureSettings(parseStructureConfigs(config), structure),
         sizer: new BatchSizer(streaming.batchBytes),
       };

@@ -92,6 +92,12 @@ describe.each(enginesToTest())("two %s members with 192 MiB of heap", (version) 
     expect(await readNumbers({ kind, name })).toEqual(Array.from({ length: count }, (_, number) => number));
   });
 
+  test("save all of a replicated map of which no member has a complete copy", async () => {
+    await fill("replicatedMap", "lagging", 200, 100);
+    for (const member of cluster.members) expect(Number(await member.command("lagBehind lagging"))).toBeLessThan(200);
+    expect((await saveDestroyAndRestore("lagging")).structures).toMatchObject([{ entries: 200 }]);
+  });
+
   test.each(["objects", "binary"])("save and restore a map with values of 3 MB (%s)", async (name) => {
     await fill("map", name, 30, 3_000_000);
     await saveDestroyAndRestore(name);

@@ -11,16 +11,28 @@ import {
   replicatedValue,
 } from "../../protocol/messages/replicated-maps.ts";
 import { isVersionAtLeast } from "../../server-version.ts";
-import { type Batches, measuredBatch, needToSerialize, readWhole, type StructureSource } from "./structure-source.ts";
+import {
+  type Batches,
+  measuredBatch,
+  needToSerialize,
+  partitionOfEachMember,
+  readWhole,
+  type StructureSource,
+} from "./structure-source.ts";
 
 const maxEntriesPerBatch = 1_024;
 /** The heap that the list of all keys takes for each key of up to about 100 bytes. */
 const listedKeyBytes = 200;
 
+/** Reads each entry from the owner of its partition. After members have joined, no member may have a complete copy yet. */
 export async function* readReplicatedMap(source: StructureSource): Batches {
   const hasCursors = source.channels.every(({ peer }) => isVersionAtLeast(peer.serverVersion, 5, 5));
-  if (!hasCursors) return yield* readByKey(source);
-  for (let partition = 0; partition < source.partitionCount; partition++) yield* readPartition(source, partition);
+  if (hasCursors) {
+    for (let partition = 0; partition < source.partitionCount; partition++) yield* readPartition(source, partition);
+    return;
+  }
+  for (const partition of partitionOfEachMember(source))
+    yield* readByKey({ ...source, location: { ...source.location, partition } });
 }
 
 /** A member discards an abandoned iteration after five minutes. */
@@ -76,11 +88,12 @@ async function* readMissed(source: StructureSource, isMissed: (key: Buffer) => b
   }
 }
 
+/** Lists the keys of the partitions that the member at the source's location owns. */
 async function* listKeys(source: StructureSource): AsyncGenerator<Buffer[], void, void> {
-  const { name, partition = 0 } = source.location;
-  for await (const keys of readWhole(source, replicatedKeys(name, partition), {
-    bytes: source.size * listedKeyBytes,
-  })) {
-    yield Array.from(keys, ({ value }) => value);
+  const { location, channelFor, partitionCount, size } = source;
+  const { name, partition = 0 } = location;
+  const isOwned = (key: Buffer) => channelFor(partitionForKey(key, partitionCount)) === channelFor(partition);
+  for await (const keys of readWhole(source, replicatedKeys(name, partition), { bytes: size * listedKeyBytes })) {
+    yield Array.from(keys, ({ value }) => value).filter(isOwned);
   }
 }

@@ -19,6 +19,12 @@ export interface MemberAccess {
   readonly streaming: Omit<ListRequest, "address" | "message" | "elementsPerEntry">;
 }
 
+/** Returns one partition of each member that owns any, which addresses a request to that member. */
+export function partitionOfEachMember({ partitionCount, channels, channelFor }: MemberAccess): number[] {
+  const partitions = Array.from({ length: partitionCount }, (_, partition) => partition);
+  return channels.flatMap((channel) => partitions.find((each) => channelFor(each) === channel) ?? []);
+}
+
 /** What is needed to read one data structure. */
 export interface StructureSource extends MemberAccess {
   readonly location: StructureTarget;

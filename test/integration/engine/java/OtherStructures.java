@@ -4,6 +4,7 @@ import com.hazelcast.jet.JetInstance;
 import com.hazelcast.jet.pipeline.Pipeline;
 import com.hazelcast.jet.pipeline.Sinks;
 import com.hazelcast.jet.pipeline.test.TestSources;
+import com.hazelcast.replicatedmap.impl.ReplicatedMapService;
 import com.hazelcast.spi.impl.servicemanager.ServiceInfo;
 import com.hazelcast.internal.services.RemoteService;
 
@@ -44,6 +45,15 @@ final class OtherStructures {
             default:
                 throw new IllegalArgumentException(kind);
         }
+    }
+
+    /** Keeps only this member's own partitions of a replicated map, as on a member that has just joined. */
+    static String lagBehind(HazelcastInstance instance, String name) {
+        ReplicatedMapService service = ((HazelcastInstanceImpl) instance).node.getNodeEngine().getService(ReplicatedMapService.SERVICE_NAME);
+        instance.getPartitionService().getPartitions().stream()
+                .filter(partition -> !partition.getOwner().localMember())
+                .forEach(partition -> service.getReplicatedRecordStore(name, true, partition.getPartitionId()).reset());
+        return String.valueOf(instance.getReplicatedMap(name).size());
     }
 
     /** The engine's services that hold something by its name. */
