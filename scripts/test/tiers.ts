@@ -32,6 +32,7 @@ export const fullOnlyFiles = [
   ...paths("integration", [
     "engine/blocked-step",
     "engine/consensus",
+    "engine/plain-engine-limits",
     "engine/partition-groups",
     "archive/own-serializer",
   ]),
