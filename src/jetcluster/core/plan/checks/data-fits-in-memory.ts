@@ -49,6 +49,8 @@ export function fitsAfterScaleDown(size: number): Gate {
 export const fitsDuringRollingUpdate: Gate = (context) => {
   // The only member gets a new template in this way only if it does not run.
   if (context.replicas === 1) return undefined;
+  // An edit that spells out a default, or undoes a refused edit, replaces no pod.
+  if (context.pods.every(({ templateHash }) => templateHash === context.templateHash)) return undefined;
   const target = (usage: MemoryUsage) => duringRollingUpdate(usage, context.cluster.spec, context.replicas);
   return checkRunningCluster(context, target, context.ledger?.changing?.rollout ? "Begun" : "New");
 };
