@@ -57,6 +57,7 @@ public final class PlainEngine {
 
     private static Config config() {
         Config config = new Config().setProperty("hazelcast.phone.home.enabled", "false").setProperty("hazelcast.wait.seconds.before.join", "0");
+        config.setClassLoader(PlainEngine.class.getClassLoader());
         config.getNetworkConfig().getJoin().getTcpIpConfig().setEnabled(true).addMember("127.0.0.1");
         return config;
     }
