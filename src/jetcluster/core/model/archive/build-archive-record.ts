@@ -1,6 +1,7 @@
 /** Reads the reports of the archive Job, and builds the ledger's record of an archive and of its Jet jobs. */
 
 import * as z from "zod";
+import { parseStoredJson } from "../../../../api/common/parse-stored-json.ts";
 import type { Archive } from "../../ledger/archive-record-schema.ts";
 import type { BusyJob, WaitingJob } from "../../ledger/job-record-schemas.ts";
 import { recordedStatements } from "../jobs/create-job-sql-statements.ts";
@@ -14,13 +15,11 @@ export function archiveRunId(jobKind: ArchiveJobKind, nonce: string): string {
   return `${jobKind}/${nonce}`;
 }
 
+const noBackupSchema = z.object({ noBackup: z.literal(true) });
+
 /** Whether the termination message of a successful download says that the bucket has no backup yet. */
 export function reportsNoBackup(text: string | undefined): boolean {
-  try {
-    return z.object({ noBackup: z.literal(true) }).safeParse(JSON.parse(text ?? "")).success;
-  } catch {
-    return false;
-  }
+  return parseStoredJson(noBackupSchema, text) !== undefined;
 }
 
 /**

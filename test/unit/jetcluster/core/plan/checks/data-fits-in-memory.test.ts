@@ -42,7 +42,7 @@ const losesData = { metadata: { annotations: { [annotation.accept]: `${clusterUi
 const memoryRisk = { generation: 1, at };
 const accepted = { metadata: { annotations } };
 const limit = (memory: string) => ({ resources: { limits: { memory } } });
-const edited = { specHash: "edited", templateHash: "edited" };
+const edited = { specHash: "edited" };
 const refused = "blocked NotEnoughMemory";
 const finalizers = ["jet-operator.io/graceful-stop"];
 const archived = { archive: { withoutImage: false, claim, work: undefined }, metadata: { finalizers } };
@@ -99,7 +99,7 @@ describe("a running cluster", () => {
     ],
     ["updates the pods if one member can be away", filled(3, 0.5, edited), "WriteTemplate"],
     ["refuses a rolling update otherwise", filled(3, 0.6, edited), refused],
-    ["applies an edit that replaces no pod", filled(3, 0.6, { specHash: "edited", templateHash: observe({}).templateHash }), "WriteTemplate"],
+    ["applies an edit that replaces no pod", filled(3, 0.6, { ...edited, templateHash: "template" }), "WriteTemplate"],
     ["refuses a limit that is too low", filled(3, 0.4, { ...edited, spec: limit("1Gi") }), refused],
     [
       "refuses it for a single member too",
