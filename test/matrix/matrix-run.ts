@@ -26,7 +26,8 @@ export const columnMillis = 1_800_000;
 export const sizing = {
   // Each health check and each migration visits some hundred structures in every partition.
   small: { heapMebibytes: 512, partitions: 13 },
-  large: { heapMebibytes: 256, partitions: 271 },
+  // A partition is a larger share of the heap than with the default of 271, which makes each migration harder.
+  large: { heapMebibytes: 256, partitions: 31 },
 };
 
 /** Each poll for work visits a thousand processors. */

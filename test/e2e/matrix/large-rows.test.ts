@@ -12,6 +12,7 @@ import {
   setups,
   startOperator,
 } from "../../matrix/matrix-run.ts";
+import type { Operation } from "../../matrix/operations.ts";
 import { settings } from "../../matrix/settings.ts";
 import { newestEngine } from "../support/members/engines.ts";
 import type { TestedCluster } from "../support/members/jet-clusters.ts";
@@ -43,7 +44,9 @@ async function newCluster(setup: Setup): Promise<TestedCluster> {
 async function runOperations(setup: Setup, row: string, megabytes: number, filled?: LargeRow): Promise<string[]> {
   const failures: string[] = [];
   let data = filled;
-  for (const operation of operationsFor(setup.version)) {
+  // Scaling comes last. After a refused scale-down, the size would no longer be near the limit.
+  const order = ({ name }: Operation) => Number(name.startsWith("scale-"));
+  for (const operation of operationsFor(setup.version).toSorted((a, b) => order(a) - order(b))) {
     const column = `${operation.name} with ${megabytes} MB in ${row}`;
     const failed = await runColumn(setup, column, async () => {
       if (!data) {
