@@ -44,7 +44,7 @@ export async function startOperator(): Promise<Release> {
   return await installOperator({
     name: settings.name,
     watches: [namespace],
-    values: ["--set=resources.requests.cpu=200m"],
+    values: ["--set=resources.requests.cpu=100m"],
   });
 }
 
@@ -77,11 +77,11 @@ export function matrixSpec({ version, collector }: Setup, rows: keyof typeof siz
   return withMatrixRows({
     ...smallSpec(version),
     // A small heap leaves the rest of the JVM as large as ever.
-    resources: { requests: { cpu: "100m", memory: "300Mi" }, limits: { memory: `${4 * heapMebibytes}Mi` } },
+    resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: `${4 * heapMebibytes}Mi` } },
     jvm: { heapPercent: 25, options: [collectorOptions[collector]] },
     losslessRestart: {
       mode: "Archive",
-      archive: { storage: { size: "4Gi" }, resources: { requests: { cpu: "200m" }, limits: { memory: "1Gi" } } },
+      archive: { storage: { size: "4Gi" }, resources: { requests: { cpu: "100m" }, limits: { memory: "1Gi" } } },
     },
     backup: { keep: 2 },
     splitBrain: { settleSeconds: 5 },
