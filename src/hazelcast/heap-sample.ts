@@ -3,6 +3,8 @@ export interface HeapSample {
   readonly maxBytes: number;
   /** It includes garbage that has not been collected yet. */
   readonly usedBytes: number;
+  /** The agent's estimate of the partitioned data whose size the engine does not report. */
+  readonly sampledBytes?: number | undefined;
   /** The memory of the entries that the member owns or holds as partition backups. A map can occur several times. */
   readonly maps: readonly { readonly name: string; readonly role: "Owner" | "Backup"; readonly bytes: number }[];
   /** The number of these entries. */

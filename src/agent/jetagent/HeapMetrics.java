@@ -82,6 +82,8 @@ final class HeapMetrics implements DynamicMetricsProvider {
         }
         long replicated = all.stream().mapToLong(sizes -> sizes.replicatedBytes).sum();
         context.collect(own.copy(), "replicatedBytes", ProbeLevel.MANDATORY, ProbeUnit.BYTES, replicated);
+        long uncounted = all.stream().mapToLong(sizes -> sizes.uncountedBytes).sum();
+        context.collect(own.copy(), "uncountedBytes", ProbeLevel.MANDATORY, ProbeUnit.BYTES, uncounted);
         all.removeIf(sizes -> sizes.unitBytes < Runtime.getRuntime().maxMemory() / 100);
         all.sort((a, b) -> Long.compare(b.unitBytes, a.unitBytes));
         for (int rank = 0; rank < Math.min(MAX_UNITS, all.size()); rank++) {

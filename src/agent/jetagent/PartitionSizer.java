@@ -2,6 +2,7 @@ package jetagent;
 
 import com.hazelcast.collection.impl.collection.CollectionItem;
 import com.hazelcast.config.InMemoryFormat;
+import com.hazelcast.config.MapConfig;
 import com.hazelcast.internal.serialization.InternalSerializationService;
 import com.hazelcast.map.impl.record.Record;
 import com.hazelcast.map.impl.recordstore.RecordStore;
@@ -52,6 +53,8 @@ final class PartitionSizer implements PartitionSpecificRunnable {
         String name = "";
         long unitBytes;
         long replicatedBytes;
+        /** The partitioned data whose size is not in the engine's metrics. */
+        long uncountedBytes;
 
         /** Keeps the largest unit, and returns the given size. */
         long offer(String unitKind, String unitName, long bytes) {
@@ -139,6 +142,7 @@ final class PartitionSizer implements PartitionSpecificRunnable {
             shared += sizes.offer(each.kind, each.name, collectionBytes(each));
         }
         sizes.unitBytes = shared;
+        sizes.uncountedBytes = shared - sizes.replicatedBytes;
         measureRingbuffers(sizes);
         measureMultiMaps(sizes);
         measureMaps(sizes);
@@ -188,6 +192,8 @@ final class PartitionSizer implements PartitionSpecificRunnable {
                     isJournal ? PARTITION_SAMPLE : COLLECTION_SAMPLE,
                     sequence -> size.of(ring.read(sequence)));
             sizes.offer(isJournal ? "event journal" : "ringbuffer", namespace.getObjectName(), bytes);
+            // A journal shares most of its values with the map.
+            sizes.uncountedBytes += isJournal ? 0 : bytes;
         });
     }
 
@@ -211,7 +217,7 @@ final class PartitionSizer implements PartitionSpecificRunnable {
                     keys.size() - 1,
                     PARTITION_SAMPLE,
                     key -> size.of(key.getKey()) + valuesBytes(key.getValue()));
-            sizes.offer("multimap", name, others + valuesBytes(longest));
+            sizes.uncountedBytes += sizes.offer("multimap", name, others + valuesBytes(longest));
         });
     }
 
@@ -239,6 +245,10 @@ final class PartitionSizer implements PartitionSpecificRunnable {
                             entry -> size.of(entry.getKey())
                                     + size.of(entry.getValue().getValue()));
             sizes.offer("map", name, Math.min(chunkBytes, bytes));
+            MapConfig config = field(field(store, "mapContainer"), "mapConfig");
+            if (store.getInMemoryFormat() == InMemoryFormat.OBJECT || !config.isStatisticsEnabled()) {
+                sizes.uncountedBytes += bytes;
+            }
         });
     }
 
@@ -268,7 +278,7 @@ final class PartitionSizer implements PartitionSpecificRunnable {
                     records.size(),
                     PARTITION_SAMPLE,
                     entry -> size.of(entry.getKey()) + size.of(field(entry.getValue(), "value")));
-            sizes.offer("cache", name, bytes);
+            sizes.uncountedBytes += sizes.offer("cache", name, bytes);
         });
     }
 

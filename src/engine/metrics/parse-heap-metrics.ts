@@ -10,7 +10,7 @@ const mapRoles: Readonly<Record<string, "Owner" | "Backup">> = {
 const metricNames = [
   ...["maxMemory", "usedMemory", "majorCount", "memoryCost", "ownedEntryCount", "backupEntryCount"],
   ...["minorCount", "unknownCount", "replicatedBytes", "migrationUnitBytes", "outOfMemoryErrorAge"],
-  ...["agentVersion", "snapshotsPatched", "uptime"],
+  ...["agentVersion", "snapshotsPatched", "uptime", "uncountedBytes"],
   ...Object.keys(mapRoles),
 ];
 
@@ -36,6 +36,7 @@ export function parseHeapMetrics(blob: Buffer): HeapSample | undefined {
     indexBytes: total("map.index", "memoryCost"),
     ...replicatedMaps(measured),
     units: migrationUnits(measured),
+    sampledBytes: fromAgent(measured, "uncountedBytes")[0]?.value,
     outOfMemoryAgeMillis: fromAgent(measured, "outOfMemoryErrorAge")[0]?.value,
     fullCollections: total("gc", "majorCount"),
     allCollections: total("gc", "majorCount") + total("gc", "minorCount") + total("gc", "unknownCount"),

@@ -64,7 +64,7 @@ function bytesBeyondJobState({ sample, uncountedBytes }: SampledMember): number 
   return Math.max(0, uncountedBytes - mapsDuringSnapshots(sample).jobStateBytes);
 }
 
-/** A unit is live data even before a garbage collection has shown it. One with an unknown owner goes to the likeliest member. */
+/** What the agent has sampled is live data even before a garbage collection has shown it. A unit with an unknown owner goes to the likeliest member. */
 function withUnitsCounted(sampled: readonly SampledMember[], inferred: readonly MigrationUnit[]): SampledMember[] {
   const [likeliest] = sampled.toSorted(
     (a, b) => b.uncountedBytes - a.uncountedBytes || unexplainedBytes(b.sample) - unexplainedBytes(a.sample),
@@ -72,7 +72,11 @@ function withUnitsCounted(sampled: readonly SampledMember[], inferred: readonly 
   return sampled.map((member) => {
     const { sample, uncountedBytes } = member;
     const owned = sum((sample.units ?? []).filter((unit) => !isInStatistics(sample, unit)).map(({ bytes }) => bytes));
-    const known = Math.max(owned, ...(member === likeliest ? inferred.map(({ bytes }) => bytes) : []));
+    const known = Math.max(
+      owned,
+      sample.sampledBytes ?? 0,
+      ...(member === likeliest ? inferred.map(({ bytes }) => bytes) : []),
+    );
     return { ...member, uncountedBytes: Math.max(uncountedBytes, Math.min(known, unexplainedBytes(sample))) };
   });
 }
