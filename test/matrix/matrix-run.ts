@@ -38,6 +38,9 @@ const lowCpuProperties = {
   "jet.idle.noncooperative.max.microseconds": 250_000,
 };
 
+/** Jet 4 deadlocks if starting jobs create caches on all of its generic threads. See docs/guide/limits.md. */
+const jetProperties = { "hazelcast.operation.generic.thread.count": 16 };
+
 /** Installs the operator with enough of a CPU share to keep up with busy members on a small machine. */
 export async function startOperator(): Promise<Release> {
   await up({}, console.log);
@@ -85,7 +88,13 @@ export function matrixSpec({ version, collector }: Setup, rows: keyof typeof siz
     },
     backup: { keep: 2 },
     splitBrain: { settleSeconds: 5 },
-    config: { properties: { ...lowCpuProperties, "hazelcast.partition.count": partitions } },
+    config: {
+      properties: {
+        ...lowCpuProperties,
+        ...(version === "4.5.4" && jetProperties),
+        "hazelcast.partition.count": partitions,
+      },
+    },
   });
 }
 
