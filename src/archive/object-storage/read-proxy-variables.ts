@@ -7,7 +7,7 @@ import { UsageError } from "../command-line/parse-command-line.ts";
  * @throws UsageError
  */
 export function proxyVariables(environment: NodeJS.ProcessEnv): ProxyEnv {
-  const variables: ProxyEnv = { NO_PROXY: environment["no_proxy"] || environment["NO_PROXY"] };
+  const variables: ProxyEnv = { NO_PROXY: withSubdomains(environment["no_proxy"] || environment["NO_PROXY"]) };
   for (const name of ["HTTP_PROXY", "HTTPS_PROXY"]) {
     // A value from a Secret often ends with a newline.
     const url = (environment[name.toLowerCase()] || environment[name])?.trim();
@@ -20,4 +20,13 @@ export function proxyVariables(environment: NodeJS.ProcessEnv): ProxyEnv {
     variables[name] = url;
   }
   return variables;
+}
+
+/** Node matches a bare domain exactly. For curl, kubectl and the members' downloads, it covers its subdomains too. */
+function withSubdomains(exemptions = ""): string {
+  const isBareDomain = (entry: string) => /^[\w-][\w.-]*$/.test(entry) && /[a-z]/i.test(entry);
+  return exemptions
+    .split(/[,\s]+/)
+    .flatMap((entry) => (isBareDomain(entry) ? [entry, `*.${entry}`] : entry))
+    .join();
 }
