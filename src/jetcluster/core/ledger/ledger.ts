@@ -51,6 +51,8 @@ const membershipChangeSchema = z.object({
   lossAccepted: z.int().min(0).optional(),
   /** True if the StatefulSet's template must be rolled out to all members. */
   rollout: z.literal(true).optional(),
+  /** True if a pod was already unable to start when the template was written. */
+  lackedPod: z.literal(true).optional(),
   /** Describes a certain or possible loss during this change, which therefore ends early and not as a success. */
   loss: z.string().optional(),
   /** The loss is only inferred from missing members, and markers from before it can still refute it. */

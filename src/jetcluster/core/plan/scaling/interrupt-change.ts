@@ -3,6 +3,7 @@ import { interruptMembershipChange } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { observationTime } from "../../model/observation.ts";
 import { expectedPodSlots } from "../../model/pods/find-stuck-and-non-member-pods.ts";
+import { isStopRequested } from "../../model/spec/stop-or-restart-needed.ts";
 import { recordPendingSuspensions } from "../archive/skip-stuck-jobs-in-save.ts";
 import { majorityAlone, runsNoProcess } from "../checks/cluster-health.ts";
 import { markersCounted } from "../checks/unacknowledged-data-loss.ts";
@@ -14,6 +15,8 @@ import type { Step } from "../step/step.ts";
 
 /** The Kubernetes cluster autoscaler waits this long for a new node by default. */
 export const newNodeMillis = 15 * 60_000;
+/** The wait if a stop is pending, or if the pod was absent before the change. It shows whether a new template helps. */
+const newPodMillis = 60_000;
 
 /**
  * Ends a change that waits for a former member's pod, so that its suspended jobs, the JetJobs and a stop do not wait too.
@@ -22,7 +25,7 @@ export const newNodeMillis = 15 * 60_000;
  */
 export function interruptChange(
   context: LedgerContext,
-  { at, suspended }: MembershipChange,
+  { at, suspended, lackedPod }: MembershipChange,
   step: Step,
 ): Step | undefined {
   const { formedSize = 0, quorumBase } = context.ledger;
@@ -31,7 +34,7 @@ export function interruptChange(
   if (step.kind !== "wait" || quorumBase !== size) return undefined;
   const absent = expectedPodSlots(context).find((slot) => slot.ordinal < formedSize && runsNoProcess(slot, context));
   if (!absent || majorityAlone(context) || markersCounted(context) || repair(context, step)) return undefined;
-  const dueAt = Date.parse(at) + newNodeMillis;
+  const dueAt = Date.parse(at) + (lackedPod || isStopRequested(context) ? newPodMillis : newNodeMillis);
   if (context.now < dueAt) {
     const outlook = `otherwise the change is interrupted at ${new Date(dueAt).toISOString()}, and jobs and backups continue`;
     return { ...step, for: { ...step.for, remedy: `${step.for.remedy}; ${outlook}` } };

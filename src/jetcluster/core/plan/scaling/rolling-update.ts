@@ -84,8 +84,14 @@ function writeTemplate(context: LedgerContext, accepted?: string): Step {
   // While a serialization change is being reverted, the jobs and their snapshots cannot be inspected, so a possible
   // loss counts as accepted until the rolling update has finished.
   const lossAccepted = revertsSerializationChange(context) && { lossAccepted: size };
+  const lackedPod = !context.ledger.changing && anyCannotJoin(context) && ({ lackedPod: true } as const);
   // Reset the start time, because the maintenance window in which the previous template was written may have closed.
-  const next = recordMembershipChange(context.ledger, { since: at, rollout: true, ...lossAccepted }, at, accepted);
+  const next = recordMembershipChange(
+    context.ledger,
+    { since: at, rollout: true, ...lossAccepted, ...lackedPod },
+    at,
+    accepted,
+  );
   const { version } = context.engine;
   return planEffect(context, { kind: "WriteTemplate", ledger: { ...next, version } }, "writing the new pod template");
 }

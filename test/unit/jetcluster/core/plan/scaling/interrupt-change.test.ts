@@ -21,6 +21,14 @@ test("interrupts a rolling update that lacks a pod, and continues it when the po
   expect(plannedLedger(back)?.changing?.rollout).toBe(true);
 });
 
+test("waits only a minute if the pod was absent before the update, or if a stop is pending", () => {
+  const idle = formedLedger(3, { members: [0, 1].map(uuidAt) });
+  const begun = plannedLedger(observe({ ...pending, ledger: idle, specHash: "edited" }))!;
+  const afterAMinute = recordMembershipChange(begun, {}, minutesAgo(1));
+  for (const scenario of [{ ledger: afterAMinute }, { ledger: rolling(1), spec: { suspend: true } }])
+    expect(plannedLedger(observe({ ...pending, ...scenario }))?.lastOperation?.result).toBe("Abandoned");
+});
+
 test("says when it will interrupt the change", () => {
   const remedy = expect.stringContaining(`interrupted at ${minutesAgo(-10)}`);
   expect(plan(observe({ ...pending, ledger: rolling(5) }))).toMatchObject({ for: { check: "PodsNotReady", remedy } });
