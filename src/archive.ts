@@ -28,7 +28,8 @@ const storageProgramUrl = new URL(
 async function main(argv: readonly string[]): Promise<number> {
   const [first, ...rest] = argv;
   const isStorageCommand =
-    ["upload", "download", "fetch-jar"].includes(first ?? "") || rest.some((each) => each.startsWith("s3://"));
+    ["upload", "download", "search", "fetch-jar"].includes(first ?? "") ||
+    rest.some((each) => each.startsWith("s3://"));
   if (!isJobCommand(first) && !isStorageCommand) return runCommand(argv, output);
   const shutdown = new AbortController();
   for (const name of ["SIGTERM", "SIGINT"] as const) {

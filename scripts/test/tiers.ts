@@ -89,6 +89,7 @@ export const fullOnlyFiles = [
     "backup/automatic-restore-kafka",
     "backup/automatic-restore-lost-node",
     "backup/commands",
+    "backup/lost-copies",
     "backup/object-storage",
     "chaos/removed-gate",
     "failures/conditions",

@@ -35,6 +35,9 @@ describe("while a fault lasts", { timeout: testTimeoutMillis }, () => {
     ],
     ["a total loss during a scale-up is restored", { ...noRoomToGrow, story: "overload", ending: "total loss" }],
     ["a rolling update gives way to a job upgrade and a stop", { fault: "a quota", moment: "a rolling update" }],
+    ["an automatic restore skips a damaged backup", { features: ["autoRestore"], ending: "a damaged backup" }],
+    ["the advice leads past a damaged backup", { ending: "a damaged backup" }],
+    ["backups continue on a new volume", { ending: "a deleted volume" }],
     ["a scale-up is withdrawn, so that a job can resume", { ...noRoomToGrow, story: "suspension" }],
   ])("%s", async (_, scenario) => {
     const { violation, counters } = await runScenario({ ...onePodMissing, ...scenario }, firstSeed);

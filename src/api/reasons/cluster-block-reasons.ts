@@ -34,9 +34,9 @@ export const blockReasons = {
   },
   ArchiveVolumeMissing: {
     resolution: "NeedsUser",
-    meaning: "The archive PVC is missing or is being deleted.",
+    meaning: "The archive PVC is missing or is being deleted, or it has no readable copy of the newest backup.",
     advice:
-      "[Recreate the PVC](backup-and-recovery.md#recovering-from-the-volume-alone) from its volume or a snapshot. " +
+      "Back up a running cluster again. Otherwise [recreate the PVC](backup-and-recovery.md#recovering-from-the-volume-alone) from its volume or a snapshot. " +
       "If the archive is gone for good, recreate the JetCluster, empty or from a bucket.",
   },
   Archiving: {

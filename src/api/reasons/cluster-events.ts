@@ -22,7 +22,10 @@ export const eventReasons = {
     advice: "If it repeats, read `status.lastOperation.message`.",
   },
   BackupCompleted: { meaning: "An archive or a scheduled backup was written and verified." },
-  BackupFailed: { meaning: "Warning: the save of a stop failed.", advice: "See `SaveFailed` above." },
+  BackupFailed: {
+    meaning: "Warning: the save of a stop failed, or a restore skips a backup that cannot be read.",
+    advice: "See `SaveFailed` above.",
+  },
   RestoreStarted: {
     meaning: "An archive Job was created to fetch, check or restore an archive.",
     advice: "If it repeats, see [RestoreFailed](#restorefailed).",

@@ -10,8 +10,10 @@ import {
   booleanFlag,
   directoryFlag,
   integerFlag,
+  nonceFlag,
   parsedFlag,
   protectedGenerationFlags,
+  textFlag,
 } from "../command-line/shared-flag-schemas.ts";
 import { type FetchJarTask, parseJarSource } from "../jar/fetch-jar.ts";
 import type { VolumeOwner } from "../volume/volume-ownership.ts";
@@ -35,7 +37,22 @@ interface Transfer extends Common {
   readonly name: string | undefined;
 }
 
+export interface SearchTask extends Pick<Common, "access" | "specField"> {
+  readonly kind: "search";
+  readonly location: StorageLocation | undefined;
+  /** The mount path of the volume. */
+  readonly directory: string;
+  readonly owner: VolumeOwner;
+  /** The nonce of the preferred copy. */
+  readonly noted: string;
+  /** The engine cluster whose backups qualify too, if they began before `before`. */
+  readonly clusterId: string | undefined;
+  /** In milliseconds since the epoch. */
+  readonly before: number;
+}
+
 export type StorageTask =
+  | SearchTask
   | (FetchJarTask & { readonly specField?: undefined })
   | (Common & { readonly kind: "list" })
   | (Common & { readonly kind: "inventory" })
@@ -55,6 +72,7 @@ export type StorageTask =
 
 export const storageUsage = `Usage: archive upload s3://BUCKET/PREFIX --directory DIRECTORY [--name NAME] [--keep N] [--keep-days N]
        archive download s3://BUCKET/PREFIX --directory DIRECTORY [--name NAME] [--owner NAMESPACE/NAME] [--allow-empty]
+       archive search [s3://BUCKET/PREFIX] --directory DIRECTORY --owner NAMESPACE/NAME --noted NONCE --before TIME [--cluster-id ID]
        archive list s3://BUCKET/PREFIX
        archive inventory s3://BUCKET/PREFIX
        archive fetch-jar s3://BUCKET/KEY|URL --file FILE
@@ -81,6 +99,7 @@ export const storageUsage = `Usage: archive upload s3://BUCKET/PREFIX --director
   --spec-field PATH       name the fields under this JetCluster path in errors, instead of flags
   --json                  print the result as JSON
 
+A search puts an intact copy on the volume: the noted one, or else the engine cluster's newest backup before the time.
 A download is verified on the volume. A generation without manifest.json is an upload that did not finish.
 
 The exit code is 0 on success, 1 on failure, 2 for invalid arguments, and 143 after a signal.
@@ -104,6 +123,8 @@ function parseTakeOver(given: string): TakeOver | undefined {
   const [, nonce, seconds] = /^([0-9a-f]{16})\/(\d{1,9})$/.exec(given) ?? [];
   return nonce === undefined ? undefined : { nonce, afterSeconds: Number(seconds) };
 }
+
+const ownerFlag = parsedFlag(parseOwner, "must have the form NAMESPACE/NAME");
 
 const accessFlags = {
   endpoint: parsedFlag(parseEndpoint, "must be a URL with http or https").exactOptional(),
@@ -184,10 +205,35 @@ const storageCommands: CommandTable<StorageTask> = {
       positional: "location",
       flags: {
         ...transferFlags,
-        owner: parsedFlag(parseOwner, "must have the form NAMESPACE/NAME").exactOptional(),
+        owner: ownerFlag.exactOptional(),
         "allow-empty": booleanFlag,
       },
       toTask: ({ owner, allowEmpty, ...values }) => ({ kind: "download", ...toTransfer(values), owner, allowEmpty }),
+    }),
+    search: defineCommand({
+      positional: "location",
+      flags: {
+        ...commonFlags,
+        location: commonFlags.location.optional(),
+        directory: directoryFlag,
+        owner: ownerFlag,
+        noted: nonceFlag,
+        "cluster-id": textFlag.exactOptional(),
+        before: z.iso.datetime("must be a time such as 2026-01-31T12:00:00Z").transform(Date.parse),
+      },
+      toTask({ location, specField, directory, owner, noted, clusterId, before, json: _, ...access }) {
+        return {
+          kind: "search",
+          location,
+          specField,
+          directory,
+          owner,
+          noted,
+          clusterId,
+          before,
+          access: toAccess(access),
+        };
+      },
     }),
     "fetch-jar": defineCommand({
       positional: "url",

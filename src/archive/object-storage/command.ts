@@ -24,6 +24,7 @@ import { parseStorageTask, type StorageTask, storageUsage } from "./arguments.ts
 import { listStored, type Storage, storageOwner, takeOverPrefix } from "./bucket-generations-and-owner.ts";
 import { openClient } from "./create-s3-client.ts";
 import { download } from "./download.ts";
+import { findIntactCopy, type SearchResult } from "./find-intact-copy.ts";
 import { Bucket } from "./s3-bucket-operations.ts";
 import { withFieldNames } from "./spec-fields-in-errors.ts";
 import { removeSuperseded, tryCleanup, upload } from "./upload.ts";
@@ -102,8 +103,13 @@ async function runStorageTask(
   task: StorageTask,
   output: Output,
   signal: AbortSignal,
-): Promise<TransferResult | NoBackup | undefined> {
+): Promise<TransferResult | SearchResult | NoBackup | undefined> {
   if (task.kind === "fetch-jar") return fetchJar(task, signal).then(() => undefined);
+  if (task.kind === "search") {
+    const found = await findIntactCopy(task, signal);
+    output.print(jsonText(found));
+    return found;
+  }
   const { location, json } = task;
   const client = await openClient(task.access);
   try {

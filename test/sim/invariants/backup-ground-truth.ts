@@ -147,6 +147,11 @@ export class BackupTruth {
     return !this.#world.engine.losses.some(({ at }) => at >= keptSince && at <= savedAt);
   }
 
+  /** A fault has destroyed this backup, so a restore must use the newest of the others. */
+  destroyed(nonce: string): void {
+    this.#disturbed.add(nonce);
+  }
+
   tellOf(nonce: string): ReportedBackup | undefined {
     return this.#reported.find((each) => each.nonce === nonce);
   }

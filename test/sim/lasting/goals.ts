@@ -1,11 +1,13 @@
 /** What must still work while a fault lasts. */
 
 import { majorityOf } from "../../../src/hazelcast/majority-arithmetic.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 import { outcomeOf } from "../jetjob/convergence.ts";
 import type { JobWorld } from "../jetjob/job-world.ts";
 import { deleteJetJob, deploy, editJob, suspend, unsuspend } from "../jetjob/user-actions.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";
 import { heapBytes, type Usage } from "../model/usage.ts";
+import { clusterName } from "../stored-cluster.ts";
 import { edit } from "../user-actions.ts";
 import type { World } from "../world.ts";
 import type { Scenario } from "./scenario.ts";
@@ -165,10 +167,31 @@ const lossRecorded: Goal = {
   },
 };
 
+const lossWithDamagedBackup: Goal = {
+  ...lossRecorded,
+  begin(run) {
+    const [newest] = run.base.archiveTruth.volume?.backups.good ?? [];
+    if (!newest) throw new Error("there is no backup to damage");
+    newest.decayed = true;
+    run.base.backupTruth.destroyed(newest.nonce);
+    return lossRecorded.begin(run);
+  },
+};
+
+const lostVolumeReported: Goal = {
+  name: "a deleted volume is reported",
+  begin({ base }) {
+    base.api.remove("person", resources.persistentVolumeClaims, `${clusterName}-archive`);
+    return () => statusNames(base, /no readable copy/);
+  },
+};
+
 const restored: Goal = {
   name: "the recorded backup is restored",
   begin({ base, scenario }) {
-    const recordedAt = base.ledger?.archive?.at ?? "";
+    const recorded = base.ledger?.archive?.at ?? "";
+    const intact = (base.archiveTruth.volume?.backups.good ?? []).map(({ manifest }) => manifest?.live?.since ?? "");
+    const recordedAt = intact.find((since) => since <= recorded) ?? recorded;
     const acceptances = base.counters.of("advice: acceptance");
     return () => {
       if (scenario.features.includes("autoRestore") && base.counters.of("advice: acceptance") > acceptances)
@@ -191,4 +214,6 @@ export const stories: Record<Scenario["story"], readonly Goal[]> = {
 export const endings: Record<Scenario["ending"], readonly Goal[]> = {
   stop: [stopped, started, upgraded("healthy_4")],
   "total loss": [backedUp, lossRecorded, restored, backedUp],
+  "a damaged backup": [backedUp, backedUp, lossWithDamagedBackup, restored, backedUp],
+  "a deleted volume": [lostVolumeReported, backedUp, lossRecorded, restored],
 };

@@ -58,10 +58,12 @@ export async function runScenario(
   base.statefulSetController.namesNodes = true;
   base.startOperator();
   await pursue(run, [deployed("a"), deployed("bystander"), backedUp]);
-  await beginOperation(run);
+  if (!scenario.isFaultFirst) await beginOperation(run);
+  await untilMemberCanBeSpared(run);
   base.note(`lasting fault: ${scenario.fault}`);
   lastingFaults[scenario.fault](base);
   await base.timeline.advance(base.random.between(0, 60_000));
+  if (scenario.isFaultFirst) await beginOperation(run);
   await pursue(run, stories[scenario.story]);
   await pursue(run, endings[scenario.ending]);
   return base;
@@ -76,7 +78,10 @@ async function beginOperation(run: Run): Promise<void> {
     else edit({ replicas: scenario.size + 2 }).act(base);
   }
   await base.timeline.advance(base.random.between(0, base.random.pick([1_000, 20_000])));
-  // A fault that takes a second member would leave no majority, or lose data.
+}
+
+/** A fault that takes a second member would leave no majority, or lose data. */
+async function untilMemberCanBeSpared({ base, scenario }: Run): Promise<void> {
   const isSpare = () =>
     base.engine.joined.length >= scenario.size && base.engine.joined.every(({ believedSafe }) => believedSafe);
   const isLeaving = () => base.pods.some(({ metadata }) => metadata.deletionTimestamp);
@@ -91,6 +96,7 @@ async function reaches(run: Run, goal: Goal): Promise<boolean> {
   const { base } = run;
   base.note(`goal: ${goal.name}`);
   const isReached = goal.begin(run);
+  let lastUnobstructed = 0;
   for (
     let waited = checkIntervalMillis;
     waited <= goalTimeoutMillis && !base.violation;
@@ -101,8 +107,9 @@ async function reaches(run: Run, goal: Goal): Promise<boolean> {
       base.counters.add(`checked: ${goal.name}`);
       return true;
     }
-    const obstacle = waited > obstacleMillis && goal.obstacle?.(run);
-    if (obstacle) {
+    const obstacle = goal.obstacle?.(run);
+    if (!obstacle) lastUnobstructed = waited;
+    if (waited - lastUnobstructed > obstacleMillis) {
       base.counters.add(`excused: ${goal.name}, unless ${obstacle}`);
       return goal.isIndependent === true;
     }

@@ -17,6 +17,7 @@ const moments = ["nothing", "nothing", "more members", "a rolling update", "a jo
 
 const stories = ["upgrade", "suspension", "deletion", "overload"] as const;
 const endings = ["stop", "total loss"] as const;
+const lostCopies = ["a damaged backup", "a deleted volume"] as const;
 
 export interface Scenario {
   readonly features: readonly Feature[];
@@ -24,13 +25,15 @@ export interface Scenario {
   readonly moment: (typeof moments)[number];
   readonly size: number;
   readonly story: (typeof stories)[number];
-  readonly ending: (typeof endings)[number];
+  readonly ending: (typeof endings | typeof lostCopies)[number];
+  /** Set if the fault has lasted for a while when the user asks for `moment`. */
+  readonly isFaultFirst?: boolean;
 }
 
 export function drawScenario(seed: number): Scenario {
   const random = createRandom(seed * 7_919 + 13);
   const faults = Object.keys(lastingFaults) as LastingFault[];
-  return {
+  const scenario = {
     features: featureKinds.filter(() => random.chance(0.6)),
     // The faults take turns, so that few seeds cover all pairs.
     fault: faults[seed % faults.length] as LastingFault,
@@ -38,7 +41,9 @@ export function drawScenario(seed: number): Scenario {
     size: random.pick([3, 3, 3, 5]),
     story: random.pick(stories),
     ending: random.pick(endings),
+    isFaultFirst: random.chance(0.25),
   };
+  return random.chance(0.3) ? { ...scenario, ending: random.pick(lostCopies) } : scenario;
 }
 
 export function clusterSpecOf({ features, size }: Scenario): JetClusterSpecInput {

@@ -212,7 +212,7 @@ function terminatedPodStatus(end: ContainerExit, now: number): Record<string, un
 /** Parses the arguments as the real program does. Returns its usage error message if they are invalid. */
 function parseProgramArguments(subcommand: string, argv: readonly string[]): Task | DownloadTask | string {
   try {
-    if (subcommand === "download") return parseStorageTask([subcommand, ...argv]) as DownloadTask;
+    if (["download", "search"].includes(subcommand)) return parseStorageTask([subcommand, ...argv]) as DownloadTask;
     return parseTask(subcommand as Task["kind"], argv);
   } catch (error) {
     if (error instanceof UsageError) return error.message;

@@ -103,9 +103,20 @@ export class ArchiveProgram {
       const downloaded = await this.#parts.bucket.download(task, this.volume, (name) => this.#step(name));
       return downloaded ? successResult(downloaded) : { noBackup: true };
     }
+    if (task.kind === "search") return this.#search(task);
     if (task.kind === "copy-snapshot") throw new Error("the archive Job of a JetCluster never copies a snapshot");
     if (task.kind === "backup") return this.#backUp(task);
     return task.kind === "save" ? this.#save(task) : this.#restore(task);
+  }
+
+  async #search({ noted, clusterId, before }: DownloadTask & { kind: "search" }) {
+    await this.#step("opens the volume");
+    const found = [...this.volume.good, ...this.volume.backups.good].find(
+      ({ nonce, manifest }) =>
+        nonce === noted || (manifest?.clusterId === clusterId && Date.parse(manifest?.live?.since ?? "") < before),
+    );
+    if (!found) throw new VolumeError("no intact copy");
+    return successResult(found);
   }
 
   async #step(name: string, millis = this.#parts.stepTime()): Promise<void> {
@@ -379,7 +390,7 @@ export class ArchiveProgram {
    */
   get #hosts(): readonly string[] {
     const { task } = this;
-    if (task.kind !== "backup" && task.kind !== "download") return task.members.map(({ host }) => host);
+    if (task.kind !== "backup" && "members" in task) return task.members.map(({ host }) => host);
     return this.#parts.engine.joined.map(({ address }) => address);
   }
 

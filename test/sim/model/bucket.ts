@@ -4,7 +4,7 @@ import { Jobs } from "./jobs.ts";
 import { Maps } from "./maps.ts";
 import { ProgramAborted } from "./program-aborted.ts";
 
-export type DownloadTask = StorageTask & { readonly kind: "download" };
+export type DownloadTask = StorageTask & { readonly kind: "download" | "search" };
 
 /** Object storage that holds the backup of a cluster that no longer exists. */
 export class Bucket {
@@ -42,7 +42,11 @@ export class Bucket {
    * Downloads the backup with the same order of steps as src/archive/object-storage/download.ts.
    * @param step Advances time and may end the program.
    */
-  async download({ owner, allowEmpty }: DownloadTask, volume: ArchiveVolume, step: (name: string) => Promise<void>) {
+  async download(
+    { owner, allowEmpty }: DownloadTask & { kind: "download" },
+    volume: ArchiveVolume,
+    step: (name: string) => Promise<void>,
+  ) {
     await step("lists the bucket");
     const stored = this.#backup;
     if (this.refuses) throw new ProgramAborted("Access Denied");

@@ -15,6 +15,7 @@ import { archivePvc } from "../../core/desired/archive/archive-pvc.ts";
 import { type DesiredContext, desiredClusterName } from "../../core/desired/desired-state-inputs.ts";
 import { isLedgerIdle, type Ledger } from "../../core/ledger/ledger.ts";
 import { type ClaimRecord, toClaimRecord } from "../../core/ledger/pvc-recovery-annotation.ts";
+import { mayReplaceVolume } from "../../core/ledger/stop-transitions.ts";
 import type { ClaimFacts } from "../../core/model/child-object-facts.ts";
 import type { Observation } from "../../core/model/observation.ts";
 import { observedLedger } from "../../core/model/observed-ledger.ts";
@@ -89,8 +90,8 @@ async function createArchivePvc(
  */
 const sharedIdentity = { [annotation.sharedIdentity]: "true" };
 
-function isNoArchiveExpected({ stopped, operation }: Ledger): boolean {
-  return stopped === undefined && operation?.kind !== "Stop" && operation?.kind !== "Start";
+function isNoArchiveExpected(ledger: Ledger): boolean {
+  return mayReplaceVolume(ledger) && (!ledger.archive || ledger.archive.unreadable !== undefined);
 }
 
 type PvcState = Pick<ClaimFacts, "name" | "uid" | "requested" | "stamp" | "deletedWithCluster">;

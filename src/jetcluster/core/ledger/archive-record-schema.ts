@@ -26,6 +26,10 @@ export const archiveSchema = z.object({
   savedByStop: z.literal(true).optional(),
   /** The location of the copy in object storage: `s3://bucket/prefix/generation-…`. */
   location: z.string().optional(),
+  /** Why the copy on the volume could not be read. A restore then searches for another. */
+  unreadable: z.string().optional(),
+  /** The newer copy that was recorded before this one, and is nowhere intact. */
+  insteadOf: z.object({ name: z.string(), at: z.string() }).optional(),
   /** The SHA-256 digest of the manifest. */
   digest: z.string().min(1),
   /** ISO 8601. For a backup of a running cluster, this is when the copy began. */

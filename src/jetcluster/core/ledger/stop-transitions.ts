@@ -250,3 +250,12 @@ export function finishStop(ledger: Ledger, at: string, message?: string): Ledger
     lastOperation: { kind: "Stop", result: "Succeeded", finishedAt: at, ...(message !== undefined && { message }) },
   };
 }
+
+export function markUnreadable(ledger: Ledger, archive: Archive, problem: string): Ledger {
+  return { ...withNextEpoch(ledger), archive: { ...archive, unreadable: problem.slice(0, 300) } };
+}
+
+/** Between a stop and a start, the volume holds the only state, and an empty one must not take its place. */
+export function mayReplaceVolume({ stopped, operation }: Ledger): boolean {
+  return stopped === undefined && operation?.kind !== "Stop" && operation?.kind !== "Start";
+}

@@ -82,3 +82,7 @@ export function nodeStatusCommand(pod: Ref): string {
 function nodeOf({ namespace, name }: Ref): string {
   return `"$(kubectl get pod -n ${namespace} ${name} -o 'jsonpath={.spec.nodeName}')"`;
 }
+
+export function listBackupsCommand({ namespace, name }: { readonly namespace: string; readonly name: string }): string {
+  return `kubectl jet backup list ${name} -n ${namespace}`;
+}

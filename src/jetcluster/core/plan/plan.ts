@@ -3,6 +3,7 @@ import type { Observation } from "../model/observation.ts";
 import { selectBackup } from "./archive/apply-restore-request.ts";
 import { recordNewestBackup } from "./archive/configure-and-record-backups.ts";
 import { deleteUnwantedArchiveJob } from "./archive/manage-archive-job.ts";
+import { recordLostVolume } from "./archive/record-lost-volume.ts";
 import { recordMemberPods } from "./archive/record-member-pods.ts";
 import { restoreAfterPartialLoss } from "./archive/restore-after-partial-loss.ts";
 import { restoreAfterTotalLoss } from "./archive/restore-after-total-loss.ts";
@@ -61,6 +62,7 @@ const rules: readonly Rule[] = [
     recordMemberPods,
     recordMembers,
     recordNewestBackup,
+    recordLostVolume,
     followRecommendation,
     // Continue the operation in progress, or handle a stopped cluster.
     continueOperation,

@@ -66,6 +66,8 @@ export interface ArchiveTask {
    * bucket.
    */
   readonly requested?: RestoreRequest;
+  /** For a search: which backups can stand in for the copy with the task's nonce. `before` is in ISO 8601. */
+  readonly search?: { readonly clusterId: string | undefined; readonly before: string };
 }
 
 /**
@@ -107,6 +109,7 @@ export function archiveJob(context: DesiredContext, task: ArchiveTask): V1Job {
 }
 
 function buildStep(context: DesiredContext, task: ArchiveTask): ArchiveStep {
+  if (task.search) return searchStep(context, task.nonce, task.search);
   if (task.requested) {
     const { number: generation, nonce, digest } = task.requested;
     const args = taskArguments(context, { ...task, kind: "check", generation, nonce, digest });
@@ -124,6 +127,21 @@ function buildStep(context: DesiredContext, task: ArchiveTask): ArchiveStep {
     ...(restoreFrom.ifNoBackup === "StartEmpty" ? ["--allow-empty"] : []),
   ];
   return { name: archiveContainerName, args, storage: restoreFrom.s3 };
+}
+
+function searchStep(context: DesiredContext, nonce: string, search: NonNullable<ArchiveTask["search"]>): ArchiveStep {
+  const { metadata, spec } = context.cluster;
+  const storage = spec.backup?.to?.s3;
+  const args = [
+    "search",
+    ...(storage ? storageArguments(context, storage, "spec.backup.to.s3") : []),
+    `--directory=${archiveDirectory}`,
+    `--owner=${metadata.namespace}/${metadata.name}`,
+    `--noted=${nonce}`,
+    `--before=${search.before}`,
+    ...(search.clusterId === undefined ? [] : [`--cluster-id=${search.clusterId}`]),
+  ];
+  return { name: archiveContainerName, args, ...(storage && { storage }) };
 }
 
 function taskArguments(context: DesiredContext, task: ArchiveTask): string[] {

@@ -97,6 +97,8 @@ function chooseServiceAccount(identity: PodIdentity, storage: ObjectStorage | un
   return storage?.serviceAccountName ?? identity.serviceAccountName;
 }
 
+const servesHealth = ({ args }: ArchiveStep) => args.some((each) => each.startsWith("--health-port="));
+
 function podSpec(context: DesiredContext, steps: readonly ArchiveStep[]): V1PodSpec {
   const { spec, metadata } = context.cluster;
   const storage = steps.find((step) => step.storage)?.storage;
@@ -123,7 +125,7 @@ function podSpec(context: DesiredContext, steps: readonly ArchiveStep[]): V1PodS
       ...identity.podSecurityContext,
     },
     ...(earlierSteps.length > 0 && { initContainers: earlierSteps }),
-    containers: steps.slice(-1).map((step) => ({ ...container(context, step), ...(!step.storage && readiness) })),
+    containers: steps.slice(-1).map((step) => ({ ...container(context, step), ...(servesHealth(step) && readiness) })),
     volumes: [
       { name: "archive", persistentVolumeClaim: { claimName: childNames(metadata.name).archiveClaim } },
       { name: "tmp", emptyDir: {} },

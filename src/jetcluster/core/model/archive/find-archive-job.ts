@@ -18,12 +18,9 @@ export function findArchiveJob(
   return work && !work.deleting && work.run?.replace(heldSuffix, "") === archiveRunId(kind, nonce) ? work : undefined;
 }
 
-/**
- * Whether the user has accepted restoring the archive, and the Job that first reads all of it is running or has
- * finished.
- */
+/** Whether a Job that verifies a copy for the restore after a loss is running or has finished. */
 export function isArchiveBeingChecked({ archive }: ClusterContext): boolean {
-  return archive?.work?.run?.startsWith("check/") ?? false;
+  return /^(check|search)\//.test(archive?.work?.run ?? "");
 }
 
 export const isImageCheck = (work: ArchiveJobFacts | undefined): boolean => work?.run?.startsWith("image/") ?? false;

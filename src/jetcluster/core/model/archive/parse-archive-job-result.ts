@@ -37,6 +37,8 @@ const archiveResultSchema = z.object({
   withoutState: z.array(z.string()).optional(),
   /** What a stop did not save, or what a restore skipped, as `kind/name`. */
   dropped: z.array(z.string()).optional(),
+  /** After a search: the copies that could not be read, and why. */
+  skipped: z.string().optional(),
   /** The number of objects in the archive's SQL catalog. */
   sqlObjects: z.int().min(0).optional(),
 });

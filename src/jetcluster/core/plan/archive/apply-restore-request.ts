@@ -92,7 +92,8 @@ function archiveFrom(context: ClusterContext, result: ArchiveResult): Archive {
 
 /** Drops everything that describes the jobs and losses of the abandoned state. */
 function startingFrom(ledger: Ledger, verified: Archive, accepted: string, now: string): Ledger {
-  const known = ledger.archive?.digest === verified.digest ? ledger.archive : undefined;
+  const known =
+    ledger.archive?.digest === verified.digest && ledger.archive.unreadable === undefined ? ledger.archive : undefined;
   if (known && ledger.stopped?.lossless) return { ...withNextEpoch(ledger), accepted };
   const { jobs, partLost, earlierLoss, stateLost, unsaved, toSubmit, withoutState, clusterId, ...kept } =
     withNextEpoch(ledger);

@@ -20,6 +20,7 @@ import { nextLockRequest } from "../checks/jet-jobs-and-lock.ts";
 import { markersCounted } from "../checks/unacknowledged-data-loss.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
+import { deletedVolumeText } from "./record-lost-volume.ts";
 
 /** Returns what the backup CronJob should back up, or undefined if no backup is requested. */
 export function backupSource(context: ClusterContext): BackupSource | undefined {
@@ -67,13 +68,20 @@ export function recordNewestBackup(context: LedgerContext): Step | undefined {
     .filter((result) => holdsIntactState(context, result.clusterId) && !overlapsOperation(ledger, result))
     .filter((result) => !overlapsJobLock(ledger, result))
     .sort((a, b) => beganAt(b) - beganAt(a));
-  if (!newest || beganAt(newest) <= Date.parse(ledger.archive?.at ?? "1970-01-01")) return undefined;
+  const lastRecorded = ledger.archive?.insteadOf ?? ledger.archive;
+  if (!newest || beganAt(newest) <= Date.parse(lastRecorded?.at ?? "1970-01-01")) return undefined;
   const at = new Date(beganAt(newest)).toISOString();
   const { jobs, quorum = 0, names } = newest;
   const copied = toArchiveRecord(newest, context, { at, jobs: [] });
   const waiting = (findLoss(context, "Total") ?? ledger.jobs)?.waiting;
   const live = { jobs, quorum, ...(names && { names }), ...(waiting?.length && { waiting }) };
-  const next = recordArchive(ledger, { ...copied, live });
+  const isOnOldVolume =
+    ledger.archive?.unreadable !== undefined && beganAt(newest) < (context.archive?.claim?.createdAt ?? 0);
+  const next = recordArchive(ledger, {
+    ...copied,
+    live,
+    ...(isOnOldVolume && { unreadable: deletedVolumeText(context) }),
+  });
   const message = `backup ${newest.generation} of ${at} is written and verified (${newest.entries} entries, ${formatCount(jobs, "job")})`;
   return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
 }

@@ -12,6 +12,7 @@ import { describeCommand } from "../../messages/kubectl-commands.ts";
 import { remediesFor, remedyCommandFor } from "../../messages/kubernetes-error-remedies.ts";
 import { formatProgress } from "../../model/archive/archive-job-progress.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
+import { expectsAutomaticRestore } from "../../model/archive/automatic-restore.ts";
 import { type ArchiveAttempt, isArchiveBeingChecked, isImageCheck } from "../../model/archive/find-archive-job.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { memberIp } from "../../model/membership/group-members-by-view.ts";
@@ -97,7 +98,10 @@ export function deleteUnwantedArchiveJob(context: LedgerContext): Step | undefin
   const outdated = deleteOutdatedArchiveJob(context);
   if (outdated) return outdated;
   if (isArchiveBeingChecked(context)) {
-    const stillWanted = userAccepted(context, "restore-archive");
+    const stillWanted =
+      userAccepted(context, "restore-archive") ||
+      userAccepted(context, "lower-job-quorum") ||
+      expectsAutomaticRestore(context.cluster, context.ledger);
     return stillWanted
       ? undefined
       : deleteArchiveJob(context, "cancelling the archive verification: it is no longer requested");

@@ -1,21 +1,28 @@
+import { roundUpToOdd } from "../../../../hazelcast/majority-arithmetic.ts";
 import { formatAllMembers } from "../../../../lib/format-numbers.ts";
 import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import { returnToArchive } from "../../ledger/stop-transitions.ts";
 import { markAcceptanceUsed } from "../../ledger/transitions.ts";
-import { type ArchiveAttempt, findArchiveJob, isArchiveBeingChecked } from "../../model/archive/find-archive-job.ts";
-import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import { isArchiveBeingChecked } from "../../model/archive/find-archive-job.ts";
+import type { LedgerContext } from "../../model/cluster-context.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
 import { observationTime } from "../../model/observation.ts";
 import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
-import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
+import { requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
 import { archiveVolumeExists } from "../checks/archive/archive-volume-usable.ts";
+import {
+  enoughMembersForArchive,
+  highestQuorum,
+  sizeForRestore,
+} from "../checks/archive/enough-members-for-archived-jobs.ts";
+import { fitsAfterRestore } from "../checks/data-fits-in-memory.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
 import { archiveVersionMatches } from "../checks/upgrade/minor-version-compatible.ts";
 import { planEffect } from "../step/build-effect-step.ts";
-import { type Step, waitOrBlocked } from "../step/step.ts";
-import { archiveJobNotReady, deleteArchiveJob, mayRetry, startArchiveJob } from "./manage-archive-job.ts";
+import { type Blocker, type Step, waitOrBlocked } from "../step/step.ts";
+import { verifyCopy } from "./verify-copy-before-restore.ts";
 
 /**
  * Restores the newest archive after a partial loss, if the user has accepted it in place of the remaining state. An
@@ -28,9 +35,10 @@ export function restoreAfterPartialLoss(context: LedgerContext): Step | undefine
   if (!archive || !stopPolicy(context).allowsRestore || !userAccepted(context, "restore-archive")) return undefined;
   if (!partialLossSinceArchive(context)) return consumeObsoleteAcceptance(context);
   // Check everything that could prevent the restore while the remaining state still exists.
-  const blocker = firstBlocker(context, [archiveVolumeExists, archiveVersionMatches(archive)]);
+  const blocker =
+    firstBlocker(context, [archiveVolumeExists, archiveVersionMatches(archive)]) ?? whyTooSmall(context, archive);
   if (blocker) return waitOrBlocked(blocker);
-  const verification = verifyArchiveReadable(context, archive);
+  const verification = verifyCopy(context, archive);
   if (verification) return verification;
   const budgetBlocker = firstBlocker(context, [evictionsBlocked]);
   if (budgetBlocker) return waitOrBlocked(budgetBlocker);
@@ -39,6 +47,21 @@ export function restoreAfterPartialLoss(context: LedgerContext): Step | undefine
   const next = returnToArchive(context.ledger, { size, accepted }, observationTime(context));
   const message = `stopping ${formatAllMembers(size)}, to roll back to ${archiveName(archive)}, as accepted`;
   return planEffect(context, { kind: "Scale", from: size, to: 0, ledger: next }, message);
+}
+
+/** Applies the checks of the start that follows. Each of their remedies replaces the acceptance of the restore, or cancels it. */
+function whyTooSmall(context: LedgerContext, archive: Archive): Blocker | undefined {
+  const size = sizeForRestore(context, archive) || context.replicas;
+  const again = "nothing was stopped; accept the restore again after this";
+  const tooFew = enoughMembersForArchive(archive, size)(context);
+  if (tooFew)
+    return {
+      ...tooFew,
+      remedy: `${again}: set spec.replicas to ${roundUpToOdd(highestQuorum(archive))} or more`,
+      accepts: [],
+    };
+  const tooFull = fitsAfterRestore(context, archive, size);
+  return tooFull && { ...tooFull, remedy: `${again}: ${tooFull.remedy}` };
 }
 
 /**
@@ -53,34 +76,4 @@ function consumeObsoleteAcceptance(context: LedgerContext): Step | undefined {
     { kind: "WriteLedger", ledger: next },
     "nothing is lost any more: the cluster stays as it is",
   );
-}
-
-/**
- * Reads every byte of the archive before the surviving members are stopped, using a pod like the one that will restore
- * it. The existence of a PVC proves neither what its volume contains nor that any node can mount it.
- * @returns undefined once the check has succeeded
- */
-function verifyArchiveReadable(context: ClusterContext, archive: Archive): Step | undefined {
-  const { generation, nonce, digest } = archive;
-  const task: ArchiveAttempt = {
-    kind: "check",
-    size: context.replicas,
-    generation,
-    nonce,
-    digest,
-  };
-  const work = findArchiveJob(context, task);
-  if (!work) return startArchiveJob(context, task, `checking ${archiveName(archive)} before any member is stopped`);
-  if (work.phase === "Succeeded") return undefined;
-  if (work.phase !== "Failed") return waitOrBlocked(archiveJobNotReady(context));
-  if (mayRetry(context, work)) return deleteArchiveJob(context, "retrying the archive verification");
-  return waitOrBlocked({
-    check: "RestoreFailed",
-    observed: `${archiveName(archive)} cannot be read: ${work.problem ?? "the Job that reads it failed"}`,
-    needed: "a complete archive, before the remaining members are stopped",
-    remedy:
-      "nothing was stopped, and the operator retries every minute: fix the reported cause; " +
-      `or, to keep the members' current data and confirm the loss: ${acceptCommand(context, "acknowledge-loss")}`,
-    accepts: ["acknowledge-loss"],
-  });
 }

@@ -9,7 +9,7 @@ import { observationTime } from "../../model/observation.ts";
 import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { targetReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { lossAcknowledgement, requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
-import { archiveVolumeExists, volumeFree } from "../checks/archive/archive-volume-usable.ts";
+import { archiveVolumeExists } from "../checks/archive/archive-volume-usable.ts";
 import { automaticRestoreVerdict } from "../checks/archive/automatic-restore-allowed.ts";
 import { loweredQuorum } from "../checks/archive/enough-members-for-archived-jobs.ts";
 import { membersAccountedFor } from "../checks/cluster-health.ts";
@@ -18,7 +18,7 @@ import { jobsKnown, noJobs } from "../checks/job-status-and-quorum.ts";
 import { archiveVersionMatches } from "../checks/upgrade/minor-version-compatible.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitFor, waitOrBlocked } from "../step/step.ts";
-import { deleteArchiveJob } from "./manage-archive-job.ts";
+import { verifyCopy } from "./verify-copy-before-restore.ts";
 
 /**
  * Restores the newest archive after all members have lost their state. Jobs then repeat the work that they have done
@@ -54,20 +54,13 @@ function stopEmptyMembers(
   archive: Archive,
   decision: { readonly accepted: string | undefined; readonly automatic?: true },
 ): Step {
-  const jobDeletion = deleteArchiveJob(context, "releasing the archive's volume");
-  if (jobDeletion) return jobDeletion;
   // With the policy, clients are kept out, and the status has said that an acceptance discards new jobs.
   const emptiness = usesAutomaticRestore(context.cluster, context.ledger) ? [] : [noJobs];
-  const gates = [
-    membersAccountedFor,
-    jobsKnown,
-    archiveVolumeExists,
-    volumeFree,
-    archiveVersionMatches(archive),
-    ...emptiness,
-  ];
+  const gates = [membersAccountedFor, jobsKnown, archiveVolumeExists, archiveVersionMatches(archive), ...emptiness];
   const blocker = firstBlocker(context, gates);
   if (blocker) return waitOrBlocked(blocker);
+  const verification = verifyCopy(context, archive);
+  if (verification) return verification;
   const size = context.replicas;
   const next = returnToArchive(context.ledger, { size, ...decision }, observationTime(context));
   const authority = decision.automatic ? "as spec.backup.autoRestore allows" : "as accepted";

@@ -86,8 +86,8 @@ export function fitsAfterRestore(
   if (heapBytes === undefined || isRiskAccepted(context)) return undefined;
   const size = archive ? members : (ledger?.formedSize ?? 1);
   // However full the cluster was, its newest state can return to the members that it ran on.
-  const isNewest = !archive?.live || ledger?.pendingRestore?.automatic;
-  if (measured && isNewest && size >= measured.members.length && !isSmallerHeap(heapBytes, measured)) return undefined;
+  if (measured && !archive?.live && size >= measured.members.length && !isSmallerHeap(heapBytes, measured))
+    return undefined;
   const isMeasured = measured && !archive?.live && (archive?.bytes ?? 0) <= (measured.replicaBytes[0] ?? 0);
   const usage = isMeasured ? withAllBackups(context, measured) : archive && usageOfArchive(context, archive);
   return usage && shortage(context, usage, { size, absent: 0, heapBytes }, maxHeapShare);

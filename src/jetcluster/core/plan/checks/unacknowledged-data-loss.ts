@@ -3,6 +3,7 @@
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { formatCount } from "../../../../lib/format-numbers.ts";
 import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
+import { listBackupsCommand } from "../../messages/kubectl-commands.ts";
 import { nameAndId } from "../../model/jobs/job-status-queries.ts";
 import { missingJobs } from "../../model/loss/detect-vanished-jobs.ts";
 import { findLoss } from "../../model/loss/list-unresolved-losses.ts";
@@ -59,7 +60,13 @@ function neededWithPolicy(verdict: RestoreVerdict, decision: string): string {
 const maxJobNames = 10;
 
 /** Describes the contents of an archive for use in a remedy. */
-function describeArchiveContents({ generation, at, jobs, live }: Archive): string {
+function describeArchiveContents(archive: Archive): string {
+  const { unreadable, insteadOf } = archive;
+  if (unreadable !== undefined) return `${describeCopy(archive)} if an intact copy of it is found`;
+  return describeCopy(archive) + (insteadOf ? ` instead of the unreadable ${insteadOf.name}` : "");
+}
+
+function describeCopy({ generation, at, jobs, live }: Archive): string {
   if (live) {
     const some = (live.names ?? []).slice(0, maxJobNames).join(", ");
     const named = some === "" ? "" : ` (${some}${live.jobs > maxJobNames ? " …" : ""})`;
@@ -106,8 +113,7 @@ export const unacknowledgedPartialLoss: Gate = (context) => {
           says: `these jobs are gone, although they were not cancelled: ${loss.jobs.map(nameAndId).join(", ")}`,
         }
       : loss;
-  const { name, namespace } = context.cluster.metadata;
-  const list = `kubectl jet backup list ${name} -n ${namespace}`;
+  const list = listBackupsCommand(context.cluster.metadata);
   const isSavedIncomplete = loss.kind === "BeforeStop" && loss.certain;
   const goBack = isSavedIncomplete
     ? `the cluster was saved after the loss, so restore an older copy if there is one (${list}); otherwise `

@@ -8,7 +8,7 @@ import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { firstThatCannotJoin } from "../../model/pods/find-stuck-and-non-member-pods.ts";
 import { targetReplicas, withAutoscaledSize } from "../../model/spec/desired-and-current-replicas.ts";
 import { isStopRequested } from "../../model/spec/stop-or-restart-needed.ts";
-import { highestQuorum, loweredQuorum } from "../checks/archive/enough-members-for-archived-jobs.ts";
+import { sizeForRestore } from "../checks/archive/enough-members-for-archived-jobs.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
 import { newNodeMillis } from "./interrupt-change.ts";
@@ -37,21 +37,16 @@ function sizeToRecord(context: LedgerContext): number | undefined {
     const isFinal = ledger.stopped || ledger.operation || ledger.autoscaledReplicas === undefined;
     return isFinal ? ledger.autoscaledReplicas : roundUpToOdd(ledger.formedSize);
   }
-  if (ledger.stopped) return sizeForStart(context);
+  if (ledger.stopped)
+    return ledger.archive && ledger.stopped.lossless
+      ? sizeForRestore(context, ledger.archive)
+      : targetReplicas(context);
   const result = isLedgerIdle(ledger) ? recommendForCluster(context) : undefined;
   if (result && result.recommendedMembers > targetReplicas(context) && activeBackoff(context))
     return targetReplicas(context);
   // A change waits until it is published, because the status holds the throughput by which it is judged afterwards.
   const accepted = [result?.members, cluster.status?.autoscaling?.recommendedMembers];
   return result && accepted.includes(result.recommendedMembers) ? result.recommendedMembers : targetReplicas(context);
-}
-
-/** A backup keeps the quorums of the size at which it was made, and the cluster may have shrunk since. */
-function sizeForStart(context: LedgerContext): number {
-  const { archive, stopped } = context.ledger;
-  const size = targetReplicas(context);
-  if (!archive || !stopped?.lossless || loweredQuorum(context, archive, size)) return size;
-  return withAutoscaledSize(context.cluster.spec, Math.max(size, highestQuorum(archive)));
 }
 
 /** Gives up the pods of an automatic scale-up that cannot start. A restore does not wait for the deadline. */

@@ -1,7 +1,7 @@
 import { statusLimit } from "../../../../api/common/validation-limits.ts";
 import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts";
 import { toApiTimestamp, truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
-import type { Archive } from "../../ledger/archive-record-schema.ts";
+import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import { describeCommand, logCommand } from "../../messages/kubectl-commands.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
@@ -19,9 +19,7 @@ export function backedUp(assessment: Assessment): ConditionResult {
   const { archive } = ledger ?? {};
   const blockingReason = whyBackupsImpossible(assessment);
   if (blockingReason) return { type, status: "False", ...blockingReason };
-  const newestBackupText = archive
-    ? `The latest usable ${describeArchive(archive)}.${bucketText(assessment)}`
-    : "There is no backup to restore.";
+  const newestBackupText = describeNewestBackup(assessment);
   const failure = currentFailure(assessment) ?? earlierFailure(assessment);
   if (failure) {
     const command = "command" in failure ? ` (${failure.command})` : "";
@@ -37,6 +35,11 @@ export function backedUp(assessment: Assessment): ConditionResult {
     const message = `Automatic backups are paused until you decide which state the cluster continues with: ${undecided.message}. ${newestBackupText}`;
     return { type, status: "False", reason: undecided.reason, message };
   }
+  if (archive?.unreadable !== undefined) {
+    const { name, namespace } = cluster.metadata;
+    const message = `${newestBackupText} To back up now: kubectl jet backup create ${name} -n ${namespace}`;
+    return { type, status: "False", reason: "ArchiveVolumeMissing", message };
+  }
   if (archive) return { type, status: "True", reason: "BackupKept", message: newestBackupText };
   const isScheduled = cluster.spec.backup?.schedule !== undefined;
   const message = isScheduled ? "The first backup will run on schedule." : "Backups run only on request.";
@@ -46,6 +49,16 @@ export function backedUp(assessment: Assessment): ConditionResult {
 export function backupInBucketStatus({ ledger, cluster }: Assessment): Pick<JetClusterStatus, "backupInBucket"> {
   if (!ledger?.inBucket || !cluster.spec.backup?.to) return {};
   return { backupInBucket: { copiedSince: ledger.inBucket.at, location: ledger.inBucket.location } };
+}
+
+function describeNewestBackup(assessment: Assessment): string {
+  const { archive, inBucket } = assessment.ledger ?? {};
+  if (!archive) return "There is no backup to restore.";
+  if (archive.unreadable === undefined)
+    return `The latest usable ${describeArchive(archive)}.${bucketText(assessment)}`;
+  const elsewhere =
+    inBucket && assessment.cluster.spec.backup?.to ? ` The bucket has the state of ${inBucket.at}.` : "";
+  return `The volume has no readable copy of ${archiveName(archive)}: ${archive.unreadable}.${elsewhere}`;
 }
 
 function bucketText({ ledger, cluster }: Assessment): string {

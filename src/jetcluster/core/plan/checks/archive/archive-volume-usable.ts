@@ -44,7 +44,8 @@ export const archiveImageKnown: Gate = ({ archive }) => {
 
 /** The remedy for a stopped cluster whose archive can no longer be read. */
 export const lostArchiveRemedy =
-  "If the archive is lost for good, delete this JetCluster and its PVC, and create it again: it starts empty";
+  "If the archive is lost for good, find another copy with kubectl jet backup list, and use kubectl jet backup restore. " +
+  "Only if there is none, delete this JetCluster and its PVC, and create it again: it starts empty";
 
 /**
  * Protects the archive of another JetCluster. Nothing else keeps a record of it, so it must not be overwritten or

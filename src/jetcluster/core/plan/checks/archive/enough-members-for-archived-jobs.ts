@@ -3,6 +3,7 @@ import { formatCount } from "../../../../../lib/format-numbers.ts";
 import type { Archive } from "../../../ledger/archive-record-schema.ts";
 import type { ClusterContext } from "../../../model/cluster-context.ts";
 import { nameAndId } from "../../../model/jobs/job-status-queries.ts";
+import { targetReplicas, withAutoscaledSize } from "../../../model/spec/desired-and-current-replicas.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../../model/spec/risk-acceptance-annotation.ts";
 import type { Gate } from "../gates.ts";
 
@@ -64,4 +65,11 @@ function quorumsAboveSize({ jobs, live }: Archive, size: number): QuorumRequirem
 /** Returns the number of members that all protected jobs of the archive can run with. */
 export function highestQuorum({ jobs, live }: Archive): number {
   return Math.max(live?.quorum ?? 0, ...jobs.map(({ quorum }) => quorum));
+}
+
+/** A backup keeps the quorums of the size at which it was made, and autoscaling may have shrunk the cluster since. */
+export function sizeForRestore(context: ClusterContext, archive: Archive): number {
+  const size = targetReplicas(context);
+  if (loweredQuorum(context, archive, size)) return size;
+  return withAutoscaledSize(context.cluster.spec, Math.max(size, highestQuorum(archive)));
 }

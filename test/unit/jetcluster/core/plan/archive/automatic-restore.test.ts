@@ -8,12 +8,12 @@ import { clusterContext } from "../../../../../../src/jetcluster/core/model/clus
 import type { DeletedMemberFacts } from "../../../../../../src/jetcluster/core/model/membership/deleted-member-facts.ts";
 import { isClosedForRestore } from "../../../../../../src/jetcluster/core/model/membership/when-clients-may-connect.ts";
 import type { Observation } from "../../../../../../src/jetcluster/core/model/observation.ts";
-import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
 import { addressAt, type Case, clusterUid, formedLedger, now, observe, uuidAt } from "../../observation-fixture.ts";
 import { summarizeStep } from "../summarize-step.ts";
+import { planWithIntactCopy as plan } from "./plan-with-intact-copy.ts";
 
 const ago = (seconds: number) => new Date(now - seconds * 1_000).toISOString();
 const backup = { ...savedArchive, at: ago(600), jobs: [], live: { jobs: 1, quorum: 2 } };

@@ -12,10 +12,10 @@ import type {
 import type { ArchiveResult } from "../../../../../../src/jetcluster/core/model/archive/parse-archive-job-result.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { backupSource } from "../../../../../../src/jetcluster/core/plan/archive/configure-and-record-backups.ts";
-import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
 import { type Case, clusterUid, formedLedger, observe, uuidAt } from "../../observation-fixture.ts";
 import { growingTo, plannedLedger, withPendingPods } from "../absent-pods-fixture.ts";
+import { planWithIntactCopy as plan } from "./plan-with-intact-copy.ts";
 
 /** Tests the backups that the CronJob makes of a running cluster. */
 const at = "2026-01-01T11:00:00.000Z";

@@ -8,10 +8,10 @@ import { finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-tr
 import { enterStep } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 
 import type { ArchiveFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
-import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { naming } from "../../../../../naming.ts";
 import { type Case, clusterUid, formedLedger, now, observe, uuidAt } from "../../observation-fixture.ts";
 import { summarizeStep } from "../summarize-step.ts";
+import { planWithIntactCopy as plan } from "./plan-with-intact-copy.ts";
 
 /** Tests a cluster that has an archive from an earlier stop and whose members were all replaced at once. */
 const at = "2026-01-01T11:00:00.000Z";
@@ -101,7 +101,7 @@ const rows: [string, Case, string][] = [
   ["waits while the jobs are unknown", accepted({ jobs: "no answer" }), "wait JobsUnknown"],
   [
     "is blocked without the volume",
-    accepted({ archive: { claim: undefined, work: undefined } }),
+    accepted({ ledger: lostWith({ ...saved, unreadable: "deleted" }), archive: { claim: undefined, work: undefined } }),
     "blocked ArchiveVolumeMissing",
   ],
   [

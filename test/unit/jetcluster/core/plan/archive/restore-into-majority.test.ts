@@ -2,11 +2,11 @@ import { describe, expect, test } from "vitest";
 import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Archive } from "../../../../../../src/jetcluster/core/ledger/archive-record-schema.ts";
 import { beginReleasing, beginRestore } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
-import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
 import { type Case, clusterUid, formedLedger, now, observe, uuidAt } from "../../observation-fixture.ts";
 import { growingTo, withPendingPods, withSilentNode } from "../absent-pods-fixture.ts";
 import { summarizeStep } from "../summarize-step.ts";
+import { planWithIntactCopy as plan } from "./plan-with-intact-copy.ts";
 
 const at = new Date(now - 600_000).toISOString();
 const backup = { ...savedArchive, jobs: [], live: { jobs: 1, quorum: 2 } };

@@ -72,6 +72,8 @@ const checking = (work: Partial<ArchiveJobFacts>): Case => ({
     },
   },
 });
+const unreadable: Partial<Ledger> = { ...membersMissing, archive: { ...savedArchive, unreadable: "damaged" } };
+const searching = (work: Partial<ArchiveJobFacts>) => checking({ run: `search/${savedArchive.nonce}`, ...work });
 /** The user accepted the restore, and the check Job has verified the whole archive. */
 const archiveVerified = { ...restoreAccepted, ...checking({}) };
 const lossAccepted = { metadata: accepting("lose-data") };
@@ -149,15 +151,15 @@ const rows: [string, Case, string][] = [
   ],
   [
     "keeps its members if the archive is damaged or its volume cannot be attached",
-    withLoss(vanished(since), {
+    withLoss(unreadable, {
       ...restoreAccepted,
-      ...checking({ phase: "Failed", endedAt: now, problem: "damaged at byte 7" }),
+      ...searching({ phase: "Failed", endedAt: now, problem: "damaged at byte 7" }),
     }),
     "blocked RestoreFailed",
   ],
   [
     "retries the verification after a minute",
-    withLoss(vanished(since), { ...restoreAccepted, ...checking({ phase: "Failed", endedAt: now - 61_000 }) }),
+    withLoss(unreadable, { ...restoreAccepted, ...searching({ phase: "Failed", endedAt: now - 61_000 }) }),
     "DeleteArchiveJob",
   ],
   [
@@ -210,7 +212,7 @@ const rows: [string, Case, string][] = [
   ],
   [
     "does not roll back without the volume",
-    withLoss(membersMissing, { ...restoreAccepted, archive: { claim: undefined, work: undefined } }),
+    withLoss(unreadable, { ...restoreAccepted, archive: { claim: undefined, work: undefined } }),
     "blocked ArchiveVolumeMissing",
   ],
   [
@@ -537,10 +539,10 @@ describe("status", () => {
       const observation = observe(scenario);
       return buildStatus(assess(observation, plan(observation)));
     };
-    const failed = checking({ phase: "Failed", endedAt: now, problem: "damaged at byte 7" });
-    const first = statusAt(withLoss(membersMissing, { ...restoreAccepted, ...failed }));
+    const failed = searching({ phase: "Failed", endedAt: now, problem: "damaged at byte 7" });
+    const first = statusAt(withLoss(unreadable, { ...restoreAccepted, ...failed }));
     const again = statusAt(
-      withLoss(membersMissing, { ...restoreAccepted, ...checking({ phase: "Starting" }), status: first }),
+      withLoss(unreadable, { ...restoreAccepted, ...searching({ phase: "Starting" }), status: first }),
     );
     for (const { conditions } of [first, again]) {
       expect(conditions?.find(({ type }) => type === "Stalled")).toMatchObject({

@@ -1,0 +1,97 @@
+/** Implements `archive search`, which runs when the copy that the operator has recorded cannot be read on the volume. */
+
+import { ArchiveError } from "../format/errors.ts";
+import { type ArchiveJobResult, buildJobResult } from "../job/build-job-result.ts";
+import {
+  type GenerationContent,
+  generationDirectory,
+  listGenerations,
+  type ReadManifest,
+} from "../volume/generation-directories.ts";
+import { openGeneration } from "../volume/verified-generations.ts";
+import { claimVolume, openBackups } from "../volume/volume-ownership.ts";
+import type { SearchTask } from "./arguments.ts";
+import { listStored } from "./bucket-generations-and-owner.ts";
+import { openClient } from "./create-s3-client.ts";
+import { download } from "./download.ts";
+import { Bucket } from "./s3-bucket-operations.ts";
+
+interface Copy {
+  readonly content: GenerationContent;
+  readonly location?: string;
+  /** Resolves when an intact copy is on the volume. */
+  verify(read: ReadManifest): Promise<unknown>;
+}
+
+export interface SearchResult extends ArchiveJobResult {
+  readonly location?: string;
+  /** What else could not be read. */
+  readonly skipped?: string;
+}
+
+/** The space that the rest of the result leaves in a termination message. */
+const maxSkippedLength = 600;
+
+/**
+ * Puts the newest intact copy on the volume, unless it is there already. A bucket that fails does not hide the volume's copies.
+ * @throws ArchiveError if there is none
+ */
+export async function findIntactCopy(task: SearchTask, signal: AbortSignal): Promise<SearchResult> {
+  const startedAt = performance.now();
+  const problems: string[] = [];
+  const skip = (error: unknown): undefined => {
+    if (signal.aborted || !(error instanceof Error)) throw error;
+    problems.push(error.message);
+  };
+  using clients = new DisposableStack();
+  const onVolume = await copiesOnVolume(task, signal);
+  const inBucket = (await copiesInBucket(task, clients, signal).catch(skip)) ?? [];
+  for (const { content, location, verify } of newestFirst(task, [...onVolume, ...inBucket])) {
+    if (!(await verify(content).catch(skip))) continue;
+    return {
+      ...buildJobResult({ ...content.manifest.generation, ...content }, startedAt),
+      ...(location !== undefined && { location }),
+      ...(problems.length > 0 && { skipped: problems.join("; ").slice(0, maxSkippedLength) }),
+    };
+  }
+  const nowhere = `has no intact copy of the lost state${task.location ? ", and none was found in the bucket" : ""}`;
+  throw new ArchiveError(task.directory, [nowhere, ...problems].join("; "));
+}
+
+/**
+ * Only earlier backups of the same engine cluster can stand in for the recorded copy. Any other may have been made after
+ * a loss, or hold state that the user has discarded.
+ */
+function newestFirst({ noted, clusterId, before }: SearchTask, copies: readonly Copy[]) {
+  return copies
+    .flatMap(({ content, ...copy }) => {
+      if (content.kind !== "complete" || !content.verified) return [];
+      const { generation, cluster, live } = content.manifest;
+      if (generation.nonce === noted) return [{ ...copy, content, at: before }];
+      const at = Date.parse(live?.since ?? "");
+      return cluster.id === clusterId && at < before ? [{ ...copy, content, at }] : [];
+    })
+    .sort((a, b) => b.at - a.at);
+}
+
+async function copiesOnVolume(task: SearchTask, signal: AbortSignal): Promise<Copy[]> {
+  const backups = await openBackups(task.directory, task.owner);
+  const generations = [...(await listGenerations(task.directory)), ...(await listGenerations(backups))];
+  return generations.map(({ number, nonce, content }) => ({
+    content,
+    verify: ({ digest }) => openGeneration(task, { number, nonce, digest }, { signal }),
+  }));
+}
+
+async function copiesInBucket(task: SearchTask, clients: DisposableStack, signal: AbortSignal): Promise<Copy[]> {
+  if (!task.location) return [];
+  const client = clients.adopt(await openClient(task.access), (open) => open.destroy());
+  const storage = { bucket: new Bucket(task.location.bucket, client), prefix: task.location.prefix };
+  const backups = await openBackups(task.directory, task.owner);
+  await claimVolume(backups, task.owner);
+  return (await listStored(storage, signal)).map((stored) => ({
+    content: stored.content,
+    location: storage.bucket.objectUrl(`${storage.prefix}${generationDirectory(stored)}`),
+    verify: () => download(storage, stored, backups, signal),
+  }));
+}

@@ -1,0 +1,35 @@
+import { childNames } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { archiveName } from "../../ledger/archive-record-schema.ts";
+import { markUnreadable, mayReplaceVolume } from "../../ledger/stop-transitions.ts";
+import { isImageCheck } from "../../model/archive/find-archive-job.ts";
+import type { LedgerContext } from "../../model/cluster-context.ts";
+import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
+import { planEffect } from "../step/build-effect-step.ts";
+import type { Step } from "../step/step.ts";
+
+export const deletedVolumeText = ({ cluster }: LedgerContext) =>
+  `the PVC ${childNames(cluster.metadata.name).archiveClaim} was deleted`;
+
+/** Records that a running cluster's newest copy has gone with its PVC. A new PVC is created only after that. */
+export function recordLostVolume(context: LedgerContext): Step | undefined {
+  const { ledger, archive: facts } = context;
+  if (!facts || facts.claim?.deleting === false || !usesArchive(context) || !mayReplaceVolume(ledger)) return undefined;
+  if (!ledger.archive || ledger.archive.unreadable !== undefined) return releaseVolume(context);
+  const problem = deletedVolumeText(context);
+  const next = markUnreadable(ledger, ledger.archive, problem);
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, `${problem}, with ${archiveName(ledger.archive)}`);
+}
+
+/**
+ * Even a finished pod keeps a PVC Terminating, and no new pod can mount it. If it has the only copy of lost state, that
+ * gives the user the time to retain its volume.
+ */
+function releaseVolume(context: LedgerContext): Step | undefined {
+  const { claim, work, backups = [] } = context.archive ?? {};
+  const hasOnlyCopy = hasLoss(context, "Total", "Partial", "VanishedJobs") && !context.ledger.inBucket;
+  const user = [...backups, ...(work && !isImageCheck(work) ? [work] : [])].find(({ deleting }) => !deleting);
+  if (!claim || !user || hasOnlyCopy) return undefined;
+  const { name, uid } = user;
+  return planEffect(context, { kind: "DeleteArchiveJob", name, uid }, `deleting ${name}, which holds a deleted PVC`);
+}

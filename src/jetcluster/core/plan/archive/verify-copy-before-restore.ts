@@ -1,0 +1,89 @@
+/** After a loss, no member is stopped for a restore until a pod has read every byte of the copy. */
+
+import { childNames } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
+import { markUnreadable } from "../../ledger/stop-transitions.ts";
+import { withNextEpoch } from "../../ledger/transition-helpers.ts";
+import { listBackupsCommand } from "../../messages/kubectl-commands.ts";
+import { toArchiveRecord } from "../../model/archive/build-archive-record.ts";
+import { type ArchiveAttempt, findArchiveJob, isArchiveBeingChecked } from "../../model/archive/find-archive-job.ts";
+import type { ArchiveResult } from "../../model/archive/parse-archive-job-result.ts";
+import type { LedgerContext } from "../../model/cluster-context.ts";
+import { acceptCommand, consumeExistingAcceptance } from "../../model/spec/risk-acceptance-annotation.ts";
+import { planEffect } from "../step/build-effect-step.ts";
+import { type Step, waitOrBlocked } from "../step/step.ts";
+import { archiveJobNotReady, deleteArchiveJob, mayRetry, startArchiveJob } from "./manage-archive-job.ts";
+
+/**
+ * The existence of a PVC proves neither what its volume contains nor that any node can mount it. The first pod does not
+ * use the bucket, so that missing credentials cannot hold up a good copy.
+ * @returns undefined once the recorded copy is known to be intact
+ */
+export function verifyCopy(context: LedgerContext, archive: Archive): Step | undefined {
+  if (archive.unreadable !== undefined) return searchForCopy(context, archive);
+  const { generation, nonce, digest } = archive;
+  const { result, deleting } = context.archive?.work ?? {};
+  if (isArchiveBeingChecked(context) && result?.digest === digest && !deleting) return undefined;
+  const task: ArchiveAttempt = { kind: "check", size: context.replicas, generation, nonce, digest };
+  const work = findArchiveJob(context, task);
+  if (!work) return startArchiveJob(context, task, `checking ${archiveName(archive)} before any member is stopped`);
+  if (work.phase === "Succeeded") return undefined;
+  if (work.phase !== "Failed") return awaitJob(context);
+  const problem = work.problem ?? "the Job that reads it failed";
+  const ledger = markUnreadable(context.ledger, archive, problem);
+  return planEffect(context, { kind: "WriteLedger", ledger }, `${archiveName(archive)} cannot be read: ${problem}`);
+}
+
+function searchForCopy(context: LedgerContext, archive: Archive): Step {
+  const { clusterId } = context.ledger.stateLost ?? context.ledger;
+  const search = { clusterId, before: archive.at };
+  const task: ArchiveAttempt = { kind: "search", size: context.replicas, nonce: archive.nonce, search };
+  const work = findArchiveJob(context, task);
+  if (!work) return startArchiveJob(context, task, "searching for the newest intact copy");
+  if (work.result) return recordCopy(context, archive, work.result);
+  if (work.phase === "Starting" || work.phase === "Ready") return awaitJob(context);
+  if (mayRetry(context, work)) return deleteArchiveJob(context, "repeating the search") ?? awaitJob(context);
+  const command = listBackupsCommand(context.cluster.metadata);
+  return waitOrBlocked({
+    check: "RestoreFailed",
+    observed: `${archiveName(archive)} cannot be read: ${work.problem ?? archive.unreadable}`,
+    needed: "a complete archive, before the remaining members are stopped",
+    remedy:
+      "nothing was stopped, and the operator retries every minute: fix the reported cause; " +
+      `or, to keep the members' current data and confirm the loss: ${acceptCommand(context, "acknowledge-loss")}; ` +
+      `after that, kubectl jet backup restore can restore any other copy (${command})`,
+    command,
+    accepts: ["acknowledge-loss"],
+  });
+}
+
+/** An older copy loses more than the user has accepted, so it needs a new acceptance, or must be within the age limit. */
+function recordCopy(context: LedgerContext, { unreadable = "", ...recorded }: Archive, found: ArchiveResult): Step {
+  const next = withNextEpoch(context.ledger);
+  if (found.digest === recorded.digest) {
+    const message = `${archiveName(recorded)} is intact on the volume again`;
+    return planEffect(context, { kind: "WriteLedger", ledger: { ...next, archive: recorded } }, message);
+  }
+  const { since = recorded.at, jobs, quorum = 0, names, skipped = unreadable } = found;
+  const insteadOf = recorded.insteadOf ?? { name: archiveName(recorded), at: recorded.at };
+  const { millis: _, ...older } = toArchiveRecord(
+    found,
+    { savedWith: { ...context.savedWith, running: recorded.savedWith } },
+    { at: since, jobs: [] },
+  );
+  const archive = { ...older, insteadOf, live: { jobs, quorum, ...(names && { names }) } };
+  const message = `${archiveName(archive)} of ${since} is the newest intact copy; ${insteadOf.name} is skipped: ${skipped}`;
+  const ledger = { ...next, ...consumeExistingAcceptance(context), archive };
+  return planEffect(context, { kind: "WriteLedger", ledger }, message, "BackupFailed");
+}
+
+/** No pod can be scheduled to a volume whose zone is gone. Giving it up is offered only if the bucket has the same copy. */
+function awaitJob(context: LedgerContext): Step {
+  const blocker = archiveJobNotReady(context);
+  const { metadata, spec } = context.cluster;
+  const location = spec.backup?.to && context.ledger.archive?.location;
+  if (!context.archive?.work?.isUnschedulable || !location) return waitOrBlocked(blocker);
+  const command = `kubectl delete pvc -n ${metadata.namespace} ${childNames(metadata.name).archiveClaim}`;
+  const giveUp = `if the volume is lost for good, check that ${location} exists, and give up all copies on the volume: ${command}`;
+  return waitOrBlocked({ ...blocker, remedy: `${blocker.remedy}; ${giveUp}` });
+}

@@ -1,0 +1,92 @@
+import { expect, test } from "vitest";
+import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
+import type { Observation } from "../../../../../../src/jetcluster/core/model/observation.ts";
+import { fitsAfterRestore } from "../../../../../../src/jetcluster/core/plan/checks/data-fits-in-memory.ts";
+import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
+import type { Step } from "../../../../../../src/jetcluster/core/plan/step/step.ts";
+import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
+import { backedUp } from "../../../../../../src/jetcluster/core/status/conditions/backed-up.ts";
+import { naming } from "../../../../../naming.ts";
+import { archiveMode, claim, loadingCase, savedArchive } from "../../archive-fixture.ts";
+import { type Case, clusterUid, formedLedger, now, observe } from "../../observation-fixture.ts";
+import { summarizeStep } from "../summarize-step.ts";
+import { planAfterJob, planWithIntactCopy } from "./plan-with-intact-copy.ts";
+
+const ago = (seconds: number) => new Date(now - seconds * 1_000).toISOString();
+const backup = { ...savedArchive, at: ago(60), jobs: [], live: { jobs: 1, quorum: 2 } };
+const same = { ...backup, jobs: 1, clusterId: "lost", since: backup.at };
+const older = (seconds: number) => ({ ...same, generation: 3, nonce: "older", digest: "d0", since: ago(seconds) });
+const totalLoss = { stateLost: { at: ago(0), jobs: [], clusterId: "lost" }, memberPods: [] };
+const partialLoss = { partLost: { at: ago(0), says: "partitions are lost", certain: true } };
+const annotations = { [annotation.accept]: `${clusterUid}/1/restore-archive` };
+const accepted = { metadata: { finalizers: [finalizer], annotations } };
+const automatic = { spec: { ...archiveMode, backup: { autoRestore: { maxAgeSeconds: 600 } } } };
+const restores = "Scale 3→0 Stop/Halting Q3";
+
+const cluster = (ledger: Partial<Ledger>, more: Case = {}) =>
+  observe({
+    size: 3,
+    spec: { ...archiveMode, backup: {}, resources: { limits: { memory: "2Gi" } } },
+    ledger: formedLedger(3, { archive: backup, ...ledger }),
+    archive: { claim, work: undefined },
+    metadata: { finalizers: [finalizer] },
+    ...more,
+  });
+
+function written(step: Step): Ledger {
+  if (step.kind !== "effect" || step.effect.kind !== "WriteLedger") throw new Error(summarizeStep(step));
+  return step.effect.ledger;
+}
+
+test.each([
+  ["an accepted restore uses the bucket's copy", totalLoss, accepted, same, restores],
+  ["an accepted restore asks again for an older backup", totalLoss, accepted, older(120), "blocked StateLost"],
+  ["the survivors of a partial loss keep running for an older backup", partialLoss, accepted, older(120), "done"],
+  ["an automatic restore uses an older backup", totalLoss, automatic, older(600), restores],
+  ["an automatic restore keeps to its age limit", totalLoss, automatic, older(601), "blocked StateLost"],
+])("if the volume's copy is damaged, %s", (_, loss, decision, result, expected) => {
+  const marked = written(planAfterJob(cluster(loss, decision), { phase: "Failed", problem: "damaged at byte 7" }));
+  const found = written(planAfterJob(cluster(marked, decision), { phase: "Succeeded", result }));
+  expect(found.archive).toMatchObject({ digest: result.digest, at: result.since });
+  expect(summarizeStep(planWithIntactCopy(cluster(found, decision)))).toBe(expected);
+});
+
+test.each([
+  ["NotEnoughMemory", { bytes: 2e9 }],
+  ["TooFewForJobs", { live: { jobs: 1, quorum: 4 } }],
+])("keeps the survivors of a partial loss if the start would end with %s", (reason, content) => {
+  const observation = cluster({ ...partialLoss, archive: { ...backup, ...content } }, accepted);
+  expect(summarizeStep(planWithIntactCopy(observation))).toBe(`blocked ${reason}`);
+});
+
+test("checks the memory for an automatic restore too", () => {
+  const members = [0, 1, 2].map((ordinal) => ({ name: `orders-${ordinal}`, heapBytes: 1e9, usedBytes: 3e7 }));
+  const observation: Observation = {
+    ...cluster({ pendingRestore: { nonce: backup.nonce, automatic: true } }),
+    memory: { usage: { members, fixedBytes: 3e7, replicaBytes: [] } },
+  };
+  expect(fitsAfterRestore(clusterContext(observation), { ...backup, bytes: 2e9 })?.check).toBe("NotEnoughMemory");
+});
+
+test("advises giving up an unreachable volume only if the bucket has the same copy", () => {
+  const more = { ...accepted, spec: { ...archiveMode, backup: { to: { s3: { bucket: "backups" } } } } };
+  const advice = (location: string | undefined) => {
+    const observation = cluster({ ...totalLoss, archive: { ...backup, location } }, more);
+    return JSON.stringify(planAfterJob(observation, { phase: "Starting", isUnschedulable: true }));
+  };
+  expect(advice("s3://backups/generation-4")).toContain("kubectl delete pvc");
+  expect(advice(undefined)).not.toContain("kubectl delete pvc");
+});
+
+test("reports a deleted PVC, and releases it unless it has the only copy of lost state", () => {
+  const backups = [loadingCase({ phase: "Succeeded" }).archive!.work!];
+  const terminating = { archive: { claim: { ...claim, deleting: true }, work: undefined, backups } };
+  const marked = written(plan(cluster({}, terminating)));
+  expect(summarizeStep(plan(cluster(marked, terminating)))).toBe("DeleteArchiveJob");
+  expect(summarizeStep(plan(cluster({ ...marked, ...totalLoss }, terminating)))).toBe("blocked StateLost");
+  const replaced = cluster(marked);
+  const message = naming("backup 4", "orders-archive was deleted", "backup create");
+  expect(backedUp(assess(replaced, plan(replaced)))).toMatchObject({ status: "False", message });
+});
