@@ -43,10 +43,13 @@ final class Demotion implements Callable<Void> {
 
     @Override
     public Void call() throws Exception {
-        if (!isPossible() || Agent.within(STEP_SECONDS, this::activeJobs).isEmpty()) {
+        if ("false".equals(System.getProperty("jetoperator.demote")) || Agent.within(STEP_SECONDS, this::activeJobs).isEmpty()) {
             return null;
         }
         Agent.within(STEP_SECONDS, this::awaitScaleUp);
+        if (!isPossible()) {
+            return null;
+        }
         logger.info("Moving this member's data to the other members while jobs keep running.");
         if (migratePartitions()) {
             logger.info("This member holds no more data and shuts down.");
@@ -59,7 +62,8 @@ final class Demotion implements Callable<Void> {
     /**
      * After a join, the master checks every 2 s whether the cluster is safe, and then restarts the jobs to use the new member.
      * A rolling update removes the next member at that same moment, and a job that is restarting when the migration begins
-     * stands still until its end. The second check here takes as long as the master's, however busy the members are.
+     * stands still until its end. Without a demotion, the shutdown can leave such a job hanging for good.
+     * The second check here takes as long as the master's, however busy the members are.
      */
     private Void awaitScaleUp() throws ReflectiveOperationException, InterruptedException {
         if (!isSafe()) {
@@ -85,22 +89,30 @@ final class Demotion implements Callable<Void> {
 
     /** With two data members, Hazelcast abandons a demotion after a second, because it counts the leaving member twice. */
     private boolean isPossible() {
-        return !"false".equals(System.getProperty("jetoperator.demote"))
-                && cluster.getClusterVersion().isGreaterOrEqual(Version.of(5, 4))
+        return cluster.getClusterVersion().isGreaterOrEqual(Version.of(5, 4))
                 && !cluster.getLocalMember().isLiteMember()
                 && dataMembers() > 2;
     }
 
     private List<Job> activeJobs() throws ReflectiveOperationException {
-        Method getJet = HazelcastInstance.class.getMethod("getJet");
-        Method isLightJob = Job.class.getMethod("isLightJob");
         List<Job> active = new ArrayList<>();
-        for (Object job : (List<?>) getJet.getReturnType().getMethod("getJobs").invoke(getJet.invoke(member))) {
-            if (!(Boolean) isLightJob.invoke(job) && isActive(status((Job) job))) {
+        for (Object job : allJobs()) {
+            boolean isLight = !isJet4() && (Boolean) Job.class.getMethod("isLightJob").invoke(job);
+            if (!isLight && isActive(status((Job) job))) {
                 active.add((Job) job);
             }
         }
         return active;
+    }
+
+    private List<?> allJobs() throws ReflectiveOperationException {
+        Object owner = isJet4() ? ((HazelcastInstanceProxy) member).getOriginal().node.getNodeEngine().getService("hz:impl:jetService") : member;
+        Method getJet = isJet4() ? owner.getClass().getMethod("getJetInstance") : HazelcastInstance.class.getMethod("getJet");
+        return (List<?>) getJet.getReturnType().getMethod("getJobs").invoke(getJet.invoke(owner));
+    }
+
+    private boolean isJet4() {
+        return cluster.getClusterVersion().getMajor() < 5;
     }
 
     private void awaitStart(List<Job> jobs, long seconds) throws InterruptedException {
