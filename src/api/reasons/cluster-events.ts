@@ -24,7 +24,7 @@ export const eventReasons = {
   BackupCompleted: { meaning: "An archive or a scheduled backup was written and verified." },
   BackupFailed: {
     meaning: "Warning: the save of a stop failed, or a restore skips a backup that cannot be read.",
-    advice: "See `SaveFailed` above.",
+    advice: "For a stop, see `SaveFailed` above.",
   },
   RestoreStarted: {
     meaning: "An archive Job was created to fetch, check or restore an archive.",

@@ -33,28 +33,31 @@ export interface SearchResult extends ArchiveJobResult {
 const maxSkippedLength = 600;
 
 /**
- * Puts the newest intact copy on the volume, unless it is there already. A bucket that fails does not hide the volume's copies.
- * @throws ArchiveError if there is none
+ * Puts the newest intact copy on the volume, unless it is there already.
+ * @throws ArchiveError if there is none, or if the bucket fails and so may have a newer one
  */
 export async function findIntactCopy(task: SearchTask, signal: AbortSignal): Promise<SearchResult> {
   const startedAt = performance.now();
-  const problems: string[] = [];
-  const skip = (error: unknown): undefined => {
-    if (signal.aborted || !(error instanceof Error)) throw error;
-    problems.push(error.message);
-  };
   using clients = new DisposableStack();
   const onVolume = await copiesOnVolume(task, signal);
-  const inBucket = (await copiesInBucket(task, clients, signal).catch(skip)) ?? [];
-  for (const { content, location, verify } of newestFirst(task, [...onVolume, ...inBucket])) {
-    if (!(await verify(content).catch(skip))) continue;
-    return {
-      ...buildJobResult({ ...content.manifest.generation, ...content }, startedAt),
-      ...(location !== undefined && { location }),
-      ...(problems.length > 0 && { skipped: problems.join("; ").slice(0, maxSkippedLength) }),
-    };
+  const copies = [...onVolume, ...(await copiesInBucket(task, clients, signal))];
+  const problems = copies.flatMap(({ content }) => (content.kind === "unreadable" ? content.error.message : []));
+  for (const { content, location, verify } of newestFirst(task, copies)) {
+    try {
+      await verify(content);
+      return {
+        ...buildJobResult({ ...content.manifest.generation, ...content }, startedAt),
+        ...(location !== undefined && { location }),
+        ...(problems.length > 0 && { skipped: problems.join("; ").slice(0, maxSkippedLength) }),
+      };
+    } catch (error) {
+      // An error code comes from the store or the disk, and says nothing about the copy in the bucket.
+      if (signal.aborted || !(error instanceof ArchiveError) || (location !== undefined && "code" in error))
+        throw error;
+      problems.push(error.message);
+    }
   }
-  const nowhere = `has no intact copy of the lost state${task.location ? ", and none was found in the bucket" : ""}`;
+  const nowhere = `no intact copy of it or of an earlier backup since the last start was found (copies of any age: ${copies.length})`;
   throw new ArchiveError(task.directory, [nowhere, ...problems].join("; "));
 }
 

@@ -92,8 +92,8 @@ export class ArchiveProgram {
     } catch (error) {
       if (error instanceof Killed || !this.alive) return undefined;
       this.alive = false;
-      if (error instanceof ProgramAborted || error instanceof VolumeError)
-        return { exitCode: 1, message: error.message };
+      if (error instanceof VolumeError) return { exitCode: 1, message: `/archive: ${error.message}` };
+      if (error instanceof ProgramAborted) return { exitCode: 1, message: error.message };
       throw error;
     }
   }

@@ -222,7 +222,8 @@ function advanceArchiveJob(observation: Observation, work: ArchiveJobFacts): Obs
   const saved = {
     generation: (ledger.archive?.generation ?? 0) + 1,
     nonce,
-    digest: nonce,
+    // The forecast assumes that an intact copy of the recorded backup exists.
+    digest: (kind === "search" && ledger.archive?.digest) || nonce,
     clusterId: ledger.clusterId ?? "",
     version: ledger.version,
     entries: 0,

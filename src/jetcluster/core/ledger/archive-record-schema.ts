@@ -26,6 +26,8 @@ export const archiveSchema = z.object({
   savedByStop: z.literal(true).optional(),
   /** The location of the copy in object storage: `s3://bucket/prefix/generation-…`. */
   location: z.string().optional(),
+  /** For a backup: the engine's ID of the cluster that was copied. */
+  clusterId: z.string().optional(),
   /** Why the copy on the volume could not be read. A restore then searches for another. */
   unreadable: z.string().optional(),
   /** The newer copy that was recorded before this one, and is nowhere intact. */

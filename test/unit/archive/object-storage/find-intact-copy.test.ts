@@ -60,11 +60,11 @@ test("downloads the copy to an empty volume", async () => {
   expect((await search()).result).toMatchObject({ generation: 4, location: naming("s3://backups/") });
 });
 
-test("uses the volume if the bucket cannot be read, and says so", async () => {
+test("does not settle for an earlier backup while the bucket cannot be read", async () => {
   const { volume, backups, search } = await fiveBackups();
   damage(backups[4]!);
-  const { result } = await search(`--credentials=${join(volume, "no-credentials")}`);
-  expect(result).toMatchObject({ generation: 2, skipped: naming("no-credentials") });
+  const outcome = await search(`--credentials=${join(volume, "no-credentials")}`);
+  expect(outcome).toMatchObject({ code: 1, error: naming("no-credentials") });
 });
 
 test("names every damaged copy if none is intact", async () => {

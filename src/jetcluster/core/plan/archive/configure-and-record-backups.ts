@@ -79,6 +79,7 @@ export function recordNewestBackup(context: LedgerContext): Step | undefined {
     ledger.archive?.unreadable !== undefined && beganAt(newest) < (context.archive?.claim?.createdAt ?? 0);
   const next = recordArchive(ledger, {
     ...copied,
+    clusterId: newest.clusterId,
     live,
     ...(isOnOldVolume && { unreadable: deletedVolumeText(context) }),
   });

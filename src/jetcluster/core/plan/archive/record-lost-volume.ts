@@ -5,6 +5,7 @@ import { markUnreadable, mayReplaceVolume } from "../../ledger/stop-transitions.
 import { isImageCheck } from "../../model/archive/find-archive-job.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
+import { currentIdentity } from "../../model/membership/current-cluster-identity.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
 
@@ -27,9 +28,15 @@ export function recordLostVolume(context: LedgerContext): Step | undefined {
  */
 function releaseVolume(context: LedgerContext): Step | undefined {
   const { claim, work, backups = [] } = context.archive ?? {};
-  const hasOnlyCopy = hasLoss(context, "Total", "Partial", "VanishedJobs") && !context.ledger.inBucket;
-  const user = [...backups, ...(work && !isImageCheck(work) ? [work] : [])].find(({ deleting }) => !deleting);
-  if (!claim || !user || hasOnlyCopy) return undefined;
+  const { cluster, ledger } = context;
+  const isInBucket = cluster.spec.backup?.to && ledger.archive?.location;
+  const { clusterId } = currentIdentity(context);
+  const isInMembers =
+    clusterId !== undefined && clusterId === ledger.clusterId && !hasLoss(context, "Total", "Partial", "VanishedJobs");
+  // A backup that has begun may still reach the bucket.
+  const idleBackups = backups.filter(({ phase, unstarted }) => phase !== "Starting" || unstarted);
+  const user = [...idleBackups, ...(work && !isImageCheck(work) ? [work] : [])].find(({ deleting }) => !deleting);
+  if (!claim || !user || !(isInBucket || isInMembers)) return undefined;
   const { name, uid } = user;
   return planEffect(context, { kind: "DeleteArchiveJob", name, uid }, `deleting ${name}, which holds a deleted PVC`);
 }

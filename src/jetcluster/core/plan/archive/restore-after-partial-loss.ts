@@ -3,6 +3,7 @@ import { formatAllMembers } from "../../../../lib/format-numbers.ts";
 import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import { returnToArchive } from "../../ledger/stop-transitions.ts";
 import { markAcceptanceUsed } from "../../ledger/transitions.ts";
+import { editCommand } from "../../messages/kubectl-commands.ts";
 import { isArchiveBeingChecked } from "../../model/archive/find-archive-job.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
@@ -53,12 +54,14 @@ export function restoreAfterPartialLoss(context: LedgerContext): Step | undefine
 function whyTooSmall(context: LedgerContext, archive: Archive): Blocker | undefined {
   const size = sizeForRestore(context, archive) || context.replicas;
   const again = "nothing was stopped; accept the restore again after this";
+  const byName = "accept acknowledge-loss and use kubectl jet backup restore";
   const tooFew = enoughMembersForArchive(archive, size)(context);
   if (tooFew)
     return {
       ...tooFew,
-      remedy: `${again}: set spec.replicas to ${roundUpToOdd(highestQuorum(archive))} or more`,
-      accepts: [],
+      remedy: `${again}: set spec.replicas to ${roundUpToOdd(highestQuorum(archive))} or more; to use fewer members, ${byName}`,
+      accepts: ["acknowledge-loss"],
+      command: editCommand("jetcluster", context.cluster.metadata),
     };
   const tooFull = fitsAfterRestore(context, archive, size);
   return tooFull && { ...tooFull, remedy: `${again}: ${tooFull.remedy}` };

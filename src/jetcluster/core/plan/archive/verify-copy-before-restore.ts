@@ -1,10 +1,12 @@
 /** After a loss, no member is stopped for a restore until a pod has read every byte of the copy. */
 
 import { childNames } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { archiveDirectory } from "../../desired/archive/archive-pod.ts";
 import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import { markUnreadable } from "../../ledger/stop-transitions.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";
 import { listBackupsCommand } from "../../messages/kubectl-commands.ts";
+import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { toArchiveRecord } from "../../model/archive/build-archive-record.ts";
 import { type ArchiveAttempt, findArchiveJob, isArchiveBeingChecked } from "../../model/archive/find-archive-job.ts";
 import type { ArchiveResult } from "../../model/archive/parse-archive-job-result.ts";
@@ -29,27 +31,35 @@ export function verifyCopy(context: LedgerContext, archive: Archive): Step | und
   if (!work) return startArchiveJob(context, task, `checking ${archiveName(archive)} before any member is stopped`);
   if (work.phase === "Succeeded") return undefined;
   if (work.phase !== "Failed") return awaitJob(context);
-  const problem = work.problem ?? "the Job that reads it failed";
+  // An error about a file begins with its path. Any other, such as an eviction, says nothing about the copy.
+  const { problem } = work;
+  if (!problem?.startsWith(archiveDirectory)) return retryOrReport(context, archive, work);
   const ledger = markUnreadable(context.ledger, archive, problem);
   return planEffect(context, { kind: "WriteLedger", ledger }, `${archiveName(archive)} cannot be read: ${problem}`);
 }
 
 function searchForCopy(context: LedgerContext, archive: Archive): Step {
-  const { clusterId } = context.ledger.stateLost ?? context.ledger;
+  const clusterId = archive.clusterId ?? (context.ledger.stateLost ?? context.ledger).clusterId;
   const search = { clusterId, before: archive.at };
   const task: ArchiveAttempt = { kind: "search", size: context.replicas, nonce: archive.nonce, search };
   const work = findArchiveJob(context, task);
   if (!work) return startArchiveJob(context, task, "searching for the newest intact copy");
   if (work.result) return recordCopy(context, archive, work.result);
   if (work.phase === "Starting" || work.phase === "Ready") return awaitJob(context);
-  if (mayRetry(context, work)) return deleteArchiveJob(context, "repeating the search") ?? awaitJob(context);
+  return retryOrReport(context, archive, work);
+}
+
+function retryOrReport(context: LedgerContext, archive: Archive, work: ArchiveJobFacts): Step {
+  if (mayRetry(context, work)) return deleteArchiveJob(context, "retrying the verification") ?? awaitJob(context);
+  const usesBucket = archive.unreadable !== undefined && context.cluster.spec.backup?.to;
   const command = listBackupsCommand(context.cluster.metadata);
   return waitOrBlocked({
     check: "RestoreFailed",
-    observed: `${archiveName(archive)} cannot be read: ${work.problem ?? archive.unreadable}`,
+    observed: `${archiveName(archive)} cannot be read: ${work.problem ?? "the Job that reads it failed"}`,
     needed: "a complete archive, before the remaining members are stopped",
     remedy:
       "nothing was stopped, and the operator retries every minute: fix the reported cause; " +
+      (usesBucket ? "if the bucket is lost, remove spec.backup.to, so that only the volume is searched; " : "") +
       `or, to keep the members' current data and confirm the loss: ${acceptCommand(context, "acknowledge-loss")}; ` +
       `after that, kubectl jet backup restore can restore any other copy (${command})`,
     command,
@@ -71,7 +81,9 @@ function recordCopy(context: LedgerContext, { unreadable = "", ...recorded }: Ar
     { savedWith: { ...context.savedWith, running: recorded.savedWith } },
     { at: since, jobs: [] },
   );
-  const archive = { ...older, insteadOf, live: { jobs, quorum, ...(names && { names }) } };
+  const { toSubmit, live: { waiting } = {} } = recorded;
+  const live = { jobs, quorum, ...(names && { names }), ...(waiting && { waiting }) };
+  const archive = { ...older, clusterId: found.clusterId, insteadOf, live, ...(toSubmit && { toSubmit }) };
   const message = `${archiveName(archive)} of ${since} is the newest intact copy; ${insteadOf.name} is skipped: ${skipped}`;
   const ledger = { ...next, ...consumeExistingAcceptance(context), archive };
   return planEffect(context, { kind: "WriteLedger", ledger }, message, "BackupFailed");
@@ -82,8 +94,10 @@ function awaitJob(context: LedgerContext): Step {
   const blocker = archiveJobNotReady(context);
   const { metadata, spec } = context.cluster;
   const location = spec.backup?.to && context.ledger.archive?.location;
-  if (!context.archive?.work?.isUnschedulable || !location) return waitOrBlocked(blocker);
+  const { isUnschedulable, problem = "" } = context.archive?.work ?? {};
+  const isVolumeOutOfReach = isUnschedulable && /volume('s)? node affinity|volume zone/i.test(problem);
+  if (!isVolumeOutOfReach || !location) return waitOrBlocked(blocker);
   const command = `kubectl delete pvc -n ${metadata.namespace} ${childNames(metadata.name).archiveClaim}`;
-  const giveUp = `if the volume is lost for good, check that ${location} exists, and give up all copies on the volume: ${command}`;
+  const giveUp = `if no node will return to the volume's zone, check that ${location} exists, and give up all copies on the volume: ${command}`;
   return waitOrBlocked({ ...blocker, remedy: `${blocker.remedy}; ${giveUp}` });
 }

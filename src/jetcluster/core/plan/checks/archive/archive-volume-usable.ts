@@ -27,9 +27,12 @@ export const archiveVolumeExists: Gate = (context) => {
     remedy:
       "recreate the PVC from its volume or from a backup of that volume, " +
       "with the label app.kubernetes.io/managed-by=jet-operator; " +
-      `the operator starts and deletes nothing meanwhile${hasNoPods ? `. ${lostArchiveRemedy}` : ""}`,
+      `the operator starts and deletes nothing meanwhile${hasNoPods ? `. ${lostVolumeRemedy}` : ""}`,
   };
 };
+
+const lostVolumeRemedy =
+  "If the volume is lost for good, delete this JetCluster and create it again: it starts empty, or from a bucket with spec.restoreFrom";
 
 /** The save and restore pods run the operator's own image, whose name must be configured at installation. */
 export const archiveImageKnown: Gate = ({ archive }) => {

@@ -47,7 +47,7 @@ test.each([
   ["an automatic restore uses an older backup", totalLoss, automatic, older(600), restores],
   ["an automatic restore keeps to its age limit", totalLoss, automatic, older(601), "blocked StateLost"],
 ])("if the volume's copy is damaged, %s", (_, loss, decision, result, expected) => {
-  const marked = written(planAfterJob(cluster(loss, decision), { phase: "Failed", problem: "damaged at byte 7" }));
+  const marked = written(planAfterJob(cluster(loss, decision), { phase: "Failed", problem: "/archive/file: damaged" }));
   const found = written(planAfterJob(cluster(marked, decision), { phase: "Succeeded", result }));
   expect(found.archive).toMatchObject({ digest: result.digest, at: result.since });
   expect(summarizeStep(planWithIntactCopy(cluster(found, decision)))).toBe(expected);
@@ -61,6 +61,11 @@ test.each([
   expect(summarizeStep(planWithIntactCopy(observation))).toBe(`blocked ${reason}`);
 });
 
+test("does not take an evicted pod for a damaged copy", () => {
+  const step = planAfterJob(cluster(totalLoss, accepted), { phase: "Failed", problem: "Evicted" });
+  expect(summarizeStep(step)).toBe("DeleteArchiveJob");
+});
+
 test("checks the memory for an automatic restore too", () => {
   const members = [0, 1, 2].map((ordinal) => ({ name: `orders-${ordinal}`, heapBytes: 1e9, usedBytes: 3e7 }));
   const observation: Observation = {
@@ -72,11 +77,12 @@ test("checks the memory for an automatic restore too", () => {
 
 test("advises giving up an unreachable volume only if the bucket has the same copy", () => {
   const more = { ...accepted, spec: { ...archiveMode, backup: { to: { s3: { bucket: "backups" } } } } };
-  const advice = (location: string | undefined) => {
+  const advice = (location: string | undefined, problem = "1 node(s) had volume node affinity conflict") => {
     const observation = cluster({ ...totalLoss, archive: { ...backup, location } }, more);
-    return JSON.stringify(planAfterJob(observation, { phase: "Starting", isUnschedulable: true }));
+    return JSON.stringify(planAfterJob(observation, { phase: "Starting", isUnschedulable: true, problem }));
   };
   expect(advice("s3://backups/generation-4")).toContain("kubectl delete pvc");
+  expect(advice("s3://backups/generation-4", "Insufficient cpu")).not.toContain("kubectl delete pvc");
   expect(advice(undefined)).not.toContain("kubectl delete pvc");
 });
 
@@ -85,7 +91,11 @@ test("reports a deleted PVC, and releases it unless it has the only copy of lost
   const terminating = { archive: { claim: { ...claim, deleting: true }, work: undefined, backups } };
   const marked = written(plan(cluster({}, terminating)));
   expect(summarizeStep(plan(cluster(marked, terminating)))).toBe("DeleteArchiveJob");
-  expect(summarizeStep(plan(cluster({ ...marked, ...totalLoss }, terminating)))).toBe("blocked StateLost");
+  expect(
+    summarizeStep(
+      plan(cluster({ ...marked, ...totalLoss, inBucket: { at: ago(9_000), location: "s3://old" } }, terminating)),
+    ),
+  ).toBe("blocked StateLost");
   const replaced = cluster(marked);
   const message = naming("backup 4", "orders-archive was deleted", "backup create");
   expect(backedUp(assess(replaced, plan(replaced)))).toMatchObject({ status: "False", message });
