@@ -43,7 +43,8 @@ final class Demotion implements Callable<Void> {
 
     @Override
     public Void call() throws Exception {
-        if ("false".equals(System.getProperty("jetoperator.demote")) || Agent.within(STEP_SECONDS, this::activeJobs).isEmpty()) {
+        if ("false".equals(System.getProperty("jetoperator.demote"))
+                || Agent.within(STEP_SECONDS, this::activeJobs).isEmpty()) {
             return null;
         }
         Agent.within(STEP_SECONDS, this::awaitScaleUp);
@@ -106,8 +107,11 @@ final class Demotion implements Callable<Void> {
     }
 
     private List<?> allJobs() throws ReflectiveOperationException {
-        Object owner = isJet4() ? ((HazelcastInstanceProxy) member).getOriginal().node.getNodeEngine().getService("hz:impl:jetService") : member;
-        Method getJet = isJet4() ? owner.getClass().getMethod("getJetInstance") : HazelcastInstance.class.getMethod("getJet");
+        Object owner = isJet4()
+                ? ((HazelcastInstanceProxy) member).getOriginal().node.getNodeEngine().getService("hz:impl:jetService")
+                : member;
+        Method getJet =
+                isJet4() ? owner.getClass().getMethod("getJetInstance") : HazelcastInstance.class.getMethod("getJet");
         return (List<?>) getJet.getReturnType().getMethod("getJobs").invoke(getJet.invoke(owner));
     }
 
