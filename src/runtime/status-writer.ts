@@ -69,7 +69,7 @@ export interface StatusWriteOptions<T extends WithStatus> {
 }
 
 /**
- * Applies the status to the object with this UID. An operator that is newer than its CustomResourceDefinition must
+ * Applies the status, unless the object is gone. An operator that is newer than its CustomResourceDefinition must
  * still work and report, so a rejection causes a Warning event, and the status is written without the rejected fields.
  * The whole status is retried with backoff.
  * @returns the written object, or undefined if nothing was written.
@@ -80,6 +80,9 @@ export async function writeStatus<T extends WithStatus>(
   options: StatusWriteOptions<T>,
 ): Promise<T | undefined> {
   const { resource, cache, writes, events } = options;
+  // The API server ignores the UID in a custom resource's status patch, so a successor with this name would get the status.
+  const { deletionTimestamp, finalizers = [] } = object.metadata;
+  if (deletionTimestamp !== undefined && finalizers.length === 0) return undefined;
   const target = { object: `${resource.kind}/${object.metadata.name}`, effect: "WriteStatus" };
   const written = await writes.attempt(target, () => applyStatus(object, status, options));
   const [rejection] = writes.rejected();

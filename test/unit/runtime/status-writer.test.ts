@@ -12,8 +12,12 @@ const resource = { group: "example.com", version: "v1", plural: "widgets", kind:
 const widget: Widget = { metadata: { name: "a", namespace: "shop", uid: "u" } };
 const status = { size: 3 };
 
-function write(apply: (ref: unknown, body: object) => Promise<object>, cache = createStatusCache<Widget>()) {
-  return writeStatus(widget, status, {
+function write(
+  apply: (ref: unknown, body: object) => Promise<object>,
+  cache = createStatusCache<Widget>(),
+  object = widget,
+) {
+  return writeStatus(object, status, {
     client: fakeClient({ apply: apply as KubeClient["apply"] }),
     resource,
     events: { record: () => {} },
@@ -29,6 +33,15 @@ test("writes the status of any kind, and recognizes the watch event that arrives
   const cache = createStatusCache<Widget>();
   const written = await write(async (_, body) => ({ ...body, isOwn: cache.isOwnWrite({ ...widget, status }) }), cache);
   expect(written).toEqual({ apiVersion: "example.com/v1", kind: "Widget", ...widget, status, isOwn: true });
+});
+
+test("writes the status of a deleted object only while a finalizer keeps it, because its name may be in use again", async () => {
+  const writeWith = (finalizers: string[]) => {
+    const metadata = { ...widget.metadata, deletionTimestamp: "2026-01-01T12:00:00Z", finalizers };
+    return write(async (_, body) => body, undefined, { metadata });
+  };
+  expect(await writeWith(["example.com/keep"])).toMatchObject({ status });
+  expect(await writeWith([])).toBeUndefined();
 });
 
 test("tolerates a rejected status", async () => {
