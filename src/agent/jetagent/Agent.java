@@ -1,15 +1,20 @@
 package jetagent;
 
+import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.ClusterState;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import java.lang.instrument.Instrumentation;
+import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
 import java.security.Security;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Runs in each member. It installs {@link SnapshotWriterPatch}, and handles SIGTERM so that jobs pause only briefly when the
@@ -78,6 +83,8 @@ public final class Agent {
                                 new ShutdownWatcher(leavesRunningCluster(member) ? ShutdownWatcher.LINGER_MILLIS : 0));
                 if (leavesRunningCluster(member)) {
                     within(limitSeconds, new Demotion(member));
+                } else {
+                    skipJobShutdownIfPassive(member);
                 }
             }
         } catch (Exception failure) {
@@ -85,6 +92,22 @@ public final class Agent {
         } finally {
             System.exit(SIGTERM_EXIT_CODE);
         }
+    }
+
+    /**
+     * Jet 4 asks the master to stop this member's jobs, and waits for the answer without a limit. When all members stop at
+     * once, the answer may never come. A PASSIVE cluster runs no jobs, so the request is not needed.
+     */
+    @SuppressWarnings("unchecked")
+    private static void skipJobShutdownIfPassive(HazelcastInstance member) throws ReflectiveOperationException {
+        Cluster cluster = member.getCluster();
+        if (cluster.getClusterState() != ClusterState.PASSIVE || cluster.getClusterVersion().getMajor() >= 5) {
+            return;
+        }
+        Object jet = ((HazelcastInstanceProxy) member).getOriginal().node.nodeEngine.getService("hz:impl:jetService");
+        Field answer = jet.getClass().getDeclaredField("shutdownFuture");
+        answer.setAccessible(true);
+        ((AtomicReference<Object>) answer.get(jet)).compareAndSet(null, CompletableFuture.completedFuture(null));
     }
 
     private static boolean leavesRunningCluster(HazelcastInstance member) {
