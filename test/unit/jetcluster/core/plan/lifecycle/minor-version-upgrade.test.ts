@@ -22,6 +22,7 @@ import { buildStatus } from "../../../../../../src/jetcluster/core/status/status
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
 import { ledgerAfter, succeededBackups } from "../../backup-fixture.ts";
 import { type Case, clusterUid, formedLedger, observe, uuidAt } from "../../observation-fixture.ts";
+import { planWithIntactCopy } from "../archive/plan-with-intact-copy.ts";
 
 /** Tests an upgrade from 5.7 to 5.8, after which each job has to be resubmitted from its saved state. */
 const at = "2026-01-01T11:00:00.000Z";
@@ -170,7 +171,9 @@ test("reports the jobs of a backup whose names are not recorded, and points to l
 
 test("after a total loss, the old version can restore the archive from before the upgrade", () => {
   const ledger = recordTotalLoss({ ...upgraded, clusterId: "before" }, { ...identity, jobs: [] }, at);
-  const step = plan(observe({ ...idle, version: "5.7.0", ledger, metadata: accepting("restore-archive") }));
+  const step = planWithIntactCopy(
+    observe({ ...idle, version: "5.7.0", ledger, metadata: accepting("restore-archive") }),
+  );
   expect(step).toMatchObject({ effect: { kind: "Scale", to: 0, ledger: { archive: { version: "5.7.0" } } } });
 });
 

@@ -17,6 +17,7 @@ import { stateLost } from "../../../../../../src/jetcluster/core/status/conditio
 import { naming } from "../../../../../naming.ts";
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
 import { type Case, clusterUid, formedLedger, observe } from "../../observation-fixture.ts";
+import { planWithIntactCopy } from "../archive/plan-with-intact-copy.ts";
 import { summarizeStep } from "../summarize-step.ts";
 
 /**
@@ -80,7 +81,7 @@ describe("the predecessor was deleted without saving, and its archive is older t
     const scenario = { ...archiving, archive: archiveLeft(before) };
     const idle = advanceToIdle(scenario);
     expect(summarizeStep(plan(observe(idle)))).toBe("blocked StateLost");
-    expect(summarizeStep(plan(observe({ ...idle, ...accepting("restore-archive") })))).toBe(
+    expect(summarizeStep(planWithIntactCopy(observe({ ...idle, ...accepting("restore-archive") })))).toBe(
       "Scale 3→0 Stop/Halting Q3",
     );
     const suspended = { ...idle, spec: { ...archiveMode, replicas: 3, suspend: true } };
