@@ -123,12 +123,16 @@ export async function runColumn(
   return failures(cells);
 }
 
+/** Each of these loses data or a job, unless a race happens to end well. */
+const forbiddenErrors = ["java.lang.OutOfMemoryError", "ReplicatedMapCantBeCreatedOnLiteMemberException"];
+
 export function memberLogsCell(since: number): Cell {
-  const isNewError = (line: string) =>
-    line.includes("java.lang.OutOfMemoryError") && Date.parse(line.split(" ", 1)[0] ?? "") >= since;
-  const pods = readPodLogs(since)
-    .filter(({ pod, text }) => pod.startsWith(`${clusterName}-`) && text.split("\n").some(isNewError))
-    .map(({ pod }) => pod);
-  if (pods.length === 0) return { row: "logs", verdict: "Exact", detail: "" };
-  return { row: "logs", verdict: "Failed", detail: `OutOfMemoryError in ${pods.join(", ")}` };
+  const isNew = (line: string) => Date.parse(line.split(" ", 1)[0] ?? "") >= since;
+  const errorsIn = (text: string) =>
+    forbiddenErrors.filter((error) => text.split("\n").some((line) => line.includes(error) && isNew(line)));
+  const found = readPodLogs(since)
+    .filter(({ pod }) => pod.startsWith(`${clusterName}-`))
+    .flatMap(({ pod, text }) => errorsIn(text).map((error) => `${error} in ${pod}`));
+  if (found.length === 0) return { row: "logs", verdict: "Exact", detail: "" };
+  return { row: "logs", verdict: "Failed", detail: found.join(", ") };
 }

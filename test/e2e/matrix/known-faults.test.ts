@@ -50,7 +50,9 @@ describe("with a job that reads a replicated map", () => {
   let rows: SmallRows;
   const across = async (name: string) => {
     const { passage, run } = operation(name);
-    return failures(await rows.across(passage, () => run(cluster)));
+    const began = Date.now();
+    const cells = await rows.across(passage, () => run(cluster));
+    return failures([...cells, memberLogsCell(began)]);
   };
 
   beforeAll(async () => {
@@ -63,7 +65,7 @@ describe("with a job that reads a replicated map", () => {
   });
 
   test("fails an eviction, during which the job runs on a lite member", async () => {
-    expect(await across("eviction")).toContainEqual(expect.stringMatching(/mapUsingReplicatedMap.*lite ?member/is));
+    expect(await across("eviction")).toContainEqual(naming("OnLiteMemberException"));
   });
 
   test("passes a rolling update of the same members by the current operator, which blocks evictions until then", async () => {
