@@ -124,7 +124,7 @@ export async function runColumn(
 }
 
 /** Each of these loses data or a job, unless a race happens to end well. */
-const forbiddenErrors = ["java.lang.OutOfMemoryError", "ReplicatedMapCantBeCreatedOnLiteMemberException"];
+const forbiddenErrors = ["java.lang.OutOfMemoryError", "demoted to lite member"];
 
 export function memberLogsCell(since: number): Cell {
   const isNew = (line: string) => Date.parse(line.split(" ", 1)[0] ?? "") >= since;

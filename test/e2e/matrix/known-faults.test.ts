@@ -65,7 +65,7 @@ describe("with a job that reads a replicated map", () => {
   });
 
   test("fails an eviction, during which the job runs on a lite member", async () => {
-    expect(await across("eviction")).toContainEqual(naming("OnLiteMemberException"));
+    expect(await across("eviction")).toContainEqual(naming("demoted to lite member"));
   });
 
   test("passes a rolling update of the same members by the current operator, which blocks evictions until then", async () => {
