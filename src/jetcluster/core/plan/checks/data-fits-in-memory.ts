@@ -85,7 +85,7 @@ export function fitsAfterRestore(
   const heapBytes = desiredHeapBytes(cluster.spec, measured) ?? (measured && smallestHeapBytes(measured));
   if (heapBytes === undefined || isRiskAccepted(context)) return undefined;
   const size = archive ? members : (ledger?.formedSize ?? 1);
-  // However full the cluster was, its newest state can return to the members that it ran on.
+  // However full the cluster was, the state that its stop saved can return to the members that it ran on.
   if (measured && !archive?.live && size >= measured.members.length && !isSmallerHeap(heapBytes, measured))
     return undefined;
   const isMeasured = measured && !archive?.live && (archive?.bytes ?? 0) <= (measured.replicaBytes[0] ?? 0);
