@@ -101,10 +101,12 @@ public final class Agent {
     @SuppressWarnings("unchecked")
     private static void skipJobShutdownIfPassive(HazelcastInstance member) throws ReflectiveOperationException {
         Cluster cluster = member.getCluster();
-        if (cluster.getClusterState() != ClusterState.PASSIVE || cluster.getClusterVersion().getMajor() >= 5) {
+        if (cluster.getClusterState() != ClusterState.PASSIVE
+                || cluster.getClusterVersion().getMajor() >= 5) {
             return;
         }
-        Object jet = ((HazelcastInstanceProxy) member).getOriginal().node.nodeEngine.getService("hz:impl:jetService");
+        Object jet =
+                ((HazelcastInstanceProxy) member).getOriginal().node.nodeEngine.getService("hz:impl:jetService");
         Field answer = jet.getClass().getDeclaredField("shutdownFuture");
         answer.setAccessible(true);
         ((AtomicReference<Object>) answer.get(jet)).compareAndSet(null, CompletableFuture.completedFuture(null));

@@ -98,7 +98,8 @@ final class Demotion implements Callable<Void> {
     private List<Job> activeJobs() throws ReflectiveOperationException {
         List<Job> active = new ArrayList<>();
         for (Object job : allJobs()) {
-            boolean isLight = !isJet4() && (Boolean) Job.class.getMethod("isLightJob").invoke(job);
+            boolean isLight =
+                    !isJet4() && (Boolean) Job.class.getMethod("isLightJob").invoke(job);
             if (!isLight && isActive(status((Job) job))) {
                 active.add((Job) job);
             }
@@ -108,7 +109,11 @@ final class Demotion implements Callable<Void> {
 
     private List<?> allJobs() throws ReflectiveOperationException {
         Object owner = isJet4()
-                ? ((HazelcastInstanceProxy) member).getOriginal().node.getNodeEngine().getService("hz:impl:jetService")
+                ? ((HazelcastInstanceProxy) member)
+                        .getOriginal()
+                        .node
+                        .getNodeEngine()
+                        .getService("hz:impl:jetService")
                 : member;
         Method getJet =
                 isJet4() ? owner.getClass().getMethod("getJetInstance") : HazelcastInstance.class.getMethod("getJet");
