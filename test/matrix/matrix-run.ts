@@ -81,7 +81,7 @@ export function matrixSpec({ version, collector }: Setup, rows: keyof typeof siz
     ...smallSpec(version),
     // A small heap leaves the rest of the JVM as large as ever.
     resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: `${4 * heapMebibytes}Mi` } },
-    jvm: { heapPercent: 25, options: [collectorOptions[collector]] },
+    jvm: { heapPercent: 25, options: collectorOptions[collector] },
     losslessRestart: {
       mode: "Archive",
       archive: { storage: { size: "4Gi" }, resources: { requests: { cpu: "100m" }, limits: { memory: "1Gi" } } },

@@ -135,7 +135,8 @@ async function stopAndStart(cluster: TestedCluster): Promise<void> {
   await settle(cluster);
 }
 
-async function upgrade(cluster: TestedCluster): Promise<void> {
+/** @returns what the operator warned about beforehand */
+async function upgrade(cluster: TestedCluster): Promise<string> {
   await importEngineImage(newestEngine);
   await patchSpec(cluster, { version: newestEngine });
   const isUpgraded = (now: JetCluster) => isSettled(now) && now.status?.version === newestEngine;
@@ -145,4 +146,5 @@ async function upgrade(cluster: TestedCluster): Promise<void> {
   );
   if (asked) await runSuggestedCommand(asked.command);
   await cluster.waitFor("the upgrade", isUpgraded);
+  return asked?.observed ?? "";
 }

@@ -1,10 +1,13 @@
 /** The environment variables that select a part of the matrix. See docs/contributing/development.md. */
 
 import process from "node:process";
+import { classArchiveOption } from "../images/class-archive/class-archive.ts";
+import { zgcClassArchive } from "../images/class-archive/engine-with-class-archive.ts";
 import { submissions } from "./matrix-jobs.ts";
 import { operations } from "./operations.ts";
 
-export const collectorOptions = { G1: "-XX:+UseG1GC", ZGC: "-XX:+UseZGC" } as const;
+/** A JVM ignores a class archive that its image does not have. */
+export const collectorOptions = { G1: ["-XX:+UseG1GC"], ZGC: ["-XX:+UseZGC", classArchiveOption(zgcClassArchive)] };
 export type Collector = keyof typeof collectorOptions;
 
 function chosen<Value extends string>(variable: string, accepted: readonly Value[]): Value[] {

@@ -25,10 +25,18 @@ export interface RowSelection {
 
 const items = { from: 0, to: 200, bytes: 20 };
 
+/** Hazelcast 5 cannot read Jet 4's state of these rows. They get a job of their own, so that the others keep theirs. */
+const incompatibleRows = /Window\.distinct$|WithKey\.mapUsingServiceAsync$/;
+
+function isolateIncompatible(row: Row): Row {
+  return incompatibleRows.test(row.name) ? { ...row, job: "incompatible" } : row;
+}
+
 export class SmallRows implements Disposable {
   #target: JobTarget;
   readonly #data: readonly Row[];
   readonly #jobs: readonly MatrixJob[];
+  readonly #namedByUpgrade = new Set<string>();
 
   /** Call this before the cluster is created, and pass its spec through `withMatrixRows`. */
   static async prepare(
@@ -44,7 +52,11 @@ export class SmallRows implements Disposable {
     );
     if (rows.length === 0)
       throw new Error(`no row matches ${pattern}; accepted are the names of rows and jobs, and data`);
-    return new SmallRows({ cluster, client, version }, rows, ways);
+    return new SmallRows(
+      { cluster, client, version },
+      version === "4.5.4" ? rows.map(isolateIncompatible) : rows,
+      ways,
+    );
   }
 
   private constructor(target: JobTarget, rows: readonly Row[], ways: readonly Submission[]) {
@@ -67,12 +79,13 @@ export class SmallRows implements Disposable {
   /** @param operation resolves when the cluster is Ready again */
   async across(passage: Passage, operation: () => Promise<unknown>): Promise<Cell[]> {
     await this.#startJobs(this.#jobs);
-    const named = await lossesNamedBefore(this.#target.cluster, operation);
+    const listed = await lossesNamedBefore(this.#target.cluster, operation);
+    const named = new Set([...listed, ...this.#namedByUpgrade]);
     return (await this.#check()).map((finding) => judge(finding, passage, named));
   }
 
   /** Does what a user must after an engine upgrade: rebuilds the programs, and submits the jobs that the status lists. */
-  async followUpgrade(version: EngineVersion): Promise<void> {
+  async followUpgrade(version: EngineVersion, warning: string): Promise<void> {
     const { cluster, client, version: previous } = this.#target;
     client[Symbol.dispose]();
     this.#target = { cluster, client: await startJavaClient(version), version };
@@ -83,6 +96,15 @@ export class SmallRows implements Disposable {
     const follow = async (job: MatrixJob) => {
       const jetJob = testedJob(cluster, job.name, () => undefined);
       if (previous === "4.5.4") await jetJob.apply(jetJobSpec(job, version));
+      if (job.rows.split(",").every((row) => warning.includes(row.replace(/.*\./, "")))) {
+        this.#namedByUpgrade.add(`job/${job.name}`);
+        await jetJob.waitFor(
+          "its failure",
+          ({ status }) => JSON.stringify(status).includes("__snapshot_explode"),
+          deployMillis,
+        );
+        await jetJob.apply({ ...jetJobSpec(job, version), startFrom: { empty: true, token: "1" } });
+      }
       // The check reports a job that does not run, without hiding the others.
       await jetJob.ready(deployMillis).catch(console.error);
     };

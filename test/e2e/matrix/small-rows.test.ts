@@ -36,8 +36,8 @@ describe.each(setups(testedEngines))("all small rows on $version with $collector
 
   test.for(operationsFor(setup.version))("pass $name", { timeout: columnMillis }, async ({ name, passage, run }) => {
     const operate = async () => {
-      await run(cluster);
-      if (name === "engine-upgrade") await rows.followUpgrade(newestEngine);
+      const warning = await run(cluster);
+      if (name === "engine-upgrade") await rows.followUpgrade(newestEngine, String(warning));
     };
     expect(await runColumn(setup, name, () => rows.across(passage, operate))).toEqual([]);
   });

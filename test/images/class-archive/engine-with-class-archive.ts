@@ -14,6 +14,8 @@ import {
 
 const lib = "/opt/hazelcast/lib";
 const archive = "/opt/engine-classes.jsa";
+/** ZGC has no compressed pointers, so it cannot use the archive of the other collectors. */
+export const zgcClassArchive = "/opt/engine-classes-zgc.jsa";
 
 /**
  * Adds a class archive to a Hazelcast 5 image. The start script puts a directory before the engine's jars, which a
@@ -53,6 +55,11 @@ async function addArchive(root: string, work: string, base: Layer, jars: readonl
   for (const jar of jars) utimesSync(join(unpacked, jar), 0, 0);
   copyFileSync(list, join(unpacked, "classes.txt"));
   const inImage = ["unshare", "--pid", "--kill-child", "--mount-proc", `--root=${unpacked}`];
-  await run([...inImage, `${javaHome}/bin/java`, ...dumpOptions(jars, "/classes.txt", archive)], buildTimeout);
-  renameSync(join(unpacked, archive), join(root, archive));
+  for (const [path, options] of Object.entries({ [archive]: [], [zgcClassArchive]: ["-XX:+UseZGC"] })) {
+    await run(
+      [...inImage, `${javaHome}/bin/java`, ...options, ...dumpOptions(jars, "/classes.txt", path)],
+      buildTimeout,
+    );
+    renameSync(join(unpacked, path), join(root, path));
+  }
 }

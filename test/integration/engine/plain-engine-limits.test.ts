@@ -1,4 +1,4 @@
-/** The matrix avoids two losses by following docs/guide/limits.md. These controls show that they occur without the operator too. */
+/** The manual names losses that the engine causes. These controls show that they occur without the operator too. */
 
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -20,4 +20,18 @@ test("a new member lacks entries of a replicated map, unless async-fillup is off
 
 test("a graceful shutdown ends a durable task that uses its member", async () => {
   expect(await runPlainEngine("task")).toContain("HazelcastInstanceNotActiveException");
+});
+
+test.for([
+  { stage: "counting", read: /^the next entry$/ },
+  { stage: "pickAny", read: /^null$/ },
+  { stage: "unordered", read: /LAST_EMITTED_WM/ },
+])("5.7.0 reads $read after the state that Jet 4.5 wrote for $stage", async ({ stage, read }) => {
+  const program = join(import.meta.dirname, "controls/JetState.java");
+  const runOn = async (artifact: string, ...args: readonly string[]) => {
+    const java = ["java", "-Dhazelcast.logging.type=none", "-cp", await mavenArtifact(artifact, console.log)];
+    return (await run([...java, program, ...args], { timeoutMillis: 120_000 })).trim();
+  };
+  const state = await runOn("com.hazelcast.jet:hazelcast-jet:4.5.4", "write", stage);
+  expect(await runOn("com.hazelcast:hazelcast:5.7.0", "read", state)).toMatch(read);
 });

@@ -7,7 +7,7 @@ import { keepsStateOnMemberVolumes } from "../../../../../api/jetcluster/spec/lo
 import type { Archive } from "../../../ledger/archive-record-schema.ts";
 import type { ClusterContext, LedgerContext } from "../../../model/cluster-context.ts";
 import { nameAndId, unfinishedJobs } from "../../../model/jobs/job-status-queries.ts";
-import { unmanagedJobs } from "../../../model/jobs/managed-jobs.ts";
+import { jobsWithoutDryRuns, unmanagedJobs } from "../../../model/jobs/managed-jobs.ts";
 import type { RecoveredState } from "../../../model/reconstruct-lost-ledger.ts";
 import { isOtherMinorVersion, minorVersion } from "../../../model/spec/compare-minor-versions.ts";
 import { canReadVersion } from "../../../model/spec/engine-capabilities.ts";
@@ -45,13 +45,17 @@ function checkResubmitAccepted(context: LedgerContext): Blocker | undefined {
   if (loading) return loading;
   const { stateSize } = context;
   const catalog = lostSqlObjects(context, before, stateSize?.known ? stateSize.sqlObjects : 0);
+  const jobState = lostJobState(context, before, jobsWithoutDryRuns(context).length);
   const unread = catalogKnown(context, before);
-  if (unread || (jobs.length === 0 && catalog === undefined)) return unread;
+  if (unread || (jobs.length === 0 && !catalog && !jobState)) return unread;
   const changed = minorVersionChanged(context, before);
-  const observed = catalog === undefined ? changed.observed : `${changed.observed}. ${catalog}`;
+  const observed = [changed.observed, catalog, jobState].filter(Boolean).join(". ");
   if (jobs.length === 0) {
+    const preparation = jobState
+      ? "check your jobs for these stages"
+      : "make sure that you have the statements that created them";
     const remedy =
-      "make sure that you have the statements that created them. Then, to upgrade with all members stopped: " +
+      `${preparation}. Then, to upgrade with all members stopped: ` +
       `${acceptCommand(context, "submit-again")}. Or set spec.version to ${before}`;
     return { ...changed, observed, needed: "your confirmation", remedy, accepts: ["submit-again"] };
   }
@@ -66,6 +70,15 @@ function checkResubmitAccepted(context: LedgerContext): Blocker | undefined {
       `${jobs.map(nameAndId).join(", ")}. Or set spec.version to ${before}`,
     accepts: ["submit-again"],
   };
+}
+
+/** Describes the job state whose format changed after Jet 4. The operator cannot see which stages a job has. */
+function lostJobState({ engine }: ClusterContext, writtenBy: string, jobCount: number): string | undefined {
+  if (jobCount === 0 || engine.line !== "platform" || !writtenBy.startsWith("4.")) return undefined;
+  return (
+    "A job that uses pickAny, distinct in a window or an unordered mapUsingServiceAsync loses its state: " +
+    `it fails on ${engine.version} until you start it empty, and you cannot return to ${writtenBy}`
+  );
 }
 
 /**
@@ -161,13 +174,14 @@ export function versionAccepted(archive: Archive): Gate<LedgerContext> {
     const other = archiveVersionMatches(archive)(context);
     if (!canReadVersion(context.engine, archive.version)) return other;
     const catalog = lostSqlObjects(context, archive.version, archive.sqlObjects);
-    const isAutomatic = !needsManualResubmission(context, archive) && !catalog;
+    const jobState = lostJobState(context, archive.version, archive.live?.jobs ?? archive.jobs.length);
+    const isAutomatic = !needsManualResubmission(context, archive) && !catalog && !jobState;
     if (!other || isAutomatic || isResubmitAccepted(context)) return undefined;
     const loading = jetJobsLoaded(context);
     if (loading) return loading;
     return {
       ...other,
-      observed: catalog === undefined ? other.observed : `${other.observed}. ${catalog}`,
+      observed: [other.observed, catalog, jobState].filter(Boolean).join(". "),
       needed:
         `an engine of minor version ${minorVersion(archive.version)}, ` +
         "which resumes the archive's jobs automatically, or your confirmation that you will submit them again",

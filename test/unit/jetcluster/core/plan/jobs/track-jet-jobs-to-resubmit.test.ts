@@ -30,6 +30,23 @@ describe("an upgrade to another minor version", () => {
     expect(nextStep(upgrading({ jobs: [managedJob, dryRun] }))).toContain("Stop/Preparing");
   });
 
+  test("from Jet 4 names the stages that lose their state, although JetJobs manage all jobs", () => {
+    const ledger = { ...formedLedger(3), version: "4.5.4" };
+    const archive = {
+      ...savedArchive,
+      version: "4.5.4",
+      jobs: savedArchive.jobs.map((job) => ({ ...job, id: managedJob.id })),
+    };
+    const stopped = finishStop(enterHalting(ledger, { size: 3, lossless: true, because: "Restart", archive }, at), at);
+    for (const scenario of [upgrading({ ledger }), archived({ size: 0, ledger: stopped })]) {
+      expect(statusOf(scenario).blockedBy?.[0]).toMatchObject({
+        observed: expect.stringContaining("pickAny"),
+        command: expect.stringContaining("submit-again"),
+      });
+    }
+    expect(nextStep(upgrading({ ledger, jobs: [] }))).toContain("Stop/Preparing");
+  });
+
   test("asks only about the other jobs", () => {
     const [blocker] = statusOf(upgrading({ jobs: [managedJob, other] })).blockedBy ?? [];
     expect(blocker).toMatchObject({ check: "MinorVersionChanged", remedy: expect.stringContaining("other (o1)") });
