@@ -649,8 +649,9 @@ spec:
                     to:
                       type: object
                       description: Where to upload each verified backup. If unset, backups are only kept on the archive volume.
-                      required:
-                        - s3
+                      x-kubernetes-validations:
+                        - rule: has(self.s3) != has(self.azure)
+                          message: set exactly one of s3 and azure
                       properties:
                         s3:
                           type: object
@@ -785,16 +786,148 @@ spec:
                                             pattern: ^[-._a-zA-Z0-9]+$
                                             minLength: 1
                                             maxLength: 253
+                        azure:
+                          type: object
+                          description: A container in Azure Blob Storage.
+                          required:
+                            - account
+                            - container
+                          properties:
+                            account:
+                              type: string
+                              description: The name of the storage account.
+                              minLength: 1
+                              maxLength: 128
+                              x-kubernetes-validations:
+                                - rule: self.matches(r"^[a-z0-9]{3,24}$")
+                                  message: must be a storage account name
+                                  messageExpression: "'must be a storage account name of 3 to 24 lowercase letters or digits; it is \"' + self + '\"'"
+                            container:
+                              type: string
+                              description: The name of an existing container.
+                              minLength: 1
+                              maxLength: 128
+                              x-kubernetes-validations:
+                                - rule: self.matches(r"^[a-z0-9][-a-z0-9]{1,61}[a-z0-9]$")
+                                  message: must be a container name
+                                  messageExpression: "'must be a container name of 3 to 63 lowercase letters, digits or hyphens (a path belongs in prefix); it is \"' + self + '\"'"
+                            prefix:
+                              type: string
+                              description: The path in the bucket. Each cluster needs its own. Defaults to `NAMESPACE/NAME` of this JetCluster.
+                              minLength: 1
+                              maxLength: 512
+                              x-kubernetes-validations:
+                                - rule: oldSelf.hasValue() && oldSelf.value() == self || self.matches(r"^/?([-A-Za-z0-9!_.*'()=+@:,]+/?)+$") && !self.matches(r'(^|/)[.][.]?(/|$)')
+                                  message: must be a relative path
+                                  messageExpression: "'must be a relative path such as team/orders, made of letters, digits and -_.!*()=+@:, with single slashes and no . or .. segments; it is \"' + self + '\"'"
+                                  optionalOldSelf: true
+                            endpoint:
+                              type: string
+                              description: The URL of the account. Defaults to `https://ACCOUNT.blob.core.windows.net`.
+                              minLength: 1
+                              maxLength: 512
+                              x-kubernetes-validations:
+                                - rule: isURL(self) && url(self).getScheme() in ['http', 'https'] && url(self).getHost() != '' && !self.contains('@') && !self.contains('?')
+                                  message: must be the account's URL with http or https; a SAS token belongs in credentialsSecretRef
+                            credentialsSecretRef:
+                              type: object
+                              description: A Secret with the key AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN. If unset, the workload identity of `serviceAccountName` is used.
+                              required:
+                                - name
+                              properties:
+                                name:
+                                  type: string
+                                  description: The name of a Secret in the cluster's namespace.
+                                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                  minLength: 1
+                                  maxLength: 253
+                            serviceAccountName:
+                              type: string
+                              description: A ServiceAccount whose cloud identity has access to the bucket.
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                              minLength: 1
+                              maxLength: 253
+                            authorityConfigMapRef:
+                              type: object
+                              description: The CA certificates to trust instead of the public ones.
+                              required:
+                                - name
+                              properties:
+                                name:
+                                  type: string
+                                  description: The name of a ConfigMap in the cluster's namespace.
+                                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                  minLength: 1
+                                  maxLength: 253
+                                key:
+                                  type: string
+                                  description: The key that holds the PEM certificates.
+                                  default: ca.crt
+                                  pattern: ^[-._a-zA-Z0-9]+$
+                                  minLength: 1
+                                  maxLength: 253
+                            env:
+                              type: array
+                              description: Environment variables for the container that accesses the bucket, such as HTTPS_PROXY.
+                              maxItems: 16
+                              x-kubernetes-list-type: map
+                              x-kubernetes-list-map-keys:
+                                - name
+                              items:
+                                type: object
+                                required:
+                                  - name
+                                x-kubernetes-validations:
+                                  - rule: "!(has(self.value) && has(self.valueFrom))"
+                                    message: set either value or valueFrom, not both
+                                properties:
+                                  name:
+                                    type: string
+                                    description: The name of the variable.
+                                    pattern: ^[-._a-zA-Z][-._a-zA-Z0-9]*$
+                                    minLength: 1
+                                    maxLength: 253
+                                  value:
+                                    type: string
+                                    description: The value of the variable.
+                                    maxLength: 4096
+                                  valueFrom:
+                                    type: object
+                                    description: The source of the value.
+                                    required:
+                                      - secretKeyRef
+                                    properties:
+                                      secretKeyRef:
+                                        type: object
+                                        description: A key of a Secret.
+                                        required:
+                                          - name
+                                          - key
+                                        properties:
+                                          name:
+                                            type: string
+                                            description: The name of a Secret in the cluster's namespace.
+                                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                            minLength: 1
+                                            maxLength: 253
+                                          key:
+                                            type: string
+                                            description: The key in the Secret.
+                                            pattern: ^[-._a-zA-Z0-9]+$
+                                            minLength: 1
+                                            maxLength: 253
                 restoreFrom:
                   type: object
                   description: The backup that a new cluster starts from. It may come from a cluster with any name, namespace and size. If `version` is unset, the backup's engine version is used. This field only applies at creation and can be removed later.
-                  required:
-                    - s3
                   x-kubernetes-validations:
                     - rule: self == oldSelf
                       message: "restoreFrom cannot be changed: a cluster is restored only when it is created; create another one instead"
                     - rule: "!(has(self.name) && has(self.ifNoBackup) && self.ifNoBackup == 'StartEmpty')"
                       message: "ifNoBackup: StartEmpty cannot be combined with name, because a named backup must exist; remove one of them"
+                    - rule: has(self.s3) != has(self.azure)
+                      message: set exactly one of s3 and azure
+                    - rule: "!has(self.suspendJobs) || !self.suspendJobs || has(self.name) && (self.name == 'latest' || self.name.startsWith('backup-'))"
+                      message: "suspendJobs needs name: latest, or an ID such as name: backup-7"
                   properties:
                     s3:
                       type: object
@@ -929,15 +1062,148 @@ spec:
                                         pattern: ^[-._a-zA-Z0-9]+$
                                         minLength: 1
                                         maxLength: 253
+                    azure:
+                      type: object
+                      description: A container in Azure Blob Storage.
+                      required:
+                        - account
+                        - container
+                      properties:
+                        account:
+                          type: string
+                          description: The name of the storage account.
+                          minLength: 1
+                          maxLength: 128
+                          x-kubernetes-validations:
+                            - rule: self.matches(r"^[a-z0-9]{3,24}$")
+                              message: must be a storage account name
+                              messageExpression: "'must be a storage account name of 3 to 24 lowercase letters or digits; it is \"' + self + '\"'"
+                        container:
+                          type: string
+                          description: The name of an existing container.
+                          minLength: 1
+                          maxLength: 128
+                          x-kubernetes-validations:
+                            - rule: self.matches(r"^[a-z0-9][-a-z0-9]{1,61}[a-z0-9]$")
+                              message: must be a container name
+                              messageExpression: "'must be a container name of 3 to 63 lowercase letters, digits or hyphens (a path belongs in prefix); it is \"' + self + '\"'"
+                        prefix:
+                          type: string
+                          description: The path in the bucket. Each cluster needs its own. Defaults to `NAMESPACE/NAME` of this JetCluster.
+                          minLength: 1
+                          maxLength: 512
+                          x-kubernetes-validations:
+                            - rule: oldSelf.hasValue() && oldSelf.value() == self || self.matches(r"^/?([-A-Za-z0-9!_.*'()=+@:,]+/?)+$") && !self.matches(r'(^|/)[.][.]?(/|$)')
+                              message: must be a relative path
+                              messageExpression: "'must be a relative path such as team/orders, made of letters, digits and -_.!*()=+@:, with single slashes and no . or .. segments; it is \"' + self + '\"'"
+                              optionalOldSelf: true
+                        endpoint:
+                          type: string
+                          description: The URL of the account. Defaults to `https://ACCOUNT.blob.core.windows.net`.
+                          minLength: 1
+                          maxLength: 512
+                          x-kubernetes-validations:
+                            - rule: isURL(self) && url(self).getScheme() in ['http', 'https'] && url(self).getHost() != '' && !self.contains('@') && !self.contains('?')
+                              message: must be the account's URL with http or https; a SAS token belongs in credentialsSecretRef
+                        credentialsSecretRef:
+                          type: object
+                          description: A Secret with the key AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN. If unset, the workload identity of `serviceAccountName` is used.
+                          required:
+                            - name
+                          properties:
+                            name:
+                              type: string
+                              description: The name of a Secret in the cluster's namespace.
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                              minLength: 1
+                              maxLength: 253
+                        serviceAccountName:
+                          type: string
+                          description: A ServiceAccount whose cloud identity has access to the bucket.
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                          minLength: 1
+                          maxLength: 253
+                        authorityConfigMapRef:
+                          type: object
+                          description: The CA certificates to trust instead of the public ones.
+                          required:
+                            - name
+                          properties:
+                            name:
+                              type: string
+                              description: The name of a ConfigMap in the cluster's namespace.
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                              minLength: 1
+                              maxLength: 253
+                            key:
+                              type: string
+                              description: The key that holds the PEM certificates.
+                              default: ca.crt
+                              pattern: ^[-._a-zA-Z0-9]+$
+                              minLength: 1
+                              maxLength: 253
+                        env:
+                          type: array
+                          description: Environment variables for the container that accesses the bucket, such as HTTPS_PROXY.
+                          maxItems: 16
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                          items:
+                            type: object
+                            required:
+                              - name
+                            x-kubernetes-validations:
+                              - rule: "!(has(self.value) && has(self.valueFrom))"
+                                message: set either value or valueFrom, not both
+                            properties:
+                              name:
+                                type: string
+                                description: The name of the variable.
+                                pattern: ^[-._a-zA-Z][-._a-zA-Z0-9]*$
+                                minLength: 1
+                                maxLength: 253
+                              value:
+                                type: string
+                                description: The value of the variable.
+                                maxLength: 4096
+                              valueFrom:
+                                type: object
+                                description: The source of the value.
+                                required:
+                                  - secretKeyRef
+                                properties:
+                                  secretKeyRef:
+                                    type: object
+                                    description: A key of a Secret.
+                                    required:
+                                      - name
+                                      - key
+                                    properties:
+                                      name:
+                                        type: string
+                                        description: The name of a Secret in the cluster's namespace.
+                                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                        minLength: 1
+                                        maxLength: 253
+                                      key:
+                                        type: string
+                                        description: The key in the Secret.
+                                        pattern: ^[-._a-zA-Z0-9]+$
+                                        minLength: 1
+                                        maxLength: 253
                     name:
                       type: string
-                      description: The number or directory name of the backup, such as `7`. Defaults to the newest complete backup.
+                      description: The ID, number or directory name of the backup, such as `backup-7`. Unset or `latest` means the newest complete backup.
                       minLength: 1
                       maxLength: 64
                       x-kubernetes-validations:
-                        - rule: self.matches(r"^(generation-)?[1-9][0-9]{0,8}(-[0-9a-f]{16})?$")
+                        - rule: self.matches(r"^(latest|(generation-|backup-)?[1-9][0-9]{0,8}(-[0-9a-f]{16})?)$")
                           message: must be a backup number
-                          messageExpression: "'must be a backup number such as 7, or a directory name such as generation-7-0123456789abcdef; it is \"' + self + '\"'"
+                          messageExpression: "'must be a backup number such as 7, an ID such as backup-7, latest, or a directory name such as generation-7-0123456789abcdef; it is \"' + self + '\"'"
+                    suspendJobs:
+                      type: boolean
+                      description: Keeps all jobs suspended, and deploys no JetJob, until you accept `resume-jobs`. It needs `name` to be `latest` or an ID.
                     ifNoBackup:
                       type: string
                       description: What to do if the bucket has nothing under the prefix. Wait, the default, keeps checking. StartEmpty starts an empty cluster. A missing, unreachable or forbidden bucket never counts as empty.

@@ -12,6 +12,7 @@ const programs = {
   archive: "src/archive.ts",
   "archive-thread": "src/archive/worker/worker-main.ts",
   "archive-storage": "src/archive/object-storage/command.ts",
+  "archive-azure": "src/archive/object-storage/azure-sdk.ts",
   "kubectl-jet": "src/kubectl-jet.ts",
   "kubectl-complete-jet": "src/kubectl-complete-jet.ts",
   dashboard: "src/dashboard/start-dashboard.ts",
@@ -34,7 +35,7 @@ export interface Bundle {
  * @throws when a source file cannot be bundled.
  */
 export function bundleOperator(directory: string, plugins: readonly Plugin[] = []): Promise<Bundle> {
-  return bundlePrograms(directory, ["main", "archive", "archive-thread", "archive-storage"], plugins);
+  return bundlePrograms(directory, ["main", "archive", "archive-thread", "archive-storage", "archive-azure"], plugins);
 }
 
 /** Bundles every program of the project into `directory`. @throws when a source file cannot be bundled. */

@@ -29,7 +29,7 @@ async function main(argv: readonly string[]): Promise<number> {
   const [first, ...rest] = argv;
   const isStorageCommand =
     ["upload", "download", "search", "fetch-jar"].includes(first ?? "") ||
-    rest.some((each) => each.startsWith("s3://"));
+    rest.some((each) => /^(s3|azure):\/\//.test(each));
   if (!isJobCommand(first) && !isStorageCommand) return runCommand(argv, output);
   const shutdown = new AbortController();
   for (const name of ["SIGTERM", "SIGINT"] as const) {

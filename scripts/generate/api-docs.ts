@@ -15,7 +15,7 @@ interface Field {
 const summarizedFields =
   /(Selector|SecurityContext|[sS]ecret(Key)?Ref|\b(env|resources|affinity|tolerations|topologySpreadConstraints|imagePullSecrets|metadata))$/;
 
-const isSummarized = ({ path }: Field) => summarizedFields.test(path) || path === "restoreFrom.s3";
+const isSummarized = ({ path }: Field) => summarizedFields.test(path) || /^restoreFrom\.(s3|azure)$/.test(path);
 
 /** Open objects have no listed fields, because their keys are those of Hazelcast or Kubernetes. */
 function directFields(parent: Structural, path = ""): Field[] {

@@ -9,6 +9,7 @@ import { knownEngines, newestEngine } from "../../test/e2e/support/members/engin
 import { ensureImage, type ImageName } from "../../test/images/images.ts";
 import { sampleJobJar } from "../../test/images/sample-job.ts";
 import { actionlint } from "../../test/integration/actionlint.ts";
+import { installedAzurite } from "../../test/integration/archive/azurite.ts";
 import { cacheApi } from "../../test/integration/archive/holdings.ts";
 import { installedObjectStore } from "../../test/integration/archive/object-store.ts";
 import { sqlJar } from "../../test/integration/archive/shop-classes.ts";
@@ -49,6 +50,7 @@ export async function prepareAllTests(progress: Progress): Promise<void> {
     ...knownEngines.map((version) => engineClassPath(version)),
     fastStartOptions(newestEngine),
     cacheApi(),
+    installedAzurite(),
     memberCompiler(),
     prometheusImage(),
   ]);

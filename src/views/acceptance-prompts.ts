@@ -11,6 +11,7 @@ export const actionDescriptions: Record<AcceptedAction, string> = {
   "restore-archive": "discard the members' current state and restore the newest archive",
   "lower-job-quorum": "let protected jobs from the archive run with fewer members than they require",
   "exceed-memory": "continue with the requested change, although members may run out of heap and lose data",
+  "resume-jobs": "let the restored jobs and all JetJobs run, so that they write to their sinks",
 };
 
 export interface OfferedAcceptance<Action = AcceptedAction> {

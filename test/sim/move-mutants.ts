@@ -55,6 +55,14 @@ export const moveMutants: readonly Mutant[] = [
     workloads: ["upgrade: the new version does not start"],
   },
   {
+    name: "a restore resumes jobs that were to stay suspended",
+    caughtBy: "resumeOnQuorum",
+    plan: mutateEffect((effect) =>
+      effect.kind === "CreateStatefulSet" ? { ...effect, ledger: { ...effect.ledger, jobsOnHold: undefined } } : effect,
+    ),
+    workloads: ["bucket: jobs stay suspended"],
+  },
+  {
     name: "a cluster starts empty when its bucket denies access",
     caughtBy: "restoreIsComplete",
     plan: mutateObservation((observation) => {

@@ -17,15 +17,27 @@ export function followUpgrade(world: World): void {
   world.timeline.after(5_000, () => followUpgrade(world));
 }
 
-function acceptUpgrade({ cluster, api, counters }: World): void {
+function acceptUpgrade(world: World): void {
+  const { cluster, counters } = world;
   const commands = (cluster?.status?.blockedBy ?? []).map(({ command }) => command).join(" ");
   const acceptValue = /accept=(\S+\/submit-again\S*)/.exec(commands)?.[1];
   if (acceptValue === undefined) return;
   counters.add(upgradeAcceptedCounter);
+  accept(world, acceptValue);
+}
+
+function accept({ api }: World, acceptValue: string): void {
   api.change("person", jetClusterResource, clusterName, ({ metadata, ...object }) => ({
     ...object,
     metadata: { ...metadata, annotations: { ...metadata.annotations, [annotation.accept]: acceptValue } },
   }));
+}
+
+/** Simulates a user who accepts `resume-jobs` whenever the status offers it. */
+export function acceptResume(world: World): void {
+  const offer = world.cluster?.status?.acceptances?.find(({ action }) => action === "resume-jobs");
+  if (offer) accept(world, offer.value);
+  world.timeline.after(5_000, () => acceptResume(world));
 }
 
 function resubmitJobs({ cluster, engine, counters, timeline, archiveTruth }: World): void {

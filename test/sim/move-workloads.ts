@@ -1,6 +1,6 @@
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { archiveActions } from "./archive-user-actions.ts";
-import { followUpgrade } from "./move-user-actions.ts";
+import { acceptResume, followUpgrade } from "./move-user-actions.ts";
 import { allJobsRun, edit, isSteady, submit, suspendJob, type UserAction } from "./user-actions.ts";
 import type { Workload } from "./workloads.ts";
 import type { World } from "./world.ts";
@@ -47,6 +47,18 @@ export const moveWorkloads: readonly Workload[] = [
     name: "bucket: a new cluster of another size",
     spec: restored,
     acts: [hasBackup(["mine"]), archiveActions.writers()],
+  },
+  {
+    name: "bucket: jobs stay suspended through a rolling update, until the user resumes them",
+    spec: {
+      ...archived,
+      restoreFrom: { azure: { account: "shop", container: "backups" }, name: "latest", suspendJobs: true },
+    },
+    acts: [
+      hasBackup(["mine"]),
+      edit({ jvm: { heapPercent: 50 } }, { when: isSteady }),
+      { ...immediateAction("lets the jobs run", acceptResume), when: isSteady, pause: [60_000, 120_000] },
+    ],
   },
   {
     name: "bucket: access is denied at first, and the cluster has a newer engine",

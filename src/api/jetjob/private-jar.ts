@@ -2,9 +2,9 @@
 
 import * as z from "zod";
 import { dataKey, objectName, rules, text } from "../common/reusable-field-schemas.ts";
-import { backupTarget } from "../jetcluster/spec/object-storage.ts";
+import { s3 } from "../jetcluster/spec/object-storage.ts";
 
-const { bucket, endpoint, region } = backupTarget.shape.s3.shape;
+const { bucket, endpoint, region } = s3.shape;
 const secretName = objectName().describe("Name of the Secret, in the JetJob's namespace.");
 
 export const privateJarFields = {

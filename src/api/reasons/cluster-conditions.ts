@@ -123,7 +123,7 @@ export const warningReasons = {
     advice: "Submit it again if you need it, then accept `acknowledge-loss`.",
   },
   JobsWaiting: {
-    meaning: "Jobs that a failure suspended have not been resumed yet.",
+    meaning: "Jobs that a failure or a restore left suspended have not been resumed yet.",
     advice:
       "Read in the message what they are waiting for. See [Which jobs are resumed](failures.md#which-jobs-are-resumed).",
   },

@@ -52,8 +52,9 @@ export const jobBlockReasons = {
   },
   HeldByCluster: {
     resolution: "Transient",
-    meaning: "A loss of members or a split suspended the job, and the cluster decides when it resumes.",
-    advice: "See [Split brain](failures.md#split-brain).",
+    meaning: "A loss of members, a split or a restore left the job suspended, and the cluster decides when it resumes.",
+    advice:
+      "See [Split brain](failures.md#split-brain) or [Restoring with the jobs suspended](backup-and-recovery.md#restoring-with-the-jobs-suspended).",
   },
   JetJobsNotAllowed: {
     resolution: "NeedsUser",

@@ -6,8 +6,9 @@
 import { createWriteStream } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
-import { openClient, type StorageAccess } from "../object-storage/create-s3-client.ts";
-import { Bucket } from "../object-storage/s3-bucket-operations.ts";
+import { openClient } from "../object-storage/create-s3-client.ts";
+import { S3Bucket } from "../object-storage/s3-bucket-operations.ts";
+import type { StorageAccess } from "../object-storage/storage-access.ts";
 import { StorageError } from "../object-storage/storage-error.ts";
 import { checkJarSize, readPrivateUrl } from "./read-private-url.ts";
 
@@ -64,7 +65,7 @@ async function* readObject(
   signal: AbortSignal,
 ): AsyncGenerator<Buffer> {
   const client = await openClient(access);
-  const bucket = new Bucket(name, client);
+  const bucket = new S3Bucket(name, client);
   try {
     yield* bucket.read(key, signal);
   } catch (error) {

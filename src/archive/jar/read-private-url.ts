@@ -8,8 +8,8 @@ import http, { type IncomingMessage } from "node:http";
 import https from "node:https";
 import { join } from "node:path";
 import { rootCertificates } from "node:tls";
-import type { StorageAccess } from "../object-storage/create-s3-client.ts";
 import { proxyVariables } from "../object-storage/read-proxy-variables.ts";
+import type { StorageAccess } from "../object-storage/storage-access.ts";
 
 type UrlAccess = Pick<StorageAccess, "caFile" | "credentials" | "envProxy">;
 

@@ -59,6 +59,8 @@ export interface ArchivingTask extends Common {
   readonly noted?: string;
   /** Nonce of the generation that a user has asked to restore, which is never deleted. */
   readonly pinned?: string;
+  /** The nonces from `findForeignGenerations`, which are never deleted. */
+  readonly foreign?: readonly string[];
   readonly exclude: readonly string[];
   /**
    * The names of the data structure configurations in the members' configuration file. Any configuration that is not

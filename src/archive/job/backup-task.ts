@@ -1,5 +1,6 @@
 import { totalStoredBytes } from "../format/manifest.ts";
 import { copyRunningCluster } from "../save/live-backup.ts";
+import { findForeignGenerations } from "../volume/foreign-generations.ts";
 import { openBackups } from "../volume/volume-ownership.ts";
 import { startWorkerThread } from "../worker/worker-thread.ts";
 import type { BackupTask } from "./arguments.ts";
@@ -16,7 +17,11 @@ import { copyAndVerify, type TaskContext } from "./save-task.ts";
  */
 export async function runBackupTask(task: BackupTask, options: TaskContext): Promise<ArchiveJobResult> {
   const { directory: volume, owner, bytesPerSecond, clusterId, snapshots } = task;
-  const backupTask = { ...task, directory: await openBackups(volume, owner) };
+  const backupTask = {
+    ...task,
+    directory: await openBackups(volume, owner),
+    foreign: await findForeignGenerations(task),
+  };
   await using _lock = await acquireLock(backupTask.directory, options.signal);
   const older = await prepareVolume(backupTask);
   await using files = startWorkerThread();

@@ -20,14 +20,21 @@ import type { ArchivingTask, BackupTask } from "./arguments.ts";
  * @returns the size in bytes of each verified archive, newest first
  * @throws ArchiveError that names the volume and a remedy
  */
-export async function prepareVolume({ directory, owner, keep, noted, pinned }: ArchivingTask): Promise<number[]> {
+export async function prepareVolume({
+  directory,
+  owner,
+  keep,
+  noted,
+  pinned,
+  foreign = [],
+}: ArchivingTask): Promise<number[]> {
   await claimVolume(directory, owner);
   for (const each of [directory, ...(await findBackupDirectories(directory))]) {
     await removeInterrupted(each);
     await removeUnverified(each, noted);
   }
   // An archive that cannot be removed reduces the free space, which is checked below.
-  await tryPrune(directory, keep, [noted, pinned]);
+  await tryPrune(directory, keep, [noted, pinned, ...foreign]);
   await requireWritable(directory);
   const sizes = await verifiedSizes(directory);
   const needed = requiredFreeBytes(sizes[0] ?? 0);
@@ -60,7 +67,8 @@ export async function removeExpiredBackups(
     nonce,
     noted,
     pinned,
-  }: Pick<BackupTask, "directory" | "keepDays" | "nonce" | "noted" | "pinned">,
+    foreign = [],
+  }: Pick<BackupTask, "directory" | "keepDays" | "nonce" | "noted" | "pinned" | "foreign">,
   now: number,
 ): Promise<void> {
   if (keepDays === undefined) return;
@@ -73,6 +81,7 @@ export async function removeExpiredBackups(
     nonce,
     noted,
     pinned,
+    ...foreign,
     ...recent.map((each) => each.nonce),
   ]);
 }

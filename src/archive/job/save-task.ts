@@ -7,8 +7,10 @@ import type { Manifest } from "../format/manifest.ts";
 import { type CopyRequest, copyCluster } from "../save/copy-quiesced-cluster.ts";
 import { drainQueues, flushSlowMaps, requireAllWritten, type Unwritten } from "../save/drain-write-behind-queues.ts";
 import type { RecordedJob } from "../save/read-jobs-and-verify-copies.ts";
+import { findForeignGenerations } from "../volume/foreign-generations.ts";
 import type { Generation } from "../volume/generation-directories.ts";
 import { writeVerifiedGeneration } from "../volume/verified-generations.ts";
+import { claimVolume } from "../volume/volume-ownership.ts";
 import type { FileProcessor } from "../worker/file-processor-interface.ts";
 import { startWorkerThread } from "../worker/worker-thread.ts";
 import type { ArchivingTask, SaveTask } from "./arguments.ts";
@@ -30,7 +32,9 @@ export interface TaskContext {
  * archive is removed.
  * @throws ArchiveError, ArchiveRefusedError, ClusterNotWholeError, EngineError, MalformedError, NoAnswerError
  */
-export async function runSaveTask(task: SaveTask, options: TaskContext): Promise<ArchiveJobResult> {
+export async function runSaveTask(given: SaveTask, options: TaskContext): Promise<ArchiveJobResult> {
+  await claimVolume(given.directory, given.owner);
+  const task = { ...given, foreign: await findForeignGenerations(given) };
   const older = await prepareVolume(task);
   await using files = startWorkerThread();
   const { unwritten, ...before } = await prepareAndWaitForStop(task, options);
@@ -70,7 +74,7 @@ export async function copyAndVerify(
   const request = { cluster: access, uid, formedSize, choice: { exclude, include, mapStores, declared }, ...copied };
   let meter: ProgressMeter | undefined;
   const kept = await writeVerifiedGeneration({ directory, owner }, task.keep, {
-    ...{ nonce, signal, files, noted, pinned: task.pinned },
+    ...{ nonce, signal, files, noted, pinned: task.pinned, foreign: task.foreign },
     async copy(generation) {
       const manifest = await copy(request, generation);
       meter = new ProgressMeter("reading back", manifestTotal(manifest, "entries"), health.progress);

@@ -18,9 +18,9 @@ import {
 import { type FetchJarTask, parseJarSource } from "../jar/fetch-jar.ts";
 import type { VolumeOwner } from "../volume/volume-ownership.ts";
 import type { TakeOver } from "./bucket-generations-and-owner.ts";
-import type { StorageAccess } from "./create-s3-client.ts";
-import { parseLocation, type StorageLocation } from "./parse-s3-url.ts";
+import { parseLocation, type StorageLocation } from "./parse-storage-url.ts";
 import type { Retention } from "./retention.ts";
+import type { StorageAccess } from "./storage-access.ts";
 
 interface Common {
   readonly location: StorageLocation;
@@ -99,6 +99,9 @@ export const storageUsage = `Usage: archive upload s3://BUCKET/PREFIX --director
   --spec-field PATH       name the fields under this JetCluster path in errors, instead of flags
   --json                  print the result as JSON
 
+For Azure Blob Storage, the URL is azure://ACCOUNT/CONTAINER/PREFIX, and the credential is AZURE_STORAGE_KEY or
+AZURE_STORAGE_SAS_TOKEN.
+
 A search puts an intact copy on the volume: the noted one, or else the engine cluster's newest backup before the time.
 A download is verified on the volume. A generation without manifest.json is an upload that did not finish.
 
@@ -136,7 +139,7 @@ const accessFlags = {
 };
 
 const commonFlags = {
-  location: parsedFlag(parseLocation, "must have the form s3://bucket/prefix"),
+  location: parsedFlag(parseLocation, "must have the form s3://bucket/prefix or azure://account/container/prefix"),
   ...accessFlags,
   "spec-field": z.string().exactOptional(),
   json: booleanFlag,

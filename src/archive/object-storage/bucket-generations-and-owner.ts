@@ -16,8 +16,8 @@ import {
   type ReadManifest,
 } from "../volume/generation-directories.ts";
 import { decodeOwnerFile, encodeOwnerFile, ownerFileName, type VolumeOwner } from "../volume/volume-ownership.ts";
-import type { StorageLocation } from "./parse-s3-url.ts";
-import type { Bucket, StoredObject } from "./s3-bucket-operations.ts";
+import type { Bucket, StoredObject } from "./bucket.ts";
+import type { StorageLocation } from "./parse-storage-url.ts";
 import { StorageError } from "./storage-error.ts";
 
 /** The archives of one cluster in a bucket. */
@@ -37,7 +37,7 @@ export interface StoredGeneration extends GenerationName {
 }
 
 /** Error codes that affect only one object: a lifecycle rule has archived it, or it was just deleted. */
-const singleObjectErrorCodes = ["InvalidObjectState", "NoSuchKey"];
+const singleObjectErrorCodes = ["InvalidObjectState", "NoSuchKey", "BlobArchived", "BlobNotFound"];
 /** A size limit for the owner file. A valid one is tiny, but the bucket may contain anything under that key. */
 const maxIdentityBytes = 64 * 1024;
 

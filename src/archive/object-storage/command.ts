@@ -1,5 +1,5 @@
 /**
- * Implements `archive upload` and `archive download`, and `archive list` and `archive inventory` for an `s3://` URL.
+ * Implements `archive upload` and `archive download`, and `archive list` and `archive inventory` for a bucket's URL.
  */
 
 import { formatShortSize } from "../../lib/format-numbers.ts";
@@ -22,10 +22,9 @@ import type { ArchiveName } from "../volume/verified-generations.ts";
 import { claimDirectory, ownerFileName, volumeOwner } from "../volume/volume-ownership.ts";
 import { parseStorageTask, type StorageTask, storageUsage } from "./arguments.ts";
 import { listStored, type Storage, storageOwner, takeOverPrefix } from "./bucket-generations-and-owner.ts";
-import { openClient } from "./create-s3-client.ts";
 import { download } from "./download.ts";
 import { findIntactCopy, type SearchResult } from "./find-intact-copy.ts";
-import { Bucket } from "./s3-bucket-operations.ts";
+import { openBucket } from "./open-bucket.ts";
 import { withFieldNames } from "./spec-fields-in-errors.ts";
 import { removeSuperseded, tryCleanup, upload } from "./upload.ts";
 
@@ -111,27 +110,21 @@ async function runStorageTask(
     return found;
   }
   const { location, json } = task;
-  const client = await openClient(task.access);
-  try {
-    const throttle =
-      task.kind === "upload" && task.bytesPerSecond !== undefined ? createThrottle(task.bytesPerSecond) : undefined;
-    const storage = { bucket: new Bucket(location.bucket, client, throttle), prefix: location.prefix };
-    if (task.kind === "list") {
-      await list(storage, json, output, signal);
-      return undefined;
-    }
-    if (task.kind === "inventory") {
-      output.print(inventoryLine(backupInventory(await listStored(storage, signal))));
-      return undefined;
-    }
-    const result = await (task.kind === "upload"
-      ? uploadFrom(storage, task, signal)
-      : downloadTo(storage, task, signal));
-    output.print(json ? jsonText(result) : formatTransferResult(task.kind, result));
-    return result;
-  } finally {
-    client.destroy();
+  const throttle =
+    task.kind === "upload" && task.bytesPerSecond !== undefined ? createThrottle(task.bytesPerSecond) : undefined;
+  using bucket = await openBucket(location, task.access, throttle);
+  const storage = { bucket, prefix: location.prefix };
+  if (task.kind === "list") {
+    await list(storage, json, output, signal);
+    return undefined;
   }
+  if (task.kind === "inventory") {
+    output.print(inventoryLine(backupInventory(await listStored(storage, signal))));
+    return undefined;
+  }
+  const result = await (task.kind === "upload" ? uploadFrom(storage, task, signal) : downloadTo(storage, task, signal));
+  output.print(json ? jsonText(result) : formatTransferResult(task.kind, result));
+  return result;
 }
 
 async function list(storage: Storage, json: boolean, { print }: Output, signal: AbortSignal): Promise<void> {

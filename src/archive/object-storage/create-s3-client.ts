@@ -1,33 +1,8 @@
-import { readFile } from "node:fs/promises";
-import { Agent as HttpAgent } from "node:http";
-import { Agent as HttpsAgent } from "node:https";
 import { join } from "node:path";
 import { S3Client } from "@aws-sdk/client-s3";
-import { ioError } from "../format/errors.ts";
-import { proxyVariables } from "./read-proxy-variables.ts";
-import { createRetryStrategy, defaultIdleTimeoutMillis, defaultRetryPolicy, type RetryPolicy } from "./retry-policy.ts";
-
-export interface StorageAccess {
-  /** Defaults to the Amazon S3 endpoint for the region. */
-  readonly endpoint?: string;
-  /** Defaults to the region that the store reports. */
-  readonly region?: string;
-  /** Whether the bucket name is the first path segment instead of part of the host name. */
-  readonly pathStyle?: boolean;
-  /** A PEM file with the CA certificates for the store. Defaults to Node's built-in CAs. */
-  readonly caFile?: string;
-  /**
-   * A directory, such as a mounted Secret, with the files `AWS_ACCESS_KEY_ID`, `AWS_SECRET_ACCESS_KEY` and optionally
-   * `AWS_SESSION_TOKEN`. By default, the SDK finds credentials in environment variables or through the pod's identity.
-   */
-  readonly credentials?: string;
-  /**
-   * Connects through the proxy in `HTTPS_PROXY` or `HTTP_PROXY`. This is opt-in, because some platforms inject those
-   * variables into every pod.
-   */
-  readonly envProxy?: boolean;
-  readonly retryPolicy?: RetryPolicy;
-}
+import { createRetryStrategy, defaultIdleTimeoutMillis, defaultRetryPolicy } from "./retry-policy.ts";
+import type { StorageAccess } from "./storage-access.ts";
+import { createAgents, readTrimmedFile } from "./storage-access.ts";
 
 const connectionTimeout = 10_000;
 /**
@@ -53,7 +28,7 @@ export async function openClient(access: StorageAccess): Promise<S3Client> {
     forcePathStyle: pathStyle,
     maxAttempts: retryPolicy.attempts,
     retryStrategy: createRetryStrategy(retryPolicy),
-    // Many stores reject the SDK's x-amz-checksum headers. `Bucket` sends Content-MD5 instead.
+    // Many stores reject the SDK's x-amz-checksum headers. `S3Bucket` sends Content-MD5 instead.
     requestChecksumCalculation: "WHEN_REQUIRED",
     responseChecksumValidation: "WHEN_REQUIRED",
     // With our own agents the SDK does not wait for "100 Continue", and some proxies reject the header.
@@ -66,19 +41,6 @@ export async function openClient(access: StorageAccess): Promise<S3Client> {
   });
   if (access.region === undefined) followBucketRegion(client, region);
   return client;
-}
-
-/**
- * Creates the HTTP agents. The SDK must be given agent instances: given plain options, it sends some requests on a new
- * agent without our CA and proxy.
- */
-async function createAgents({ caFile, envProxy }: StorageAccess) {
-  const options = { keepAlive: true, ...(envProxy && { proxyEnv: proxyVariables(process.env) }) };
-  const ca = caFile === undefined ? undefined : await readTrimmedFile(caFile);
-  return {
-    httpAgent: new HttpAgent(options),
-    httpsAgent: new HttpsAgent({ ...options, ...(ca !== undefined && { ca }) }),
-  };
 }
 
 interface ErrorWithResponse {
@@ -116,13 +78,5 @@ async function readCredentials(directory: string) {
     if (accessKeyId !== (await read("AWS_ACCESS_KEY_ID"))) continue;
     const expiration = new Date(Date.now() + credentialsLifetimeMillis);
     return { accessKeyId, secretAccessKey, ...(sessionToken !== undefined && { sessionToken }), expiration };
-  }
-}
-
-async function readTrimmedFile(file: string): Promise<string> {
-  try {
-    return (await readFile(file, "utf8")).trim();
-  } catch (error) {
-    throw ioError(file, "cannot be read", error);
   }
 }

@@ -1,6 +1,6 @@
 import { type FileHandle, open } from "node:fs/promises";
 import { ArchiveError, ioError } from "../format/errors.ts";
-import type { Bucket } from "./s3-bucket-operations.ts";
+import type { Bucket } from "./bucket.ts";
 
 /**
  * Downloads an object to a new file and syncs the file to disk. The directory entry is not synced.

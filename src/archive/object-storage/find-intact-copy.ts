@@ -12,9 +12,8 @@ import { openGeneration } from "../volume/verified-generations.ts";
 import { claimVolume, openBackups } from "../volume/volume-ownership.ts";
 import type { SearchTask } from "./arguments.ts";
 import { listStored } from "./bucket-generations-and-owner.ts";
-import { openClient } from "./create-s3-client.ts";
 import { download } from "./download.ts";
-import { Bucket } from "./s3-bucket-operations.ts";
+import { openBucket } from "./open-bucket.ts";
 
 interface Copy {
   readonly content: GenerationContent;
@@ -40,7 +39,16 @@ export async function findIntactCopy(task: SearchTask, signal: AbortSignal): Pro
   const startedAt = performance.now();
   using clients = new DisposableStack();
   const onVolume = await copiesOnVolume(task, signal);
-  const copies = [...onVolume, ...(await copiesInBucket(task, clients, signal))];
+  const inBucket = await copiesInBucket(task, clients, signal).catch(async (error: unknown) => {
+    // The bucket can have nothing better than the recorded copy.
+    const [newest] = newestFirst(task, onVolume);
+    if (newest?.content.manifest.generation.nonce !== task.noted) throw error;
+    return await newest.verify(newest.content).then(
+      () => [],
+      () => Promise.reject(error),
+    );
+  });
+  const copies = [...onVolume, ...inBucket];
   const problems = copies.flatMap(({ content }) => (content.kind === "unreadable" ? content.error.message : []));
   for (const { content, location, verify } of newestFirst(task, copies)) {
     try {
@@ -88,8 +96,8 @@ async function copiesOnVolume(task: SearchTask, signal: AbortSignal): Promise<Co
 
 async function copiesInBucket(task: SearchTask, clients: DisposableStack, signal: AbortSignal): Promise<Copy[]> {
   if (!task.location) return [];
-  const client = clients.adopt(await openClient(task.access), (open) => open.destroy());
-  const storage = { bucket: new Bucket(task.location.bucket, client), prefix: task.location.prefix };
+  const bucket = clients.use(await openBucket(task.location, task.access));
+  const storage = { bucket, prefix: task.location.prefix };
   const backups = await openBackups(task.directory, task.owner);
   await claimVolume(backups, task.owner);
   return (await listStored(storage, signal)).map((stored) => ({

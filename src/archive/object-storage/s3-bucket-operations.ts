@@ -18,23 +18,9 @@ import {
   UploadPartCommand,
 } from "@aws-sdk/client-s3";
 import type { Throttle } from "../save/throttle.ts";
+import type { Bucket, StoredObject, UnfinishedUpload } from "./bucket.ts";
 import { defaultIdleTimeoutMillis } from "./retry-policy.ts";
 import { StorageError, storageError } from "./storage-error.ts";
-
-export interface StoredObject {
-  readonly key: string;
-  readonly bytes: number;
-  readonly changedAt: Date;
-}
-
-/**
- * A multipart upload that was never completed. Its parts do not appear in object listings, but cost as much as objects.
- */
-export interface UnfinishedUpload {
-  readonly key: string;
-  readonly id: string;
-  readonly startedAt: Date;
-}
 
 /** A download fails after this many consecutive connection losses without any new bytes. */
 const maxConnectionLosses = 5;
@@ -42,11 +28,7 @@ const reconnectDelayMillis = 500;
 /** The timeout for aborting a multipart upload after a failure or a signal. */
 const abortTimeoutMillis = 5_000;
 
-/**
- * Wraps all S3 operations. The SDK retries transient failures. Errors that remain name the object's key and never
- * contain credentials.
- */
-export class Bucket {
+export class S3Bucket implements Bucket {
   readonly name: string;
   readonly #client: S3Client;
   readonly #throttle: Throttle | undefined;
@@ -58,6 +40,10 @@ export class Bucket {
     this.#client = client;
     this.#throttle = throttle;
     this.#idleTimeoutMillis = idleTimeoutMillis;
+  }
+
+  [Symbol.dispose](): void {
+    this.#client.destroy();
   }
 
   objectUrl(key: string): string {

@@ -10,11 +10,11 @@ const fieldsByFlag: Readonly<Record<string, string>> = {
 /**
  * Replaces the flags in a message with the JetCluster fields that set them. The message ends up in the status of a
  * JetCluster, whose user never sees the command line.
- * @param specField the `s3` object that the arguments came from, such as `spec.backup.to.s3`
+ * @param specField the object that the arguments came from, such as `spec.backup.to.s3`
  */
 export function withFieldNames(message: string, specField: string): string {
   return message.replaceAll(/(?<![\w-])--[a-z][a-z-]*/g, (flag) => {
-    if (flag === "--name") return specField.replace(/s3$/, "name");
+    if (flag === "--name") return specField.replace(/\w+$/, "name");
     const field = fieldsByFlag[flag];
     return field === undefined ? flag : `${specField}.${field}`;
   });

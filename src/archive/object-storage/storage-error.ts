@@ -2,7 +2,7 @@ import { ArchiveError } from "../format/errors.ts";
 
 /** The store rejected a request, was unreachable, or kept failing after retries. */
 export class StorageError extends ArchiveError {
-  /** The S3 error code, such as `NoSuchKey`, or the operating system's code if there was no response. */
+  /** The store's error code, such as `NoSuchKey`, or the operating system's code if there was no response. */
   readonly code: string;
   /** The HTTP status, if the store responded. */
   readonly status: number | undefined;
@@ -32,8 +32,22 @@ const freeUpStorage = "the store is full: add capacity, or remove backups that a
 const setCa = "set --ca to the CA that signed the store's certificate";
 const checkPathStyle = "check --endpoint, and set --path-style if the store does not have a host name for each bucket";
 
-/** Remedies by S3 or operating system error code. */
+const grantAzurePermissions =
+  "correct the credentials (--credentials): a key must be the account's, a SAS token needs the permissions rwdl and must not have expired, " +
+  "and an identity needs the role Storage Blob Data Contributor; also check the account's firewall";
+
+/** Remedies by S3, Azure or operating system error code. */
 const remedies: Readonly<Record<string, string>> = {
+  AuthenticationFailed: grantAzurePermissions,
+  AuthorizationFailure: grantAzurePermissions,
+  AuthorizationPermissionMismatch: grantAzurePermissions,
+  NoAzureCredentials:
+    "provide AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN with --credentials, or omit that and give the pod's ServiceAccount a workload identity",
+  AzureHostNotFound: "check the name of the account, and --endpoint",
+  ContainerNotFound: "create the container, or correct its name",
+  BlobArchived: "a lifecycle rule has archived the blob: rehydrate it, and exclude the prefix from the rule",
+  ServerBusy: retryLater,
+  ETIMEDOUT: checkConnectivity,
   AccessDenied: grantPermissions,
   Forbidden: grantPermissions,
   ExpiredToken: renewCredentials,
@@ -84,7 +98,7 @@ interface Failure {
 }
 
 /**
- * @param place `s3://bucket/key`
+ * @param place the object's URL
  * @param secrets values to redact from the message, because some servers echo the request
  */
 export function storageError(place: string, error: unknown, secrets: readonly string[]): StorageError {

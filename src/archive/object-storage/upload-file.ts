@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { type FileHandle, open } from "node:fs/promises";
 import { ArchiveError, ioError } from "../format/errors.ts";
 import { encodeFooter, type FileTotals } from "../format/map-file-binary-layout.ts";
-import type { Bucket } from "./s3-bucket-operations.ts";
+import type { Bucket } from "./bucket.ts";
 
 /** One part is held in memory for each file that is being uploaded. */
 const defaultPartBytes = 8 * 1024 * 1024;

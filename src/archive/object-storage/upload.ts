@@ -10,6 +10,7 @@ import {
   readText,
 } from "../volume/generation-directories.ts";
 import type { VolumeOwner } from "../volume/volume-ownership.ts";
+import type { StoredObject } from "./bucket.ts";
 import {
   checkOwner,
   findMissingObject,
@@ -20,7 +21,6 @@ import {
   writeOwner,
 } from "./bucket-generations-and-owner.ts";
 import { abandonedAfterMillis, type Retention, supersededGenerations } from "./retention.ts";
-import type { StoredObject } from "./s3-bucket-operations.ts";
 import { StorageError } from "./storage-error.ts";
 import { uploadFile } from "./upload-file.ts";
 
@@ -82,9 +82,9 @@ export async function upload(
  */
 async function abortUnfinished(storage: Storage, generation: FoundGeneration, signal: AbortSignal): Promise<void> {
   const own = objectKey(storage, generation, "");
-  for await (const unfinished of storage.bucket.unfinishedUploads(`${storage.prefix}generation-`, signal)) {
+  for await (const unfinished of storage.bucket.unfinishedUploads?.(`${storage.prefix}generation-`, signal) ?? []) {
     const isOld = Date.now() - unfinished.startedAt.getTime() > abandonedAfterMillis;
-    if (isOld || unfinished.key.startsWith(own)) await storage.bucket.abort(unfinished, signal);
+    if (isOld || unfinished.key.startsWith(own)) await storage.bucket.abort?.(unfinished, signal);
   }
 }
 

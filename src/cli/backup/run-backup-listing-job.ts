@@ -3,12 +3,14 @@ import { type InventoryItem, readInventory } from "../../api/jetcluster/archive-
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { archiveContainerName, label } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import type { ObjectStorage } from "../../api/jetcluster/spec/object-storage.ts";
+import { storageOf } from "../../api/jetcluster/spec/object-storage.ts";
 import { archiveDirectory } from "../../jetcluster/core/desired/archive/archive-pod.ts";
 import {
   storageArguments,
   storageFiles,
+  storageLabels,
   withStorageEnv,
-} from "../../jetcluster/core/desired/archive/s3-arguments-and-mounts.ts";
+} from "../../jetcluster/core/desired/archive/storage-arguments-and-mounts.ts";
 import { archiveJobFacts } from "../../jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
 import type { RestoreSourceKind } from "../../jetcluster/core/model/archive/restore-request-annotation.ts";
 import type { Session } from "../api-server-session.ts";
@@ -47,7 +49,7 @@ export async function findCopies(
   only: RestoreSourceKind | undefined,
 ): Promise<FoundCopy[]> {
   const cronJob = await readBackupCronJob(session, cluster);
-  const storage = only === "volume" ? undefined : cluster.spec.backup?.to?.s3;
+  const storage = only === "volume" ? undefined : storageOf(cluster.spec.backup?.to);
   if (only === "bucket" && !storage) throw new Refused(`${namespacedName(cluster)} has no spec.backup.to`);
   const places = [...(only === "bucket" ? [] : ["volume" as const]), ...(storage ? ["bucket" as const] : [])];
   const job = await createJob(session, inventoryJob(cluster, cronJob, places, storage));
@@ -82,7 +84,7 @@ function inventoryJob(
       activeDeadlineSeconds: deadlineMillis / 1_000,
       ttlSecondsAfterFinished: 120,
       template: {
-        metadata: { ...podMetadata, labels: { ...podMetadata?.labels, ...unwatched } },
+        metadata: { ...podMetadata, labels: { ...podMetadata?.labels, ...storageLabels(storage), ...unwatched } },
         spec: inventoryPod(cluster, backupPod, places, storage),
       },
     },
@@ -130,7 +132,7 @@ function volumeContainer(base: V1Container): V1Container {
 }
 
 function bucketContainer(cluster: JetCluster, base: V1Container, storage: ObjectStorage): V1Container {
-  const args = ["inventory", ...storageArguments({ cluster }, storage, "spec.backup.to.s3")];
+  const args = ["inventory", ...storageArguments({ cluster }, storage, "spec.backup.to")];
   const mounts = (base.volumeMounts ?? []).filter(({ mountPath }) => mountPath !== archiveDirectory);
   return {
     ...base,

@@ -1,5 +1,7 @@
 import { maxReplicas } from "../../api/common/validation-limits.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import { annotationPath } from "../../kube/client/annotation-json-pointer.ts";
 import type { JsonPatchOperation } from "../../kube/client/client.ts";
 import type { Session } from "../api-server-session.ts";
 import { parseIntegerFlag } from "../arguments.ts";
@@ -64,6 +66,10 @@ function startPatch(session: Session, cluster: JetCluster, replicas: number | un
   }
   return [
     ...(suspend ? [{ op: "add", path: "/spec/suspend", value: false } as const] : []),
+    // The edit cancels a pending restore.
+    ...(cluster.metadata.annotations?.[annotation.restore] === undefined
+      ? []
+      : [{ op: "remove", path: annotationPath(annotation.restore) } as const]),
     ...(size === present ? [] : [{ op: "add", path: "/spec/replicas", value: size } as const]),
   ];
 }

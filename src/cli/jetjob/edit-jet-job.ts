@@ -30,7 +30,9 @@ export async function startJetJob(session: Session, job: JetJob): Promise<EditRe
     spec.suspend ? [{ op: "add", path: "/spec/suspend", value: false }] : [],
   );
   const message = edit.changed ? "start requested" : "unchanged, because no stop is requested";
-  return { ...edit, message, notes: [] };
+  const why = session.plugin(`why jetjob/${job.metadata.name} -n ${job.metadata.namespace}`);
+  const isHeld = job.status?.blockedBy?.some(({ check }) => check === "HeldByCluster");
+  return { ...edit, message, notes: isHeld ? [`The cluster keeps this job suspended: ${why}`] : [] };
 }
 
 export async function restartJetJob(session: Session, { metadata }: JetJob, at: string): Promise<EditResult> {

@@ -244,8 +244,29 @@ const individualRuleCases: readonly RejectedCase[] = [
   {
     at: "spec.restoreFrom.name",
     message: "must be a backup number",
-    spec: { restoreFrom: { ...s3(), name: "latest" } },
+    spec: { restoreFrom: { ...s3(), name: "newest" } },
   },
+  {
+    at: "spec.restoreFrom",
+    message: "suspendJobs needs name: latest",
+    spec: { restoreFrom: { ...s3(), suspendJobs: true } },
+  },
+  ...Object.entries({
+    "spec.backup.to": (to: object) => ({ backup: { to } }),
+    "spec.restoreFrom": (restoreFrom: object) => ({ restoreFrom }),
+  }).flatMap(([at, within]) => [
+    { at, message: "set exactly one of s3 and azure", spec: within({}) },
+    ...[
+      ...invalidBucketFields.filter(({ field }) => /^(prefix|env)/.test(field)),
+      { field: "account", value: "My-Account", message: "must be a storage account name" },
+      { field: "container", value: "backups/orders", message: "must be a container name" },
+      { field: "endpoint", value: "https://shop.test?sig=x", message: "must be the account's URL" },
+    ].map(({ field, value, message }) => ({
+      at: `${at}.azure.${field}`,
+      message,
+      spec: within({ azure: { account: "shop", container: "backups", ...specWith(field, value) } }),
+    })),
+  ]),
   {
     at: "spec.restoreFrom",
     message: "ifNoBackup: StartEmpty cannot be combined with name",

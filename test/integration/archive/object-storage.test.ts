@@ -1,43 +1,61 @@
 import { createHash } from "node:crypto";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CreateBucketCommand, CreateMultipartUploadCommand, PutObjectCommand, type S3Client } from "@aws-sdk/client-s3";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { ContainerSASPermissions } from "@azure/storage-blob";
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Output } from "../../../src/archive/command/inspect-volume.ts";
 import { fetchJar, parseJarSource } from "../../../src/archive/jar/fetch-jar.ts";
 import { runStorageCommand } from "../../../src/archive/object-storage/command.ts";
 import { openClient } from "../../../src/archive/object-storage/create-s3-client.ts";
-import { Bucket } from "../../../src/archive/object-storage/s3-bucket-operations.ts";
+import { openBucket } from "../../../src/archive/object-storage/open-bucket.ts";
+import { parseLocation } from "../../../src/archive/object-storage/parse-storage-url.ts";
+import { S3Bucket } from "../../../src/archive/object-storage/s3-bucket-operations.ts";
 import { listGenerations } from "../../../src/archive/volume/generation-directories.ts";
 import { claimVolume } from "../../../src/archive/volume/volume-ownership.ts";
-import { canInstallPackages } from "../../cluster/packages.ts";
 import { until } from "../../cluster/run.ts";
 import { naming } from "../../naming.ts";
-import { createStoreIdentity, startTlsFront } from "../../unit/archive/object-storage/network-fixture.ts";
+import {
+  createStoreIdentity,
+  listen,
+  startProxy,
+  startTlsFront,
+} from "../../unit/archive/object-storage/network-fixture.ts";
 import { saveRandom } from "../../unit/archive/object-storage/random-archive.ts";
 import { startCluster } from "../engine/members.ts";
+import type { Azurite } from "./azurite.ts";
+import { azureAccount, startAzurite } from "./azurite.ts";
 import { createJobControl, readSampleCounts, waitForHigherCounts } from "./jobs.ts";
 import { type ObjectStore, startObjectStore, storeCredentials } from "./object-store.ts";
 import { nonce, startArchiveProgram } from "./program.ts";
 import { sampleClasses } from "./sample-classes.ts";
 
 const signal = new AbortController().signal;
-const archiveLocation = "s3://backups/demo/orders";
 const directory = mkdtempSync(join(tmpdir(), "jet-storage-"));
 let store: ObjectStore;
 let client: S3Client;
+let azurite: Azurite;
 
-const awsEnvironment = {
+const credentials = {
+  AZURE_STORAGE_KEY: azureAccount.key,
   AWS_ACCESS_KEY_ID: storeCredentials.accessKeyId,
   AWS_SECRET_ACCESS_KEY: storeCredentials.secretAccessKey,
   AWS_EC2_METADATA_DISABLED: "true",
 };
 
-async function runAgainstStore(command: string, ...argv: string[]) {
+const endpointOf = (location: string) => (location.startsWith("s3:") ? store : azurite).endpoint;
+const wrongCredentials = { AWS_SECRET_ACCESS_KEY: "another", AZURE_STORAGE_KEY: btoa("another") };
+
+function runAgainstStore(command: string, ...argv: string[]) {
+  return runUntilAborted(signal, command, argv);
+}
+
+async function runUntilAborted(signal: AbortSignal, command: string, argv: readonly string[]) {
   const [printed, errors]: [string[], string[]] = [[], []];
   const output: Output = { print: (text) => printed.push(text), printError: (text) => errors.push(text) };
-  const access = ["--endpoint", store.endpoint, "--path-style", "--json"];
+  const access = ["--endpoint", endpointOf(argv[0]!), "--path-style", "--json"];
   const code = await runStorageCommand([command, ...access, ...argv], {
     output,
     signal,
@@ -74,19 +92,27 @@ const fileDigests = (from: string) =>
       .digest("hex"),
   ]);
 
-describe.skipIf(!(await canInstallPackages()))("archives in a real S3 server", () => {
-  beforeAll(async () => {
-    Object.assign(process.env, awsEnvironment);
-    store = await startObjectStore();
-    client = await openClient({ endpoint: store.endpoint, pathStyle: true });
-    await client.send(new CreateBucketCommand({ Bucket: "backups" }));
-  });
+beforeAll(async () => {
+  Object.assign(process.env, credentials);
+  [store, azurite] = await Promise.all([startObjectStore(), startAzurite()]);
+  client = await openClient({ endpoint: store.endpoint, pathStyle: true });
+  await client.send(new CreateBucketCommand({ Bucket: "backups" }));
+});
+beforeEach(() => {
+  Object.assign(process.env, credentials);
+});
+afterAll(async () => {
+  client?.destroy();
+  await store?.[Symbol.asyncDispose]();
+  await azurite?.[Symbol.asyncDispose]();
+  rmSync(directory, { recursive: true, force: true });
+});
 
-  afterAll(async () => {
-    client?.destroy();
-    await store?.[Symbol.asyncDispose]();
-    rmSync(directory, { recursive: true, force: true });
-  });
+describe.each([
+  { server: "an S3 server", root: "s3:/", path: "", missing: "NoSuchBucket" },
+  { server: "Azurite", root: "azure://shop", path: "/shop", missing: "create the container" },
+])("archives in $server", ({ root, path, missing }) => {
+  const archiveLocation = `${root}/backups/demo/orders`;
 
   test("survive a multipart upload and download unchanged, and older generations are removed", async () => {
     const volume = await freshVolume();
@@ -112,23 +138,10 @@ describe.skipIf(!(await canInstallPackages()))("archives in a real S3 server", (
     expect(fileDigests(fetched!.directory)).toEqual(fileDigests(saved));
   });
 
-  test("share the store with a JetJob's JAR, which is fetched over HTTPS with a private CA", async () => {
-    const { identity, caFile } = await createStoreIdentity(directory);
-    await using front = await startTlsFront(identity, store.endpoint);
-    const [key, file] = ["jobs/größe 1+2%20?.jar", join(directory, "job.jar")];
-    await client.send(new PutObjectCommand({ Bucket: "backups", Key: key, Body: "classes" }));
-    const access = { endpoint: front.url, pathStyle: true, caFile };
-    const fetch = (name: string) =>
-      fetchJar({ kind: "fetch-jar", source: parseJarSource(`s3://backups/${name}`)!, access, file }, signal);
-    await fetch(key);
-    expect(readFileSync(file, "utf8")).toBe("classes");
-    await expect(fetch("missing.jar")).rejects.toThrow(/s3:\/\/backups\/missing.jar.*NoSuchKey/);
-  });
-
   test.each([3, 20])("are uploaded and downloaded over HTTPS with a private CA at %i MB", async (megabytes) => {
     const { identity, caFile } = await createStoreIdentity(directory);
-    await using front = await startTlsFront(identity, store.endpoint);
-    const access = [`s3://backups/tls/${megabytes}`, "--endpoint", front.url, "--ca", caFile];
+    await using front = await startTlsFront(identity, endpointOf(root));
+    const access = [`${root}/backups/tls/${megabytes}`, "--endpoint", front.url + path, "--ca", caFile];
     const volume = await freshVolume();
     const { nonce } = await saveRandom(volume, megabytes);
     expect(await runAgainstStore("upload", ...access, `--directory=${volume}`)).toMatchObject({
@@ -142,18 +155,148 @@ describe.skipIf(!(await canInstallPackages()))("archives in a real S3 server", (
   test("count as absent only in an existing bucket that the credentials can list", async () => {
     const download = async (location: string) =>
       runAgainstStore("download", location, `--directory=${await freshVolume()}`, "--allow-empty");
-    expect(await download("s3://backups/demo/new")).toMatchObject({ code: 0, result: { noBackup: true } });
-    expect(await download("s3://missing/demo/new")).toMatchObject({ code: 1, errors: naming("NoSuchBucket") });
-    process.env["AWS_SECRET_ACCESS_KEY"] = "another";
-    const refused = await download("s3://backups/demo/new");
-    Object.assign(process.env, awsEnvironment);
+    expect(await download(`${root}/backups/demo/new`)).toMatchObject({ code: 0, result: { noBackup: true } });
+    expect(await download(`${root}/missing/demo/new`)).toMatchObject({ code: 1, errors: naming(missing) });
+    Object.assign(process.env, wrongCredentials);
+    const refused = await download(`${root}/backups/demo/new`);
     expect(refused).toMatchObject({ code: 1, result: undefined });
+  });
+
+  test("require valid credentials and an existing bucket", async () => {
+    expect(await runAgainstStore("list", `${root}/backup/demo`)).toMatchObject({
+      code: 1,
+      errors: naming(`${root}/backup/demo`),
+    });
+    Object.assign(process.env, wrongCredentials);
+    const refused = await runAgainstStore("list", archiveLocation);
+    expect(refused).toMatchObject({ code: 1, errors: naming(archiveLocation, "correct the credentials") });
+  });
+
+  test("stay intact when the next upload through a proxy is interrupted, which can then be repeated", async () => {
+    const location = `${root}/backups/demo/interrupted`;
+    const volume = await freshVolume();
+    const upload = [location, `--directory=${volume}`, "--keep=1"];
+    const newest = async () =>
+      (await runAgainstStore("download", location, `--directory=${await freshVolume()}`)).result.nonce;
+    const first = await saveRandom(volume, 1);
+    await runAgainstStore("upload", ...upload);
+    const second = await saveRandom(volume, 30);
+    await using proxy = await startProxy(new URL(endpointOf(root)).origin);
+    stubEnvironment({ http_proxy: proxy.url, no_proxy: "none.test" });
+    const stop = new AbortController();
+    const sending = runUntilAborted(stop.signal, "upload", [...upload, "--env-proxy", "--bytes-per-second=8000000"]);
+    await until("the second part", async () => proxy.seen.bytes > 9e6 || undefined, {
+      timeoutMillis: 60_000,
+      everyMillis: 1,
+    });
+    stop.abort(new Error("interrupted by SIGTERM"));
+    expect(await sending).toMatchObject({ code: 143, errors: naming("interrupted") });
+    expect(await newest()).toBe(first.nonce);
+    expect(await runAgainstStore("upload", ...upload)).toMatchObject({ code: 0, result: { removed: 1 } });
+    expect(await newest()).toBe(second.nonce);
+    // Without --env-proxy, the variable has no effect.
+    expect(proxy.seen.bytes).toBeLessThan(30e6);
+  });
+});
+
+function stubEnvironment(variables: Readonly<Record<string, string>>): void {
+  for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
+  onTestFinished(() => void vi.unstubAllEnvs());
+}
+
+describe("Azure's client", () => {
+  const location = "azure://shop/backups/demo/azure";
+
+  test.for([
+    { permissions: "rwdl", hours: 1, code: 0, errors: "" },
+    { permissions: "rl", hours: 1, code: 1, errors: naming("permissions rwdl") },
+    { permissions: "rwdl", hours: -1, code: 1, errors: naming("expired") },
+  ])(
+    "exits with $code for a SAS token with $permissions and $hours hours left",
+    async ({ permissions, hours, ...expected }) => {
+      const expiresOn = new Date(Date.now() + hours * 3_600_000);
+      const url = new URL(
+        await azurite.container.generateSasUrl({ permissions: ContainerSASPermissions.parse(permissions), expiresOn }),
+      );
+      const secret = mkdtempSync(join(directory, "secret-"));
+      writeFileSync(join(secret, "AZURE_STORAGE_SAS_TOKEN"), `\ufeff${url.search}\r\n`);
+      const volume = await freshVolume();
+      await saveRandom(volume, 1);
+      const sent = await runAgainstStore("upload", location, `--directory=${volume}`, `--credentials=${secret}`);
+      expect(sent).toMatchObject(expected);
+      expect(JSON.stringify(sent)).not.toContain("sig=");
+    },
+  );
+
+  test("names the keys that the Secret lacks", async () => {
+    const { errors } = await runAgainstStore(
+      "list",
+      location,
+      `--credentials=${directory}`,
+      "--spec-field=spec.backup.to.azure",
+    );
+    expect(errors).toEqual(naming("AZURE_STORAGE_KEY", "spec.backup.to.azure.credentialsSecretRef"));
+  });
+
+  test("gives up on a frozen server", async () => {
+    const retryPolicy = { attempts: 2, firstPauseMillis: 1, idleTimeoutMillis: 200 };
+    using bucket = await openBucket(parseLocation(location)!, { endpoint: azurite.endpoint, retryPolicy });
+    azurite.server.pause();
+    onTestFinished(() => azurite.server.resume());
+    await expect(bucket.put("frozen", "x", signal)).rejects.toThrow("no data received");
+  });
+
+  test("exchanges the pod's token for that of its workload identity", async () => {
+    const { identity, caFile } = await createStoreIdentity(directory);
+    const seen: string[] = [];
+    // Microsoft Entra has no emulator. This server plays its token endpoint, and a store that accepts every write.
+    const server = createServer(identity, async (request, response) => {
+      seen.push(request.headers.authorization ?? Buffer.concat(await collectAll<Buffer>(request)).toString());
+      if (request.method === "PUT") return void response.writeHead(201).end();
+      const issuer = `https://${request.headers.host}/tenant`;
+      const endpoints = { issuer, token_endpoint: issuer, authorization_endpoint: issuer, jwks_uri: issuer };
+      response.end(
+        JSON.stringify({ ...endpoints, access_token: "exchanged", token_type: "Bearer", expires_in: 3_600 }),
+      );
+    });
+    await using azure = await listen(server, "https");
+    const tokenFile = join(directory, "token");
+    writeFileSync(tokenFile, "token-of-the-pod");
+    stubEnvironment({
+      AZURE_STORAGE_KEY: "",
+      AZURE_AUTHORITY_HOST: azure.url,
+      AZURE_TENANT_ID: "tenant",
+      AZURE_CLIENT_ID: "client",
+      AZURE_FEDERATED_TOKEN_FILE: tokenFile,
+    });
+    using bucket = await openBucket(parseLocation(location)!, { endpoint: `${azure.url}/shop`, caFile });
+    await bucket.put("key", "x", signal);
+    expect(seen.slice(-3)).toEqual([
+      naming("client_assertion=token-of-the-pod"),
+      "Bearer exchanged",
+      "Bearer exchanged",
+    ]);
+  });
+});
+
+describe("archives in an S3 server", () => {
+  test("share the store with a JetJob's JAR, which is fetched over HTTPS with a private CA", async () => {
+    const { identity, caFile } = await createStoreIdentity(directory);
+    await using front = await startTlsFront(identity, store.endpoint);
+    const [key, file] = ["jobs/größe 1+2%20?.jar", join(directory, "job.jar")];
+    await client.send(new PutObjectCommand({ Bucket: "backups", Key: key, Body: "classes" }));
+    const access = { endpoint: front.url, pathStyle: true, caFile };
+    const fetch = (name: string) =>
+      fetchJar({ kind: "fetch-jar", source: parseJarSource(`s3://backups/${name}`)!, access, file }, signal);
+    await fetch(key);
+    expect(readFileSync(file, "utf8")).toBe("classes");
+    await expect(fetch("missing.jar")).rejects.toThrow(/s3:\/\/backups\/missing.jar.*NoSuchKey/);
   });
 
   test("leave no unfinished multipart upload behind", async () => {
     const volume = await freshVolume();
     const { nonce } = await saveRandom(volume, 1);
-    const bucket = new Bucket("backups", client);
+    const bucket = new S3Bucket("backups", client);
     const unfinished = () => collectAll(bucket.unfinishedUploads("demo/unfinished/", signal));
     const Key = `demo/unfinished/generation-1-${nonce}/0000-0.entries`;
     await client.send(new CreateMultipartUploadCommand({ Bucket: "backups", Key }));
@@ -171,7 +314,7 @@ describe.skipIf(!(await canInstallPackages()))("archives in a real S3 server", (
   });
 
   test("are listed beyond the first page", async () => {
-    const bucket = new Bucket("backups", client);
+    const bucket = new S3Bucket("backups", client);
     const keys = Array.from({ length: 1_100 }, (_, index) => `pages/${String(index).padStart(4, "0")}`);
     for (let at = 0; at < keys.length; at += 50) {
       await Promise.all(keys.slice(at, at + 50).map((key) => bucket.put(key, "x", signal)));
@@ -183,7 +326,7 @@ describe.skipIf(!(await canInstallPackages()))("archives in a real S3 server", (
     const volume = await freshVolume();
     const { nonce } = await saveRandom(volume, 60);
     const sending = runAgainstStore("upload", "s3://backups/demo/killed", `--directory=${volume}`);
-    const bucket = new Bucket("backups", client);
+    const bucket = new S3Bucket("backups", client);
     const begun = async () => (await collectAll(bucket.unfinishedUploads("demo/killed/", signal)))[0];
     await until("the upload to begin", begun, { timeoutMillis: 60_000, everyMillis: 1 });
     await store.gateway.stop("SIGKILL");
@@ -239,16 +382,5 @@ describe.skipIf(!(await canInstallPackages()))("archives in a real S3 server", (
     for (const [key, now] of await waitForHigherCounts(prices, "totals", before)) {
       expect({ key, ...now }).toMatchObject({ key, right: true, origin: before.get(key)!.origin });
     }
-  });
-
-  test("require valid credentials and an existing bucket", async () => {
-    expect(await runAgainstStore("list", "s3://backup/demo")).toMatchObject({
-      code: 1,
-      errors: naming("s3://backup/demo"),
-    });
-    process.env["AWS_SECRET_ACCESS_KEY"] = "another";
-    const refused = await runAgainstStore("list", archiveLocation);
-    Object.assign(process.env, awsEnvironment);
-    expect(refused).toMatchObject({ code: 1, errors: naming(archiveLocation, "correct the credentials") });
   });
 });

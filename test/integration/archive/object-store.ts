@@ -33,7 +33,7 @@ interface StoreLocation {
   readonly within: (argv: readonly string[]) => readonly string[];
 }
 
-const loopbackLocation: StoreLocation = { address: "127.0.0.1", within: (argv) => argv };
+export const loopbackLocation: StoreLocation = { address: "127.0.0.1", within: (argv) => argv };
 
 /**
  * Starts an empty object store.

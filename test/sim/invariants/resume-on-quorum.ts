@@ -1,3 +1,4 @@
+import { annotation } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { majorityOf } from "../../../src/hazelcast/majority-arithmetic.ts";
 import type { Job } from "../model/jobs.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";
@@ -34,7 +35,11 @@ export const resumeOnQuorum: Invariant = {
     "a job is resumed only in a single complete view with more than half of the earlier members, and never against its user's intent",
   resumed(world, job, subcluster) {
     const operation = world.ledger?.operation;
-    const violation = operation ? undefined : checkResumeAfterLoss(world, job);
+    const { spec, metadata } = world.cluster ?? {};
+    const isReleased = metadata?.annotations?.[annotation.accept]?.includes("resume-jobs");
+    if (spec?.restoreFrom?.suspendJobs && !isReleased) return `${job.id} resumed although it was to stay suspended`;
+    const violation =
+      operation || (isReleased && world.ledger?.jobsOnHold) ? undefined : checkResumeAfterLoss(world, job);
     if (violation) return violation;
     // An operation lists its jobs when it begins. The engine does not report who suspended a job after that.
     const early = (job.suspensionAskedAt ?? Number.POSITIVE_INFINITY) < jobListTime(world) - observationWindowMillis;

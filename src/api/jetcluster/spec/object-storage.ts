@@ -58,7 +58,7 @@ const variable = z
     rules({ rule: "!(has(self.value) && has(self.valueFrom))", message: "set either value or valueFrom, not both" }),
   );
 
-const s3 = z
+export const s3 = z
   .object({
     bucket: text(128).meta({ description: "The name of an existing bucket.", ...rules(bucketRule) }),
     prefix: text(512)
@@ -108,9 +108,51 @@ const s3 = z
     "A bucket in Amazon S3 or an S3-compatible store. docs/guide/backup-and-recovery.md lists the required permissions.",
   );
 
-export const backupTarget = z
-  .object({ s3 })
-  .describe("Where to upload each verified backup. If unset, backups are only kept on the archive volume.");
+const azure = z
+  .object({
+    account: text(128).meta({
+      description: "The name of the storage account.",
+      ...rules(patternRule("[a-z0-9]{3,24}", "a storage account name", "of 3 to 24 lowercase letters or digits")),
+    }),
+    container: text(128).meta({
+      description: "The name of an existing container.",
+      ...rules(
+        patternRule(
+          "[a-z0-9][-a-z0-9]{1,61}[a-z0-9]",
+          "a container name",
+          "of 3 to 63 lowercase letters, digits or hyphens (a path belongs in prefix)",
+        ),
+      ),
+    }),
+    prefix: s3.shape.prefix,
+    endpoint: text(512)
+      .meta({
+        description: "The URL of the account. Defaults to `https://ACCOUNT.blob.core.windows.net`.",
+        ...rules({
+          rule: `${endpointRule.rule} && !self.contains('?')`,
+          message: "must be the account's URL with http or https; a SAS token belongs in credentialsSecretRef",
+        }),
+      })
+      .exactOptional(),
+    credentialsSecretRef: z
+      .object({ name: secretName })
+      .describe(
+        "A Secret with the key AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN. If unset, the workload identity of `serviceAccountName` is used.",
+      )
+      .exactOptional(),
+    serviceAccountName: s3.shape.serviceAccountName,
+    authorityConfigMapRef: s3.shape.authorityConfigMapRef,
+    env: s3.shape.env,
+  })
+  .describe("A container in Azure Blob Storage.");
+
+const stores = { s3: s3.exactOptional(), azure: azure.exactOptional() };
+const oneStore = { rule: "has(self.s3) != has(self.azure)", message: "set exactly one of s3 and azure" };
+
+export const backupTarget = z.object(stores).meta({
+  description: "Where to upload each verified backup. If unset, backups are only kept on the archive volume.",
+  ...rules(oneStore),
+});
 
 const restoreFromImmutable = {
   rule: "self == oldSelf",
@@ -122,20 +164,33 @@ const namedBackupRequired = {
   message: "ifNoBackup: StartEmpty cannot be combined with name, because a named backup must exist; remove one of them",
 };
 
+/** Operator 0.3.0 would ignore `suspendJobs` and resume the jobs. It refuses these names, so it starts nothing. */
+const suspensionNeedsId = {
+  rule: "!has(self.suspendJobs) || !self.suspendJobs || has(self.name) && (self.name == 'latest' || self.name.startsWith('backup-'))",
+  message: "suspendJobs needs name: latest, or an ID such as name: backup-7",
+};
+
 export const restoreFrom = z
   .object({
-    s3,
+    ...stores,
     name: text(64)
       .meta({
-        description: "The number or directory name of the backup, such as `7`. Defaults to the newest complete backup.",
+        description:
+          "The ID, number or directory name of the backup, such as `backup-7`. Unset or `latest` means the newest complete backup.",
         ...rules(
           patternRule(
-            "(generation-)?[1-9][0-9]{0,8}(-[0-9a-f]{16})?",
+            "(latest|(generation-|backup-)?[1-9][0-9]{0,8}(-[0-9a-f]{16})?)",
             "a backup number",
-            "such as 7, or a directory name such as generation-7-0123456789abcdef",
+            "such as 7, an ID such as backup-7, latest, or a directory name such as generation-7-0123456789abcdef",
           ),
         ),
       })
+      .exactOptional(),
+    suspendJobs: z
+      .boolean()
+      .describe(
+        "Keeps all jobs suspended, and deploys no JetJob, until you accept `resume-jobs`. It needs `name` to be `latest` or an ID.",
+      )
       .exactOptional(),
     ifNoBackup: z
       .enum(["Wait", "StartEmpty"])
@@ -150,7 +205,11 @@ export const restoreFrom = z
       "The backup that a new cluster starts from. It may come from a cluster with any name, " +
       "namespace and size. If `version` is unset, the backup's engine version is used. " +
       "This field only applies at creation and can be removed later.",
-    ...rules(restoreFromImmutable, namedBackupRequired),
+    ...rules(restoreFromImmutable, namedBackupRequired, oneStore, suspensionNeedsId),
   });
 
-export type ObjectStorage = z.output<typeof s3>;
+export type ObjectStorage = z.output<typeof s3> | z.output<typeof azure>;
+
+export function storageOf(target: z.output<typeof backupTarget> | undefined): ObjectStorage | undefined {
+  return target?.s3 ?? target?.azure;
+}

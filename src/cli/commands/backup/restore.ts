@@ -41,7 +41,10 @@ If the command fails or is interrupted, run it again to continue.`,
     { name: "NAME", required: true },
     { name: "ID", required: true },
   ],
-  options: { from: fromOption },
+  options: {
+    from: fromOption,
+    "suspend-jobs": { type: "boolean", description: "keep all jobs suspended until you accept resume-jobs" },
+  },
   examples: ["kubectl jet backup restore orders backup-7", "kubectl jet backup restore orders backup-7 --from=bucket"],
   accepts: { json: true },
   async run({ connect, positionals: [word = "", id = ""], optionValues, terminal, json }) {
@@ -49,8 +52,14 @@ If the command fails or is interrupted, run it again to continue.`,
     const place = parsePlace(optionValues.from);
     const session = connect();
     const cluster = await readCluster(session, word);
-    const request = await restore({ session, initial: cluster, show: createProgressPrinter(terminal) }, id, place);
+    const options = optionValues["suspend-jobs"] ? ({ suspendJobs: true } as const) : {};
+    const context = { session, initial: cluster, options, show: createProgressPrinter(terminal) };
+    const request = await restore(context, id, place);
     const { namespace, name } = cluster.metadata;
+    if ((await fetchLedger(context))?.jobsOnHold)
+      context.show(
+        `The jobs stay suspended. To resume them: ${session.plugin(`accept ${name} resume-jobs -n ${namespace}`)}`,
+      );
     await terminal.print(
       json
         ? formatJson({ namespace, name, id: fullBackupId(request), source: request.source })
@@ -64,6 +73,7 @@ interface RestoreContext {
   readonly session: Session;
   /** The JetCluster as it was when the command started. */
   readonly initial: JetCluster;
+  readonly options: Pick<RestoreRequest, "suspendJobs">;
   readonly show: ShowProgress;
 }
 
@@ -78,17 +88,22 @@ async function restore(
 ): Promise<RestoreRequest> {
   const { session, initial, show } = context;
   const ifSame = (request: RestoreRequest | undefined) =>
-    request && hasId(request, id) && (place ?? request.source) === request.source ? request : undefined;
+    request &&
+    hasId(request, id) &&
+    (place ?? request.source) === request.source &&
+    request.suspendJobs === context.options.suspendJobs
+      ? request
+      : undefined;
   const starting = ifSame(startingRequest(initial, await fetchLedger(context)));
   if (starting) return await awaitReady(context, starting);
   let request = ifSame(initial.spec.suspend ? currentRestoreRequest(initial.metadata) : undefined);
   if (!request) {
     rejectIfUnrestorable(session, initial);
     show(`Looking for ${id}.`);
-    request = resolveId(buildCatalog(await findCopies(session, initial, place)), id);
+    request = { ...resolveId(buildCatalog(await findCopies(session, initial, place)), id), ...context.options };
     await stopAndRequest(context, request);
   }
-  show("Waiting for the cluster to stop and for the backup to be verified.");
+  show("Waiting for the backup to be verified and for the cluster to stop.");
   await awaitSelection(context, request);
   await start(context, request);
   return await awaitReady(context, request);
@@ -170,10 +185,24 @@ async function awaitSelection(context: RestoreContext, request: RestoreRequest):
   await poll(session, async (waitedMillis) => {
     const cluster = await readCluster(session, initial.metadata.name);
     const value = requireRequest(cluster, request);
-    if ((await fetchLedger(context))?.accepted === value) return true;
+    const ledger = await fetchLedger(context);
+    if (ledger?.accepted === value) return true;
+    const { status, reason } = findCondition(cluster, "Stalled") ?? {};
+    const isRefused = isObserved(cluster) && status === "True" && reason === "RestoreFailed";
+    if (isRefused && ledger && !ledger.stopped && !ledger.operation && !initial.spec.suspend) {
+      // With the request in place, the next edit of the spec would stop the cluster.
+      await start(context, request);
+      throw new Refused(`${describeRefusal(cluster)}. The restore is canceled, and the cluster keeps running.`);
+    }
     followStatus(context, cluster, waitedMillis, advice);
     return undefined;
   });
+}
+
+function describeRefusal({ status }: JetCluster): string {
+  const { observed = "the copy cannot be restored", remedy = "" } = status?.blockedBy?.[0] ?? {};
+  // Any other remedy assumes that the operator keeps trying.
+  return remedy.startsWith("nothing was stopped") ? `${observed}; ${remedy}` : observed;
 }
 
 async function start({ session, initial }: RestoreContext, request: RestoreRequest): Promise<void> {

@@ -15,7 +15,7 @@ import { archivePvc } from "../../core/desired/archive/archive-pvc.ts";
 import { type DesiredContext, desiredClusterName } from "../../core/desired/desired-state-inputs.ts";
 import { isLedgerIdle, type Ledger } from "../../core/ledger/ledger.ts";
 import { type ClaimRecord, toClaimRecord } from "../../core/ledger/pvc-recovery-annotation.ts";
-import { mayReplaceVolume } from "../../core/ledger/stop-transitions.ts";
+import { mayReplaceVolume } from "../../core/model/archive/restore-request-annotation.ts";
 import type { ClaimFacts } from "../../core/model/child-object-facts.ts";
 import type { Observation } from "../../core/model/observation.ts";
 import { observedLedger } from "../../core/model/observed-ledger.ts";
@@ -71,7 +71,9 @@ async function createArchivePvc(
 ): Promise<KubeObject | undefined> {
   const claim = archivePvc(context);
   // Before a ledger exists, the PVC is needed only if the new cluster restores from a backup.
-  const isNeeded = ledger ? isNoArchiveExpected(ledger) : !observation.statefulSet && context.cluster.spec.restoreFrom;
+  const isNeeded = ledger
+    ? isNoArchiveExpected(ledger, context)
+    : !observation.statefulSet && context.cluster.spec.restoreFrom;
   if (!claim || observation.archive?.claim || !isNeeded) return undefined;
   const { name = "", namespace = "" } = claim.metadata ?? {};
   const ref = { resource: resources.persistentVolumeClaims, namespace, name };
@@ -90,8 +92,8 @@ async function createArchivePvc(
  */
 const sharedIdentity = { [annotation.sharedIdentity]: "true" };
 
-function isNoArchiveExpected(ledger: Ledger): boolean {
-  return mayReplaceVolume(ledger) && (!ledger.archive || ledger.archive.unreadable !== undefined);
+function isNoArchiveExpected(ledger: Ledger, { cluster }: DesiredContext): boolean {
+  return mayReplaceVolume(ledger, cluster.metadata) && (!ledger.archive || ledger.archive.unreadable !== undefined);
 }
 
 type PvcState = Pick<ClaimFacts, "name" | "uid" | "requested" | "stamp" | "deletedWithCluster">;

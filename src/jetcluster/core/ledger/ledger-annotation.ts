@@ -4,6 +4,7 @@ import * as z from "zod";
 import { withLegacyOperation, withoutLegacyOperation } from "./convert-legacy-operation.ts";
 import {
   autoscalingVersion,
+  backupOptionsVersion,
   jobLockVersion,
   type Ledger,
   ledgerSchema,
@@ -30,7 +31,7 @@ export function readLedger(annotation: string | undefined): LedgerReading {
     return { kind: "damaged", detail: "not JSON" };
   }
   const version = anyLedgerSchema.safeParse(json);
-  if (version.success && version.data.v > autoscalingVersion) return { kind: "tooNew", version: version.data.v };
+  if (version.success && version.data.v > backupOptionsVersion) return { kind: "tooNew", version: version.data.v };
   const isGuarded = version.success && version.data.v >= rollbackGuardVersion;
   const parsed = ledgerSchema.safeParse(isGuarded ? { ...Object(json), v: ledgerVersion } : json);
   if (parsed.success) return { kind: "ledger", ledger: withoutLegacyOperation(parsed.data) };
@@ -39,6 +40,11 @@ export function readLedger(annotation: string | undefined): LedgerReading {
 }
 
 export function writeLedger(ledger: Ledger, v: number = ledgerVersion): string {
-  const needed = Math.max(v, ledger.jobLock ? jobLockVersion : 0, ledger.autoscaledReplicas ? autoscalingVersion : 0);
+  const needed = Math.max(
+    v,
+    ledger.jobLock ? jobLockVersion : 0,
+    ledger.autoscaledReplicas ? autoscalingVersion : 0,
+    ledger.jobsOnHold || ledger.usesAzure ? backupOptionsVersion : 0,
+  );
   return JSON.stringify({ ...withLegacyOperation(ledger), v: needed });
 }

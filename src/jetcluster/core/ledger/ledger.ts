@@ -30,6 +30,12 @@ export const jobLockVersion = 3;
 export const autoscalingVersion = 4;
 
 /**
+ * The version number of the same format while it has `jobsOnHold` or `usesAzure`. An earlier operator version would
+ * resume the JetJobs, or fail to build the backups.
+ */
+export const backupOptionsVersion = 5;
+
+/**
  * A membership change, in which members join, leave or are replaced. It has no steps: each field is an independent
  * fact, and every reconcile decides what comes next. The size before the change is `formedSize`.
  */
@@ -122,6 +128,14 @@ export const ledgerSchema = z.object({
   /** The newest verified archive. After a lossless stop, the cluster is restored from it. */
   archive: archiveSchema.optional(),
   pendingRestore: pendingRestoreSchema.optional(),
+  /** The value of the restore annotation for which the members may stop, because its copy is intact and fits. */
+  checkedRestore: z.string().optional(),
+  /**
+   * Set from a restore with suspended jobs until the user accepts `resume-jobs`. Meanwhile the operator starts no job.
+   * It has the IDs of the jobs that would otherwise have been resumed.
+   */
+  jobsOnHold: z.array(z.string()).optional(),
+  usesAzure: z.literal(true).optional(),
   /** The last restore that went back in time. A start from the archive of the preceding stop does not count. */
   restored: restoredSchema.optional(),
   /** Recorded only with `spec.backup.autoRestore`. After a total loss, these are the members of the lost cluster. */

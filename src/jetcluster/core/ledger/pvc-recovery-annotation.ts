@@ -26,6 +26,7 @@ const claimRecordSchema = z.object({
   unsaved: unsavedSchema.optional(),
   /** An unacknowledged loss from before the archive was saved. A deletion saves whatever is left. */
   earlierLoss: ledgerSchema.shape.earlierLoss,
+  jobsOnHold: ledgerSchema.shape.jobsOnHold,
   /** True if the archive holds all the cluster's state, because the cluster is stopping, stopped or being restored. */
   stopped: z.literal(true).optional(),
   /**
@@ -57,6 +58,7 @@ export function toClaimRecord(ledger: Ledger, clusterName: string): ClaimRecord 
     ...(lost && { unsaved: lost, ...(clusterId !== undefined && { clusterId }) }),
     ...(saved && isOnlyInArchive(ledger) && { stopped: true as const }),
     ...(loss && { earlierLoss: { says: loss.says, certain: loss.certain } }),
+    ...(ledger.jobsOnHold && { jobsOnHold: ledger.jobsOnHold }),
     ...(suspended.length > 0 && { suspended: [...suspended] }),
     ...(waiting.length > 0 && { waiting }),
   };

@@ -15,6 +15,7 @@ interface RecoveredFields {
   readonly archive?: Archive | undefined;
   readonly unsaved?: Ledger["unsaved"];
   readonly earlierLoss?: Ledger["earlierLoss"];
+  readonly jobsOnHold?: Ledger["jobsOnHold"];
   readonly suspended?: readonly SuspendedJob[];
   readonly waiting?: readonly WaitingJob[];
 }
@@ -45,6 +46,7 @@ export function reopenLedger(recovered: RecoveredFields, start: ReopenOptions): 
     ...(recovered.clusterId !== undefined && { clusterId: recovered.clusterId }),
     ...(recovered.unsaved && { unsaved: recovered.unsaved }),
     ...(recovered.earlierLoss && { earlierLoss: recovered.earlierLoss }),
+    ...(recovered.jobsOnHold && { jobsOnHold: recovered.jobsOnHold }),
     // If the members turn out to be a new cluster, the user can restore this archive.
     ...(recovered.archive && { archive: recovered.archive }),
     ...(recovered.waiting?.length && { jobs: { waiting: [...recovered.waiting], vanished: [] } }),

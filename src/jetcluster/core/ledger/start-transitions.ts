@@ -136,7 +136,10 @@ export function finishLoadingSnapshots(ledger: Ledger, named: readonly string[],
 export function beginReleasing(ledger: Ledger, identity: ClusterIdentity, at: string): Ledger {
   const next = enterStep(ledger, "Releasing", at);
   const recorded = withRestoreRecorded(recordClusterIdentity(ledger, identity), at);
-  return { ...recorded, operation: requireOperation(next, "Start") };
+  const operation = requireOperation(next, "Start");
+  if (!ledger.jobsOnHold) return { ...recorded, operation };
+  const jobsOnHold = [...new Set([...ledger.jobsOnHold, ...(operation.jobs ?? []).map(({ id }) => id)])];
+  return { ...recorded, jobsOnHold, operation: { ...operation, jobs: [] } };
 }
 
 function withRestoreRecorded({ pendingRestore, ...ledger }: Ledger, at: string): Ledger {

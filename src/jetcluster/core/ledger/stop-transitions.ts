@@ -254,8 +254,3 @@ export function finishStop(ledger: Ledger, at: string, message?: string): Ledger
 export function markUnreadable(ledger: Ledger, archive: Archive, problem: string): Ledger {
   return { ...withNextEpoch(ledger), archive: { ...archive, unreadable: problem.slice(0, 300) } };
 }
-
-/** Between a stop and a start, the volume holds the only state, and an empty one must not take its place. */
-export function mayReplaceVolume({ stopped, operation }: Ledger): boolean {
-  return stopped === undefined && operation?.kind !== "Stop" && operation?.kind !== "Start";
-}

@@ -31,6 +31,7 @@ export interface RecoveredState {
   /** What was lost when the earlier JetCluster was deleted. */
   readonly unsaved: ClaimRecord["unsaved"];
   readonly earlierLoss?: ClaimRecord["earlierLoss"];
+  readonly jobsOnHold?: ClaimRecord["jobsOnHold"];
   /** The newest verified archive. */
   readonly archive: Archive | undefined;
   /**
@@ -72,6 +73,7 @@ export function recoverState(observation: Observation): RecoveredState | undefin
     clusterId: keepsStateOnMemberVolumes(observation) ? undefined : (status?.clusterId ?? newest?.clusterId),
     unsaved: newest?.unsaved,
     earlierLoss: newest?.earlierLoss,
+    jobsOnHold: newest?.jobsOnHold,
     archive: newest?.archive,
     stopped: newest?.stopped ?? false,
     suspended: newest?.suspended ?? [],

@@ -1,7 +1,7 @@
 import { clusterContext } from "../model/cluster-context.ts";
 import type { Observation } from "../model/observation.ts";
-import { selectBackup } from "./archive/apply-restore-request.ts";
-import { recordNewestBackup } from "./archive/configure-and-record-backups.ts";
+import { checkRequestedBackup, selectBackup } from "./archive/apply-restore-request.ts";
+import { recordBackupTarget, recordNewestBackup } from "./archive/configure-and-record-backups.ts";
 import { deleteUnwantedArchiveJob } from "./archive/manage-archive-job.ts";
 import { recordLostVolume } from "./archive/record-lost-volume.ts";
 import { recordMemberPods } from "./archive/record-member-pods.ts";
@@ -13,6 +13,7 @@ import { ledgerReadable, namesFree, notPaused, statefulSetNotDeleting } from "./
 import { continueOperation } from "./continue-operation.ts";
 import { grantJobLock, releaseJobLock, withJobLockRespected } from "./jobs/grant-and-release-job-lock.ts";
 import { resumeNextWaitingJob } from "./jobs/resume-jobs-after-member-loss.ts";
+import { resumeJobsOnHold } from "./jobs/resume-jobs-on-hold.ts";
 import { trackJetJobsToResubmit } from "./jobs/track-jet-jobs-to-resubmit.ts";
 import { applySpecChanges } from "./lifecycle/apply-spec-changes.ts";
 import { bootstrap } from "./lifecycle/bootstrap.ts";
@@ -62,6 +63,7 @@ const rules: readonly Rule[] = [
     recordMemberPods,
     recordMembers,
     recordNewestBackup,
+    recordBackupTarget,
     recordLostVolume,
     followRecommendation,
     // Continue the operation in progress, or handle a stopped cluster.
@@ -72,8 +74,10 @@ const rules: readonly Rule[] = [
     identifyCluster,
     restoreAfterTotalLoss,
     restoreAfterPartialLoss,
+    checkRequestedBackup,
     withJobLockRespected(stopIfRequested),
     blockOnTotalLoss,
+    resumeJobsOnHold,
     resumeNextWaitingJob,
     withJobLockRespected(applySpecChanges),
     // The cluster matches the spec. Let a JetJob replace its job, clean up, and report a change that waits for a maintenance window.

@@ -37,7 +37,7 @@ function acceptancesForJobs(assessment: Assessment): AcceptedAction[] {
   const { ledger } = context;
   if (keepsPreviousJobs) {
     const before = (cluster.status?.acceptances ?? []).filter(({ explainedBy }) => explainedBy === "JobsHealthy");
-    return (["acknowledge-loss", "lose-data"] as const).filter((action) =>
+    return (["acknowledge-loss", "lose-data", "resume-jobs"] as const).filter((action) =>
       before.some((each) => each.action === action),
     );
   }
@@ -51,6 +51,7 @@ function acceptancesForJobs(assessment: Assessment): AcceptedAction[] {
   return [
     ...(isMissingJobs ? (["acknowledge-loss"] as const) : []),
     ...suspended.flatMap((job) => resumeBlocker(context, job)?.accepts ?? []),
+    ...(ledger.jobsOnHold ? (["resume-jobs"] as const) : []),
     ...(isLosing ? (["lose-data"] as const) : []),
   ];
 }

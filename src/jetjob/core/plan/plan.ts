@@ -3,7 +3,7 @@ import { recoverLedger } from "../ledger/recover-ledger.ts";
 import { type JobContext, jobContext } from "../model/job-context.ts";
 import type { JobObservation } from "../model/observation.ts";
 import { requestedRevision } from "../model/requested-revision.ts";
-import { clusterAcceptsJobs, clusterAvailable } from "./checks/cluster-available.ts";
+import { clusterAcceptsJobs, clusterAvailable, jobsMayStart } from "./checks/cluster-available.ts";
 import { recordStartFromDecision } from "./checks/start-from-is-new.ts";
 import { clearRejection, deleteUnusedCopy, deleteUnusedHelper } from "./clean-up.ts";
 import { planDeletion } from "./deletion.ts";
@@ -67,6 +67,8 @@ function planWithCluster(context: JobContext): JobStep {
     recordAppliedStartFrom(context) ??
     recordStartFromDecision(context);
   if (found) return (found.kind === "wait" && rollout && releaseLock({ ...context, rollout })) || found;
+  const hold = jobsMayStart(context);
+  if (hold) return planOnHold(context, hold);
   const change = rollout
     ? continueRollout({ ...context, rollout })
     : (recordLateVerification(context) ?? clearRejection(context) ?? beginRollout(context));
@@ -80,6 +82,16 @@ function planWithCluster(context: JobContext): JobStep {
   return (
     deleteUnusedCopy(context) ?? change ?? upkeep ?? reportRollback(context) ?? awaitLateVerification(context) ?? done
   );
+}
+
+/** The user may have resumed the job with the engine's own tools, and `spec.suspend` must then still stop it. */
+function planOnHold(context: JobContext, hold: JobBlocker): JobStep {
+  const { jetJob, ledger, active } = context;
+  const { rollout } = ledger;
+  const release = rollout && releaseLock({ ...context, rollout });
+  if (release) return release;
+  if (!jetJob.spec.suspend) return reportWithoutCluster(context) ?? waitFor(hold);
+  return (active?.status === "SUSPENDED" ? undefined : suspendOrResume(context)) ?? (rollout ? waitFor(hold) : done);
 }
 
 /** A job that was blocked is not resumed just before its replacement, because it would have to be forced again. */

@@ -28,9 +28,10 @@ export function jobConditions(inputs: ConditionInputs): Condition[] {
   return Object.entries(results).map(([type, result]) => conditionEntry(jetJob, { type, ...result }, now));
 }
 
-/** Whether the job is as the spec asks, or does not run only because its cluster was stopped on purpose. */
+/** Whether the job is as the spec asks, or does not run only because its cluster was stopped or holds it on purpose. */
 function isAtRest({ step, phase, blockedBy }: ConditionInputs): boolean {
   if (blockedBy === "ClusterStopped") return phase === "Suspended" || phase === "Completed";
+  if (blockedBy === "HeldByCluster") return phase === "Suspended";
   return step.kind === "done" && !blockedBy && (phase === "Stable" || phase === "Suspended" || phase === "Completed");
 }
 
@@ -50,7 +51,7 @@ function ready(inputs: ConditionInputs): Result {
       const message = `The job has completed${describeEndOfMain(ledger.job?.revision)}.`;
       return { status: "False", reason: phase, message };
     }
-    const cause = blockedBy === "ClusterStopped" ? blocker?.observed : "spec.suspend is set";
+    const cause = blockedBy ? blocker?.observed : "spec.suspend is set";
     return { status: "False", reason: phase, message: `The job is suspended, because ${cause}.` };
   }
   return { status: phase === "Unknown" ? "Unknown" : "False", ...explain(inputs) };

@@ -21,6 +21,8 @@ export function jobPhase(inputs: PhaseInputs): JobPhase {
   if (blockedBy === "ClusterNotFound" || blockedBy === "JetJobsNotAllowed" || blockedBy === "NameInUse")
     return "Pending";
   if (blockedBy === "ClusterStopped" && (job ?? saved)) return job?.completed ? "Completed" : "Suspended";
+  if (blockedBy === "HeldByCluster" && observation.cluster?.hold && inputs.owned?.status !== "RUNNING")
+    return "Suspended";
   if (rollout) return phaseOfRollout(inputs, rollout);
   if (!job) return spec.suspend ? "Suspended" : saved ? "Upgrading" : "Pending";
   return job.completed ? "Completed" : phaseOfJob(inputs);

@@ -12,6 +12,11 @@ import type { TestedCluster } from "../members/jet-clusters.ts";
 
 const Bucket = "backups";
 
+export const onFirstNode = {
+  address: nodePlans[0].address,
+  within: (argv: readonly string[]) => clusterHost.enter(argv),
+};
+
 export type TestedBucket = Awaited<ReturnType<typeof startBucket>>;
 
 /**
@@ -19,7 +24,7 @@ export type TestedBucket = Awaited<ReturnType<typeof startBucket>>;
  * none searches for cloud credentials.
  */
 export async function startBucket() {
-  const store = await startObjectStore({ address: nodePlans[0].address, within: (argv) => clusterHost.enter(argv) });
+  const store = await startObjectStore(onFirstNode);
   const { endpoint } = store;
   const client = new S3Client({ endpoint, region: "us-east-1", forcePathStyle: true, credentials: storeCredentials });
   await client.send(new CreateBucketCommand({ Bucket }));

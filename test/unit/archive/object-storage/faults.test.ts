@@ -6,7 +6,7 @@ import { listStored, type Storage } from "../../../../src/archive/object-storage
 import { runStorageCommand } from "../../../../src/archive/object-storage/command.ts";
 import { openClient } from "../../../../src/archive/object-storage/create-s3-client.ts";
 import { download } from "../../../../src/archive/object-storage/download.ts";
-import { Bucket } from "../../../../src/archive/object-storage/s3-bucket-operations.ts";
+import { S3Bucket } from "../../../../src/archive/object-storage/s3-bucket-operations.ts";
 import { upload } from "../../../../src/archive/object-storage/upload.ts";
 import { listGenerations } from "../../../../src/archive/volume/generation-directories.ts";
 import { naming } from "../../../naming.ts";
@@ -107,7 +107,7 @@ test("retries an unresponsive store, then fails with an error that names it", as
   const client = await openClient({ endpoint: fake.endpoint, pathStyle: true, retryPolicy });
   const [newest] = await listGenerations(volume);
   fake.fault = ({ operation }) => (operation === "put" ? "silent" : undefined);
-  const sent = upload({ ...storage, bucket: new Bucket("backups", client) }, owner, newest!, signal);
+  const sent = upload({ ...storage, bucket: new S3Bucket("backups", client) }, owner, newest!, signal);
   await expect(sent).rejects.toThrow(/^s3:.*TimeoutError, 3 attempts/);
   expect(await downloadNewest()).toBe(1);
 });
@@ -115,5 +115,5 @@ test("retries an unresponsive store, then fails with an error that names it", as
 test("resumes a stalled download at the last received byte", async () => {
   const client = await openClient({ endpoint: fake.endpoint, pathStyle: true });
   fake.fault = ({ key, headers }) => (key.endsWith(".entries") && !headers.range ? "silent in the answer" : undefined);
-  expect(await downloadNewest({ ...storage, bucket: new Bucket("backups", client, undefined, 300) })).toBe(1);
+  expect(await downloadNewest({ ...storage, bucket: new S3Bucket("backups", client, undefined, 300) })).toBe(1);
 });

@@ -1,6 +1,6 @@
 import type { Storage } from "../../../../src/archive/object-storage/bucket-generations-and-owner.ts";
 import { openClient } from "../../../../src/archive/object-storage/create-s3-client.ts";
-import { Bucket } from "../../../../src/archive/object-storage/s3-bucket-operations.ts";
+import { S3Bucket } from "../../../../src/archive/object-storage/s3-bucket-operations.ts";
 import type { FakeS3 } from "./fake-s3.ts";
 
 /** These variables keep the AWS SDK from looking up credentials or a region anywhere else. */
@@ -19,5 +19,5 @@ export const signal = new AbortController().signal;
 export async function connectStorage(fake: FakeS3, { attempts = 3, name = "backups" } = {}): Promise<Storage> {
   const retryPolicy = { attempts, firstPauseMillis: 50 };
   const client = await openClient({ endpoint: fake.endpoint, pathStyle: true, retryPolicy });
-  return { bucket: new Bucket(name, client), prefix: "demo/orders/" };
+  return { bucket: new S3Bucket(name, client), prefix: "demo/orders/" };
 }

@@ -6,6 +6,7 @@ import {
   port,
 } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { MapStores } from "../../../../api/jetcluster/maps/detect-map-stores.ts";
+import { storageOf } from "../../../../api/jetcluster/spec/object-storage.ts";
 import type { DeclaredNames } from "../../../../hazelcast/data-structure-config.ts";
 import type { ArchiveJobKind } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { archiveRunId, heldSuffix } from "../../model/archive/build-archive-record.ts";
@@ -16,7 +17,7 @@ import { podAdmission, podAdmissionHash } from "../pod/shared-scheduling-and-sec
 import { type ArchiveStep, archiveDirectory, archivePod, backupDirectory } from "./archive-pod.ts";
 import { imageCheckPod } from "./image-check-pod.ts";
 import { downloadStep, pinArguments } from "./pin-and-download-requested-backup.ts";
-import { storageArguments } from "./s3-arguments-and-mounts.ts";
+import { storageArguments } from "./storage-arguments-and-mounts.ts";
 
 export interface ArchiveTask {
   readonly kind: ArchiveJobKind;
@@ -116,25 +117,28 @@ function buildStep(context: DesiredContext, task: ArchiveTask): ArchiveStep {
     return downloadStep(context, task.requested) ?? { name: archiveContainerName, args };
   }
   const { restoreFrom } = context.cluster.spec;
-  if (task.kind !== "fetch" || !restoreFrom) return { name: archiveContainerName, args: taskArguments(context, task) };
+  const storage = storageOf(restoreFrom);
+  if (task.kind !== "fetch" || !restoreFrom || !storage)
+    return { name: archiveContainerName, args: taskArguments(context, task) };
   const { namespace, name } = context.cluster.metadata;
+  const { name: backup = "latest" } = restoreFrom;
   const args = [
     "download",
-    ...storageArguments(context, restoreFrom.s3, "spec.restoreFrom.s3"),
+    ...storageArguments(context, storage, "spec.restoreFrom"),
     `--directory=${backupDirectory}`,
     `--owner=${namespace}/${name}`,
-    ...(restoreFrom.name === undefined ? [] : [`--name=${restoreFrom.name}`]),
+    ...(backup === "latest" ? [] : [`--name=${backup.replace(/^backup-/, "")}`]),
     ...(restoreFrom.ifNoBackup === "StartEmpty" ? ["--allow-empty"] : []),
   ];
-  return { name: archiveContainerName, args, storage: restoreFrom.s3 };
+  return { name: archiveContainerName, args, storage };
 }
 
 function searchStep(context: DesiredContext, nonce: string, search: NonNullable<ArchiveTask["search"]>): ArchiveStep {
   const { metadata, spec } = context.cluster;
-  const storage = spec.backup?.to?.s3;
+  const storage = storageOf(spec.backup?.to);
   const args = [
     "search",
-    ...(storage ? storageArguments(context, storage, "spec.backup.to.s3") : []),
+    ...(storage ? storageArguments(context, storage, "spec.backup.to") : []),
     `--directory=${archiveDirectory}`,
     `--owner=${metadata.namespace}/${metadata.name}`,
     `--noted=${nonce}`,

@@ -3,7 +3,7 @@ import { childNames, label, managedBy, port } from "../../../../api/jetcluster/l
 import type { ObjectStorage } from "../../../../api/jetcluster/spec/object-storage.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
 import { type PodIdentity, podAdmission } from "../pod/shared-scheduling-and-security.ts";
-import { storageFiles, withStorageEnv } from "./s3-arguments-and-mounts.ts";
+import { storageFiles, storageLabels, withStorageEnv } from "./storage-arguments-and-mounts.ts";
 
 /** The mount path of the archive volume. */
 export const archiveDirectory = "/archive";
@@ -34,7 +34,9 @@ export function archivePod(
   context: DesiredContext,
   ...steps: readonly [...ArchiveStep[], ArchiveStep]
 ): V1PodTemplateSpec {
-  return { metadata: archivePodMetadata(context), spec: podSpec(context, steps) };
+  const metadata = archivePodMetadata(context);
+  const labels = { ...metadata.labels, ...storageLabels(steps.find((step) => step.storage)?.storage) };
+  return { metadata: { ...metadata, labels }, spec: podSpec(context, steps) };
 }
 
 export function archivePodMetadata({ cluster }: DesiredContext): NonNullable<V1PodTemplateSpec["metadata"]> {

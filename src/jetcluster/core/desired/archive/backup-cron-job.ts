@@ -6,6 +6,7 @@ import {
   port,
   uploadContainerName,
 } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { storageOf } from "../../../../api/jetcluster/spec/object-storage.ts";
 import { kubernetesSchedule } from "../../../../lib/cron.ts";
 import { contentHash } from "../../../../lib/hash.ts";
 import { parseQuantity } from "../../../../lib/quantity.ts";
@@ -15,7 +16,7 @@ import { childMetadata } from "../labels-annotations-and-owner.ts";
 import { podAdmission } from "../pod/shared-scheduling-and-security.ts";
 import { type ArchiveStep, archiveDirectory, archivePod, backupDirectory } from "./archive-pod.ts";
 import { pinArguments } from "./pin-and-download-requested-backup.ts";
-import { storageArguments } from "./s3-arguments-and-mounts.ts";
+import { storageArguments } from "./storage-arguments-and-mounts.ts";
 
 /** February 30, which never occurs. Kubernetes requires a schedule even for a CronJob that is only started manually. */
 const neverSchedule = "0 0 30 2 *";
@@ -90,18 +91,18 @@ function permanentFailureRules(steps: readonly ArchiveStep[]): V1PodFailurePolic
 
 function backupSteps(context: DesiredContext, source: BackupSource): [...ArchiveStep[], ArchiveStep] {
   const copy = { name: archiveContainerName, args: backupArguments(context, source) };
-  const { to } = context.cluster.spec.backup ?? {};
+  const storage = storageOf(context.cluster.spec.backup?.to);
   // Without a cluster ID, the cluster may be empty or partly restored, so skip the upload. A manual backup of it would
   // become the newest one in the bucket, and a new cluster would start from it.
-  if (!to || source.clusterId === undefined) return [copy];
+  if (!storage || source.clusterId === undefined) return [copy];
   const args = [
     "upload",
-    ...storageArguments(context, to.s3, "spec.backup.to.s3"),
+    ...storageArguments(context, storage, "spec.backup.to"),
     `--directory=${backupDirectory}`,
     ...(source.takeOver ? [`--take-over=${source.takeOver.nonce}/${source.takeOver.afterSeconds}`] : []),
     ...retentionArguments(context, source),
   ];
-  return [copy, { name: uploadContainerName, args, storage: to.s3 }];
+  return [copy, { name: uploadContainerName, args, storage }];
 }
 
 /** Returns the retention arguments, which are the same for the volume and the bucket. */

@@ -1,10 +1,11 @@
 /** Builds the archive program's arguments for a backup that the user has asked to restore. */
 
 import { archiveContainerName } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { storageOf } from "../../../../api/jetcluster/spec/object-storage.ts";
 import { currentRestoreRequest, type RestoreRequest } from "../../model/archive/restore-request-annotation.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
 import { type ArchiveStep, backupDirectory } from "./archive-pod.ts";
-import { storageArguments } from "./s3-arguments-and-mounts.ts";
+import { storageArguments } from "./storage-arguments-and-mounts.ts";
 
 /**
  * Returns the argument that protects the requested backup from being deleted as too old, until the ledger refers to it.
@@ -21,11 +22,11 @@ export function pinArguments({ cluster }: DesiredContext): string[] {
  */
 export function downloadStep(context: DesiredContext, request: RestoreRequest): ArchiveStep | undefined {
   const { metadata, spec } = context.cluster;
-  const storage = spec.backup?.to?.s3;
+  const storage = storageOf(spec.backup?.to);
   if (request.source !== "bucket" || !storage) return undefined;
   const args = [
     "download",
-    ...storageArguments(context, storage, "spec.backup.to.s3"),
+    ...storageArguments(context, storage, "spec.backup.to"),
     `--directory=${backupDirectory}`,
     `--owner=${metadata.namespace}/${metadata.name}`,
     `--name=${request.number}-${request.nonce}`,

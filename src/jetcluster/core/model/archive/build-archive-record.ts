@@ -7,6 +7,7 @@ import type { BusyJob, WaitingJob } from "../../ledger/job-record-schemas.ts";
 import { recordedStatements } from "../jobs/create-job-sql-statements.ts";
 import type { JobFacts } from "../jobs/engine-job-facts.ts";
 import type { Observation } from "../observation.ts";
+import { observationTime } from "../observation.ts";
 import type { ArchiveJobFacts, ArchiveJobKind } from "./archive-pvc-and-job-types.ts";
 import type { ArchiveResult } from "./parse-archive-job-result.ts";
 
@@ -97,3 +98,19 @@ export function toArchiveRecord(
  * begin. Because of the suffix, it takes the Job for that of another attempt and replaces it.
  */
 export const heldSuffix = "/held";
+
+/**
+ * The ledger no longer knows the jobs of an older backup or archive, nor the serialization settings that it was saved
+ * with. Setting `live` makes the restore take the jobs from the manifest, which also works for an archive that a stop
+ * saved.
+ */
+export function earlierArchiveRecord(context: Observation, result: ArchiveResult): Archive {
+  const { since, savedAt, jobs, quorum = 0, names } = result;
+  const at = since ?? savedAt ?? observationTime(context);
+  const { savedWith: _, millis: __, ...archive } = toArchiveRecord(result, context, { at, jobs: [] });
+  return {
+    ...archive,
+    ...(since === undefined && { savedByStop: true }),
+    live: { jobs, quorum, ...(names && { names }) },
+  };
+}

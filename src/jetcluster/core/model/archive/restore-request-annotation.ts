@@ -1,5 +1,6 @@
 import type { InventoryItem } from "../../../../api/jetcluster/archive-inventory-schema.ts";
 import { annotation } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { Ledger } from "../../ledger/ledger.ts";
 
 export const restoreSourceKinds = ["volume", "bucket"] as const;
 export type RestoreSourceKind = (typeof restoreSourceKinds)[number];
@@ -11,6 +12,8 @@ export interface RestoreRequest extends BackupName {
   readonly source: RestoreSourceKind;
   /** SHA-256 digest of the manifest. */
   readonly digest: string;
+  /** Operator 0.3.0 refuses a value with this option. */
+  readonly suspendJobs?: true;
 }
 
 interface Metadata {
@@ -19,8 +22,9 @@ interface Metadata {
   readonly annotations?: Readonly<Record<string, string>> | undefined;
 }
 
-export const restoreValueFormat = "UID/GENERATION/volume|bucket/backup|archive-NUMBER-NONCE/DIGEST";
-const valuePattern = /^[^/]+\/\d+\/(volume|bucket)\/(backup|archive)-([1-9]\d{0,8})-([0-9a-f]{16})\/([0-9a-f]{64})$/;
+export const restoreValueFormat = "UID/GENERATION/volume|bucket/backup|archive-NUMBER-NONCE/DIGEST[/suspend-jobs]";
+const valuePattern =
+  /^[^/]+\/\d+\/(volume|bucket)\/(backup|archive)-([1-9]\d{0,8})-([0-9a-f]{16})\/([0-9a-f]{64})(\/suspend-jobs)?$/;
 
 export function fullBackupId({ kind, number, nonce }: BackupName): string {
   return `${kind}-${number}-${nonce}`;
@@ -28,12 +32,12 @@ export function fullBackupId({ kind, number, nonce }: BackupName): string {
 
 /** The value of the restore annotation. Like an acceptance, it applies to one generation of one JetCluster. */
 export function restoreValue({ uid, generation }: Metadata, request: RestoreRequest): string {
-  return `${uid}/${generation}/${request.source}/${fullBackupId(request)}/${request.digest}`;
+  return `${uid}/${generation}/${request.source}/${fullBackupId(request)}/${request.digest}${request.suspendJobs ? "/suspend-jobs" : ""}`;
 }
 
 /** Parses a value of the restore annotation, whichever generation it was written for. */
 export function parseRestoreValue(value: string | undefined): RestoreRequest | undefined {
-  const [, source, kind, number, nonce, digest] = valuePattern.exec(value ?? "") ?? [];
+  const [, source, kind, number, nonce, digest, suspendJobs] = valuePattern.exec(value ?? "") ?? [];
   if (nonce === undefined || digest === undefined) return undefined;
   return {
     source: source === "bucket" ? "bucket" : "volume",
@@ -41,6 +45,7 @@ export function parseRestoreValue(value: string | undefined): RestoreRequest | u
     number: Number(number),
     nonce,
     digest,
+    ...(suspendJobs && { suspendJobs: true }),
   };
 }
 
@@ -49,4 +54,13 @@ export function currentRestoreRequest(metadata: Metadata): RestoreRequest | unde
   const value = metadata.annotations?.[annotation.restore];
   const request = parseRestoreValue(value);
   return request && restoreValue(metadata, request) === value ? request : undefined;
+}
+
+/**
+ * Between a stop and a start, the volume holds the only state. An empty one may take its place only if the user asks
+ * for a copy from the bucket instead.
+ */
+export function mayReplaceVolume({ stopped, operation }: Ledger, metadata: Metadata): boolean {
+  if (stopped) return currentRestoreRequest(metadata)?.source === "bucket";
+  return operation?.kind !== "Stop" && operation?.kind !== "Start";
 }

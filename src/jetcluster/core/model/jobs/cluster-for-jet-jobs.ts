@@ -69,6 +69,8 @@ export interface ClusterForJobs extends RestoreForJobs {
    * user because `jobs.resume` is Manual or a majority of their former cluster size is missing.
    */
   readonly heldJobs: readonly string[];
+  /** Set while no job may start after a restore. The command ends that. */
+  readonly hold?: { readonly command: string };
   /** The jobs that were not carried over to another minor version. Their state is in a snapshot of the same name. */
   readonly awaitingResubmission: readonly { readonly name: string; readonly hasState: boolean }[];
 }
@@ -112,6 +114,9 @@ export function describeClusterForJobs(cluster: JetCluster, statefulSet: V1State
     ...(awaitsEmptyMembers(ledger) ? { isJoining: true } : ledger?.operation?.asSnapshots && { isCarryingOver: true }),
     lock: ledger?.jobLock,
     ...(ledger?.earlierLoss && { hasEarlierLoss: true }),
+    ...(ledger?.jobsOnHold && {
+      hold: { command: acceptValueCommand(cluster.metadata, acceptanceValue(cluster, ledger.accepted, "resume-jobs")) },
+    }),
     heldJobs: ledger ? heldJobs(cluster, ledger) : [],
     awaitingResubmission: (ledger?.toSubmit ?? []).map((name) => ({
       name,

@@ -11,6 +11,7 @@ import { observedLedger } from "../observed-ledger.ts";
  * - submit-again: change the engine's minor version. Jobs then do not resume automatically, and users resubmit each one
  * from its saved state.
  * - exceed-memory: continue with the requested change although the data may not fit in the members' heaps.
+ * - resume-jobs: let the jobs run after a restore that has kept them suspended.
  */
 const acceptableActions = [
   "lose-data",
@@ -19,6 +20,7 @@ const acceptableActions = [
   "lower-job-quorum",
   "submit-again",
   "exceed-memory",
+  "resume-jobs",
 ] as const;
 export type AcceptedAction = (typeof acceptableActions)[number];
 

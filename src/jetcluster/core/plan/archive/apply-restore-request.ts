@@ -4,9 +4,8 @@ import { contentHash } from "../../../../lib/hash.ts";
 import type { Archive } from "../../ledger/archive-record-schema.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";
-import { toArchiveRecord } from "../../model/archive/build-archive-record.ts";
+import { earlierArchiveRecord } from "../../model/archive/build-archive-record.ts";
 import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/find-archive-job.ts";
-import type { ArchiveResult } from "../../model/archive/parse-archive-job-result.ts";
 import {
   currentRestoreRequest,
   fullBackupId,
@@ -16,9 +15,13 @@ import {
   restoreValueFormat,
 } from "../../model/archive/restore-request-annotation.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { observationTime } from "../../model/observation.ts";
 import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { archiveVolumeExists } from "../checks/archive/archive-volume-usable.ts";
+import { whyCopyDoesNotFit } from "../checks/archive/copy-fits-cluster.ts";
+import { versionAccepted } from "../checks/upgrade/minor-version-compatible.ts";
+import { resumeNextWaitingJob } from "../jobs/resume-jobs-after-member-loss.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, blocked, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 import { archiveJobNotReady, deleteArchiveJob, mayRetry, startArchiveJob } from "./manage-archive-job.ts";
@@ -34,11 +37,46 @@ import { archiveJobNotReady, deleteArchiveJob, mayRetry, startArchiveJob } from 
 export function selectBackup(context: LedgerContext): Step | undefined {
   const { metadata, spec } = context.cluster;
   const value = metadata.annotations?.[annotation.restore];
+  if (uncheckedRequest(context)) return undefined;
   const applies = context.ledger.stopped && spec.suspend && usesArchive(context) && stopPolicy(context).allowsRestore;
   if (!applies || value === undefined || value === context.ledger.accepted) return deleteSelectionJob(context);
   const request = currentRestoreRequest(metadata);
   if (request) return fulfillRequest(context, request);
   return deleteSelectionJob(context) ?? (parseRestoreValue(value) ? undefined : blocked(malformedRequest(value)));
+}
+
+/** Returns the request for which a running cluster is about to stop. */
+function uncheckedRequest(context: LedgerContext): RestoreRequest | undefined {
+  const { cluster, ledger } = context;
+  if (ledger.stopped || !cluster.spec.suspend || !usesArchive(context) || !stopPolicy(context).allowsRestore)
+    return undefined;
+  if (hasLoss(context, "Total", "Partial", "VanishedJobs")) return undefined;
+  const request = currentRestoreRequest(cluster.metadata);
+  return request && restoreValue(cluster.metadata, request) !== ledger.checkedRestore ? request : undefined;
+}
+
+/** Holds the stop back until the requested copy is known to be intact, and to fit the cluster. */
+export function checkRequestedBackup(context: LedgerContext): Step | undefined {
+  const request = uncheckedRequest(context);
+  if (!request) return undefined;
+  const step = withVerifiedCopy(context, request, (archive, checkedRestore) => {
+    const otherVersion = versionAccepted(archive)(context);
+    if (otherVersion?.check === "JetJobsUnknown") return waitFor(otherVersion);
+    const misfit = otherVersion
+      ? { blocker: otherVersion, edit: "choose a copy of this version" }
+      : whyCopyDoesNotFit(context, archive);
+    if (!misfit) {
+      const ledger = { ...withNextEpoch(context.ledger), checkedRestore };
+      return planEffect(context, { kind: "WriteLedger", ledger }, `${describeRequest(request)} is intact and fits`);
+    }
+    // An acceptance would expire with the edit that starts the cluster, so only that start offers one.
+    return blocked({
+      ...restoreFailed(request, misfit.blocker.observed),
+      needed: misfit.blocker.needed,
+      remedy: `nothing was stopped: ${misfit.edit}; or, to be asked whether to accept the risk, stop the cluster before you restore`,
+    });
+  });
+  return step.kind === "effect" ? step : (resumeNextWaitingJob(context) ?? step);
 }
 
 function deleteSelectionJob(context: ClusterContext): Step | undefined {
@@ -47,8 +85,27 @@ function deleteSelectionJob(context: ClusterContext): Step | undefined {
 }
 
 function fulfillRequest(context: LedgerContext, request: RestoreRequest): Step {
+  return withVerifiedCopy(context, request, (archive, value) => {
+    const { checkedRestore: _, ...next } = startingFrom(context.ledger, archive, value, observationTime(context));
+    const ledger = { ...next, ...(request.suspendJobs && { jobsOnHold: next.jobsOnHold ?? [] }) };
+    const message = `${describeRequest(request)} is verified, and the next start restores it`;
+    return planEffect(context, { kind: "WriteLedger", ledger }, message);
+  });
+}
+
+/** @param proceed gets the verified copy and the value of the restore annotation */
+function withVerifiedCopy(
+  context: LedgerContext,
+  request: RestoreRequest,
+  proceed: (archive: Archive, value: string) => Step,
+): Step {
   const { metadata, spec } = context.cluster;
   const blocker = archiveVolumeExists(context);
+  if (blocker?.check === "ArchiveVolumeMissing" && request.source === "bucket")
+    return waitFor({
+      ...archiveJobNotReady(context),
+      observed: `${blocker.observed}, and a new one is about to be created`,
+    });
   if (blocker) return waitOrBlocked(blocker);
   if (request.source === "bucket" && !spec.backup?.to)
     return blocked(restoreFailed(request, "spec.backup.to is not set"));
@@ -59,11 +116,7 @@ function fulfillRequest(context: LedgerContext, request: RestoreRequest): Step {
   if (work.phase === "Ready" && request.source === "bucket") return waitFor(downloading(request));
   if (work.phase === "Starting" || work.phase === "Ready") return waitFor(archiveJobNotReady(context));
   const { result, phase, problem } = work;
-  if (result?.digest === request.digest) {
-    const next = startingFrom(context.ledger, archiveFrom(context, result), value, observationTime(context));
-    const message = `${describeRequest(request)} is verified, and the next start restores it`;
-    return planEffect(context, { kind: "WriteLedger", ledger: next }, message);
-  }
+  if (result?.digest === request.digest) return proceed(earlierArchiveRecord(context, result), value);
   const isResultLost = phase === "Succeeded" && !result;
   if (isResultLost || mayRetry(context, work)) {
     return (
@@ -72,22 +125,6 @@ function fulfillRequest(context: LedgerContext, request: RestoreRequest): Step {
   }
   const cause = result ? `its digest is ${result.digest}, not ${request.digest}` : (problem ?? "the Job failed");
   return blocked(restoreFailed(request, cause));
-}
-
-/**
- * The ledger no longer knows the jobs of an older backup or archive, nor the serialization settings that it was saved
- * with. Setting `live` makes the restore take the jobs from the manifest, which also works for an archive that a stop
- * saved.
- */
-function archiveFrom(context: ClusterContext, result: ArchiveResult): Archive {
-  const { since, savedAt, jobs, quorum = 0, names } = result;
-  const at = since ?? savedAt ?? observationTime(context);
-  const { savedWith: _, millis: __, ...archive } = toArchiveRecord(result, context, { at, jobs: [] });
-  return {
-    ...archive,
-    ...(since === undefined && { savedByStop: true }),
-    live: { jobs, quorum, ...(names && { names }) },
-  };
 }
 
 /** Drops everything that describes the jobs and losses of the abandoned state. */
@@ -102,6 +139,7 @@ function startingFrom(ledger: Ledger, verified: Archive, accepted: string, now: 
     ...kept,
     accepted,
     archive,
+    ...(ledger.jobsOnHold && { jobsOnHold: [] }),
     pendingRestore: { nonce: archive.nonce },
     stopped: { lossless: true, at: ledger.stopped?.at ?? now },
   };

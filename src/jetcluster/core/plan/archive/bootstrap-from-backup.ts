@@ -1,11 +1,11 @@
 import { childNames } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
-import { bucketName } from "../../desired/archive/s3-arguments-and-mounts.ts";
+import { storageOf } from "../../../../api/jetcluster/spec/object-storage.ts";
+import { bucketUrl } from "../../desired/archive/storage-arguments-and-mounts.ts";
 import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import { type ReopenOptions, reopenStopped } from "../../ledger/rebuild-transitions.ts";
-import { toArchiveRecord } from "../../model/archive/build-archive-record.ts";
+import { earlierArchiveRecord } from "../../model/archive/build-archive-record.ts";
 import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/find-archive-job.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
-import type { Observation } from "../../model/observation.ts";
 import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { archiveImageKnown } from "../checks/archive/archive-volume-usable.ts";
 import { planEffect } from "../step/build-effect-step.ts";
@@ -31,19 +31,20 @@ export function bootstrapFromBackup(
   start: ReopenOptions,
 ): Step | undefined {
   const { spec } = context.cluster;
-  if (!spec.restoreFrom) return undefined;
+  const storage = storageOf(spec.restoreFrom);
+  if (!storage) return undefined;
   const blocker = archiveImageKnown(context) ?? (other && conflictingRestoreSources(context, other));
   if (blocker) return blocked(blocker);
   if (startsWithoutBackup(context)) return undefined;
   const task = downloadTask(context);
   const { size } = task;
   const work = findArchiveJob(context, task);
-  if (!work) return startArchiveJob(context, task, `downloading the backup from ${bucketUrl(spec.restoreFrom)}`);
+  if (!work) return startArchiveJob(context, task, `downloading the backup from ${bucketUrl(storage)}`);
   if (work.phase === "Failed") {
     if (mayRetry(context, work)) return deleteArchiveJob(context, "retrying the backup download");
     return blocked({
       check: "RestoreFailed",
-      observed: `the backup cannot be downloaded from ${bucketUrl(spec.restoreFrom)}: ${work.problem ?? "the download Job failed"}`,
+      observed: `the backup cannot be downloaded from ${bucketUrl(storage)}: ${work.problem ?? "the download Job failed"}`,
       needed: "a complete backup on the cluster's volume",
       remedy:
         "the operator retries every minute: fix the reported cause; or delete this JetCluster, " +
@@ -56,13 +57,14 @@ export function bootstrapFromBackup(
   // The pod was lost with its node before it reported which backup it downloaded. The retry skips files that are
   // already on the volume.
   if (!result) return deleteArchiveJob(context, "retrying the backup download") ?? waitFor(archiveJobNotReady(context));
-  const archive = {
-    ...toArchiveRecord(result, context, { at: result.since ?? result.savedAt ?? start.at, jobs: [] }),
-    live: { jobs: result.jobs, quorum: result.quorum ?? 0, ...(result.names && { names: result.names }) },
-  };
+  const archive = earlierArchiveRecord(context, result);
   const version = spec.version ?? result.version;
   const stopped = reopenStopped({ size, quorumBase: size, epoch: 0, version, archive }, true, start);
-  const ledger = { ...stopped, pendingRestore: { nonce: archive.nonce } };
+  const ledger = {
+    ...stopped,
+    pendingRestore: { nonce: archive.nonce },
+    ...(spec.restoreFrom?.suspendJobs && { jobsOnHold: [] }),
+  };
   const message = `backup ${result.generation} is on the volume: the cluster is being created and will start from it`;
   return planEffect(context, { kind: "CreateStatefulSet", replicas: 0, ledger }, message);
 }
@@ -78,7 +80,9 @@ export function startsWithoutBackup(context: ClusterContext): boolean {
 }
 
 function downloadTask({ cluster: { metadata, spec } }: ClusterContext): ArchiveAttempt {
-  return { kind: "fetch", size: desiredReplicas(spec), nonce: attemptNonce({ uid: metadata.uid, epoch: 0 }) };
+  // After a rollback, an operator that ignores `suspendJobs` must not take the finished Job for its own.
+  const epoch = spec.restoreFrom?.suspendJobs ? 1 : 0;
+  return { kind: "fetch", size: desiredReplicas(spec), nonce: attemptNonce({ uid: metadata.uid, epoch }) };
 }
 
 /**
@@ -95,8 +99,4 @@ function conflictingRestoreSources({ cluster }: ClusterContext, archive: Archive
     remedy: `to start from the volume, remove spec.restoreFrom; to start from the backup: kubectl delete pvc ${claim}`,
     command: `kubectl describe pvc -n ${namespace} ${claim}`,
   };
-}
-
-function bucketUrl({ s3 }: NonNullable<Observation["cluster"]["spec"]["restoreFrom"]>): string {
-  return `s3://${bucketName(s3)}`;
 }

@@ -6,6 +6,7 @@ import { formatCount } from "../../../../lib/format-numbers.ts";
 import type { BackupSource } from "../../desired/desired-state-inputs.ts";
 import { type Ledger, suspendedJobs } from "../../ledger/ledger.ts";
 import { recordArchive } from "../../ledger/stop-transitions.ts";
+import { withNextEpoch } from "../../ledger/transition-helpers.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { toArchiveRecord } from "../../model/archive/build-archive-record.ts";
 import type { ArchiveResult } from "../../model/archive/parse-archive-job-result.ts";
@@ -118,4 +119,13 @@ function holdsIntactState(context: LedgerContext, clusterId: string): boolean {
   if (total) return clusterId === total.clusterId;
   if (clusterId !== ledger.clusterId || partialLossSinceArchive(context)) return false;
   return context.jobs?.known === true && missingJobs(context).length === 0;
+}
+
+/** Keeps the ledger's version in step with the spec. See `backupOptionsVersion`. */
+export function recordBackupTarget(context: LedgerContext): Step | undefined {
+  const isAzure = context.cluster.spec.backup?.to?.azure !== undefined;
+  if (isAzure === (context.ledger.usesAzure ?? false)) return undefined;
+  const { usesAzure: _, ...next } = withNextEpoch(context.ledger);
+  const ledger = { ...next, ...(isAzure && { usesAzure: true as const }) };
+  return planEffect(context, { kind: "WriteLedger", ledger }, "recording where backups are uploaded");
 }

@@ -10,6 +10,7 @@ import { podAdmissionHash } from "../../desired/pod/shared-scheduling-and-securi
 import type { Ledger } from "../../ledger/ledger.ts";
 import { describeCommand } from "../../messages/kubectl-commands.ts";
 import { remediesFor, remedyCommandFor } from "../../messages/kubernetes-error-remedies.ts";
+import { lostZoneAdvice } from "../../messages/lost-volume-advice.ts";
 import { formatProgress } from "../../model/archive/archive-job-progress.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { expectsAutomaticRestore } from "../../model/archive/automatic-restore.ts";
@@ -154,7 +155,9 @@ export function archiveJobNotReady(context: ClusterContext): Blocker {
     check: "ArchiveNotReady",
     observed: obstacle ?? "the Job that saves or restores is being started",
     needed: "a Job pod that has mounted the volume, found enough free space and connected to every member",
-    remedy: obstacle ? `${remedy}; the cluster has not been changed` : "wait: this resolves on its own",
+    remedy: obstacle
+      ? [remedy, "the cluster has not been changed", lostZoneAdvice(context, archive?.work)].filter(Boolean).join("; ")
+      : "wait: this resolves on its own",
     command: obstacle && diagnosticCommand(context, warning),
   };
 }

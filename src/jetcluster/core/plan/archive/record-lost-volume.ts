@@ -1,8 +1,9 @@
 import { childNames } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { archiveName } from "../../ledger/archive-record-schema.ts";
-import { markUnreadable, mayReplaceVolume } from "../../ledger/stop-transitions.ts";
+import { markUnreadable } from "../../ledger/stop-transitions.ts";
 import { isImageCheck } from "../../model/archive/find-archive-job.ts";
+import { mayReplaceVolume } from "../../model/archive/restore-request-annotation.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { currentIdentity } from "../../model/membership/current-cluster-identity.ts";
@@ -12,10 +13,16 @@ import type { Step } from "../step/step.ts";
 export const deletedVolumeText = ({ cluster }: LedgerContext) =>
   `the PVC ${childNames(cluster.metadata.name).archiveClaim} was deleted`;
 
-/** Records that a running cluster's newest copy has gone with its PVC. A new PVC is created only after that. */
+/** Records that a cluster's newest copy has gone with its PVC. A new PVC is created only after that. */
 export function recordLostVolume(context: LedgerContext): Step | undefined {
   const { ledger, archive: facts } = context;
-  if (!facts || facts.claim?.deleting === false || !usesArchive(context) || !mayReplaceVolume(ledger)) return undefined;
+  if (
+    !facts ||
+    facts.claim?.deleting === false ||
+    !usesArchive(context) ||
+    !mayReplaceVolume(ledger, context.cluster.metadata)
+  )
+    return undefined;
   if (!ledger.archive || ledger.archive.unreadable !== undefined) return releaseVolume(context);
   const problem = deletedVolumeText(context);
   const next = markUnreadable(ledger, ledger.archive, problem);
@@ -29,7 +36,7 @@ export function recordLostVolume(context: LedgerContext): Step | undefined {
 function releaseVolume(context: LedgerContext): Step | undefined {
   const { claim, work, backups = [] } = context.archive ?? {};
   const { cluster, ledger } = context;
-  const isInBucket = cluster.spec.backup?.to && ledger.archive?.location;
+  const isInBucket = cluster.spec.backup?.to && (ledger.stopped ?? ledger.archive?.location);
   const { clusterId } = currentIdentity(context);
   const isInMembers =
     clusterId !== undefined && clusterId === ledger.clusterId && !hasLoss(context, "Total", "Partial", "VanishedJobs");

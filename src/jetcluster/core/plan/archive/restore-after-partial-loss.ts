@@ -1,4 +1,3 @@
-import { roundUpToOdd } from "../../../../hazelcast/majority-arithmetic.ts";
 import { formatAllMembers } from "../../../../lib/format-numbers.ts";
 import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import { returnToArchive } from "../../ledger/stop-transitions.ts";
@@ -12,12 +11,7 @@ import { observationTime } from "../../model/observation.ts";
 import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
 import { archiveVolumeExists } from "../checks/archive/archive-volume-usable.ts";
-import {
-  enoughMembersForArchive,
-  highestQuorum,
-  sizeForRestore,
-} from "../checks/archive/enough-members-for-archived-jobs.ts";
-import { fitsAfterRestore } from "../checks/data-fits-in-memory.ts";
+import { whyCopyDoesNotFit } from "../checks/archive/copy-fits-cluster.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
 import { archiveVersionMatches } from "../checks/upgrade/minor-version-compatible.ts";
@@ -52,19 +46,16 @@ export function restoreAfterPartialLoss(context: LedgerContext): Step | undefine
 
 /** Applies the checks of the start that follows. Each of their remedies replaces the acceptance of the restore, or cancels it. */
 function whyTooSmall(context: LedgerContext, archive: Archive): Blocker | undefined {
-  const size = sizeForRestore(context, archive) || context.replicas;
+  const { blocker, edit } = whyCopyDoesNotFit(context, archive) ?? {};
+  if (!blocker) return undefined;
   const again = "nothing was stopped; accept the restore again after this";
-  const byName = "accept acknowledge-loss and use kubectl jet backup restore";
-  const tooFew = enoughMembersForArchive(archive, size)(context);
-  if (tooFew)
-    return {
-      ...tooFew,
-      remedy: `${again}: set spec.replicas to ${roundUpToOdd(highestQuorum(archive))} or more; to use fewer members, ${byName}`,
-      accepts: ["acknowledge-loss"],
-      command: editCommand("jetcluster", context.cluster.metadata),
-    };
-  const tooFull = fitsAfterRestore(context, archive, size);
-  return tooFull && { ...tooFull, remedy: `${again}: ${tooFull.remedy}` };
+  if (blocker.check === "NotEnoughMemory") return { ...blocker, remedy: `${again}: ${blocker.remedy}` };
+  return {
+    ...blocker,
+    remedy: `${again}: ${edit}; to use fewer members, accept acknowledge-loss and use kubectl jet backup restore`,
+    accepts: ["acknowledge-loss"],
+    command: editCommand("jetcluster", context.cluster.metadata),
+  };
 }
 
 /**

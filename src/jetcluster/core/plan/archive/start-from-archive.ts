@@ -198,6 +198,8 @@ function runRestoreJob(context: LedgerContext, operation: StartOperation, archiv
     return deleteArchiveJob(context, "restoring again: members were replaced") ?? restoreIntoMembers(context);
   const task = restoreTask(archive, operation);
   const work = findArchiveJob(context, task);
+  const missing = work?.address === undefined && work?.phase !== "Succeeded" && archiveVolumeExists(context);
+  if (missing) return waitOrBlocked(missing);
   if (!work) return startArchiveJob(context, task, "starting the Job that restores the archive");
   if (work.isHeld && work.phase === "Ready") {
     const request = { name: work.name, uid: work.uid, nonce: archive.nonce, members: memberHosts(context) };
@@ -311,7 +313,9 @@ function beginResumingJobs(context: LedgerContext, operation: StartOperation, ar
   return planEffect(
     context,
     { kind: "WriteLedger", ledger: next },
-    `resuming ${formatCount(ran, "job")} that ran before the stop; others stay suspended`,
+    next.jobsOnHold
+      ? "all jobs stay suspended, as requested"
+      : `resuming ${formatCount(ran, "job")} that ran before the stop; others stay suspended`,
   );
 }
 

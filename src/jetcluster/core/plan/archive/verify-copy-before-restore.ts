@@ -1,6 +1,5 @@
 /** After a loss, no member is stopped for a restore until a pod has read every byte of the copy. */
 
-import { childNames } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { archiveDirectory } from "../../desired/archive/archive-pod.ts";
 import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import { markUnreadable } from "../../ledger/stop-transitions.ts";
@@ -89,15 +88,6 @@ function recordCopy(context: LedgerContext, { unreadable = "", ...recorded }: Ar
   return planEffect(context, { kind: "WriteLedger", ledger }, message, "BackupFailed");
 }
 
-/** No pod can be scheduled to a volume whose zone is gone. Giving it up is offered only if the bucket has the same copy. */
 function awaitJob(context: LedgerContext): Step {
-  const blocker = archiveJobNotReady(context);
-  const { metadata, spec } = context.cluster;
-  const location = spec.backup?.to && context.ledger.archive?.location;
-  const { isUnschedulable, problem = "" } = context.archive?.work ?? {};
-  const isVolumeOutOfReach = isUnschedulable && /volume('s)? node affinity|volume zone/i.test(problem);
-  if (!isVolumeOutOfReach || !location) return waitOrBlocked(blocker);
-  const command = `kubectl delete pvc -n ${metadata.namespace} ${childNames(metadata.name).archiveClaim}`;
-  const giveUp = `if no node will return to the volume's zone, check that ${location} exists, and give up all copies on the volume: ${command}`;
-  return waitOrBlocked({ ...blocker, remedy: `${blocker.remedy}; ${giveUp}` });
+  return waitOrBlocked(archiveJobNotReady(context));
 }

@@ -24,6 +24,7 @@ export function suspendedWaitingJobs(context: LedgerContext): WaitingJob[] {
 /** Returns what prevents the job from being resumed, or undefined if nothing does. */
 export function resumeBlocker(context: LedgerContext, job: WaitingJob): Blocker | undefined {
   return (
+    jobsNotOnHold(context) ??
     jetJobsLoaded(context) ??
     checkSuspensionCauseKnown(context, job) ??
     checkAutomaticResume(context) ??
@@ -31,6 +32,17 @@ export function resumeBlocker(context: LedgerContext, job: WaitingJob): Blocker 
     checkMajorityPresent(context, job) ??
     checkViewStable(context)
   );
+}
+
+export function jobsNotOnHold(context: ClusterContext): Blocker | undefined {
+  if (!context.ledger?.jobsOnHold) return undefined;
+  return {
+    check: "ResumeManual",
+    observed: "the cluster was restored with its jobs suspended",
+    needed: "your decision when they may write to their sinks",
+    remedy: `to resume them: ${acceptCommand(context, "resume-jobs")}`,
+    accepts: ["resume-jobs"],
+  };
 }
 
 function checkSuspensionCauseKnown(context: ClusterContext, job: WaitingJob): Blocker | undefined {

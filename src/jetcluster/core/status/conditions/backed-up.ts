@@ -3,12 +3,14 @@ import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts
 import { toApiTimestamp, truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
 import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import { describeCommand, logCommand } from "../../messages/kubectl-commands.ts";
+import { lostZoneAdvice } from "../../messages/lost-volume-advice.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
 import { backupBlocker } from "../../plan/checks/archive/archive-volume-usable.ts";
 import { backupNameFree } from "../../plan/checks/preconditions.ts";
 import type { Assessment } from "../condition-inputs.ts";
+import { capitalizeSentence } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 
 const type = "BackedUp";
@@ -23,11 +25,12 @@ export function backedUp(assessment: Assessment): ConditionResult {
   const failure = currentFailure(assessment) ?? earlierFailure(assessment);
   if (failure) {
     const command = "command" in failure ? ` (${failure.command})` : "";
+    const advice = lostZoneAdvice(assessment.context, assessment.context.archive?.backups?.find(isBackupRunning));
     return {
       type,
       status: "False",
       reason: "LastBackupFailed",
-      message: `${failure.message}${command}. ${newestBackupText}`,
+      message: `${failure.message}${command}. ${newestBackupText}${advice ? ` ${capitalizeSentence(advice)}` : ""}`,
     };
   }
   const undecided = pendingLossDecision(assessment);

@@ -10,7 +10,7 @@ import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-arc
 import { findMasterPod } from "../../model/membership/member-of-pod.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
 import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
-import { resumeBlocker, suspendedWaitingJobs } from "../../plan/checks/job-may-resume.ts";
+import { jobsNotOnHold, resumeBlocker, suspendedWaitingJobs } from "../../plan/checks/job-may-resume.ts";
 import { describeSnapshotLoss, incompleteSnapshotRemedy } from "../../plan/checks/job-snapshots-complete.ts";
 import { previousCondition } from "../carry-over-previous-status.ts";
 import { type Assessment, capitalizeSentence, explainCheck } from "../condition-inputs.ts";
@@ -225,6 +225,8 @@ function describeVanishedJobs(assessment: Assessment): string | undefined {
  */
 function describeWaitingJobs({ context }: Assessment): string[] {
   if (!hasLedger(context)) return [];
+  const hold = jobsNotOnHold(context);
+  if (hold) return [explainCheck(hold)];
   return suspendedWaitingJobs(context).map((job) => {
     const blocker = resumeBlocker(context, job);
     return `Job ${nameAndId(job)} is suspended and has not been resumed yet. ${blocker ? explainCheck(blocker) : "The operator is about to resume it."}`;

@@ -91,6 +91,18 @@ export function heldByCluster({ jetJob }: Observed): JobStep {
   });
 }
 
+/** After a restore with suspended jobs, even `main` must not run, because it may write to other systems. */
+export function jobsMayStart({ cluster }: Observed): JobBlocker | undefined {
+  if (!cluster?.hold) return undefined;
+  return {
+    check: "HeldByCluster",
+    observed: "the cluster was restored with its jobs suspended",
+    needed: "your decision when jobs may write to their sinks",
+    remedy: "accept resume-jobs on the JetCluster",
+    command: cluster.hold.command,
+  };
+}
+
 /** Applies only to a JetJob that has never been deployed, so that no running job becomes unmanaged. */
 export function clusterHasRoom({ jetJob, cluster }: Observed): JobBlocker | undefined {
   if ((cluster?.olderJetJobs ?? 0) < statusLimit.jobs) return undefined;

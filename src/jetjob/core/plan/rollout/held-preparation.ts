@@ -24,7 +24,7 @@ export function startHeldPreparation({ jetJob, cluster }: JobObservation, ledger
   const { job, rollout, heldPreparation } = ledger;
   if (!cluster?.isCarryingOver || cluster.unavailable?.kind !== "Busy") return undefined;
   const { program, differs, isRejected } = requestedRevision(jetJob, ledger);
-  if (!job || job.completed || rollout || isRejected || jetJob.spec.suspend) return undefined;
+  if (!job || job.completed || rollout || isRejected || jetJob.spec.suspend || cluster?.hold) return undefined;
   const attempt = nextAttempt({ ledger });
   const task = {
     task: "prepare",

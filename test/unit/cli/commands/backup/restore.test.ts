@@ -141,3 +141,18 @@ test.each([
   expect(await restore([], "backup-2")).toMatchObject({ code: 1, errors: naming(message) });
   expect(writes(api)).toEqual([]);
 });
+
+test("withdraws a request that is refused while the members still run", async () => {
+  const orders = install(api);
+  setLedger(formedLedger(3));
+  const refuse = () => {
+    expect(currentRestoreRequest(orders.metadata)?.suspendJobs).toBe(true);
+    setCondition(orders, "Stalled", "RestoreFailed");
+  };
+  expect(await restore([refuse], "backup-2", "--suspend-jobs")).toMatchObject({
+    code: 1,
+    errors: naming("keeps running"),
+  });
+  expect(orders.spec.suspend).toBe(false);
+  expect(orders.metadata.annotations).toEqual({});
+});

@@ -2,7 +2,7 @@
 
 import { childNames } from "../../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { keepsStateWhenStopped } from "../../../../../api/jetcluster/spec/lossless-restart.ts";
-
+import { restoreFromBucketAdvice } from "../../../messages/lost-volume-advice.ts";
 import type { ArchiveJobFacts } from "../../../model/archive/archive-pvc-and-job-types.ts";
 import type { ClusterContext } from "../../../model/cluster-context.ts";
 import { isForeignArchive } from "../../../model/pods/owned-pvcs.ts";
@@ -19,7 +19,7 @@ export const archiveVolumeExists: Gate = (context) => {
   const { claim } = archive ?? {};
   if (claim && !claim.deleting) return noForeignArchive(context);
   const name = childNames(cluster.metadata.name).archiveClaim;
-  const hasNoPods = context.pods.length === 0;
+  const hasNoState = context.pods.length === 0 || context.ledger?.operation?.kind === "Start";
   return {
     check: "ArchiveVolumeMissing",
     observed: `the PVC ${name} is ${claim ? "being deleted" : "missing"}`,
@@ -27,7 +27,7 @@ export const archiveVolumeExists: Gate = (context) => {
     remedy:
       "recreate the PVC from its volume or from a backup of that volume, " +
       "with the label app.kubernetes.io/managed-by=jet-operator; " +
-      `the operator starts and deletes nothing meanwhile${hasNoPods ? `. ${lostVolumeRemedy}` : ""}`,
+      `the operator starts nothing meanwhile${hasNoState ? `. ${restoreFromBucketAdvice(context) ?? lostVolumeRemedy}` : ""}`,
   };
 };
 

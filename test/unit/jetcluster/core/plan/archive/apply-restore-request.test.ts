@@ -161,7 +161,10 @@ test.each([
   ["the spec was edited", { metadata: { generation: 2 } }],
   ["it was written for another JetCluster", { metadata: { annotations: { [annotation.restore]: `x${valueFor()}` } } }],
   ["the cluster runs", { size: 3, ledger: formedLedger(3), spec: { ...spec, suspend: false } }],
-  ["the cluster has not stopped yet", { size: 3, ledger: formedLedger(3) }],
+  [
+    "the copy is checked, but the cluster has not stopped yet",
+    { size: 3, ledger: formedLedger(3, { checkedRestore: valueFor() }) },
+  ],
   ["the cluster was stopped by replicas: 0", { spec: { ...spec, suspend: false, replicas: 0 } }],
 ] satisfies [string, Case][])("ignores the request if %s", (_, more: Case) => {
   const without = requested({ ...more, metadata: { ...more.metadata, annotations: {} } });
@@ -191,4 +194,38 @@ describe("retention", () => {
     });
     expect(parseStorageTask(pod?.containers[0]?.args ?? [])).toMatchObject({ retention: { pinned: request.nonce } });
   });
+});
+
+describe("a running cluster", () => {
+  const running = { size: 3, ledger: formedLedger(3), spec: { ...spec, resources: { limits: { memory: "1Gi" } } } };
+
+  test("stops only after the copy is verified", () => {
+    expect(plannedTask(requested(running)).kind).toBe("select");
+    expect(planFor(withJob({}, running)).kind).toBe("wait");
+    expect(ledgerAfter(withJob(verified, running))?.checkedRestore).toBe(valueFor());
+  });
+
+  test.each([
+    ["is damaged", { phase: "Failed", problem: "a file is damaged" }, "damaged"],
+    ["needs more members", { ...verified, result: { ...result, quorum: 4 } }, "spec.replicas to 5"],
+    ["needs more memory", { ...verified, result: { ...result, bytes: 9e9 } }, "limits.memory"],
+    ["has jobs of another version", { ...verified, result: { ...result, version: "5.5.0" } }, "5.5.0"],
+  ] as const)("keeps running if the copy %s", (_, job, cause) => {
+    const step = planFor(withJob(job, running));
+    expect(step).toMatchObject({ kind: "blocked", by: [{ check: "RestoreFailed" }] });
+    expect(JSON.stringify(step)).toContain(cause);
+  });
+});
+
+test("a stopped cluster gives up its missing volume only for a copy in the bucket", () => {
+  const missing = { archive: { claim: undefined, work: undefined } };
+  expect(planFor(requested(missing))).toMatchObject({ by: [{ check: "ArchiveVolumeMissing" }] });
+  expect(ledgerAfter(requested(missing, valueFor({ source: "bucket" })))?.archive?.unreadable).toContain("deleted");
+});
+
+test("a request with suspended jobs puts them on hold, and a later one without the option does not release them", () => {
+  const value = valueFor({ suspendJobs: true });
+  const run = archiveRunId("select", plannedTask(requested({}, value)).nonce);
+  expect(ledgerAfter(withJob({ ...verified, run }, {}, value))?.jobsOnHold).toEqual([]);
+  expect(ledgerAfter(withJob(verified, { ledger: { ...ledger, jobsOnHold: ["a"] } }))?.jobsOnHold).toBeDefined();
 });

@@ -1,4 +1,4 @@
-/** Builds the arguments, environment variables and volumes with which an archive pod accesses an S3 bucket. */
+/** Builds the arguments, environment variables and volumes with which an archive pod accesses a bucket. */
 
 import type { V1EnvVar, V1Volume, V1VolumeMount } from "@kubernetes/client-node";
 import type { ObjectStorage } from "../../../../api/jetcluster/spec/object-storage.ts";
@@ -9,31 +9,39 @@ const caDirectory = "/etc/jet-operator/authorities";
 
 /**
  * Returns the bucket arguments of the `upload` and `download` commands.
- * @param field The path of `storage` in the JetCluster, so that error messages can name its fields.
+ * @param field The path of the parent of `storage` in the JetCluster, so that error messages can name its fields.
  */
 export function storageArguments(
   { cluster }: Pick<DesiredContext, "cluster">,
   storage: ObjectStorage,
   field: string,
 ): string[] {
-  const { endpoint, region, pathStyle, credentialsSecretRef, authorityConfigMapRef } = storage;
+  const { endpoint, credentialsSecretRef, authorityConfigMapRef } = storage;
+  const s3 = "bucket" in storage ? storage : undefined;
   const { namespace, name } = cluster.metadata;
   const hasProxy = storage.env?.some((variable) => /^https?_proxy$/i.test(variable.name));
   return [
-    `s3://${bucketName(storage)}/${storage.prefix ?? `${namespace}/${name}`}`,
+    `${bucketUrl(storage)}/${storage.prefix ?? `${namespace}/${name}`}`,
     ...(endpoint === undefined ? [] : [`--endpoint=${endpoint}`]),
-    ...(region === undefined ? [] : [`--region=${region}`]),
-    ...(pathStyle ? ["--path-style"] : []),
+    ...(s3?.region === undefined ? [] : [`--region=${s3.region}`]),
+    ...(s3?.pathStyle ? ["--path-style"] : []),
     ...(credentialsSecretRef ? [`--credentials=${credentialsDirectory}`] : []),
     ...(authorityConfigMapRef ? [`--ca=${caDirectory}/${authorityConfigMapRef.key}`] : []),
     ...(hasProxy ? ["--env-proxy"] : []),
-    `--spec-field=${field}`,
+    `--spec-field=${field}.${s3 ? "s3" : "azure"}`,
   ];
 }
 
-/** Returns the plain bucket name. The schema also accepts the name as a URL, such as `s3://backups`. */
-export function bucketName({ bucket }: ObjectStorage): string {
-  return bucket.replace(/^s3:\/\//, "").replace(/\/$/, "");
+/** The schema also accepts a bucket's name as a URL, such as `s3://backups`. */
+export function bucketUrl(storage: ObjectStorage): string {
+  if ("account" in storage) return `azure://${storage.account}/${storage.container}`;
+  return `s3://${storage.bucket.replace(/^s3:\/\//, "").replace(/\/$/, "")}`;
+}
+
+/** Azure's webhook gives the token of a workload identity only to pods with this label. */
+export function storageLabels(storage: ObjectStorage | undefined): Record<string, string> {
+  const usesIdentity = storage && "account" in storage && !storage.credentialsSecretRef;
+  return usesIdentity ? { "azure.workload.identity/use": "true" } : {};
 }
 
 /**

@@ -1,0 +1,21 @@
+import type { Throttle } from "../save/throttle.ts";
+import { AzureContainer } from "./azure-container.ts";
+import type { Bucket } from "./bucket.ts";
+import { openAzureClient } from "./create-azure-client.ts";
+import { openClient } from "./create-s3-client.ts";
+import type { StorageLocation } from "./parse-storage-url.ts";
+import { S3Bucket } from "./s3-bucket-operations.ts";
+import type { StorageAccess } from "./storage-access.ts";
+
+/**
+ * @param throttle limits the upload rate
+ * @throws ArchiveError if the CA file cannot be read, UsageError for an invalid proxy URL
+ */
+export async function openBucket(
+  { account, bucket }: StorageLocation,
+  access: StorageAccess,
+  throttle?: Throttle,
+): Promise<Bucket> {
+  if (account === undefined) return new S3Bucket(bucket, await openClient(access), throttle);
+  return new AzureContainer(`azure://${account}/${bucket}`, await openAzureClient(account, bucket, access), throttle);
+}

@@ -1,0 +1,32 @@
+/** The ways to continue with the bucket when the archive volume is gone or out of reach. */
+
+import { childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { ArchiveJobFacts } from "../model/archive/archive-pvc-and-job-types.ts";
+import type { ClusterContext } from "../model/cluster-context.ts";
+
+function newestInBucket({ cluster, ledger }: ClusterContext) {
+  return cluster.spec.backup?.to && ledger?.inBucket;
+}
+
+/** For a cluster without members. */
+export function restoreFromBucketAdvice(context: ClusterContext): string | undefined {
+  const backup = newestInBucket(context);
+  if (!backup) return undefined;
+  const { namespace, name } = context.cluster.metadata;
+  const id = backup.location.replace(/.*\/generation-/, "backup-");
+  return `If the volume is lost for good, give up the state since ${backup.at}: kubectl jet backup restore ${name} ${id} --from=bucket -n ${namespace}`;
+}
+
+/** No pod can be scheduled to a volume whose zone is gone. */
+export function lostZoneAdvice(context: ClusterContext, job: ArchiveJobFacts | undefined): string | undefined {
+  const backup = newestInBucket(context);
+  const cause = job?.problem ?? job?.unstarted?.why ?? "";
+  if (!backup || !/volume('s)? node affinity|volume zone/i.test(cause)) return undefined;
+  const { namespace, name } = context.cluster.metadata;
+  const newer =
+    context.ledger?.archive?.location === undefined ? `, including those that are newer than ${backup.at}` : "";
+  return (
+    `if no node will return to the volume's zone, check that ${backup.location} exists, and give up all copies on the volume${newer}: ` +
+    `kubectl delete pvc -n ${namespace} ${childNames(name).archiveClaim} --wait=false`
+  );
+}

@@ -1,0 +1,33 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { beforeEach, expect, test } from "vitest";
+import { findForeignGenerations } from "../../../../src/archive/volume/foreign-generations.ts";
+import { sampleManifest } from "../format/manifest-fixture.ts";
+import { saveRandom } from "../object-storage/random-archive.ts";
+
+let directory: string;
+beforeEach(() => {
+  directory = mkdtempSync(join(tmpdir(), "jet-lineage-"));
+  return () => rmSync(directory, { recursive: true });
+});
+
+const savedBy = async (uid: string) =>
+  (await saveRandom(directory, 0, { cluster: { ...sampleManifest().cluster, uid } })).nonce;
+
+test("a cluster that has started empty never owns the copies that it found, and neither does its successor", async () => {
+  const found = await savedBy("old");
+  expect(await findForeignGenerations({ directory, uid: "empty" })).toEqual([found]);
+  const noted = await savedBy("empty");
+  for (const uid of ["empty", "next", "next"])
+    expect(await findForeignGenerations({ directory, uid, noted })).toEqual([found]);
+});
+
+test("recreated clusters inherit all copies of their predecessors, and a cluster that starts empty inherits none", async () => {
+  let noted = await savedBy("first");
+  for (const uid of ["second", "second", "third", "third"]) {
+    expect(await findForeignGenerations({ directory, uid, noted })).toEqual([]);
+    noted = await savedBy(uid);
+  }
+  expect(await findForeignGenerations({ directory, uid: "empty" })).toHaveLength(5);
+});
