@@ -13,6 +13,8 @@ export interface Row {
   readonly grows: boolean;
   /** The job that carries the row. Data has none. */
   readonly job?: string;
+  /** For data, as in `Finding`. */
+  readonly item?: string;
   /** The query of an SQL job. */
   readonly select?: string;
 }

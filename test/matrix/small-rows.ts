@@ -122,7 +122,10 @@ export class SmallRows implements Disposable {
 
   async #check(): Promise<Finding[]> {
     const { client, cluster } = this.#target;
-    const checkData = async ({ name: row }: Row) => {
+    const supported = await client.call("rows", {});
+    const checkData = async ({ name: row, item = "" }: Row): Promise<Finding[]> => {
+      if (!supported.some(({ name }) => name === row))
+        return [{ row, item, outcome: "Lost", detail: "the new engine has no such structure" }];
       const finding = await client.call("checkData", { row, ...items });
       // The next operation starts with complete data again.
       if (finding.outcome === "Wrong") await client.call("destroy", { row });

@@ -65,7 +65,7 @@ final class DataRow<S extends DistributedObject> extends Row {
 
     Finding check(HazelcastInstance client, Items items) throws Exception {
         S structure = open.apply(client, shortName());
-        Finding lost = Finding.lost(kind + "/" + shortName(), "the content is gone");
+        Finding lost = Finding.lost(item(), "the content is gone");
         if (size == null) {
             return holds.test(structure, items) ? Finding.EXACT : lost;
         }
@@ -79,5 +79,10 @@ final class DataRow<S extends DistributedObject> extends Row {
         }
         long differing = items.batches().stream().filter(batch -> !holds.test(structure, batch)).count();
         return differing == 0 ? Finding.EXACT : Finding.wrong(differing + " of " + items.batches().size() + " batches differ");
+    }
+
+    /** The entry of the status that would announce the loss of this structure. */
+    String item() {
+        return kind + "/" + shortName();
     }
 }

@@ -106,6 +106,9 @@ public final class Main {
             if (row.job != null) {
                 description.add("job", row.job);
             }
+            if (row instanceof DataRow) {
+                description.add("item", ((DataRow<?>) row).item());
+            }
             if (row instanceof SqlJob.Query) {
                 description.add("select", ((SqlJob.Query) row).select);
             }
