@@ -3,10 +3,8 @@ import type { ContainerClient } from "@azure/storage-blob";
 import type { Throttle } from "../save/throttle.ts";
 import type { Bucket, StoredObject } from "./bucket.ts";
 import type { AzureClient } from "./create-azure-client.ts";
+import { readResumably } from "./read-resumably.ts";
 import { type StorageError, storageError } from "./storage-error.ts";
-
-/** How often the SDK resumes one download. */
-const maxConnectionLosses = 20;
 
 /** Azure discards the blocks of an unfinished upload after a week. */
 export class AzureContainer implements Bucket {
@@ -64,27 +62,25 @@ export class AzureContainer implements Bucket {
     );
   }
 
-  async *read(key: string, abortSignal: AbortSignal): AsyncGenerator<Buffer, void, void> {
-    try {
-      const blob = (await this.#client.container()).getBlobClient(key);
-      const response = await blob.download(0, undefined, { abortSignal, maxRetryRequests: maxConnectionLosses });
-      yield* response.readableStreamBody as AsyncIterable<Buffer>;
-    } catch (error) {
-      throw this.#errorOf(key, error, abortSignal);
-    }
+  read(key: string, abortSignal: AbortSignal): AsyncIterable<Buffer> {
+    const open = async (offset: number, tag: string | undefined) => {
+      const options = { abortSignal, conditions: { ...(tag && { ifMatch: tag }) } };
+      const { readableStreamBody, contentLength, etag } = await this.#request(key, abortSignal, (container) =>
+        container.getBlobClient(key).download(offset, undefined, options),
+      );
+      return { body: readableStreamBody as AsyncIterable<Buffer>, bytes: contentLength ?? 0, tag: etag };
+    };
+    const lost = { code: "ECONNRESET", message: "the connection was lost repeatedly" };
+    return readResumably(open, () => this.#errorOf(key, lost, abortSignal), abortSignal);
   }
 
   async remove(key: string, abortSignal: AbortSignal): Promise<void> {
     await this.#request(key, abortSignal, (container) => container.getBlobClient(key).deleteIfExists({ abortSignal }));
   }
 
-  async #request(
-    key: string,
-    signal: AbortSignal,
-    send: (container: ContainerClient) => Promise<unknown>,
-  ): Promise<void> {
+  async #request<T>(key: string, signal: AbortSignal, send: (container: ContainerClient) => Promise<T>): Promise<T> {
     try {
-      await send(await this.#client.container());
+      return await send(await this.#client.container());
     } catch (error) {
       throw this.#errorOf(key, error, signal);
     }

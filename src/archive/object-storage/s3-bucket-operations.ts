@@ -1,6 +1,5 @@
 import { hash } from "node:crypto";
 import type { Readable } from "node:stream";
-import { setTimeout as pause } from "node:timers/promises";
 import {
   AbortMultipartUploadCommand,
   type CompletedPart,
@@ -19,12 +18,10 @@ import {
 } from "@aws-sdk/client-s3";
 import type { Throttle } from "../save/throttle.ts";
 import type { Bucket, StoredObject, UnfinishedUpload } from "./bucket.ts";
+import { readResumably } from "./read-resumably.ts";
 import { defaultIdleTimeoutMillis } from "./retry-policy.ts";
 import { StorageError, storageError } from "./storage-error.ts";
 
-/** A download fails after this many consecutive connection losses without any new bytes. */
-const maxConnectionLosses = 5;
-const reconnectDelayMillis = 500;
 /** The timeout for aborting a multipart upload after a failure or a signal. */
 const abortTimeoutMillis = 5_000;
 
@@ -132,35 +129,16 @@ export class S3Bucket implements Bucket {
     ).catch(ignoreMissing);
   }
 
-  /**
-   * Yields all bytes of an object. The SDK retries requests but not truncated responses, so this method resumes them
-   * with a range request.
-   * @throws StorageError
-   */
-  async *read(key: string, signal: AbortSignal): AsyncGenerator<Buffer, void, void> {
-    let [received, losses] = [0, 0];
-    let whole: { readonly bytes: number; readonly tag: string | undefined } | undefined;
-    while (!whole || received < whole.bytes) {
-      const rest = received === 0 ? {} : { Range: `bytes=${received}-`, ...(whole?.tag && { IfMatch: whole.tag }) };
+  read(key: string, signal: AbortSignal): AsyncIterable<Buffer> {
+    const open = async (offset: number, tag: string | undefined) => {
+      const rest = offset === 0 ? {} : { Range: `bytes=${offset}-`, ...(tag && { IfMatch: tag }) };
       const input = { Bucket: this.name, Key: key, ...rest };
-      const response = await this.#request(key, signal, (options) =>
+      const { Body, ContentLength, ETag } = await this.#request(key, signal, (options) =>
         this.#client.send(new GetObjectCommand(input), options),
       );
-      whole ??= { bytes: response.ContentLength ?? 0, tag: response.ETag };
-      try {
-        for await (const bytes of withIdleTimeout(response.Body as Readable, this.#idleTimeoutMillis)) {
-          received += bytes.length;
-          losses = 0;
-          yield bytes;
-        }
-        if (received < whole.bytes) throw new Error(`the response ended after ${received} of ${whole.bytes} bytes`);
-      } catch (error) {
-        signal.throwIfAborted();
-        losses += 1;
-        if (losses === maxConnectionLosses) throw await this.#errorOf(key, error);
-        await pause(reconnectDelayMillis * losses, undefined, { signal });
-      }
-    }
+      return { body: withIdleTimeout(Body as Readable, this.#idleTimeoutMillis), bytes: ContentLength ?? 0, tag: ETag };
+    };
+    return readResumably(open, (error) => this.#errorOf(key, error), signal);
   }
 
   /**

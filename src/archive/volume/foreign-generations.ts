@@ -5,6 +5,7 @@
  */
 
 import { join } from "node:path";
+import { UnknownFormatError } from "../format/errors.ts";
 import { writeDurably } from "./durable-file.ts";
 import { listGenerations, readText } from "./generation-directories.ts";
 import { findBackupDirectories } from "./volume-ownership.ts";
@@ -38,5 +39,10 @@ export async function findForeignGenerations({ directory, uid, noted }: Writer):
   const remaining = new Set([uid, ...lineage.filter((each) => copies.some(({ writer }) => writer === each))]);
   // On a full volume the write fails, but the pruning that frees space must still follow.
   if (remaining.size > 1) await writeDurably(file, [...remaining].join("\n")).catch(() => {});
-  return copies.filter(({ writer }) => !lineage.includes(writer)).map(({ nonce }) => nonce);
+  // These may be intact, and their writer is unknown.
+  const unknown = generations.filter(
+    ({ content }) =>
+      content.kind === "unreadable" && (content.error instanceof UnknownFormatError || "code" in content.error),
+  );
+  return [...unknown, ...copies.filter(({ writer }) => !lineage.includes(writer))].map(({ nonce }) => nonce);
 }

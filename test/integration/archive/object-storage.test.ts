@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:https";
+import { connect, createServer as createTcpServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CreateBucketCommand, CreateMultipartUploadCommand, PutObjectCommand, type S3Client } from "@aws-sdk/client-s3";
@@ -170,6 +171,28 @@ describe.each([
     Object.assign(process.env, wrongCredentials);
     const refused = await runAgainstStore("list", archiveLocation);
     expect(refused).toMatchObject({ code: 1, errors: naming(archiveLocation, "correct the credentials") });
+  });
+
+  test("are downloaded over connections that break after a megabyte", async () => {
+    const location = `${root}/backups/demo/breaking`;
+    const volume = await freshVolume();
+    const { nonce } = await saveRandom(volume, 3);
+    await runAgainstStore("upload", location, `--directory=${volume}`);
+    const server = createTcpServer((socket) => {
+      const upstream = connect(Number(new URL(endpointOf(root)).port), "127.0.0.1");
+      socket.pipe(upstream).pipe(socket);
+      socket.on("error", () => upstream.destroy()).on("close", () => upstream.destroy());
+      upstream.on("data", () => upstream.bytesRead > 1e6 && socket.destroy());
+    });
+    await using link = await listen(server, "http");
+    const downloaded = await runAgainstStore(
+      "download",
+      location,
+      "--endpoint",
+      link.url + path,
+      `--directory=${await freshVolume()}`,
+    );
+    expect(downloaded).toMatchObject({ errors: "", result: { nonce } });
   });
 
   test("stay intact when the next upload through a proxy is interrupted, which can then be repeated", async () => {

@@ -118,6 +118,7 @@ async function fetchLedger({ session, initial: { metadata } }: RestoreContext): 
   const ref = { resource: resources.statefulSets, namespace, name: childNames(name).statefulSet };
   const statefulSet = await ignoreNotFound(session.client.get<KubeObject>(ref));
   const reading = readLedger(statefulSet?.metadata.annotations?.[annotation.ledger]);
+  if (reading.kind === "tooNew") throw new Refused("the operator is newer than this plugin; upgrade the plugin");
   return reading.kind === "ledger" ? reading.ledger : undefined;
 }
 
@@ -180,6 +181,7 @@ function requireRequest(cluster: JetCluster, request: RestoreRequest): string {
 
 async function awaitSelection(context: RestoreContext, request: RestoreRequest): Promise<void> {
   const { session, initial } = context;
+  const stopsForRestore = !initial.spec.suspend || currentRestoreRequest(initial.metadata) !== undefined;
   const cancel = session.plugin(`start ${initial.metadata.name} -n ${initial.metadata.namespace}`);
   const advice = `The operator keeps trying. Run this command again to continue. While the problem persists, this cancels the restore: ${cancel}`;
   await poll(session, async (waitedMillis) => {
@@ -189,7 +191,7 @@ async function awaitSelection(context: RestoreContext, request: RestoreRequest):
     if (ledger?.accepted === value) return true;
     const { status, reason } = findCondition(cluster, "Stalled") ?? {};
     const isRefused = isObserved(cluster) && status === "True" && reason === "RestoreFailed";
-    if (isRefused && ledger && !ledger.stopped && !ledger.operation && !initial.spec.suspend) {
+    if (isRefused && ledger && !ledger.stopped && !ledger.operation && stopsForRestore) {
       // With the request in place, the next edit of the spec would stop the cluster.
       await start(context, request);
       throw new Refused(`${describeRefusal(cluster)}. The restore is canceled, and the cluster keeps running.`);

@@ -132,7 +132,7 @@ export const ledgerSchema = z.object({
   checkedRestore: z.string().optional(),
   /**
    * Set from a restore with suspended jobs until the user accepts `resume-jobs`. Meanwhile the operator starts no job.
-   * It has the IDs of the jobs that would otherwise have been resumed.
+   * It has the IDs of the jobs that would otherwise have been resumed, and that no JetJob manages.
    */
   jobsOnHold: z.array(z.string()).optional(),
   usesAzure: z.literal(true).optional(),

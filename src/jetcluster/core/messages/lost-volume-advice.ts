@@ -1,11 +1,20 @@
 /** The ways to continue with the bucket when the archive volume is gone or out of reach. */
 
 import { childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { storageOf } from "../../../api/jetcluster/spec/object-storage.ts";
+import { storageArguments } from "../desired/archive/storage-arguments-and-mounts.ts";
 import type { ArchiveJobFacts } from "../model/archive/archive-pvc-and-job-types.ts";
 import type { ClusterContext } from "../model/cluster-context.ts";
 
+const singleSlashes = (url: string) => url.replaceAll(/\/+/g, "/");
+
 function newestInBucket({ cluster, ledger }: ClusterContext) {
-  return cluster.spec.backup?.to && ledger?.inBucket;
+  const storage = storageOf(cluster.spec.backup?.to);
+  const { at, location } = (ledger?.archive?.location === undefined ? ledger?.inBucket : ledger.archive) ?? {};
+  if (!storage || location === undefined) return undefined;
+  // The spec may have moved on to another bucket or prefix, in which no restore would find this backup.
+  const [url] = storageArguments({ cluster }, storage, "");
+  return singleSlashes(location).startsWith(singleSlashes(`${url}/generation-`)) ? { at, location } : undefined;
 }
 
 /** For a cluster without members. */
@@ -23,6 +32,8 @@ export function lostZoneAdvice(context: ClusterContext, job: ArchiveJobFacts | u
   const cause = job?.problem ?? job?.unstarted?.why ?? "";
   if (!backup || !/volume('s)? node affinity|volume zone/i.test(cause)) return undefined;
   const { namespace, name } = context.cluster.metadata;
+  // A zone that is merely full still has the volume.
+  if (/Insufficient|Too many pods/.test(cause)) return undefined;
   const newer =
     context.ledger?.archive?.location === undefined ? `, including those that are newer than ${backup.at}` : "";
   return (

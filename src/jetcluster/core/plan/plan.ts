@@ -13,7 +13,7 @@ import { ledgerReadable, namesFree, notPaused, statefulSetNotDeleting } from "./
 import { continueOperation } from "./continue-operation.ts";
 import { grantJobLock, releaseJobLock, withJobLockRespected } from "./jobs/grant-and-release-job-lock.ts";
 import { resumeNextWaitingJob } from "./jobs/resume-jobs-after-member-loss.ts";
-import { resumeJobsOnHold } from "./jobs/resume-jobs-on-hold.ts";
+import { leaveHeldJobsToJetJobs, resumeJobsOnHold } from "./jobs/resume-jobs-on-hold.ts";
 import { trackJetJobsToResubmit } from "./jobs/track-jet-jobs-to-resubmit.ts";
 import { applySpecChanges } from "./lifecycle/apply-spec-changes.ts";
 import { bootstrap } from "./lifecycle/bootstrap.ts";
@@ -77,6 +77,7 @@ const rules: readonly Rule[] = [
     checkRequestedBackup,
     withJobLockRespected(stopIfRequested),
     blockOnTotalLoss,
+    leaveHeldJobsToJetJobs,
     resumeJobsOnHold,
     resumeNextWaitingJob,
     withJobLockRespected(applySpecChanges),

@@ -86,12 +86,12 @@ function planWithCluster(context: JobContext): JobStep {
 
 /** The user may have resumed the job with the engine's own tools, and `spec.suspend` must then still stop it. */
 function planOnHold(context: JobContext, hold: JobBlocker): JobStep {
-  const { jetJob, ledger, active } = context;
+  const { jetJob, ledger } = context;
   const { rollout } = ledger;
   const release = rollout && releaseLock({ ...context, rollout });
   if (release) return release;
   if (!jetJob.spec.suspend) return reportWithoutCluster(context) ?? waitFor(hold);
-  return (active?.status === "SUSPENDED" ? undefined : suspendOrResume(context)) ?? (rollout ? waitFor(hold) : done);
+  return suspendOrResume(context) ?? (rollout ? waitFor(hold) : done);
 }
 
 /** A job that was blocked is not resumed just before its replacement, because it would have to be forced again. */

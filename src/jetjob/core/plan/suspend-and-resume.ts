@@ -23,7 +23,8 @@ export function suspendOrResume(context: JobContext): JobStep | undefined {
   const { active, ledger, jetJob } = context;
   if (!active || !ledger.job) return undefined;
   // A change of `suspend` waits until a new revision has been verified, but the verification needs a running job.
-  const suspends = isBeingRetained(jetJob) || (jetJob.spec.suspend && ledger.rollout?.step !== "Verifying");
+  const isVerifying = ledger.rollout?.step === "Verifying" && !context.cluster.hold;
+  const suspends = isBeingRetained(jetJob) || (jetJob.spec.suspend && !isVerifying);
   if (active.status === "SUSPENDED") return suspends ? undefined : resume(context, active, ledger.job);
   if (!suspends) return active.status === "RUNNING" ? undefined : awaitTransition(active, "JobNotRunning");
   const blocker = snapshotsComplete(context, active);

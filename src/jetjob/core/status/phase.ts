@@ -21,7 +21,11 @@ export function jobPhase(inputs: PhaseInputs): JobPhase {
   if (blockedBy === "ClusterNotFound" || blockedBy === "JetJobsNotAllowed" || blockedBy === "NameInUse")
     return "Pending";
   if (blockedBy === "ClusterStopped" && (job ?? saved)) return job?.completed ? "Completed" : "Suspended";
-  if (blockedBy === "HeldByCluster" && observation.cluster?.hold && inputs.owned?.status !== "RUNNING")
+  if (
+    blockedBy === "HeldByCluster" &&
+    observation.cluster?.hold &&
+    (inputs.owned?.status ?? "SUSPENDED") === "SUSPENDED"
+  )
     return "Suspended";
   if (rollout) return phaseOfRollout(inputs, rollout);
   if (!job) return spec.suspend ? "Suspended" : saved ? "Upgrading" : "Pending";

@@ -189,5 +189,5 @@ function heldJobs({ spec }: JetCluster, ledger: Ledger): string[] {
       spec.jobs.resume === "Manual" ||
       present < majorityOf(Math.max(quorumBase, size)),
   );
-  return [...new Set([...suspendedJobs(ledger), ...waiting].map(({ id }) => id))];
+  return [...new Set([...suspendedJobs(ledger), ...waiting].map(({ id }) => id).concat(ledger.jobsOnHold ?? []))];
 }

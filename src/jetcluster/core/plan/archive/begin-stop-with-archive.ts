@@ -12,6 +12,7 @@ import { unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { observationTime } from "../../model/observation.ts";
 import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
+import { archiveVolumeExists } from "../checks/archive/archive-volume-usable.ts";
 import {
   checkLossDuringStop,
   jobsSuspendable,
@@ -108,6 +109,9 @@ export function prepareArchive(context: LedgerContext, operation: StopOperation)
     return stopWithoutSaving(context, size, "there is no StorageClass to provision the archive's volume");
   }
   const work = findSaveJob(context, operation);
+  // A deleted PVC is replaced only between operations.
+  const missing = work?.phase === "Starting" && archiveVolumeExists(context);
+  if (missing) return abortStop(context, missing.observed);
   if (!work) return startSaveJob(context, operation);
   if (work.phase === "Failed" || work.phase === "Succeeded") {
     return abortStop(context, work.problem ?? "the Job that saves ended before it was asked to");

@@ -75,14 +75,17 @@ test("checks the memory for an automatic restore too", () => {
   expect(fitsAfterRestore(clusterContext(observation), { ...backup, bytes: 2e9 })?.check).toBe("NotEnoughMemory");
 });
 
-test("advises giving up an unreachable volume only if the bucket has the same copy", () => {
+test("advises giving up an unreachable volume only if the bucket has a copy", () => {
   const more = { ...accepted, spec: { ...archiveMode, backup: { to: { s3: { bucket: "backups" } } } } };
   const advice = (location: string | undefined, problem = "1 node(s) had volume node affinity conflict") => {
     const observation = cluster({ ...totalLoss, archive: { ...backup, location } }, more);
     return JSON.stringify(planAfterJob(observation, { phase: "Starting", isUnschedulable: true, problem }));
   };
-  expect(advice("s3://backups/generation-4")).toContain("kubectl delete pvc");
-  expect(advice("s3://backups/generation-4", "Insufficient cpu")).not.toContain("kubectl delete pvc");
+  expect(advice("s3://backups/shop/orders/generation-4")).toContain("kubectl delete pvc");
+  expect(
+    advice("s3://backups/shop/orders/generation-4", "1 Insufficient cpu, 2 volume node affinity conflict"),
+  ).not.toContain("kubectl delete pvc");
+  expect(advice("s3://earlier/shop/orders/generation-4")).not.toContain("kubectl delete pvc");
   expect(advice(undefined)).not.toContain("kubectl delete pvc");
 });
 
