@@ -28,6 +28,7 @@ export const operations: readonly Operation[] = [
   { name: "scale-down", passage: "Live", run: (cluster) => scale(cluster, 5).then(() => scale(cluster, 3)) },
   { name: "backup", passage: "Live", run: backUp },
   { name: "restore", passage: "Archive", run: restore },
+  { name: "suspended-restore", passage: "Archive", run: restoreSuspended },
   { name: "stop-and-start", passage: "Archive", run: stopAndStart },
   { name: "engine-upgrade", passage: "Archive", run: upgrade },
 ];
@@ -122,6 +123,14 @@ async function backUp(cluster: TestedCluster): Promise<string> {
 async function restore(cluster: TestedCluster): Promise<void> {
   await plugin(cluster, "backup restore", await backUp(cluster));
   await settle(cluster);
+}
+
+async function restoreSuspended(cluster: TestedCluster): Promise<void> {
+  await plugin(cluster, "backup restore", await backUp(cluster), "--suspend-jobs");
+  const running = (await settle(cluster)).status?.jobs?.find(({ status }) => status === "RUNNING");
+  if (running) throw new Error(`the job ${running.name} runs before it was resumed`);
+  await plugin(cluster, "accept", "resume-jobs");
+  await cluster.waitFor("all jobs to run", ({ status }) => status?.jobs?.some((job) => job.status === "SUSPENDED") !== true);
 }
 
 async function stopAndStart(cluster: TestedCluster): Promise<void> {

@@ -46,7 +46,9 @@ async function runOperations(setup: Setup, row: string, megabytes: number, fille
   let data = filled;
   // Scaling comes last. After a refused scale-down, the size would no longer be near the limit.
   const order = ({ name }: Operation) => Number(name.startsWith("scale-"));
-  for (const operation of operationsFor(setup.version).toSorted((a, b) => order(a) - order(b))) {
+  // Without jobs, the two restores are the same.
+  const operations = operationsFor(setup.version).filter(({ name }) => name !== "suspended-restore");
+  for (const operation of operations.toSorted((a, b) => order(a) - order(b))) {
     const column = `${operation.name} with ${megabytes} MB in ${row}`;
     const failed = await runColumn(setup, column, async () => {
       if (!data) {

@@ -6,10 +6,12 @@ import { archiveBytesPerSecond } from "./conditions/lossless-ready-in-archive-mo
 export function archiveStatus({ ledger }: Assessment): Pick<JetClusterStatus, "archive" | "lastRestore"> {
   if (!ledger?.archive) return {};
   const { generation, digest, at, version, entries, bytes, jobs, storedBytes, millis, live, location } = ledger.archive;
+  const restored = { ...(ledger.restored && { lastRestore: lastRestore(ledger.restored) }) };
+  if (ledger.archive.unreadable !== undefined && location === undefined) return restored;
   const rate = archiveBytesPerSecond(ledger.archive);
   const verifiedAt = live ? new Date(Date.parse(at) + (millis ?? 0)).toISOString() : at;
   return {
-    ...(ledger.restored && { lastRestore: lastRestore(ledger.restored) }),
+    ...restored,
     archive: {
       generation,
       digest,

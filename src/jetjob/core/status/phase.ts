@@ -21,15 +21,15 @@ export function jobPhase(inputs: PhaseInputs): JobPhase {
   if (blockedBy === "ClusterNotFound" || blockedBy === "JetJobsNotAllowed" || blockedBy === "NameInUse")
     return "Pending";
   if (blockedBy === "ClusterStopped" && (job ?? saved)) return job?.completed ? "Completed" : "Suspended";
-  if (
-    blockedBy === "HeldByCluster" &&
-    observation.cluster?.hold &&
-    (inputs.owned?.status ?? "SUSPENDED") === "SUSPENDED"
-  )
-    return "Suspended";
+  if (isOnHold(inputs)) return "Suspended";
   if (rollout) return phaseOfRollout(inputs, rollout);
   if (!job) return spec.suspend ? "Suspended" : saved ? "Upgrading" : "Pending";
   return job.completed ? "Completed" : phaseOfJob(inputs);
+}
+
+function isOnHold({ blockedBy, observation, owned }: PhaseInputs): boolean {
+  const isSuspended = !owned || owned.status === "SUSPENDED";
+  return blockedBy === "HeldByCluster" && observation.cluster?.hold !== undefined && isSuspended;
 }
 
 function phaseOfRollout({ observation, ledger: { job, saved } }: PhaseInputs, rollout: Rollout): JobPhase {

@@ -13,6 +13,7 @@ import { archiveMode, claim, loadingCase, savedArchive } from "../../archive-fix
 import { type Case, clusterUid, formedLedger, now, observe } from "../../observation-fixture.ts";
 import { summarizeStep } from "../summarize-step.ts";
 import { planAfterJob, planWithIntactCopy } from "./plan-with-intact-copy.ts";
+import { statusOf } from "../../jet-job-fixture.ts";
 
 const ago = (seconds: number) => new Date(now - seconds * 1_000).toISOString();
 const backup = { ...savedArchive, at: ago(60), jobs: [], live: { jobs: 1, quorum: 2 } };
@@ -102,4 +103,10 @@ test("reports a deleted PVC, and releases it unless it has the only copy of lost
   const replaced = cluster(marked);
   const message = naming("backup 4", "orders-archive was deleted", "backup create");
   expect(backedUp(assess(replaced, plan(replaced)))).toMatchObject({ status: "False", message });
+});
+
+test("the status names an unreadable copy only if the bucket has it too", () => {
+  const named = (more: object) => statusOf({ size: 3, spec: archiveMode, ledger: formedLedger(3, { archive: { ...savedArchive, unreadable: "gone", ...more } }) }).archive;
+  expect(named({})).toBeUndefined();
+  expect(named({ location: "s3://backups/shop/orders/generation-4" })).toBeDefined();
 });
