@@ -3,6 +3,7 @@ import { finishOperation } from "../../src/jetcluster/core/ledger/transitions.ts
 import { clusterContext } from "../../src/jetcluster/core/model/cluster-context.ts";
 import { observationTime } from "../../src/jetcluster/core/model/observation.ts";
 import { planEffect } from "../../src/jetcluster/core/plan/step/build-effect-step.ts";
+import { blocked } from "../../src/jetcluster/core/plan/step/step.ts";
 import { Counters } from "./counters.ts";
 import { lastingFaultLane, runScenario } from "./lasting/lane.ts";
 import { lastingFaults } from "./lasting/lasting-faults.ts";
@@ -68,6 +69,18 @@ describe("while a fault lasts", { timeout: testTimeoutMillis }, () => {
   ])("seed %i finds that the cluster planner of 0.3.0 misses the goal: %s", async (seed, goal) => {
     const { violation } = await runScenario(drawScenario(seed), seed, { plan: () => planAsPreviousRelease });
     expect(violation?.invariant).toBe(goal);
+  });
+
+  test("advice to delete the volume with the last intact backup is detected", async () => {
+    const remedy = "kubectl delete pvc orders-archive";
+    const plan =
+      (real: Planner): Planner =>
+      (observation) =>
+        clusterContext(observation).ledger?.archive?.unreadable === undefined
+          ? real(observation)
+          : blocked({ check: "RestoreFailed", observed: "damaged", needed: "a backup", remedy });
+    const { violation } = await runScenario({ ...onePodMissing, ending: "a damaged backup" }, 1, { plan });
+    expect(violation?.invariant).toBe("adviceLosesNothing");
   });
 
   test("a restore that ends without a connected majority is detected", async () => {

@@ -31,3 +31,14 @@ function taintNodeOf(world: World, name: string): void {
   if (world.kubelet.memberOf(pod)) world.violated("adviceLosesNothing", `the member of ${name} still runs`);
   else world.api.remove("person", resources.pods, name);
 }
+
+/** These runs have no bucket, so the volume has the only copies. A user may follow any printed command at any time. */
+export function checkAdviceKeepsCopies(world: World): void {
+  const { blockedBy = [], conditions = [] } = world.cluster?.status ?? {};
+  const texts = [
+    ...blockedBy.flatMap(({ remedy, command }) => [remedy, command]),
+    ...conditions.map(({ message }) => message),
+  ];
+  const advice = texts.find((text) => text && /kubectl delete pvc|delete this JetCluster and its PVC/.test(text));
+  if (advice && world.archiveTruth.volume?.backups.good.length) world.violated("adviceLosesNothing", advice);
+}

@@ -13,7 +13,7 @@ import { Tally } from "../lanes.ts";
 import { heapBytes, Usage } from "../model/usage.ts";
 import { edit } from "../user-actions.ts";
 import type { World } from "../world.ts";
-import { followAdvice } from "./follow-advice.ts";
+import { checkAdviceKeepsCopies, followAdvice } from "./follow-advice.ts";
 import type { Goal, Run } from "./goals.ts";
 import { backedUp, deployed, endings, grown, stories, upgraded } from "./goals.ts";
 import { lastingFaults } from "./lasting-faults.ts";
@@ -103,6 +103,7 @@ async function reaches(run: Run, goal: Goal): Promise<boolean> {
     waited += checkIntervalMillis
   ) {
     await base.timeline.advance(checkIntervalMillis);
+    checkAdviceKeepsCopies(base);
     if (isReached()) {
       base.counters.add(`checked: ${goal.name}`);
       return true;
