@@ -1,13 +1,11 @@
 /** The columns of the matrix. Each operation does what a user would, and resolves when the cluster is Ready again. */
 
-import { join } from "node:path";
-import process from "node:process";
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
-import { clusterHost } from "../cluster/cluster.ts";
-import { run, until } from "../cluster/run.ts";
+import { until } from "../cluster/run.ts";
 import { runSuggestedCommand } from "../e2e/support/jobs/job-cluster.ts";
 import { importEngineImage, newestEngine } from "../e2e/support/members/engines.ts";
 import { condition, startMillis, type TestedCluster } from "../e2e/support/members/jet-clusters.ts";
+import { runPlugin } from "../e2e/support/operator/plugin-from-source.ts";
 import type { Passage } from "./cells.ts";
 
 /** The operator has refused an operation for lack of memory, and the request has been withdrawn. */
@@ -104,14 +102,8 @@ async function evict(cluster: TestedCluster): Promise<void> {
   await cluster.waitFor(`a new ${pod}`, (now) => isSettled(now) && isReplaced(now));
 }
 
-async function plugin(
-  { name, namespace }: TestedCluster,
-  command: string,
-  ...args: readonly string[]
-): Promise<string> {
-  const program = join(import.meta.dirname, "../../src/kubectl-jet.ts");
-  const argv = [process.execPath, program, ...command.split(" "), name, ...args, "-n", namespace];
-  return await run(argv, { env: { KUBECONFIG: clusterHost.kubeconfigPath }, timeoutMillis: startMillis });
+function plugin({ name, namespace }: TestedCluster, command: string, ...args: readonly string[]): Promise<string> {
+  return runPlugin(namespace, ...command.split(" "), name, ...args);
 }
 
 /** @returns the backup's ID */
@@ -130,7 +122,10 @@ async function restoreSuspended(cluster: TestedCluster): Promise<void> {
   const running = (await settle(cluster)).status?.jobs?.find(({ status }) => status === "RUNNING");
   if (running) throw new Error(`the job ${running.name} runs before it was resumed`);
   await plugin(cluster, "accept", "resume-jobs");
-  await cluster.waitFor("all jobs to run", ({ status }) => status?.jobs?.some((job) => job.status === "SUSPENDED") !== true);
+  await cluster.waitFor(
+    "all jobs to run",
+    ({ status }) => status?.jobs?.some((job) => job.status === "SUSPENDED") !== true,
+  );
 }
 
 async function stopAndStart(cluster: TestedCluster): Promise<void> {

@@ -1,4 +1,4 @@
-/** A cluster with `spec.backup.autoRestore` loses its only member twice. The second test depends on the first. */
+/** A cluster with `spec.backup.autoRestore` loses its only member twice. Each test depends on the one before. */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { up } from "../../cluster/cluster.ts";
 import { cleanCluster, nextReader } from "../support/archive/archived-clusters.ts";
@@ -16,6 +16,7 @@ import {
 import { importEngineImage, newestEngine } from "../support/members/engines.ts";
 import { condition, type TestedCluster } from "../support/members/jet-clusters.ts";
 import { installOperator, type Release } from "../support/operator/operator-release.ts";
+import { runPlugin } from "../support/operator/plugin-from-source.ts";
 
 const namespace = "jet-e2e-auto-restore";
 let operator: Release | undefined;
@@ -62,4 +63,17 @@ test("asks the user and keeps clients out when the restored cluster is lost agai
   expect(lost.status?.acceptances?.map(({ action }) => action)).toContain("restore-archive");
   const [pod] = await cluster.pods();
   for (const host of [cluster.name, pod!.status.podIP!]) expect(await client.canConnect(host, 5701)).toBe(false);
+});
+
+test("restores the backup by name, and runs its JetJob only when the user accepts that", async () => {
+  const job = testedJob(cluster, "counter", () => operator);
+  await runPlugin(namespace, "accept", cluster.name, "acknowledge-loss");
+  await cluster.waitFor("the acknowledgement", (now) => condition(now, "StateLost")?.status === "False");
+  await runPlugin(namespace, "backup", "restore", cluster.name, "backup-1", "--suspend-jobs");
+  await job.waitFor("the hold", ({ status }) => status?.blockedBy?.[0]?.check === "HeldByCluster");
+  client = await nextReader(client, connectionTarget(cluster, newestEngine));
+  expect(await client.get("stock", "apples")).toBe("before the backup");
+  expect(await cluster.kubectl("logs", "orders-0")).not.toContain("Start executing job");
+  await runPlugin(namespace, "accept", cluster.name, "resume-jobs");
+  expect(await historyAfterProgress(client, job.name, "v1")).toMatchObject({ emptyStarts: 1, wrong: 0, missing: 0 });
 });

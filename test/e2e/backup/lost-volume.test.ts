@@ -7,7 +7,7 @@ import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { clusterHost } from "../../cluster/cluster.ts";
 import { nodePlans } from "../../cluster/paths.ts";
-import { run, until } from "../../cluster/run.ts";
+import { until } from "../../cluster/run.ts";
 import { naming } from "../../naming.ts";
 import { cleanCluster, nextReader } from "../support/archive/archived-clusters.ts";
 import { createSecrets, startBucket } from "../support/archive/bucket.ts";
@@ -19,6 +19,7 @@ import { newestEngine } from "../support/members/engines.ts";
 import type { TestedCluster } from "../support/members/jet-clusters.ts";
 import { operatorFor, printState } from "../support/operator/operator-for.ts";
 import type { Release } from "../support/operator/operator-release.ts";
+import { runPlugin } from "../support/operator/plugin-from-source.ts";
 
 const namespace = "jet-e2e-lost-volume";
 const zoneLabel = "jet-e2e/archive-zone";
@@ -33,13 +34,7 @@ let cluster: TestedCluster;
 let client: EngineClient | undefined;
 let path: string;
 
-function plugin(...args: readonly string[]): Promise<string> {
-  const argv = [process.execPath, join(import.meta.dirname, "../../../src/kubectl-jet.ts"), ...args];
-  return run([...argv, ...(args.includes("-n") ? [] : ["-n", namespace])], {
-    env: { KUBECONFIG: clusterHost.kubeconfigPath },
-    timeoutMillis: 540_000,
-  });
-}
+const plugin = (...args: readonly string[]) => runPlugin(namespace, ...args);
 
 async function connect(): Promise<EngineClient> {
   await cluster.ready(1);
