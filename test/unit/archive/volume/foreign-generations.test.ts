@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
@@ -30,4 +30,10 @@ test("recreated clusters inherit all copies of their predecessors, and a cluster
     noted = await savedBy(uid);
   }
   expect(await findForeignGenerations({ directory, uid: "empty" })).toHaveLength(5);
+});
+
+test("reads the lineage file as it was first written", async () => {
+  await savedBy("first");
+  writeFileSync(join(directory, "lineage"), "second\nfirst");
+  expect(await findForeignGenerations({ directory, uid: "second" })).toEqual([]);
 });

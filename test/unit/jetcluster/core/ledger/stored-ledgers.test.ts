@@ -8,6 +8,7 @@ import { withoutJobLock } from "../../../../../src/jetcluster/core/ledger/job-lo
 import { type Ledger, suspendedJobs, type WrittenLedger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { readLedger, writeLedger } from "../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
 import { parseClaimRecord } from "../../../../../src/jetcluster/core/ledger/pvc-recovery-annotation.ts";
+import * as previousRelease from "../../../../fixtures/planners/2ca03fd4.mjs";
 import * as firstRelease from "../../../../fixtures/planners/f63df2d.mjs";
 import { archiveMode, claim } from "../archive-fixture.ts";
 import { observe, uuidAt } from "../observation-fixture.ts";
@@ -141,3 +142,20 @@ test.each(readStoredLedgers("a55267b"))(
     expect(firstRelease.readLedger(JSON.stringify(ledger))).toEqual({ kind: "tooNew", version: 4 });
   },
 );
+
+test.each(readStoredLedgers("8c624cc"))("0.3.0 refuses a ledger only while it is $story", ({ ledger }) => {
+  const reading = readLedger(JSON.stringify(ledger));
+  if (reading.kind !== "ledger") throw new Error(`the ledger is ${reading.kind}`);
+  expect(JSON.parse(writeLedger(reading.ledger))).toEqual(ledger);
+  expect(previousRelease.readLedger(JSON.stringify(ledger))).toEqual({ kind: "tooNew", version: 5 });
+  const { jobsOnHold: _, usesAzure: __, ...released } = reading.ledger;
+  const archive = {
+    ...released.archive!,
+    unreadable: "gone",
+    clusterId: "id",
+    insteadOf: { name: "backup 9", at: "" },
+  };
+  expect(previousRelease.readLedger(writeLedger({ ...released, archive, checkedRestore: "value" })).kind).toBe(
+    "ledger",
+  );
+});
