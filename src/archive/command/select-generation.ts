@@ -17,7 +17,7 @@ type Found = GenerationName & { readonly content: GenerationContent };
  */
 export function newestComplete<T extends Found>(place: string, found: readonly T[]): T {
   const newest = found.find(({ content }) => content.kind === "complete") ?? found[0];
-  if (!newest) throw new ArchiveError(place, "holds no generation");
+  if (!newest) throw new ArchiveError(place, "holds no generation of a backup or an archive; check the path or prefix");
   return newest;
 }
 

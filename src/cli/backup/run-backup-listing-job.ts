@@ -157,6 +157,8 @@ function waitForFinishedPod(session: Session, ref: JobRef, places: readonly Rest
     }
     if (pod && states.every(({ terminated }) => terminated)) return pod;
     const { phase, problem } = archiveJobFacts(found.job, found.pods);
+    if (/persistentvolumeclaim "[^"]+" (is being deleted|not found)/.test(problem ?? ""))
+      throw unreadablePlaceError("volume", "its PVC was deleted");
     const hasStarted = states.some(({ running, terminated }) => running ?? terminated);
     if (phase !== "Failed" && waitedMillis < (hasStarted ? deadlineMillis : podStartMillis)) return undefined;
     const cause = problem ?? states.find(({ waiting }) => waiting?.message)?.waiting?.message ?? "it timed out";
@@ -167,7 +169,8 @@ function waitForFinishedPod(session: Session, ref: JobRef, places: readonly Rest
 
 function unreadablePlaceError(place: RestoreSourceKind, cause = "the container failed"): Refused {
   if (cause.includes('command "inventory"')) return new Refused("the operator is too old for this command; upgrade it");
-  const other = place === "bucket" ? ". To use only the volume, add --from=volume" : "";
+  const other =
+    place === "bucket" ? ". To use only the volume, add --from=volume" : ". To use only a bucket, add --from=bucket";
   return new Refused(`the ${place} cannot be read: ${cause.trim()}${other}`);
 }
 

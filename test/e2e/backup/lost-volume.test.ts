@@ -115,6 +115,7 @@ test("a stopped cluster whose volume's zone is gone returns from the bucket with
   await cluster.kubectl("label", "node", nodePlans[0].name, `${zoneLabel}-`);
   await plugin("start", "orders");
   await clusterHost.kubectl([...(await printed(/kubectl (delete pvc .*)$/))]);
+  await expect(plugin("backup", "list", "orders")).rejects.toMatchObject({ output: naming("--from=bucket") });
   await plugin(...(await printed(/kubectl jet (backup restore .*)$/)));
   expect(await (await connect()).differing("stock", stock)).toBe(0);
   expect(await plugin("backup", "create", "orders")).toContain("s3://");

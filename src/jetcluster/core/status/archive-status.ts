@@ -7,7 +7,7 @@ export function archiveStatus({ ledger }: Assessment): Pick<JetClusterStatus, "a
   if (!ledger?.archive) return {};
   const { generation, digest, at, version, entries, bytes, jobs, storedBytes, millis, live, location } = ledger.archive;
   const restored = { ...(ledger.restored && { lastRestore: lastRestore(ledger.restored) }) };
-  if (ledger.archive.unreadable !== undefined && location === undefined) return restored;
+  if (ledger.archive.unreadable !== undefined) return restored;
   const rate = archiveBytesPerSecond(ledger.archive);
   const verifiedAt = live ? new Date(Date.parse(at) + (millis ?? 0)).toISOString() : at;
   return {

@@ -10,10 +10,10 @@ import { assess } from "../../../../../../src/jetcluster/core/status/condition-i
 import { backedUp } from "../../../../../../src/jetcluster/core/status/conditions/backed-up.ts";
 import { naming } from "../../../../../naming.ts";
 import { archiveMode, claim, loadingCase, savedArchive } from "../../archive-fixture.ts";
+import { statusOf } from "../../jet-job-fixture.ts";
 import { type Case, clusterUid, formedLedger, now, observe } from "../../observation-fixture.ts";
 import { summarizeStep } from "../summarize-step.ts";
 import { planAfterJob, planWithIntactCopy } from "./plan-with-intact-copy.ts";
-import { statusOf } from "../../jet-job-fixture.ts";
 
 const ago = (seconds: number) => new Date(now - seconds * 1_000).toISOString();
 const backup = { ...savedArchive, at: ago(60), jobs: [], live: { jobs: 1, quorum: 2 } };
@@ -105,8 +105,10 @@ test("reports a deleted PVC, and releases it unless it has the only copy of lost
   expect(backedUp(assess(replaced, plan(replaced)))).toMatchObject({ status: "False", message });
 });
 
-test("the status names an unreadable copy only if the bucket has it too", () => {
-  const named = (more: object) => statusOf({ size: 3, spec: archiveMode, ledger: formedLedger(3, { archive: { ...savedArchive, unreadable: "gone", ...more } }) }).archive;
-  expect(named({})).toBeUndefined();
-  expect(named({ location: "s3://backups/shop/orders/generation-4" })).toBeDefined();
+test("the status does not name a copy that the volume has lost", () => {
+  const named = (more: object) =>
+    statusOf({ size: 3, spec: archiveMode, ledger: formedLedger(3, { archive: { ...savedArchive, ...more } }) })
+      .archive;
+  expect(named({})).toBeDefined();
+  expect(named({ unreadable: "gone" })).toBeUndefined();
 });
