@@ -91,7 +91,7 @@ export const jobBlockReasons = {
     resolution: "NeedsUser",
     meaning: "The state cannot be kept, because the old or the new revision takes no snapshots.",
     advice:
-      "Set `spec.config.processingGuarantee`. If the old revision has none, also set `spec.upgrade.mode` to `FromScratch` for this upgrade.",
+      "Set `spec.config.processingGuarantee`. If the old revision has none, also set `spec.startFrom.empty`, which applies once.",
   },
   OperatorImageUnknown: {
     resolution: "NeedsUser",

@@ -157,14 +157,18 @@ function waitForFinishedPod(session: Session, ref: JobRef, places: readonly Rest
     }
     if (pod && states.every(({ terminated }) => terminated)) return pod;
     const { phase, problem } = archiveJobFacts(found.job, found.pods);
-    if (/persistentvolumeclaim "[^"]+" (is being deleted|not found)/.test(problem ?? ""))
-      throw unreadablePlaceError("volume", "its PVC was deleted");
+    rejectDeletedVolume(problem);
     const hasStarted = states.some(({ running, terminated }) => running ?? terminated);
     if (phase !== "Failed" && waitedMillis < (hasStarted ? deadlineMillis : podStartMillis)) return undefined;
     const cause = problem ?? states.find(({ waiting }) => waiting?.message)?.waiting?.message ?? "it timed out";
     const events = session.kubectl(`kubectl get events -n ${ref.namespace} --field-selector=type=Warning`);
     throw new Refused(`the Job ${ref.name} could not list the backups: ${cause}. See ${events}`);
   });
+}
+
+function rejectDeletedVolume(problem = ""): void {
+  if (/persistentvolumeclaim "[^"]+" (is being deleted|not found)/.test(problem))
+    throw unreadablePlaceError("volume", "its PVC was deleted");
 }
 
 function unreadablePlaceError(place: RestoreSourceKind, cause = "the container failed"): Refused {

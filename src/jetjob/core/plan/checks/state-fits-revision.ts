@@ -40,6 +40,7 @@ export function startSnapshotExists({ rollout: { start }, engine }: RolloutConte
 function keepsGuarantee(context: RolloutContext, preparation: Preparation): JobBlocker | undefined {
   const observed = missingGuarantee(context, preparation);
   if (observed === undefined) return undefined;
+  const startFrom = { snapshot: null, empty: true, token: `revision-${context.rollout.revision.number}` };
   const isFromSnapshot = context.rollout.start.kind === "Snapshot";
   return {
     check: "NoGuarantee",
@@ -47,8 +48,8 @@ function keepsGuarantee(context: RolloutContext, preparation: Preparation): JobB
     needed: "a snapshot of the old revision and a processing guarantee in the new one, in order to keep the state",
     remedy: isFromSnapshot
       ? "set spec.config.processingGuarantee"
-      : "set spec.config.processingGuarantee for future upgrades; to start this revision without state, set spec.upgrade.mode to FromScratch",
-    command: isFromSnapshot ? undefined : patchJobCommand(context.jetJob, { upgrade: { mode: "FromScratch" } }),
+      : "set spec.config.processingGuarantee for future upgrades; the command starts only this revision without state, and spec.upgrade.mode FromScratch would start every one so",
+    command: isFromSnapshot ? undefined : patchJobCommand(context.jetJob, { startFrom }),
   };
 }
 

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import type { JobObservation } from "../../../../../../src/jetjob/core/model/observation.ts";
 import { blockedSituations } from "../../blocked-situations.ts";
-import { blockerOf, canceled, edit, nextStep, unavailable } from "../../job-fixture.ts";
+import { blockerOf, canceled, edit, jar, nextStep, unavailable } from "../../job-fixture.ts";
 import { commands, settle } from "../../run-planner.ts";
 import { copied, prepared, upgraded } from "../../situations.ts";
 
@@ -60,4 +60,9 @@ test("keeps only the valid acceptances of the same revision in the annotation", 
   const accept = `lose-snapshot-entries:2,lose-snapshot-entries:1,$(echo):2,${"x".repeat(2_000)}:2`;
   const { acceptance } = blockerOf(edit(blockedSituations.SqlStateUnverified[0], { accept }));
   expect(acceptance).toBe("lose-snapshot-entries:2,keep-sql-state:2");
+});
+
+test("the command for NoGuarantee does not let the next revision drop the state too", () => {
+  const restarted = settle(runRemedy(blockedSituations.NoGuarantee[0]));
+  expect(commands(restarted, { spec: { jar: jar(3) } })).toContain("Submit 4 from fraud.r4");
 });
