@@ -61,7 +61,8 @@ function retryOrReport(context: LedgerContext, archive: Archive, work: ArchiveJo
       (usesBucket ? "if the bucket is lost, remove spec.backup.to, so that only the volume is searched; " : "") +
       `or, to keep the members' current data and confirm the loss: ${acceptCommand(context, "acknowledge-loss")}; ` +
       `after that, kubectl jet backup restore can restore any other copy (${command})`,
-    command,
+    // The bucket may be what fails.
+    command: usesBucket ? `${command} --from=volume` : command,
     accepts: ["acknowledge-loss"],
   });
 }
