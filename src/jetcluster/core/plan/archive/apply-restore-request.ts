@@ -73,7 +73,7 @@ export function checkRequestedBackup(context: LedgerContext): Step | undefined {
     return blocked({
       ...restoreFailed(request, misfit.blocker.observed),
       needed: misfit.blocker.needed,
-      remedy: `nothing was stopped: with spec.suspend set to false, ${misfit.edit}; or, to be asked whether to accept the risk, stop the cluster before you restore`,
+      remedy: `nothing was stopped: with spec.suspend set to false, ${misfit.edit}; or, to accept the risk, stop the cluster before you restore`,
     });
   });
   return step.kind === "effect" ? step : (resumeNextWaitingJob(context) ?? step);

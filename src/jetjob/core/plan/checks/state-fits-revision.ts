@@ -48,7 +48,8 @@ function keepsGuarantee(context: RolloutContext, preparation: Preparation): JobB
     needed: "a snapshot of the old revision and a processing guarantee in the new one, in order to keep the state",
     remedy: isFromSnapshot
       ? "set spec.config.processingGuarantee"
-      : "set spec.config.processingGuarantee for future upgrades; the command starts only this revision without state, and spec.upgrade.mode FromScratch would start every one so",
+      : "set spec.config.processingGuarantee for future upgrades; the command starts only this revision without state, " +
+        "whereas spec.upgrade.mode FromScratch applies to all later ones too",
     command: isFromSnapshot ? undefined : patchJobCommand(context.jetJob, { startFrom }),
   };
 }
