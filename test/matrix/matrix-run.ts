@@ -77,11 +77,13 @@ export async function emptyNamespace(version: EngineVersion): Promise<TestedClus
 
 export function matrixSpec({ version, collector }: Setup, rows: keyof typeof sizing): JetClusterSpecInput {
   const { heapMebibytes, partitions } = sizing[rows];
+  // ZGC has no compressed pointers, and counts recent garbage as used. The memory check would refuse the scale-down.
+  const heapPercent = collector === "ZGC" && rows === "small" ? 50 : 25;
   return withMatrixRows({
     ...smallSpec(version),
     // A small heap leaves the rest of the JVM as large as ever.
     resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: `${4 * heapMebibytes}Mi` } },
-    jvm: { heapPercent: 25, options: collectorOptions[collector] },
+    jvm: { heapPercent, options: collectorOptions[collector] },
     losslessRestart: {
       mode: "Archive",
       archive: { storage: { size: "4Gi" }, resources: { requests: { cpu: "100m" }, limits: { memory: "1Gi" } } },
