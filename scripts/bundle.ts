@@ -12,7 +12,7 @@ const programs = {
   archive: "src/archive.ts",
   "archive-thread": "src/archive/worker/worker-main.ts",
   "archive-storage": "src/archive/object-storage/command.ts",
-  "archive-azure": "src/archive/object-storage/azure-sdk.ts",
+  "archive-azure": "src/archive/object-storage/azure/azure-sdk.ts",
   "kubectl-jet": "src/kubectl-jet.ts",
   "kubectl-complete-jet": "src/kubectl-complete-jet.ts",
   dashboard: "src/dashboard/start-dashboard.ts",

@@ -1,7 +1,7 @@
 import type { Throttle } from "../save/throttle.ts";
-import { AzureContainer } from "./azure-container.ts";
+import { AzureContainer } from "./azure/azure-container.ts";
+import { openAzureClient } from "./azure/create-azure-client.ts";
 import type { Bucket } from "./bucket.ts";
-import { openAzureClient } from "./create-azure-client.ts";
 import { openClient } from "./create-s3-client.ts";
 import type { StorageLocation } from "./parse-storage-url.ts";
 import { S3Bucket } from "./s3-bucket-operations.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { annotation } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { ledgerAfter } from "../../backup-fixture.ts";
 import { managedJob, statusOf, withJetJob } from "../../jet-job-fixture.ts";
@@ -11,7 +11,7 @@ const value = `${clusterUid}/1/resume-jobs`;
 const accepted: Case = {
   ledger,
   jobs,
-  metadata: { finalizers: [finalizer], annotations: { [annotation.accept]: value } },
+  metadata: { annotations: { [annotation.accept]: value } },
 };
 
 test("offers the acceptance, and resumes nothing without it", () => {

@@ -4,10 +4,10 @@ import type { ClientRequest } from "node:http";
 import { join } from "node:path";
 import type { WorkloadIdentityCredential } from "@azure/identity";
 import type { ContainerClient } from "@azure/storage-blob";
-import type { RetryPolicy } from "./retry-policy.ts";
-import { defaultIdleTimeoutMillis } from "./retry-policy.ts";
-import type { StorageAccess } from "./storage-access.ts";
-import { createAgents, readTrimmedFile } from "./storage-access.ts";
+import type { RetryPolicy } from "../retry-policy.ts";
+import { defaultIdleTimeoutMillis } from "../retry-policy.ts";
+import type { StorageAccess } from "../storage-access.ts";
+import { createAgents, readTrimmedFile } from "../storage-access.ts";
 
 export interface AzureClient extends Disposable {
   /** Rereads the credentials, because those that a rotated Secret had before may be revoked. */

@@ -1,10 +1,10 @@
 import { hash, randomUUID } from "node:crypto";
 import type { ContainerClient } from "@azure/storage-blob";
-import type { Throttle } from "../save/throttle.ts";
-import type { Bucket, StoredObject } from "./bucket.ts";
+import type { Throttle } from "../../save/throttle.ts";
+import type { Bucket, StoredObject } from "../bucket.ts";
+import { readResumably } from "../read-resumably.ts";
+import { type StorageError, storageError } from "../storage-error.ts";
 import type { AzureClient } from "./create-azure-client.ts";
-import { readResumably } from "./read-resumably.ts";
-import { type StorageError, storageError } from "./storage-error.ts";
 
 /** Azure discards the blocks of an unfinished upload after a week. */
 export class AzureContainer implements Bucket {
