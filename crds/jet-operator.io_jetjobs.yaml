@@ -609,7 +609,7 @@ spec:
                   properties:
                     state:
                       type: string
-                      description: Flowing, Idle (no recent input), NoInput (a new revision has read nothing, unlike an earlier one) or Blocked. Absent unless the job runs.
+                      description: Flowing, Idle (no recent input), NoInput (a new revision has read nothing, unlike an earlier one, or Kafka does not answer) or Blocked. Absent unless the job runs.
                       maxLength: 128
                     items:
                       type: object
@@ -629,6 +629,25 @@ spec:
                           description: Items that have reached the sinks.
                           minimum: 0
                           format: int64
+                        kafkaLag:
+                          type: array
+                          description: The lag of each Kafka source.
+                          maxItems: 16
+                          x-kubernetes-list-type: atomic
+                          items:
+                            type: object
+                            required:
+                              - source
+                            properties:
+                              source:
+                                type: string
+                                description: Name of the stage.
+                                maxLength: 1024
+                              records:
+                                type: integer
+                                description: Records that it has yet to fetch. Absent if the brokers do not answer.
+                                minimum: 0
+                                format: int64
                         countedAt:
                           type: string
                           description: When the items were counted.
@@ -746,6 +765,10 @@ spec:
                       startedFrom:
                         type: string
                         description: The exported snapshot that it started from, if any.
+                        maxLength: 1024
+                      droppedState:
+                        type: string
+                        description: The stages whose state it did not take over, if any.
                         maxLength: 1024
                       submittedAt:
                         type: string

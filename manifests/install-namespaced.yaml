@@ -3720,7 +3720,7 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                         terminationGracePeriodSeconds:
                           type: integer
-                          description: Grace period of the pod. Defaults to 660. A departing member has this time minus 60 seconds to hand over its partitions.
+                          description: Grace period of the pod. Defaults to 660. A departing member has this time minus 60 seconds to hand over its partitions or be saved.
                           minimum: 120
                           maximum: 86400
                           format: int32
@@ -4186,7 +4186,7 @@ spec:
                             maxLength: 128
                           state:
                             type: string
-                            description: KeepingUp, CatchingUp (full queues and a falling lag), FallingBehind (full queues and a lag that is not falling), BackPressured (full queues and no watermark) or Unknown (too few samples).
+                            description: KeepingUp, CatchingUp (a falling lag), FallingBehind (a high lag that is not falling), BackPressured (full queues and no watermark) or Unknown (too few samples, or no lag to judge by).
                             maxLength: 128
                           slowStage:
                             type: string
@@ -4216,6 +4216,30 @@ spec:
                                 minimum: 0
                                 maximum: 100
                                 format: int32
+                              kafkaLag:
+                                type: array
+                                description: The lag of each Kafka source.
+                                maxItems: 16
+                                x-kubernetes-list-type: atomic
+                                items:
+                                  type: object
+                                  required:
+                                    - source
+                                  properties:
+                                    source:
+                                      type: string
+                                      description: Name of the stage.
+                                      maxLength: 1024
+                                    records:
+                                      type: integer
+                                      description: Records that it has yet to fetch. Absent if the brokers do not answer.
+                                      minimum: 0
+                                      format: int64
+                              catchUpSeconds:
+                                type: integer
+                                description: Estimated time until a falling Kafka lag is gone.
+                                minimum: 0
+                                format: int64
                               lagSeconds:
                                 type: integer
                                 description: How far the slowest watermark is behind the clock. Omitted if the job is idle or has no watermark.
@@ -5564,7 +5588,7 @@ spec:
                   properties:
                     state:
                       type: string
-                      description: Flowing, Idle (no recent input), NoInput (a new revision has read nothing, unlike an earlier one) or Blocked. Absent unless the job runs.
+                      description: Flowing, Idle (no recent input), NoInput (a new revision has read nothing, unlike an earlier one, or Kafka does not answer) or Blocked. Absent unless the job runs.
                       maxLength: 128
                     items:
                       type: object
@@ -5584,6 +5608,25 @@ spec:
                           description: Items that have reached the sinks.
                           minimum: 0
                           format: int64
+                        kafkaLag:
+                          type: array
+                          description: The lag of each Kafka source.
+                          maxItems: 16
+                          x-kubernetes-list-type: atomic
+                          items:
+                            type: object
+                            required:
+                              - source
+                            properties:
+                              source:
+                                type: string
+                                description: Name of the stage.
+                                maxLength: 1024
+                              records:
+                                type: integer
+                                description: Records that it has yet to fetch. Absent if the brokers do not answer.
+                                minimum: 0
+                                format: int64
                         countedAt:
                           type: string
                           description: When the items were counted.
@@ -5701,6 +5744,10 @@ spec:
                       startedFrom:
                         type: string
                         description: The exported snapshot that it started from, if any.
+                        maxLength: 1024
+                      droppedState:
+                        type: string
+                        description: The stages whose state it did not take over, if any.
                         maxLength: 1024
                       submittedAt:
                         type: string

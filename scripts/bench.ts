@@ -4,6 +4,7 @@ import { benchAutoscaling } from "./bench/autoscaling/autoscaling.ts";
 import { benchBackup } from "./bench/backup.ts";
 import { benchDowntime } from "./bench/downtime/downtime.ts";
 import { benchJobUpgrade } from "./bench/job-upgrade/job-upgrade.ts";
+import { benchKafkaLag } from "./bench/kafka-lag.ts";
 import { benchScale } from "./bench/scale/scale.ts";
 import { benchStatus } from "./bench/status.ts";
 import { benchSubmit } from "./bench/submit.ts";
@@ -16,6 +17,7 @@ import { abortOnTerminationSignal, StageFailed } from "./stages.ts";
  * - `npm run bench -- backup [--directory=…] [--rounds=…] [--megabytes=…] [--bytes-per-second=…]`
  * - `npm run bench -- downtime [--rounds=…] [--operations=…] [--workloads=…] [--sides=…] [--json=FILE] [--logs=DIRECTORY]`
  * - `npm run bench -- job-upgrade [--megabytes=…] [--rounds=…] [--members=…] [--json=FILE]`
+ * - `npm run bench -- kafka-lag [--rounds=…]`
  * - `npm run bench -- scale [--clusters=…] [--jobs=…] [--against=COMMIT] [--memory=MiB] [--rest=SECONDS] [--json=FILE]
  * [--profile=DIRECTORY]`
  * - `npm run bench -- status [--against=COMMIT] [--rounds=…]`
@@ -27,6 +29,7 @@ const benchmarks: Readonly<Record<string, typeof benchArchive>> = {
   backup: benchBackup,
   downtime: benchDowntime,
   "job-upgrade": benchJobUpgrade,
+  "kafka-lag": benchKafkaLag,
   scale: benchScale,
   status: benchStatus,
   submit: benchSubmit,

@@ -127,7 +127,7 @@ groups:
         annotations:
           summary: Job {{ $labels.job }} of JetCluster {{ $labels.namespace }}/{{ $labels.name }} is falling behind.
           description: >-
-            The job's watermark lag is not falling. `kubectl jet jobs` and the label `stage` name any slow stage. Make
+            The job's Kafka lag or watermark lag is not falling. `kubectl jet jobs` and the label `stage` name any slow stage. Make
             that stage or the source faster, raise its parallelism, or add members.
       - alert: JetClusterDataNotKept
         # Jobs, queries and configuration are excluded because users choose not to persist them. Maps, queues and

@@ -141,6 +141,13 @@ const loadCharts: readonly Chart[] = [
     unit: "s",
     queries: [{ expr: `jetcluster_job_watermark_lag_seconds{${clusterSelector}}`, legend: `${objectLegend} {{job}}` }],
   },
+  {
+    title: "Kafka lag",
+    about: "The records that each Kafka source has yet to fetch.",
+    queries: [
+      { expr: `jetcluster_job_kafka_lag_records{${clusterSelector}}`, legend: `${objectLegend} {{job}} {{source}}` },
+    ],
+  },
 ];
 
 const jobCharts: readonly Chart[] = [

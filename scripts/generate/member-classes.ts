@@ -1,6 +1,6 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { zipSync } from "fflate";
 import { run } from "../../test/cluster/run.ts";
 import { mavenArtifact } from "../../test/images/maven.ts";
@@ -8,6 +8,7 @@ import type { Output } from "./output.ts";
 
 /** A pinned compiler produces the same bytes on every machine, which the locally installed javac would not. */
 export const memberCompiler = () => mavenArtifact("org.eclipse.jdt:ecj:3.38.0", console.log);
+export const kafkaClientApi = () => mavenArtifact("org.apache.kafka:kafka-clients:3.9.1", console.log);
 /** The oldest supported engine. Classes that link against it also link against all newer ones. */
 const engine = "com.hazelcast.jet:hazelcast-jet:4.5.4";
 const repositoryRoot = join(import.meta.dirname, "../..");
@@ -57,7 +58,8 @@ function base64Json(files: Files): string {
 async function compileClasses(sources: string, debugInfo: DebugInfo): Promise<Files> {
   const classes = mkdtempSync(join(tmpdir(), "jet-member-classes-"));
   try {
-    const [ecj, api] = [await memberCompiler(), await mavenArtifact(engine, console.log)];
+    const ecj = await memberCompiler();
+    const api = [await mavenArtifact(engine, console.log), await kafkaClientApi()].join(delimiter);
     const options = ["--release", "8", `-g:${debugInfo}`, "-proc:none", "-failOnWarning", "-cp", api, "-d", classes];
     await run(["java", "-jar", ecj, ...options, sources], { timeoutMillis: 300_000 });
     const files = readdirSync(classes, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".class"));

@@ -14,9 +14,10 @@ import { cacheApi } from "../../test/integration/archive/holdings.ts";
 import { installedObjectStore } from "../../test/integration/archive/object-store.ts";
 import { sqlJar } from "../../test/integration/archive/shop-classes.ts";
 import { engineClassPath, fastStartOptions } from "../../test/integration/engine/members.ts";
+import { brokerLibraries, kafkaConnector } from "../../test/integration/kafka/local-kafka.ts";
 import { installedLua } from "../../test/integration/lua.ts";
 import { sqlEngines } from "../../test/integration/sql-engines.ts";
-import { memberCompiler } from "../generate/member-classes.ts";
+import { kafkaClientApi, memberCompiler } from "../generate/member-classes.ts";
 
 /**
  * Prepares what the demo and the main-story test need: Kubernetes, the newest engine, the operator, a client and the
@@ -51,7 +52,11 @@ export async function prepareAllTests(progress: Progress): Promise<void> {
     fastStartOptions(newestEngine),
     cacheApi(),
     installedAzurite(),
+    brokerLibraries(),
+    kafkaConnector(),
     memberCompiler(),
+    kafkaClientApi(),
+    sqlJar(newestEngine),
     prometheusImage(),
   ]);
 }

@@ -44,6 +44,7 @@ export const fullOnlyFiles = [
     "archive/stop-and-start", // lifecycle/main-story and lifecycle/create-to-delete
     "backup/scheduled-backups", // backup/automatic-restore
     "chaos/short-run", // failures/split-brain and failures/lost-partitions
+    "failures/deleted-pods", // lifecycle/main-story
     "failures/dead-node", // failures/absent-pod
     "hot-restart/volumes", // hot-restart/stop-and-start
     "install/publish-release", // install/dockerfile
@@ -62,8 +63,10 @@ export const fullOnlyFiles = [
     "archive/user-classes", // archive/structures
     "controller/claim-retention", // desired/claims and lifecycle/create-to-delete
     "controller/operator-lease", // kube/leader-election
+    "engine/termination", // lifecycle/main-story
     "engine/suspension", // lifecycle/create-to-delete
     "kube/controller", // controller/second-controller
+    "launcher/edits", // jobs/rollouts
     "launcher/deploy", // jobs/rollouts
   ]),
   ...paths("sim", ["kills"]), // simulation
@@ -71,7 +74,7 @@ export const fullOnlyFiles = [
   ...paths("e2e", ["failures/sequential-failures"]),
   ...paths("integration", ["engine/memory-accuracy", "engine/migration-units"]),
   ...paths("integration", ["engine/oversized-migration", "engine/garbage-collectors"]),
-  ...paths("integration", ["chart/documented-installations"]),
+  ...paths("integration", ["chart/documented-installations", "kafka/lag", "kafka/leaks", "kafka/sql-edits"]),
   ...paths("e2e", ["jobs/blocked-sinks"]),
   ...paths("e2e", ["failures/full-heaps", "failures/out-of-heap"]),
   ...paths("integration", ["archive/large-structures", "archive/sql-catalog", "launcher/programs", "launcher/sql"]),

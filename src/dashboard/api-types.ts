@@ -327,6 +327,7 @@ export interface LoadMeasurements {
   readonly outPerSecond?: number | undefined;
   /** The fullest input queue, from 0 to 1. */
   readonly queueFill?: number | undefined;
+  readonly kafkaLagRecords?: number | undefined;
   readonly watermarkLagMillis?: number | undefined;
 }
 

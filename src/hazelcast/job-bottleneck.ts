@@ -3,6 +3,7 @@
 import { downstreamVertices, type JobGraph } from "./job-graph.ts";
 import type { JobLoad, VertexLoad } from "./job-load.ts";
 import type { JobSample } from "./job-sample.ts";
+import { minBacklogRecords, totalLag } from "./kafka-lag.ts";
 
 export interface Bottleneck {
   readonly stage: string;
@@ -31,6 +32,11 @@ export function findBottleneck(graph: JobGraph, history: readonly JobSample[], l
 /** Queues take long to fill at low rates, and a slow source fills none. The lag then shows where the delay begins. */
 function likelySlowStage({ vertices, queueFill, lag }: JobLoad): string | undefined {
   if (queueFill > 0.1) return vertices.findLast((vertex) => vertex.queueFill === queueFill)?.name;
+  const backlogOf = ({ kafkaLag }: VertexLoad) => totalLag(kafkaLag) ?? 0;
+  const [source] = vertices
+    .filter((vertex) => backlogOf(vertex) > minBacklogRecords)
+    .sort((a, b) => backlogOf(b) - backlogOf(a));
+  if (source) return source.name;
   if (lag.kind !== "Measured") return undefined;
   const isLate = (vertex: VertexLoad) => vertex.lag.kind === "Measured" && vertex.lag.millis >= 0.8 * lag.millis;
   return vertices.find(isLate)?.name;

@@ -7,6 +7,8 @@
 import { groupBy } from "../lib/group-by.ts";
 import { downstreamVertices, type JobGraph } from "./job-graph.ts";
 import { type JobSample, newestCollection } from "./job-sample.ts";
+import type { SourceLag } from "./kafka-lag.ts";
+import { kafkaLags } from "./kafka-lag.ts";
 
 interface StageCounts {
   readonly name: string;
@@ -36,6 +38,7 @@ export interface JobFlow {
   /** The items that have left the sources, and that have reached the sinks, since the execution started. */
   readonly itemsIn: number;
   readonly itemsOut: number;
+  readonly kafkaLag?: SourceLag[] | undefined;
   readonly stages: readonly Stage[];
   /** The stage that holds the job up, if anything does. Items also wait briefly in a healthy job. */
   readonly waitingAt: string | undefined;
@@ -64,6 +67,7 @@ export function nextJobFlow(graph: JobGraph, previous: JobFlow | undefined, samp
     quietMillis: before?.itemsIn === itemsIn ? before.quietMillis + elapsed : 0,
     itemsIn,
     itemsOut: sum(stages, ({ outputs, received }) => (outputs === 0 ? received : 0)),
+    kafkaLag: kafkaLags(sample.processors),
     stages,
     waitingAt: waitingAt?.name,
     stuckMillis: waitingAt && !mayBeJoin(waitingAt) ? waitingAt.stuckMillis : 0,

@@ -3,6 +3,8 @@
 import { groupBy } from "../lib/group-by.ts";
 import { downstreamVertices, type JobEdge, type JobGraph } from "./job-graph.ts";
 import { type JobSample, newestCollection, type ProcessorSample, type WatermarkLag, worstLag } from "./job-sample.ts";
+import type { SourceLag } from "./kafka-lag.ts";
+import { kafkaLags } from "./kafka-lag.ts";
 
 /** A rate is in items per second. It is undefined until two collections of the same execution have been sampled. */
 type Rate = number | undefined;
@@ -18,6 +20,7 @@ export interface VertexLoad {
   /** How full the input queues of the fullest processor are, from 0 to 1. Unused queues do not count. */
   readonly queueFill: number;
   readonly lag: WatermarkLag;
+  readonly kafkaLag?: readonly SourceLag[] | undefined;
 }
 
 export interface JobLoad {
@@ -35,6 +38,7 @@ export interface JobLoad {
   /** The largest fill and the largest lag of any vertex. */
   readonly queueFill: number;
   readonly lag: WatermarkLag;
+  readonly kafkaLag?: readonly SourceLag[] | undefined;
   /** The vertex that causes back-pressure. Undefined if no queue is full. */
   readonly slowStage: string | undefined;
 }
@@ -97,6 +101,7 @@ export function computeJobLoad(graph: JobGraph, history: readonly JobSample[], r
     ),
     queueFill: vertices.reduce((fullest, { queueFill }) => Math.max(fullest, queueFill), 0),
     lag: worstLag(vertices.map(({ lag }) => lag)),
+    kafkaLag: kafkaLags(sample.processors),
     slowStage: findSlowStage(graph, vertices),
   };
 }
@@ -158,6 +163,7 @@ function vertexLoad(
     itemsOutPerSecond: combine(ratesAt("from"), Math.max),
     queueFill: processors.reduce((fullest, each) => Math.max(fullest, fillOf(each)), 0),
     lag: worstLag(processors.map(({ latest }) => latest.lag)),
+    kafkaLag: kafkaLags(processors.map(({ latest }) => latest)),
   };
 }
 

@@ -40,7 +40,7 @@ const assignment = new RegExp(String.raw`((?:${secretWord})[\w.-]{0,40})(\\?["']
  * `secret "name" not found`.
  */
 const argument = new RegExp(
-  String.raw`((?<![\w-])--[\w-]{0,40}(?:${secretWord}) +(?!-)|\b(?:passw(?:or)?d|passphrase|token) +(?=["']))(?:${value})`,
+  String.raw`((?<![\w-])--[\w-]{0,40}(?:${secretWord}) +(?!-)|\b(?:passw(?:or)?d|passphrase|token) +(?=["'])(?!'\w{1,40}': was expecting|'null'))(?:${value})`,
   "gi",
 );
 

@@ -1,7 +1,8 @@
 /** The load of a job as the status of its cluster reports it. The caller must escape the texts for its medium. */
 
 import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
-import { formatDuration } from "../lib/format-numbers.ts";
+import { totalLag } from "../hazelcast/kafka-lag.ts";
+import { formatCount, formatDuration } from "../lib/format-numbers.ts";
 
 export function findJobLoad({ status }: JetCluster, jobId: string) {
   return status?.load?.jobs.find(({ id }) => id === jobId);
@@ -19,11 +20,14 @@ export interface JobLoadSummary {
 
 export function summarizeJobLoad(cluster: JetCluster, jobId: string): JobLoadSummary {
   const { state = "", slowStage, measurements } = findJobLoad(cluster, jobId) ?? {};
+  const records = totalLag(measurements?.kafkaLag);
+  const otherLag = measurements?.kafkaLag ? "no answer" : formatLag(measurements?.lagSeconds);
+  const timeLeft = measurements?.catchUpSeconds ? `, ${formatDuration(measurements.catchUpSeconds)} left` : "";
   return {
-    state: slowStage === undefined ? state : `${state} at ${slowStage}`,
+    state: (slowStage === undefined ? state : `${state} at ${slowStage}`) + timeLeft,
     itemsPerSecond: measurements ? String(measurements.itemsPerSecond) : "",
     queueFill: measurements ? `${measurements.queueFillPercent}%` : "",
-    lag: formatLag(measurements?.lagSeconds),
+    lag: records !== undefined ? formatCount(records, "record") : otherLag,
     sampledAt: measurements?.sampledAt,
   };
 }

@@ -3,6 +3,7 @@
 import { childNames, label } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { until } from "../cluster/run.ts";
+import { deleteMemberPods } from "../e2e/support/members/delete-member-pods.ts";
 import { condition, isGone, type TestedCluster } from "../e2e/support/members/jet-clusters.ts";
 import { clusterSizes, jobSpec } from "./environment.ts";
 import type { ActionKind } from "./schedule.ts";
@@ -77,6 +78,12 @@ const stopAndStart: StepRunner = async ({ environment: { cluster } }) => {
   }
 };
 
+const deletePods: StepRunner = async ({ environment: { cluster }, step }) => {
+  const intervalMillis = choose([0, 2_000], step)!;
+  await deleteMemberPods(cluster, { intervalMillis });
+  return { outcome: "Done", detail: `deleted all member pods, ${intervalMillis} ms apart` };
+};
+
 /** Evicts only members. Kafka, the clients and the operator stay, because they may be on the same node. */
 const drain: StepRunner = async ({ environment: { cluster }, observer, step }) => {
   const node = choose(observer.memberPods(), step)?.spec.nodeName;
@@ -91,4 +98,12 @@ const drain: StepRunner = async ({ environment: { cluster }, observer, step }) =
   return { outcome: "Done", detail: `drained ${node}` };
 };
 
-export const actions: Record<ActionKind, StepRunner> = { scale, roll, upgradeJob, backUp, stopAndStart, drain };
+export const actions: Record<ActionKind | "deletePods", StepRunner> = {
+  deletePods,
+  scale,
+  roll,
+  upgradeJob,
+  backUp,
+  stopAndStart,
+  drain,
+};

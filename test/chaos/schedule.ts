@@ -9,7 +9,14 @@ const otherFaultKinds = ["killOperator", "stopApiServer", "stopBucket"] as const
 export const faultKinds = [...memberFaultKinds, ...otherFaultKinds] as const;
 /** Each of these takes more members away than the partition backups cover. */
 export const finalKinds = ["exceedBackups", "killInSequence"] as const;
-const stepKinds = [...actionKinds, ...faultKinds, ...finalKinds, "scaleDownTooFar", "freezeSink"] as const;
+const stepKinds = [
+  ...actionKinds,
+  ...faultKinds,
+  ...finalKinds,
+  "scaleDownTooFar",
+  "freezeSink",
+  "deletePods",
+] as const;
 
 /** The faults that can last for a whole run, with the steps that must wait for their end or would end them. */
 const excludedByLastingFault = {
@@ -76,6 +83,8 @@ export function createSchedule({ seed, minutes }: Pick<Schedule, "seed" | "minut
     0,
     [createStep("scaleDownTooFar", extra)],
     [createStep("freezeSink", extra), createStep("upgradeJob", extra)],
+    // It gets no fault, because the members wait only briefly for an operator that cannot act.
+    [createStep("deletePods", extra)],
   );
   return {
     seed,
@@ -83,7 +92,7 @@ export function createSchedule({ seed, minutes }: Pick<Schedule, "seed" | "minut
     jobCount: 2,
     weighted: true,
     episodes,
-    requiredEpisodes: actionKinds.length + 2,
+    requiredEpisodes: actionKinds.length + 3,
     finalEpisode,
   };
 }

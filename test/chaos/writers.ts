@@ -20,7 +20,7 @@ const mapName = "writes";
 const loopsPerClient = 4;
 const pauseMillis = 1_000;
 
-export function startWriters(clients: readonly EngineClient[], { writes }: History): Writers {
+export function startWriters(clients: readonly EngineClient[], { writes }: Pick<History, "writes">): Writers {
   const writers = clients.map((client, index) => ({ client, index, sent: 0, acknowledgedAt: 0, lastError: "none" }));
   let isStopped = false;
   const write = async (writer: (typeof writers)[number]) => {

@@ -1,4 +1,5 @@
 import { stringify } from "yaml";
+import { cpuShare } from "./cpu-share.ts";
 import type { ScrapeJob } from "./prometheus-discovery.ts";
 
 const namespace = "monitoring";
@@ -67,6 +68,7 @@ function pod(image: string) {
           name,
           image,
           imagePullPolicy: "IfNotPresent",
+          resources: cpuShare,
           args: [
             "--config.file=/etc/prometheus/prometheus.yml",
             "--storage.tsdb.path=/data",

@@ -1,8 +1,10 @@
 /** The columns of the matrix. Each operation does what a user would, and resolves when the cluster is Ready again. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
 import { until } from "../cluster/run.ts";
 import { runSuggestedCommand } from "../e2e/support/jobs/job-cluster.ts";
+import { deleteMemberPods } from "../e2e/support/members/delete-member-pods.ts";
 import { importEngineImage, newestEngine } from "../e2e/support/members/engines.ts";
 import { condition, startMillis, type TestedCluster } from "../e2e/support/members/jet-clusters.ts";
 import { runPlugin } from "../e2e/support/operator/plugin-from-source.ts";
@@ -28,6 +30,7 @@ export const operations: readonly Operation[] = [
   { name: "restore", passage: "Archive", run: restore },
   { name: "suspended-restore", passage: "Archive", run: restoreSuspended },
   { name: "stop-and-start", passage: "Archive", run: stopAndStart },
+  { name: "delete-pods", passage: "Archive", run: deletePods },
   { name: "engine-upgrade", passage: "Archive", run: upgrade },
 ];
 
@@ -136,6 +139,16 @@ async function stopAndStart(cluster: TestedCluster): Promise<void> {
   } finally {
     await patchSpec(cluster, { suspend: false });
   }
+  await settle(cluster);
+}
+
+/** The rows are only seconds old, and `status.notKept` is refreshed every ten minutes, or in the background after any edit. */
+async function deletePods(cluster: TestedCluster): Promise<void> {
+  const { spec } = await cluster.read();
+  await patchSpec(cluster, { deletion: { timeoutSeconds: spec.deletion.timeoutSeconds + 1 } });
+  await settle(cluster);
+  await sleep(15_000);
+  await deleteMemberPods(cluster);
   await settle(cluster);
 }
 

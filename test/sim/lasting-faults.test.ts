@@ -1,7 +1,9 @@
 import { describe, expect, test } from "vitest";
+import { withNextEpoch } from "../../src/jetcluster/core/ledger/transition-helpers.ts";
 import { finishOperation } from "../../src/jetcluster/core/ledger/transitions.ts";
 import { clusterContext } from "../../src/jetcluster/core/model/cluster-context.ts";
 import { observationTime } from "../../src/jetcluster/core/model/observation.ts";
+import { heldPods } from "../../src/jetcluster/core/model/pods/held-pods.ts";
 import { planEffect } from "../../src/jetcluster/core/plan/step/build-effect-step.ts";
 import { blocked } from "../../src/jetcluster/core/plan/step/step.ts";
 import { Counters } from "./counters.ts";
@@ -15,6 +17,10 @@ import { expectLaneToPass } from "./report.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 
 const seedsFrom = (first: number, count: number) => Array.from({ length: count }, (_, index) => first + index);
+/** With `onePodMissing`, this seed deletes all pods at once. */
+const allPodsSeed = 3;
+/** This one deletes them seconds apart. */
+const staggeredSeed = 7;
 const fullRunSeeds = 300;
 
 const onePodMissing: Scenario = {
@@ -38,6 +44,8 @@ describe("while a fault lasts", { timeout: testTimeoutMillis }, () => {
     ["a rolling update gives way to a job upgrade and a stop", { fault: "a quota", moment: "a rolling update" }],
     ["an automatic restore skips a damaged backup", { features: ["autoRestore"], ending: "a damaged backup" }],
     ["the advice leads past a damaged backup", { ending: "a damaged backup" }],
+    ["deleted pods leave one at a time if the volume is full", { fault: "a full volume", ending: "deleted pods" }],
+    ["the advice leads past a damaged backup and a lost bucket", { ending: "a damaged backup", losesBucket: true }],
     ["backups continue on a new volume", { ending: "a deleted volume" }],
     ["a scale-up is withdrawn, so that a job can resume", { ...noRoomToGrow, story: "suspension" }],
   ])("%s", async (_, scenario) => {
@@ -55,9 +63,13 @@ describe("while a fault lasts", { timeout: testTimeoutMillis }, () => {
   test("a full run combines each feature with every other one, and with every fault", () => {
     const drawn = seedsFrom(firstSeed, fullRunSeeds)
       .map(drawScenario)
-      .map(({ features, fault }): string[] => [...features, fault]);
+      .map(({ features, fault, losesBucket }): string[] => [
+        ...features,
+        fault,
+        ...(losesBucket ? ["a lost bucket"] : []),
+      ]);
     const pairs = featureKinds.flatMap((one) =>
-      [...featureKinds, ...Object.keys(lastingFaults)].map((other) => [one, other]),
+      [...featureKinds, ...Object.keys(lastingFaults), "a lost bucket"].map((other) => [one, other]),
     );
     expect(pairs.filter((pair) => !drawn.some((kinds) => pair.every((kind) => kinds.includes(kind))))).toEqual([]);
   });
@@ -66,9 +78,49 @@ describe("while a fault lasts", { timeout: testTimeoutMillis }, () => {
     [2, "a backup is recorded"],
     [3, "a JetJob is upgraded"],
     [24, "the recorded backup is restored"],
+    [107, "autoscaling answers an overload"],
   ])("seed %i finds that the cluster planner of 0.3.0 misses the goal: %s", async (seed, goal) => {
-    const { violation } = await runScenario(drawScenario(seed), seed, { plan: () => planAsPreviousRelease });
+    const { violation } = await runScenario(drawScenario(seed), seed, {
+      plan: () => planAsPreviousRelease,
+      holdsMembers: false,
+    });
     expect(violation?.invariant).toBe(goal);
+  });
+
+  test("deleted pods are saved although one is absent", async () => {
+    const { violation, ledger } = await runScenario({ ...onePodMissing, ending: "deleted pods" }, allPodsSeed);
+    expect(violation).toBeUndefined();
+    expect(ledger?.lastOperation?.kind).toBe("Start");
+  });
+
+  test("the last majority is saved although its pods are deleted one after another and cannot be replaced", async () => {
+    const scenario = { ...onePodMissing, ending: "deleted pods", lacksReplacements: true } as const;
+    const { violation, ledger } = await runScenario(scenario, staggeredSeed);
+    expect(violation).toBeUndefined();
+    expect(ledger?.lastOperation?.kind).toBe("Start");
+  });
+
+  test("the loss is detected if the members of deleted pods do not wait", async () => {
+    const { violation } = await runScenario({ ...onePodMissing, ending: "deleted pods" }, allPodsSeed, {
+      holdsMembers: false,
+    });
+    expect(violation?.invariant).toBe("deleted pods lose nothing");
+  });
+
+  test("a quorum base that falls to the number of held members is detected", async () => {
+    const plan =
+      (real: Planner): Planner =>
+      (observation) => {
+        const context = clusterContext(observation);
+        if (!context.ledger || heldPods(context).length === 0) return real(observation);
+        return planEffect(
+          context,
+          { kind: "WriteLedger", ledger: { ...withNextEpoch(context.ledger), quorumBase: 2 } },
+          "lowered",
+        );
+      };
+    const { violation } = await runScenario({ ...onePodMissing, ending: "deleted pods" }, allPodsSeed, { plan });
+    expect(violation?.invariant).toBe("quorumBaseCoversMembers");
   });
 
   test("advice to delete the volume with the last intact backup is detected", async () => {

@@ -2,6 +2,7 @@ import { jetClusterResource } from "../../src/api/jetcluster/group-version-resou
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
 import { childNames } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { jobLabel } from "../../src/api/jetjob/labels-annotations-and-names.ts";
+import type { TerminationClient } from "../../src/engine/instruct-terminating-member.ts";
 import type { EngineJobs, PooledJobsClient } from "../../src/engine/jobs/client.ts";
 import type { MarkerClient } from "../../src/engine/maps/partition-markers.ts";
 import type { EngineRest } from "../../src/engine/rest/client.ts";
@@ -16,7 +17,11 @@ import { enqueueOptions, type Urgency } from "../../src/jetcluster/controller/pr
 import { idlePollMillis } from "../../src/jetcluster/controller/timing.ts";
 import { clustersAffectedBy, watchJetJobs } from "../../src/jetcluster/controller/watch-jet-jobs.ts";
 import { backupCronJob } from "../../src/jetcluster/core/desired/archive/backup-cron-job.ts";
-import type { OperatorSettings } from "../../src/jetcluster/core/desired/desired-state-inputs.ts";
+import type {
+  BackupSource,
+  DesiredContext,
+  OperatorSettings,
+} from "../../src/jetcluster/core/desired/desired-state-inputs.ts";
 import { type DesiredHashes, desiredHashes } from "../../src/jetcluster/core/desired/hashes-and-config-changes.ts";
 import { statefulSet } from "../../src/jetcluster/core/desired/stateful-set.ts";
 import { loadSampleIntervalMillis } from "../../src/jetcluster/core/model/load/load-history.ts";
@@ -30,6 +35,7 @@ import { systemClock } from "../../src/kube/clock.ts";
 import { NotLeaderError } from "../../src/kube/errors.ts";
 import type { EventRecord } from "../../src/kube/events/deduplicate-and-throttle.ts";
 import { type KubeObject, type Resource, resources } from "../../src/kube/resource-types.ts";
+import { sameJson } from "../../src/lib/same-json.ts";
 import type { SharedInformers } from "../../src/runtime/shared-informers.ts";
 import { type ApiServer, namespace } from "./model/api-server.ts";
 import { createLaggingInformer, type Lag, type LaggingInformer } from "./model/informer.ts";
@@ -48,6 +54,7 @@ export interface OperatorParts {
   readonly rest: EngineRest;
   readonly jobs: EngineJobs;
   readonly markers: MarkerClient;
+  readonly termination: TerminationClient;
   readonly postToArchivePod: (path: string) => boolean;
   readonly lag: Lag;
   readonly usage?: Usage | undefined;
@@ -143,7 +150,7 @@ export class OperatorProcess {
   }
 
   #createController(): JetClusterController {
-    const { timeline, client, rest, jobs, markers, plan, leads, onEvent } = this.#parts;
+    const { timeline, client, rest, jobs, markers, termination, plan, leads, onEvent } = this.#parts;
     const caches = this.#caches();
     const now = () => timeline.now;
     const mapStats = { read: () => Promise.reject(new Error("map statistics are not simulated")) };
@@ -155,7 +162,16 @@ export class OperatorProcess {
       client,
       caches,
       ...(this.#parts.startJobController && { jetJobs: this.#watchJetJobs() }),
-      engine: { rest, jobs, pooledJobs: createIdleJobPoller(jobs, rest), markers, mapStats, heaps, jobLoad },
+      engine: {
+        rest,
+        jobs,
+        pooledJobs: createIdleJobPoller(jobs, rest),
+        markers,
+        termination,
+        mapStats,
+        heaps,
+        jobLoad,
+      },
       events: { record: onEvent, drain: () => Promise.resolve() },
       settings: simulatedOperatorSettings,
       isLeader: leads,
@@ -278,6 +294,14 @@ function cacheOf(caches: Caches, resource: Resource): Informer<unknown> {
  * backup CronJob.
  */
 function createSimChildren(client: KubeClient, caches: Caches): Children {
+  let rendered: { readonly inputs: unknown; readonly spec: unknown } | undefined;
+  const backupSpec = (context: DesiredContext, backups: BackupSource) => {
+    const { metadata, spec } = context.cluster;
+    const inputs = { ...context, cluster: [metadata.uid, metadata.labels, metadata.annotations, spec] };
+    if (!rendered || !sameJson(rendered.inputs, inputs))
+      rendered = { inputs, spec: backupCronJob(context, backups).spec };
+    return rendered.spec;
+  };
   return {
     newStatefulSet: (context, replicas, ledger) => statefulSet(context, { replicas, ledger }),
     writeTemplateChildren: () => Promise.resolve(),
@@ -292,13 +316,13 @@ function createSimChildren(client: KubeClient, caches: Caches): Children {
         },
         { resource: resources.services, name: cluster, spec: { selector: context.clientAccess } },
         ...(context.backups
-          ? [{ resource: resources.cronJobs, name: backup, spec: backupCronJob(context, context.backups).spec }]
+          ? [{ resource: resources.cronJobs, name: backup, spec: backupSpec(context, context.backups) }]
           : []),
       ];
       const written: KubeObject[] = [];
       for (const { resource, name, spec } of desiredChildren) {
         const cached = cacheOf(caches, resource).get(namespace, name) as { spec?: unknown } | undefined;
-        if (JSON.stringify(cached?.spec) === JSON.stringify(spec)) continue;
+        if (sameJson(cached?.spec, spec)) continue;
         const owner = {
           apiVersion: "",
           kind: "JetCluster",

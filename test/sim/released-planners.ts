@@ -17,7 +17,15 @@ interface ReleasedEffectStep {
 }
 
 export function planAsPreviousRelease(observation: Observation): Step {
-  return previousRelease.plan(withLedgerAsReadBy(previousRelease, observation));
+  return previousRelease.plan(withLedgerAsReadBy(previousRelease, withoutVerdict(observation)));
+}
+
+/** Today's code writes the status, and the planner would adopt a scale-up from there that it had never recommended. */
+function withoutVerdict(observation: Observation): Observation {
+  const { cluster } = observation;
+  if (cluster.status?.autoscaling?.reason !== "Overloaded") return observation;
+  const autoscaling = { ...cluster.status.autoscaling, reason: "Observing" };
+  return { ...observation, cluster: { ...cluster, status: { ...cluster.status, autoscaling } } };
 }
 
 /** A release does not know the ledger fields that were added later, and drops them with its next write. */

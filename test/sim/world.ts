@@ -37,6 +37,7 @@ import type { ProgramMutation } from "./model/program-mutation.ts";
 import { createRandom, type Random } from "./model/random.ts";
 import { StatefulSetController } from "./model/stateful-set-controller.ts";
 import type { Subcluster } from "./model/subcluster.ts";
+import { createSimTermination } from "./model/termination.ts";
 import { Timeline } from "./model/timeline.ts";
 import type { Usage } from "./model/usage.ts";
 import { bindVolumes } from "./model/volumes.ts";
@@ -69,6 +70,7 @@ export interface WorldOptions {
   readonly fateOf?: (index: number) => WriteOutcome | undefined;
   /** Without it, neither load nor heaps are measured. */
   readonly usage?: Usage;
+  readonly holdsMembers?: boolean;
   readonly startJobController?: OperatorParts["startJobController"];
 }
 
@@ -174,6 +176,7 @@ export class World {
       backups: spec.backupCount,
       startupSplit,
       groupOf,
+      holdsMembers: options.holdsMembers,
     });
     this.statefulSetController = new StatefulSetController(this.api, this.timeline, this.random);
     this.kubelet = new Kubelet(this.api, this.timeline, this.random, this.engine);
@@ -288,6 +291,7 @@ export class World {
         (job, subcluster) => this.#resumed(job, subcluster),
       ),
       markers: createSimMarkers(this.engine, this.engineFaults),
+      termination: createSimTermination(this.engine, this.engineFaults),
       lag,
       usage: this.options.usage,
       plan: (observation) => this.#planned(name, observation),

@@ -16,7 +16,7 @@ const allowed: Record<string, readonly string[]> = {
   hazelcast: [],
   api: ["hazelcast"],
   "jetcluster/core": ["api", "hazelcast"],
-  "jetcluster/metrics": ["api", "observability"],
+  "jetcluster/metrics": ["api", "hazelcast", "observability"],
   "jetcluster/controller": [
     "api",
     "config",
@@ -63,7 +63,7 @@ const allowed: Record<string, readonly string[]> = {
   ],
   dashboard: ["api", "config", "engine", "hazelcast", "jetcluster/core", "jetjob/core", "kube", "tunnel", "views"],
   tunnel: ["api", "engine", "kube"],
-  views: ["api", "jetcluster/core", "jetjob/core"],
+  views: ["api", "hazelcast", "jetcluster/core", "jetjob/core"],
   http: ["observability"],
   observability: ["kube"],
 };

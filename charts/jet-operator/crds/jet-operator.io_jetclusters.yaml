@@ -3705,7 +3705,7 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                         terminationGracePeriodSeconds:
                           type: integer
-                          description: Grace period of the pod. Defaults to 660. A departing member has this time minus 60 seconds to hand over its partitions.
+                          description: Grace period of the pod. Defaults to 660. A departing member has this time minus 60 seconds to hand over its partitions or be saved.
                           minimum: 120
                           maximum: 86400
                           format: int32
@@ -4171,7 +4171,7 @@ spec:
                             maxLength: 128
                           state:
                             type: string
-                            description: KeepingUp, CatchingUp (full queues and a falling lag), FallingBehind (full queues and a lag that is not falling), BackPressured (full queues and no watermark) or Unknown (too few samples).
+                            description: KeepingUp, CatchingUp (a falling lag), FallingBehind (a high lag that is not falling), BackPressured (full queues and no watermark) or Unknown (too few samples, or no lag to judge by).
                             maxLength: 128
                           slowStage:
                             type: string
@@ -4201,6 +4201,30 @@ spec:
                                 minimum: 0
                                 maximum: 100
                                 format: int32
+                              kafkaLag:
+                                type: array
+                                description: The lag of each Kafka source.
+                                maxItems: 16
+                                x-kubernetes-list-type: atomic
+                                items:
+                                  type: object
+                                  required:
+                                    - source
+                                  properties:
+                                    source:
+                                      type: string
+                                      description: Name of the stage.
+                                      maxLength: 1024
+                                    records:
+                                      type: integer
+                                      description: Records that it has yet to fetch. Absent if the brokers do not answer.
+                                      minimum: 0
+                                      format: int64
+                              catchUpSeconds:
+                                type: integer
+                                description: Estimated time until a falling Kafka lag is gone.
+                                minimum: 0
+                                format: int64
                               lagSeconds:
                                 type: integer
                                 description: How far the slowest watermark is behind the clock. Omitted if the job is idle or has no watermark.

@@ -9,6 +9,7 @@ import java.lang.instrument.Instrumentation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
 import java.security.Security;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
@@ -30,7 +31,7 @@ public final class Agent {
 
     private Agent() {}
 
-    /** The argument is the number of seconds after which the member shuts down even if it still holds data. */
+    /** The argument is the number of seconds that the handover of its data may take, and half of the longest wait for a save. */
     public static void premain(String argument, Instrumentation instrumentation) {
         try {
             SnapshotWriterPatch.install(instrumentation);
@@ -43,16 +44,40 @@ public final class Agent {
         } catch (ReflectiveOperationException | RuntimeException unsupported) {
             System.out.println("Jobs will pause while this member leaves, because of " + unsupported);
         }
-        try {
-            AgentMetrics.publishAfterStart();
-        } catch (LinkageError unsupported) {
-            System.out.println("The agent publishes no metrics, because of " + unsupported);
-        }
+        // The agent runs before the member exists, and Hazelcast has no event for a new member.
+        Thread registration = new Thread(Agent::registerWithMember, "jet-operator-agent");
+        registration.setDaemon(true);
+        registration.start();
         // Java reads the system property only if the security property is unset, and every JDK sets that one.
         String negativeTtl = System.getProperty("sun.net.inetaddr.negative.ttl");
         if (negativeTtl != null) {
             Security.setProperty("networkaddress.cache.negative.ttl", negativeTtl);
         }
+    }
+
+    private static void registerWithMember() {
+        try {
+            HazelcastInstance member = awaitMember();
+            Termination.register(member);
+            AgentMetrics.register(((HazelcastInstanceProxy) member).getOriginal().node);
+        } catch (InterruptedException | RuntimeException | LinkageError failure) {
+            System.out.println("The agent cannot report to the operator, because of " + failure);
+        }
+    }
+
+    private static HazelcastInstance awaitMember() throws InterruptedException {
+        // An earlier lookup would initialize Hazelcast's classes before the main method has configured them.
+        while (Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().startsWith("hz."))) {
+            Thread.sleep(500);
+        }
+        // The lookup blocks while the member is starting.
+        Set<HazelcastInstance> members = Hazelcast.getAllHazelcastInstances();
+        return members.iterator().next();
+    }
+
+    static boolean hasSigterm() {
+        return LEAVING.get();
     }
 
     /** Every JDK exports sun.misc.Signal, but compilers hide it. */
@@ -76,6 +101,7 @@ public final class Agent {
             return;
         }
         try {
+            Termination.awaitRelease(2 * limitSeconds);
             // The lookup blocks while the member is starting.
             for (HazelcastInstance member : within(2, Hazelcast::getAllHazelcastInstances)) {
                 Runtime.getRuntime()

@@ -1,15 +1,11 @@
 package jetagent;
 
-import com.hazelcast.core.Hazelcast;
-import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.metrics.DynamicMetricsProvider;
 import com.hazelcast.internal.metrics.MetricDescriptor;
 import com.hazelcast.internal.metrics.MetricsCollectionContext;
 import com.hazelcast.internal.metrics.ProbeLevel;
 import com.hazelcast.internal.metrics.ProbeUnit;
-import java.util.Set;
 
 /** Tells the operator about the agent through the engine's own metrics, which need no further port. */
 final class AgentMetrics implements DynamicMetricsProvider {
@@ -21,33 +17,11 @@ final class AgentMetrics implements DynamicMetricsProvider {
 
     private AgentMetrics() {}
 
-    /** The agent runs before the member exists, and Hazelcast has no event for a new member. */
-    static void publishAfterStart() {
-        Thread thread = new Thread(AgentMetrics::register, "jet-operator-metrics");
-        thread.setDaemon(true);
-        thread.start();
-    }
-
-    private static void register() {
-        try {
-            Node node = ((HazelcastInstanceProxy) awaitMember()).getOriginal().node;
-            // The registry holds its providers weakly.
-            node.nodeEngine.getMetricsRegistry().registerDynamicMetricsProvider(INSTANCE);
-            HeapMetrics.register(node.nodeEngine);
-        } catch (InterruptedException | RuntimeException | LinkageError failure) {
-            System.out.println("The agent publishes no metrics, because of " + failure);
-        }
-    }
-
-    private static HazelcastInstance awaitMember() throws InterruptedException {
-        // An earlier lookup would initialize Hazelcast's classes before the main method has configured them.
-        while (Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().startsWith("hz."))) {
-            Thread.sleep(500);
-        }
-        // The lookup blocks while the member is starting.
-        Set<HazelcastInstance> members = Hazelcast.getAllHazelcastInstances();
-        return members.iterator().next();
+    static void register(Node node) {
+        // The registry holds its providers weakly.
+        node.nodeEngine.getMetricsRegistry().registerDynamicMetricsProvider(INSTANCE);
+        HeapMetrics.register(node.nodeEngine);
+        KafkaLagMetrics.register(node.nodeEngine);
     }
 
     @Override

@@ -80,6 +80,8 @@ export const annotation = {
   accept: `${group}/accept`,
   /** Set by `kubectl jet backup restore` on the JetCluster: the backup or archive that the next start uses. */
   restore: `${group}/restore`,
+  /** Set by `kubectl jet submit` on a JetJob: the main class of the JAR that it has submitted last. */
+  mainClass: `${group}/main-class`,
 } as const;
 
 export const finalizer = `${group}/graceful-stop`;

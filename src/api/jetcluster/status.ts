@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { kafkaLagStatus } from "../common/kafka-lag-status.ts";
 import { atomic, listMap } from "../common/reusable-field-schemas.ts";
 import {
   amount,
@@ -77,8 +78,8 @@ const job = z.object({
 const jobLoad = z.object({
   id: shortText().describe("Hazelcast job ID, as in status.jobs."),
   state: shortText().describe(
-    "KeepingUp, CatchingUp (full queues and a falling lag), FallingBehind (full queues and a lag " +
-      "that is not falling), BackPressured (full queues and no watermark) or Unknown (too few samples).",
+    "KeepingUp, CatchingUp (a falling lag), FallingBehind (a high lag " +
+      "that is not falling), BackPressured (full queues and no watermark) or Unknown (too few samples, or no lag to judge by).",
   ),
   slowStage: name().describe("The vertex that causes back-pressure, if the queues are full.").exactOptional(),
   measurements: z
@@ -86,6 +87,8 @@ const jobLoad = z.object({
       sampledAt: time().describe("When the measurements were sampled."),
       itemsPerSecond: amount().describe("Rate at which items leave the job's sources."),
       queueFillPercent: z.int().min(0).max(100).describe("How full the input queues of the fullest processor are."),
+      kafkaLag: kafkaLagStatus().exactOptional(),
+      catchUpSeconds: amount().describe("Estimated time until a falling Kafka lag is gone.").exactOptional(),
       lagSeconds: amount()
         .describe("How far the slowest watermark is behind the clock. Omitted if the job is idle or has no watermark.")
         .exactOptional(),

@@ -43,6 +43,9 @@ export const jobChildNames = (name: string) => ({
 /** The short-lived job with which a helper pod validates an SQL statement or forces a suspension. */
 export const dryRunJobName = (name: string) => `${name}.check`;
 
+/** A dry run starts from a nonexistent snapshot with this prefix. See src/launcher/jetlauncher/SqlDryRun.java. */
+export const dryRunSnapshotPrefix = "jet-operator-dry-run-";
+
 /** The exported snapshot that holds the state from which the revision started. */
 export const snapshotCopyName = (name: string, revision: number) => `${name}.r${revision}`;
 

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { kafkaLagStatus } from "../common/kafka-lag-status.ts";
 import { atomic } from "../common/reusable-field-schemas.ts";
 import {
   amount,
@@ -36,13 +37,15 @@ export type FlowState = (typeof flowStates)[number];
 const flow = z.object({
   state: shortText()
     .describe(
-      "Flowing, Idle (no recent input), NoInput (a new revision has read nothing, unlike an earlier one) or Blocked. Absent unless the job runs.",
+      "Flowing, Idle (no recent input), NoInput (a new revision has read nothing, unlike an earlier one, or Kafka does not answer) " +
+        "or Blocked. Absent unless the job runs.",
     )
     .exactOptional(),
   items: z
     .object({
       in: amount().describe("Items that have left the sources."),
       out: amount().describe("Items that have reached the sinks."),
+      kafkaLag: kafkaLagStatus().exactOptional(),
       countedAt: time().describe("When the items were counted."),
     })
     .describe(
@@ -76,6 +79,7 @@ const revision = z.object({
   jobId: shortText().describe("Hazelcast job ID."),
   source: name().describe("Where the JAR came from, or `SQL`.").exactOptional(),
   startedFrom: name().describe("The exported snapshot that it started from, if any.").exactOptional(),
+  droppedState: name().describe("The stages whose state it did not take over, if any.").exactOptional(),
   submittedAt: time().describe("When the job was submitted."),
 });
 

@@ -196,7 +196,8 @@ export const warningReasons = {
     advice: "[Raise it](scaling.md#how-many-members). This causes a full restart.",
   },
   TooFewSamples: {
-    meaning: "A job has only just started, keeps restarting, or its metrics cannot be read.",
+    meaning:
+      "A job has only just started, keeps restarting, has neither a watermark nor a Kafka lag, or its metrics cannot be read.",
     advice: "Wait for five minutes. If it persists, check the [limits of load signals](monitoring.md#limits).",
   },
   ZoneHasMajority: {
@@ -220,7 +221,7 @@ export const normalReasons = {
   AllSafe: { meaning: "All partition backups are in place." },
   ArchiveVolume: { meaning: "The archive PVC is available for the next stop." },
   BackupKept: { meaning: "A good backup or archive exists." },
-  CatchingUp: { meaning: "A job's queues are full, but its watermark lag is falling." },
+  CatchingUp: { meaning: "A job is behind its input, but its lag is falling." },
   Deleting: { meaning: "The JetCluster is being deleted." },
   EnoughBackups: { meaning: "`spec.backupCount` covers the loss of any minority of the members." },
   EnoughMemory: { meaning: "No memory problem has been detected." },

@@ -155,7 +155,8 @@ export const jobBlockReasons = {
   },
   SqlStateUnverified: {
     resolution: "NeedsUser",
-    meaning: "The statement has changed and has window or join state, or it has a window without a grouping key.",
+    meaning:
+      "The statement, or a view or column that it uses, has changed and has window or join state. Or a window has no grouping key.",
     advice: "Accept the risk with the command in the status, or set `spec.startFrom`.",
   },
   StageBlocked: {
@@ -176,7 +177,7 @@ export const jobBlockReasons = {
   StateWouldBeDropped: {
     resolution: "NeedsUser",
     meaning:
-      "A stage that has state was renamed or removed, or a [recreated JetJob](jet-jobs.md#creating-a-jetjob-again) " +
+      "A stage that has state was renamed, removed or [changed](jet-jobs.md#naming-stages), or a [recreated JetJob](jet-jobs.md#creating-a-jetjob-again) " +
       "has a `spec.startFrom` that may be old.",
     advice:
       "Give the stage its previous name, or list it in `spec.upgrade.dropStateOf`. Remove `spec.startFrom`, or change its token.",
@@ -255,7 +256,8 @@ export const jobEventReasons = {
     advice: "Read `status.snapshotRequest`, remove the cause, and repeat the command.",
   },
   NoInput: {
-    meaning: "A new revision has read nothing for a minute, although an earlier one did. The JetJob stays Ready.",
+    meaning:
+      "A new revision has read nothing for a minute, although an earlier one did, or Kafka does not answer. The JetJob stays Ready.",
     advice: "Unless the source is quiet, check its address, name and credentials.",
   },
   NotStable: {

@@ -55,7 +55,7 @@ export type StorageTask =
   | SearchTask
   | (FetchJarTask & { readonly specField?: undefined })
   | (Common & { readonly kind: "list" })
-  | (Common & { readonly kind: "inventory" })
+  | (Common & { readonly kind: "inventory"; readonly verify?: string })
   | (Transfer & {
       readonly kind: "upload";
       readonly retention: Retention;
@@ -74,7 +74,7 @@ export const storageUsage = `Usage: archive upload s3://BUCKET/PREFIX --director
        archive download s3://BUCKET/PREFIX --directory DIRECTORY [--name NAME] [--owner NAMESPACE/NAME] [--allow-empty]
        archive search [s3://BUCKET/PREFIX] --directory DIRECTORY --owner NAMESPACE/NAME --noted NONCE --before TIME [--cluster-id ID]
        archive list s3://BUCKET/PREFIX
-       archive inventory s3://BUCKET/PREFIX
+       archive inventory s3://BUCKET/PREFIX [--verify NONCE]
        archive fetch-jar s3://BUCKET/KEY|URL --file FILE
 
   --directory DIRECTORY   the archive volume, or its directory of backups
@@ -87,6 +87,7 @@ export const storageUsage = `Usage: archive upload s3://BUCKET/PREFIX --director
                           it has uploaded nothing for N seconds
   --bytes-per-second N    limit the upload rate to N bytes per second
   --owner NAMESPACE/NAME  the JetCluster that owns the volume, if it differs from the owner of the archives
+  --verify NONCE          fail unless all files of this archive match its manifest
   --allow-empty           succeed without a download if the bucket exists and has no objects under the prefix
 
   --endpoint URL          the endpoint of an object store other than Amazon S3
@@ -171,8 +172,8 @@ const storageCommands: CommandTable<StorageTask> = {
   commands: {
     inventory: defineCommand({
       positional: "location",
-      flags: commonFlags,
-      toTask: (values) => ({ kind: "inventory", ...toCommon(values) }),
+      flags: { ...commonFlags, verify: nonceFlag.exactOptional() },
+      toTask: ({ verify, ...values }) => ({ kind: "inventory", ...toCommon(values), ...(verify && { verify }) }),
     }),
     list: defineCommand({
       positional: "location",

@@ -22,7 +22,7 @@ import type { ArchiveName } from "../volume/verified-generations.ts";
 import { claimDirectory, ownerFileName, volumeOwner } from "../volume/volume-ownership.ts";
 import { parseStorageTask, type StorageTask, storageUsage } from "./arguments.ts";
 import { listStored, type Storage, storageOwner, takeOverPrefix } from "./bucket-generations-and-owner.ts";
-import { download } from "./download.ts";
+import { download, verifyInBucket } from "./download.ts";
 import { findIntactCopy, type SearchResult } from "./find-intact-copy.ts";
 import { openBucket } from "./open-bucket.ts";
 import { withFieldNames } from "./spec-fields-in-errors.ts";
@@ -119,7 +119,14 @@ async function runStorageTask(
     return undefined;
   }
   if (task.kind === "inventory") {
-    output.print(inventoryLine(backupInventory(await listStored(storage, signal))));
+    const found = await listStored(storage, signal);
+    if (task.verify !== undefined)
+      await verifyInBucket(
+        storage,
+        found.find(({ nonce }) => nonce === task.verify),
+        signal,
+      );
+    output.print(inventoryLine(backupInventory(found)));
     return undefined;
   }
   const result = await (task.kind === "upload" ? uploadFrom(storage, task, signal) : downloadTo(storage, task, signal));

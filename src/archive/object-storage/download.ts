@@ -1,7 +1,10 @@
+import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { inParallel } from "../async/parallel.ts";
 import { ArchiveError } from "../format/errors.ts";
 import { archivedCollections } from "../format/manifest.ts";
+import type { FileTotals } from "../format/map-file-binary-layout.ts";
+import { encodeFooter } from "../format/map-file-binary-layout.ts";
 import {
   createNamedGeneration,
   type FoundGeneration,
@@ -70,4 +73,40 @@ function downloadFiles(storage: Storage, generation: Generation, { manifest }: R
     return downloadFile(storage.bucket, key, join(generation.directory, path), storedBytes, stop);
   });
   return inParallel(tasks, concurrentTransfers, signal);
+}
+
+/**
+ * Reads a generation without storing it, for when no volume is at hand.
+ * @throws ArchiveError if a file is missing or differs from the manifest
+ */
+export async function verifyInBucket(
+  storage: Storage,
+  stored: StoredGeneration | undefined,
+  signal: AbortSignal,
+): Promise<void> {
+  const { bucket, prefix } = storage;
+  if (stored?.content.kind !== "complete")
+    throw new ArchiveError(bucket.objectUrl(prefix), "has no complete copy of this backup");
+  const files = archivedCollections(stored.content.manifest).flatMap((each) => each.files);
+  const tasks = files.map(({ path, ...totals }) => async (stop: AbortSignal) => {
+    const key = objectKey(storage, stored, path);
+    if (!(await matchesTotals(bucket.read(key, stop), totals)))
+      throw new ArchiveError(bucket.objectUrl(key), "does not have the digest recorded in the manifest");
+  });
+  await inParallel(tasks, concurrentTransfers, signal);
+}
+
+/** The digest covers everything before the footer. */
+async function matchesTotals(content: AsyncIterable<Uint8Array>, totals: FileTotals): Promise<boolean> {
+  const footer = encodeFooter(totals);
+  const hash = createHash("sha256");
+  let bodyLeft = totals.storedBytes - footer.length;
+  let tail = Buffer.alloc(0);
+  for await (const bytes of content) {
+    hash.update(bytes.subarray(0, bodyLeft));
+    tail = Buffer.concat([tail, bytes.subarray(bodyLeft)]);
+    bodyLeft = Math.max(0, bodyLeft - bytes.length);
+    if (tail.length > footer.length) return false;
+  }
+  return tail.equals(footer) && hash.digest("hex") === totals.digest;
 }

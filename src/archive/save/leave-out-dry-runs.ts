@@ -4,7 +4,7 @@
  * it has no state and must not fail a save or make a backup look incomplete.
  */
 
-import { dryRunJobName } from "../../api/jetjob/labels-annotations-and-names.ts";
+import { dryRunJobName, dryRunSnapshotPrefix } from "../../api/jetjob/labels-annotations-and-names.ts";
 import type { Job } from "../../engine/jobs/client.ts";
 import { formatJobId, type JobId } from "../../engine/jobs/job-id.ts";
 import type { RawEntries } from "../../engine/maps/client.ts";
@@ -13,16 +13,13 @@ import { hasEnded } from "../../hazelcast/job-status.ts";
 import { allJobs, type OpenCluster } from "../cluster/connection.ts";
 import { executionRecordsMap, recordsMap } from "../cluster/select-archive-contents.ts";
 
-/** A dry run starts from a nonexistent snapshot with this prefix. See src/launcher/jetlauncher/SqlDryRun.java. */
-const initialSnapshotPrefix = "jet-operator-dry-run-";
-
 /**
  * The name alone proves nothing, because a user may have chosen it. It suffices for a job that has ended, whose
  * statement is no longer listed and which is never saved anyway.
  */
 function isDryRun(job: Job): boolean {
   if (!job.name?.endsWith(dryRunJobName(""))) return false;
-  return hasEnded(job) || (job.statement?.includes(`'${initialSnapshotPrefix}`) ?? false);
+  return hasEnded(job) || (job.statement?.includes(`'${dryRunSnapshotPrefix}`) ?? false);
 }
 
 /** Returns the dry runs, including those that have ended. */

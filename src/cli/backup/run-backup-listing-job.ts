@@ -41,20 +41,28 @@ const deadlineMillis = podStartMillis + 180_000;
  * Reads the volume and the bucket with a short-lived Job, because only a pod can mount the volume and use the bucket's
  * credentials.
  * @param only restricts the listing to either the volume or the bucket
+ * @param verify the nonce of a backup in the bucket, all of whose files must be intact
  * @throws Refused if the volume or the bucket cannot be read
  */
 export async function findCopies(
   session: Session,
   cluster: JetCluster,
   only: RestoreSourceKind | undefined,
+  verify?: string,
 ): Promise<FoundCopy[]> {
   const cronJob = await readBackupCronJob(session, cluster);
   const storage = only === "volume" ? undefined : storageOf(cluster.spec.backup?.to);
   if (only === "bucket" && !storage) throw new Refused(`${namespacedName(cluster)} has no spec.backup.to`);
   const places = [...(only === "bucket" ? [] : ["volume" as const]), ...(storage ? ["bucket" as const] : [])];
-  const job = await createJob(session, inventoryJob(cluster, cronJob, places, storage));
+  const manifest = inventoryJob(cluster, cronJob, places, storage);
+  const limitMillis = deadlineMillis + (verify ? 1_000 * cluster.spec.losslessRestart.archive.deadlineSeconds : 0);
+  if (verify && manifest.spec) {
+    manifest.spec.activeDeadlineSeconds = limitMillis / 1_000;
+    manifest.spec.template.spec?.containers[0]?.args?.push(`--verify=${verify}`);
+  }
+  const job = await createJob(session, manifest);
   try {
-    const pod = await waitForFinishedPod(session, job, places);
+    const pod = await waitForFinishedPod(session, job, places, limitMillis);
     return (await Promise.all(places.map((place) => readCopies(session, pod, place)))).flat();
   } finally {
     // If the deletion fails, the Job is removed when its time to live expires.
@@ -145,7 +153,12 @@ function bucketContainer(cluster: JetCluster, base: V1Container, storage: Object
 }
 
 /** Watches the containers instead of the Job, which never completes if a sidecar was injected into its pod. */
-function waitForFinishedPod(session: Session, ref: JobRef, places: readonly RestoreSourceKind[]): Promise<V1Pod> {
+function waitForFinishedPod(
+  session: Session,
+  ref: JobRef,
+  places: readonly RestoreSourceKind[],
+  limitMillis: number,
+): Promise<V1Pod> {
   return poll(session, async (waitedMillis) => {
     const found = await readJob(session, ref);
     if (!found) throw new Refused(`the Job ${ref.name} was deleted before it had listed the backups`);
@@ -159,7 +172,7 @@ function waitForFinishedPod(session: Session, ref: JobRef, places: readonly Rest
     const { phase, problem } = archiveJobFacts(found.job, found.pods);
     rejectDeletedVolume(problem);
     const hasStarted = states.some(({ running, terminated }) => running ?? terminated);
-    if (phase !== "Failed" && waitedMillis < (hasStarted ? deadlineMillis : podStartMillis)) return undefined;
+    if (phase !== "Failed" && waitedMillis < (hasStarted ? limitMillis : podStartMillis)) return undefined;
     const cause = problem ?? states.find(({ waiting }) => waiting?.message)?.waiting?.message ?? "it timed out";
     const events = session.kubectl(`kubectl get events -n ${ref.namespace} --field-selector=type=Warning`);
     throw new Refused(`the Job ${ref.name} could not list the backups: ${cause}. See ${events}`);

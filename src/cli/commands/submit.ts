@@ -9,6 +9,7 @@ import { objectTitle, readCluster } from "../fetch-clusters.ts";
 import { requireClusterAccepts } from "../submit/check-cluster.ts";
 import { followRollout } from "../submit/follow-rollout.ts";
 import { manifestOf, readSubmissions, type Submission } from "../submit/read-submissions.ts";
+import { countWarnings, describeState, newWarnings } from "../submit/summarize-rollout.ts";
 import { uploadJar } from "../submit/upload-jar.ts";
 import { checkWrite, writeJetJob } from "../submit/write-jet-job.ts";
 import { formatJson } from "../terminal-output-formatting.ts";
@@ -88,11 +89,21 @@ async function deploy(
   for (const submission of submissions) {
     const { name, jar } = submission;
     if (jar) await uploadJar(session, terminal, { cluster, jetJob: name, jar });
+    const warnings = await countWarnings(session, name);
     const written = await writeJetJob(session, submission, now);
     await report(`${objectTitle(written.job)} ${written.action}\n`);
-    const result = optionValues["no-wait"] ? undefined : await followRollout(session, written, terminal, timeoutMillis);
-    if (result) await report(`${printableText(findCondition(result, "Ready")?.message ?? "")}\n`);
-    jobs.push(result ?? written.job);
+    if (optionValues["no-wait"]) {
+      jobs.push(written.job);
+      continue;
+    }
+    const rollout = followRollout(session, written, terminal, timeoutMillis);
+    await Promise.allSettled([rollout]);
+    for (const warning of await newWarnings(session, name, warnings))
+      terminal.printError(`${printableText(warning)}\n`);
+    const result = await rollout;
+    for (const line of [findCondition(result, "Ready")?.message, describeState(written.job, result)])
+      if (line !== undefined) await report(`${printableText(line)}\n`);
+    jobs.push(result);
   }
   return jobs;
 }

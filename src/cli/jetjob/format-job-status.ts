@@ -1,5 +1,6 @@
 import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import type { JetJob, JetJobStatus } from "../../api/jetjob/jet-job.ts";
+import { describeKafkaLags } from "../../hazelcast/kafka-lag.ts";
 import { describeMissingInput } from "../../jetjob/core/status/flow-status.ts";
 import { formatShortSize } from "../../lib/format-numbers.ts";
 import { printableText } from "../../terminal/escape-control-characters.ts";
@@ -47,10 +48,15 @@ export function formatJobStatusScreen(terminal: Terminal, job: JetJob, now: numb
 function summaryRows(job: JetJob, now: number): [string, string][] {
   const { spec, status = {} } = job;
   const { jobStatus, jobId, revision, restarts, lastSnapshot: snapshot, lastError, rollout } = status;
+  const items = status.flow?.items;
   const rows: [string, string | undefined][] = [
     ["Cluster", spec.cluster],
     ["Job", [jobStatus, jobId && `ID ${jobId}`].filter(Boolean).join(", ")],
     ["Data", flowText(status, now)],
+    [
+      "Kafka lag",
+      items?.kafkaLag && `${describeKafkaLags(items.kafkaLag)}, measured ${formatAge(items.countedAt, now)} ago`,
+    ],
     ["Warning", describeMissingInput(status.flow)],
     ["Revision", revision?.toString()],
     ["Restarts", restarts ? String(restarts) : undefined],

@@ -9,6 +9,7 @@ type Settings = Pick<JetJobSpec, "config" | "startFrom">;
 interface SqlJob {
   /** The name after `CREATE JOB`. */
   readonly name: string | undefined;
+  readonly isUpgrade?: true;
   readonly spec: Settings & Pick<JetJobSpec, "sql">;
 }
 
@@ -45,6 +46,7 @@ export function convertSqlScript(source: string, statements: readonly SqlStateme
       heads[index],
       matchHead(statement, dropPattern),
     ];
+    requireSingleStatement(where, statement);
     if (created?.kind === "JOB") jobs.push(convertJob(where, created.rest, mappings));
     else if (created) mappings.push(`CREATE OR REPLACE ${created.kind} ${created.rest.text}`);
     else if (index === firstJob && index === lastJob)
@@ -54,7 +56,41 @@ export function convertSqlScript(source: string, statements: readonly SqlStateme
     else if (!dropped || (createdAt.get(dropped.object) ?? -1) < index) throw unsupported(where, statement);
     if (created && index > lastJob) notes.push(`${where}: the definition is skipped, because no job follows it`);
   }
-  return { jobs, notes };
+  notes.push(...statements.filter(hasPassword).map(({ line }) => `${source}, line ${line}: ${passwordWarning}`));
+  return { jobs: jobs.map((job) => asUpgrade(job, statements)), notes };
+}
+
+function requireSingleStatement(where: string, { tokens, text, line }: SqlStatement): void {
+  const next = tokens.find(
+    (token, at) =>
+      at > 0 &&
+      /^(CREATE|DROP) (OR|EXTERNAL|MAPPING|VIEW|TYPE|DATA|JOB)$/i.test(`${token.text} ${tokens[at + 1]?.text}`),
+  );
+  if (!next) return;
+  const nextLine = line + text.slice(0, next.offset).split(/\r\n?|\n/).length - 1;
+  throw new UsageError(`${where}: a semicolon is missing before ${next.text} in line ${nextLine}`);
+}
+
+const passwordWarning =
+  "warning: this statement seems to contain a password, which everyone who can read the JetJob will see; " +
+  "replace it with a variable, and take that from a Secret in spec.pod.env";
+
+function hasPassword({ tokens }: SqlStatement): boolean {
+  const literals = tokens.filter(({ text }) => text.startsWith("'")).map(({ text }) => unquote(text));
+  return literals.some((value, at) => {
+    const isSecret = /(password|secret|secretkey)$/i.test(literals[at - 1] ?? "") || /password\s*=/i.test(value);
+    return isSecret && !value.includes("${");
+  });
+}
+
+/** In the shell, a job is upgraded by dropping it with a snapshot and creating it from that. A JetJob keeps its state by itself. */
+function asUpgrade(job: SqlJob, statements: readonly SqlStatement[]): SqlJob {
+  const { startFrom } = job.spec;
+  const exportsSnapshot = (statement: SqlStatement) => {
+    const { object, rest } = matchHead(statement, dropPattern) ?? {};
+    return object === `JOB ${job.name}` && unquote(rest?.tokens[3]?.text ?? "") === startFrom?.snapshot;
+  };
+  return startFrom && statements.some(exportsSnapshot) ? { ...job, isUpgrade: true } : job;
 }
 
 function unsupported(where: string, { tokens }: SqlStatement): UsageError {

@@ -13,6 +13,7 @@ import { objectTitle } from "../fetch-clusters.ts";
 import { formatObstacle } from "../format-obstacles.ts";
 import { readJetJob } from "../jetjob/fetch-jet-jobs.ts";
 import { durationText, type Terminal } from "../terminal-output-formatting.ts";
+import { describeState } from "./summarize-rollout.ts";
 import type { WrittenJob } from "./write-jet-job.ts";
 
 const intervalMillis = 500;
@@ -40,7 +41,8 @@ export async function followRollout(
     const isLate = waitedMillis >= timeoutMillis || (!isCurrent && waitedMillis >= unseenMillis);
     const late = `has no result after ${durationText(waitedMillis)}; the rollout stays requested`;
     const failure = (isCurrent && describeFailure(job)) || (isLate && late);
-    if (failure) throw explainFailure(session, terminal, job, failure);
+    const state = describeState(written.job, job);
+    if (failure) throw explainFailure(session, terminal, job, state ? `${failure}. ${state}` : failure);
     if (isCurrent) show(describeProgress(job));
     await session.pause(intervalMillis);
   }

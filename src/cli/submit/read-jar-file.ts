@@ -1,6 +1,8 @@
 import { createHash } from "node:crypto";
 import { readFile, stat } from "node:fs/promises";
 import { basename } from "node:path";
+// The Node.js build imports `createRequire`, which the bundle already declares.
+import { unzipSync } from "fflate/browser";
 import { formatSize } from "../../lib/format-numbers.ts";
 import { UsageError } from "../errors.ts";
 
@@ -46,4 +48,19 @@ function whyNotJar(content: Buffer): string | undefined {
   }
   const listStart = Math.max(0, end - endRecord.zip64Bytes - content.readUInt32LE(end + endRecord.listBytesAt));
   return content.subarray(listStart, end).includes(".class") ? undefined : "the archive contains no compiled class";
+}
+
+/** Returns the class that the manifest names. In a Spring Boot JAR, `Main-Class` is only the loader. */
+export function manifestMainClass({ content }: JarFile): string | undefined {
+  const path = "META-INF/MANIFEST.MF";
+  try {
+    const bytes = unzipSync(content, {
+      filter: ({ name, originalSize }) => name === path && originalSize < 10_000_000,
+    })[path];
+    const manifest = new TextDecoder().decode(bytes).replaceAll(/(\r\n?|\n) /g, "");
+    return (/^Start-Class: *(\S+)/im.exec(manifest) ?? /^Main-Class: *(\S+)/im.exec(manifest))?.[1];
+  } catch {
+    // The preparation pod reports what is wrong with the archive.
+    return undefined;
+  }
 }

@@ -2,6 +2,7 @@
 
 import { parse } from "node:path";
 import { maxNameLength, namePattern } from "../../api/common/validation-limits.ts";
+import { annotation } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJobSpec } from "../../api/jetjob/jet-job.ts";
 import { jetJobKind } from "../../api/jetjob/labels-annotations-and-names.ts";
 import { spec as specSchema } from "../../api/jetjob/spec.ts";
@@ -10,14 +11,19 @@ import { parseJetJobName } from "../jetjob/fetch-jet-jobs.ts";
 import { readSqlFile } from "../sql/split-sql-statements.ts";
 import type { Terminal } from "../terminal-output-formatting.ts";
 import { convertSqlScript } from "./convert-sql-script.ts";
-import { type JarFile, readJarFile } from "./read-jar-file.ts";
+import { type JarFile, manifestMainClass, readJarFile } from "./read-jar-file.ts";
 
 export interface Submission {
   readonly name: string;
   /** The name that the job would have if the file ran in the SQL shell. */
   readonly sqlName?: string | undefined;
   readonly spec: Pick<JetJobSpec, "cluster" | "jar" | "sql" | "config" | "startFrom">;
+  /** Set if `startFrom` names the job's own last state, which an existing JetJob keeps without it. */
+  readonly isUpgrade?: true | undefined;
   readonly jar?: JarFile;
+  readonly mainClass?: string | undefined;
+  /** Set if the name comes from the file, and may therefore belong to another program. */
+  readonly isNameDerived?: boolean;
 }
 
 interface Request {
@@ -53,9 +59,10 @@ export async function readSubmissions(request: Request, terminal: Terminal): Pro
   return result;
 }
 
-export function manifestOf({ name, spec }: Submission, namespace: string | undefined) {
+export function manifestOf({ name, spec, mainClass }: Submission, namespace: string | undefined) {
   const { apiVersion, kind } = jetJobKind;
-  return { apiVersion, kind, metadata: { name, ...(namespace !== undefined && { namespace }) }, spec };
+  const annotations = mainClass && { annotations: { [annotation.mainClass]: mainClass } };
+  return { apiVersion, kind, metadata: { name, ...(namespace !== undefined && { namespace }), ...annotations }, spec };
 }
 
 async function fromJar(request: Request): Promise<Submissions> {
@@ -68,7 +75,15 @@ async function fromJar(request: Request): Promise<Submissions> {
     ...(args.length > 0 && { arguments: [...args] }),
   };
   return {
-    submissions: [{ name: jobName(request, artifactName(path)), spec: { cluster, jar }, jar: file }],
+    submissions: [
+      {
+        name: jobName(request, artifactName(path)),
+        spec: { cluster, jar },
+        jar: file,
+        mainClass: mainClass ?? manifestMainClass(file),
+        isNameDerived: request.name === undefined,
+      },
+    ],
     notes: [],
   };
 }
@@ -79,7 +94,8 @@ async function fromSql(request: Request, terminal: Terminal): Promise<Submission
     throw new UsageError("--class and ARGUMENTS apply only to a JAR, and not to SQL");
   const { source, statements } = await readSqlFile(path, terminal);
   const { jobs, notes } = convertSqlScript(source, statements);
-  const submissions = jobs.map(({ name, spec }) => ({
+  const submissions = jobs.map(({ name, spec, isUpgrade }) => ({
+    isUpgrade,
     name: jobName(request, name ?? parse(path).name),
     sqlName: request.name === undefined ? name : undefined,
     spec: { cluster, ...spec },

@@ -54,12 +54,31 @@ export async function writeJetJob(session: Session, submission: Submission, now:
     const patch = specPatch(job, submission);
     const hasFailed = retriedFailures.includes(job.status?.blockedBy?.[0]?.check);
     action = patch.length > 0 ? "configured" : hasFailed ? "restarted" : "unchanged";
-    return action === "restarted" ? annotationPatch(job, annotation.restartAt, new Date(now).toISOString()) : patch;
+    return action === "restarted"
+      ? annotationPatch(job, annotation.restartAt, new Date(now).toISOString())
+      : [...patch, ...mainClassPatch(job, submission)];
   });
   return { job: object, action };
 }
 
-function specPatch(job: JetJob, { spec }: Submission): JsonPatchOperation[] {
+function mainClassPatch(job: JetJob, { mainClass }: Submission): JsonPatchOperation[] {
+  const isRecorded = mainClass === undefined || mainClass === job.metadata.annotations?.[annotation.mainClass];
+  return isRecorded ? [] : annotationPatch(job, annotation.mainClass, mainClass);
+}
+
+/** Two files, such as `store-1.0-orders.jar` and `store-1.0-refunds.jar`, can suggest the same name. */
+function requireSameProgram(job: JetJob, { name, mainClass, isNameDerived }: Submission): void {
+  const current = job.spec.jar?.mainClass ?? job.metadata.annotations?.[annotation.mainClass];
+  if (!isNameDerived || !current || !mainClass || current === mainClass) return;
+  throw new Refused(
+    `${objectTitle(job)} runs ${current}, and this JAR's main class is ${mainClass}. ` +
+      `Pass --name=${name} to replace that program, or another name to run this one beside it`,
+  );
+}
+
+function specPatch(job: JetJob, submission: Submission): JsonPatchOperation[] {
+  const { spec } = submission;
+  requireSameProgram(job, submission);
   if (job.metadata.deletionTimestamp !== undefined) throw new Refused(`${objectTitle(job)} is being deleted`);
   if (job.spec.cluster !== spec.cluster) {
     throw new Refused(
@@ -70,7 +89,9 @@ function specPatch(job: JetJob, { spec }: Submission): JsonPatchOperation[] {
     jar: spec.jar,
     sql: spec.sql,
     config: spec.config ? { ...job.spec.config, ...spec.config } : job.spec.config,
-    startFrom: spec.startFrom ?? job.spec.startFrom,
+    startFrom:
+      (submission.isUpgrade && job.spec.upgrade.mode === "KeepState" ? undefined : spec.startFrom) ??
+      job.spec.startFrom,
   };
   return (["jar", "sql", "config", "startFrom"] as const)
     .filter((field) => !sameJson(job.spec[field], wanted[field]))

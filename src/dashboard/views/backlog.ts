@@ -29,9 +29,9 @@ export function assessLiveLoad(history: readonly TimedLoad[], previous: LoadVerd
 }
 
 function toPoint({ atMillis: at, load }: TimedLoad): LoadPoint {
-  const { executionId, itemsInPerSecond: itemsPerSecond, queueFill, lag, slowStage } = load;
+  const { executionId, itemsInPerSecond: itemsPerSecond, queueFill, lag, kafkaLag, slowStage } = load;
   const lagMillis = lag.kind === "Measured" ? lag.millis : undefined;
-  return { at, executionId, itemsPerSecond, queueFill, lagMillis, slowStage };
+  return { at, executionId, itemsPerSecond, queueFill, lagMillis, kafkaLag, slowStage };
 }
 
 export function toBacklog(state: string | undefined): Backlog | undefined {

@@ -1,6 +1,7 @@
 import type { JobEdge, JobGraph } from "../../hazelcast/job-graph.ts";
 import type { JobLoad, VertexLoad } from "../../hazelcast/job-load.ts";
 import type { JobSample } from "../../hazelcast/job-sample.ts";
+import { totalLag } from "../../hazelcast/kafka-lag.ts";
 import type { LoadVerdict } from "../../jetcluster/core/model/load/assess-job-load.ts";
 import type { LiveView, LoadMeasurements, VertexView } from "../api-types.ts";
 import { type TimedLoad, toBacklog } from "./backlog.ts";
@@ -89,6 +90,7 @@ function measurements(load: JobLoad | VertexLoad | undefined): LoadMeasurements 
     inPerSecond: round(load.itemsInPerSecond),
     outPerSecond: round(load.itemsOutPerSecond),
     queueFill: round(load.queueFill),
+    kafkaLagRecords: totalLag(load.kafkaLag),
     watermarkLagMillis: load.lag.kind === "Measured" ? load.lag.millis : undefined,
   };
 }

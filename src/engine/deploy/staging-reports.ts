@@ -4,6 +4,7 @@
  */
 
 import * as z from "zod";
+import { stateShapeSchema } from "../../hazelcast/state-shape.ts";
 
 /** Each report is a JSON string under the helper's key. Other entries of the helper have keys that begin with `KEY/`. */
 export const stagingMap = "__jet.operator.staging";
@@ -18,6 +19,9 @@ export const preparationReport = z.object({
   snapshotIntervalMillis: z.number(),
   /** Set if an exactly-once job has a JDBC or JMS sink, which uses XA transactions unless the program turns them off. */
   xaSink: z.literal(true).optional(),
+  shape: stateShapeSchema.optional(),
+  /** Set if a job that starts without state takes a snapshot before it processes anything. */
+  initialSnapshot: z.literal(true).optional(),
   jarSha256: z.string().optional(),
   /** The line at which `main` was ended because it waits for the job. */
   mainEndedAt: z.string().optional(),

@@ -47,7 +47,9 @@ export function readMetricsBlob(
   if (version !== 1) throw new MalformedError(`unsupported metrics version ${version}`);
   const words = readDictionary(inflate(reader.take(reader.int()), budget));
   const count = reader.int();
-  return readRecords(inflate(reader.rest(), budget), words, { count, metricNames, budget });
+  const all = readRecords(inflate(reader.rest(), budget), words, { count, metricNames, budget });
+  // A member passes on the metrics of its clients, such as their heaps, under the same names as its own.
+  return all.filter(({ tags }) => !tags.has("client"));
 }
 
 /**

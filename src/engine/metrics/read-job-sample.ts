@@ -17,6 +17,7 @@ const metricNames = [
   "queuesCapacity",
   "lastForwardedWm",
   "lastForwardedWmLatency",
+  "kafkaLag",
 ] as const;
 
 /**
@@ -70,6 +71,7 @@ function processorSample(measurements: readonly Measurement[], collectedAt: numb
     queueSize: sum("queuesSize"),
     queueCapacity: sum("queuesCapacity"),
     lag: worstLag(lags),
+    ...(named("kafkaLag").length > 0 && { kafkaLag: readKafkaLag(sum("kafkaLag")) }),
   };
 }
 
@@ -81,4 +83,9 @@ function watermarkLag(latency: number, watermark = 0): WatermarkLag {
   // On 5.x, a processor that has never seen a watermark reports a latency of 0, so only the watermark reveals it.
   if (latency >= markerMagnitude || watermark <= -markerMagnitude) return { kind: "NoWatermark" };
   return { kind: "Measured", millis: Math.max(0, latency) };
+}
+
+function readKafkaLag(value: number): NonNullable<ProcessorSample["kafkaLag"]> {
+  if (value >= 0) return value;
+  return value === -1 ? "NoAnswer" : "NotMeasured";
 }

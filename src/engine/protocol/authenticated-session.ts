@@ -39,6 +39,8 @@ export interface SessionRequest {
   readonly clusterName: string;
   readonly limits: SessionLimits;
   readonly signal: AbortSignal;
+  /** The labels of a new connection. */
+  readonly labels?: readonly string[];
   /** See `MemberTarget`. */
   readonly sharesConnections?: boolean;
 }
@@ -79,7 +81,8 @@ export async function withSession<T>(
   try {
     if (!reuse?.open) await connection.connected();
     clearTimeout(connectTimer);
-    const session = reuse?.open?.session ?? (await authenticateSession(connection, request.clusterName));
+    const session =
+      reuse?.open?.session ?? (await authenticateSession(connection, request.clusterName, request.labels));
     const result = await action(session);
     isKept = reuse?.keep({ connection, session }) ?? false;
     return result;
@@ -103,9 +106,10 @@ function openSocket({ address, limits }: SessionRequest): ProtocolSocket {
 export async function authenticateSession(
   connection: ProtocolSocket<Duplex>,
   clusterName: string,
+  labels?: readonly string[],
 ): Promise<ProtocolSession> {
   return {
-    peer: await connection.request(authenticate(clusterName)),
+    peer: await connection.request(authenticate(clusterName, labels)),
     request: (message) => connection.request(message),
     event: (type) => connection.event(type),
     pause: (millis) => connection.pause(millis),

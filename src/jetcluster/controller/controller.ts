@@ -1,5 +1,6 @@
 /** Builds the JetCluster controller from its parts. The operator and the simulation both use this wiring. */
 
+import type { TerminationClient } from "../../engine/instruct-terminating-member.ts";
 import type { EngineJobs, PooledJobsClient } from "../../engine/jobs/client.ts";
 import type { MarkerClient } from "../../engine/maps/partition-markers.ts";
 import type { HeapClient } from "../../engine/metrics/heap-client.ts";
@@ -22,6 +23,7 @@ import { createHealthPoller, type HealthPoller } from "./health-poller.ts";
 import { type Caches, cacheForObject } from "./informer-caches.ts";
 import { createLoadSource } from "./load/sample-job-load.ts";
 import { createMarkerSource } from "./loss/check-partition-markers.ts";
+import { createTerminationSource } from "./loss/instruct-deleted-members.ts";
 import { createMemorySource } from "./memory/memory-source.ts";
 import { createSnapshotSource } from "./observe/check-snapshot-completeness.ts";
 import { createJobSource } from "./observe/list-and-cache-jet-jobs.ts";
@@ -57,6 +59,7 @@ interface EngineClients {
   readonly jobs: EngineJobs;
   readonly pooledJobs: PooledJobsClient;
   readonly markers: MarkerClient;
+  readonly termination: TerminationClient;
   readonly mapStats: MapStatsSource;
   readonly heaps: HeapClient;
   readonly jobLoad: JobLoadClient;
@@ -123,13 +126,16 @@ function buildObserver(deps: JetClusterControllerDependencies): Observer {
   const { client, caches, engine, settings, enqueue, now } = deps;
   const elapsed = () => deps.clock.monotonic();
   const snapshots = createSnapshotSource(engine.jobs, now, (key) => enqueue(key));
+  const { namespaceTerminating = (name: string, signal: AbortSignal) => isTerminating(client, name, signal) } =
+    deps.substitutes?.observer ?? {};
   return createObserver({
     caches,
     jetJobs: deps.jetJobs,
     members: createMemberSource(engine.rest, elapsed, engine.pooledRest, engine.sessionPool),
     jobs: createJobSource(engine.jobs, snapshots, elapsed, engine.pooledJobs, now),
     deletedMembers: { client, rest: engine.rest },
-    namespaceTerminating: (namespace, signal) => isTerminating(client, namespace, signal),
+    namespaceTerminating,
+    termination: createTerminationSource({ client: engine.termination, isLeader: deps.isLeader, namespaceTerminating }),
     warningEvents: createWarningEventSource(client, elapsed, createWarningIndex(client, elapsed)),
     progress: createProgressSource({ now: elapsed }),
     // The reconcile is delayed briefly. After an operator restart, the reconcile that confirms the job list can then

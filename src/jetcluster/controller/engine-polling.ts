@@ -5,13 +5,21 @@
 
 import type { BlockReason } from "../../api/reasons/cluster-block-reasons.ts";
 import type { Millis } from "../../lib/millis.ts";
+import type { GrowingInterval } from "../../runtime/poll-interval.ts";
 import { pollInterval } from "../../runtime/poll-interval.ts";
 import { isChangingFormedCluster, isLedgerIdle } from "../core/ledger/ledger.ts";
 import { unfinishedJobs } from "../core/model/jobs/job-status-queries.ts";
 import type { Observation } from "../core/model/observation.ts";
 import { observedLedger } from "../core/model/observed-ledger.ts";
 import { type Blocker, type Effect, targetJobIds } from "../core/plan/step/step.ts";
-import { afterCommandMillis, commandPolling, jobStartMillis, memberPolling, progressRequeueMillis } from "./timing.ts";
+import {
+  absentPodPolling,
+  afterCommandMillis,
+  commandPolling,
+  jobStartMillis,
+  memberPolling,
+  progressRequeueMillis,
+} from "./timing.ts";
 
 export interface EnginePollingState {
   /** When each wait began, since the last effect that made progress. */
@@ -37,14 +45,20 @@ const engineChecks: readonly BlockReason[] = [
 
 /** Returns the delay until the next poll of a wait, and records when the wait began. */
 export function pollDelayForWait(state: EnginePollingState, observation: Observation, { check }: Blocker): Millis {
-  if (!isWaitForEngine(observation, check)) return progressRequeueMillis;
+  const polling = pollingFor(observation, check);
+  if (!polling) return progressRequeueMillis;
   // Another member that responds is progress. A wait that recurs keeps its start, so a flapping member slows polls too.
   const wait = `${check} ${observation.members.filter(({ known }) => known).length}`;
   state.waitingSince ??= new Map();
   const since = state.waitingSince.get(wait) ?? observation.now;
   state.waitingSince.set(wait, since);
-  const polling = commandChecks.includes(check) ? commandPolling : memberPolling;
   return Math.round(pollInterval(polling, Math.abs(observation.now - since)));
+}
+
+function pollingFor(observation: Observation, check: BlockReason): GrowingInterval | undefined {
+  if (isWaitForEngine(observation, check)) return commandChecks.includes(check) ? commandPolling : memberPolling;
+  const lacksPod = check === "PodsNotReady" && !observedLedger(observation)?.operation;
+  return lacksPod && !observation.pods.some(({ terminating }) => terminating) ? absentPodPolling : undefined;
 }
 
 function isWaitForEngine(observation: Observation, check: BlockReason): boolean {

@@ -16,6 +16,7 @@ import { createStatusCache } from "../../runtime/status-writer.ts";
 import type { EnginePollingState } from "./engine-polling.ts";
 import type { LoadSamplingState } from "./load/sample-job-load.ts";
 import type { MarkerState } from "./loss/check-partition-markers.ts";
+import type { TerminationState } from "./loss/instruct-deleted-members.ts";
 import type { MemoryRequest } from "./memory/memory-request.ts";
 import type { MemoryState } from "./memory/memory-source.ts";
 import type { HashState } from "./observe/desired-hashes-cache.ts";
@@ -33,6 +34,7 @@ export interface PerClusterState
     JobState,
     StateSizeState,
     MarkerState,
+    TerminationState,
     LoadSamplingState,
     MemoryState,
     ProgressState,

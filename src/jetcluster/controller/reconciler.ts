@@ -40,6 +40,7 @@ export function createReconciler(deps: ReconcilerDependencies) {
     const state = deps.states.get(key);
     if (!found) {
       deps.observer.invalidate(state);
+      deps.observer.releaseMembers(state);
       deps.states.delete(key);
       deps.onObserved(key, undefined);
       log.skipped("ClusterDeleted");

@@ -1,5 +1,6 @@
 /** Connects the JetCluster controller to the manager, the real engine clients and the system clock. */
 
+import { createTerminationClient } from "../../engine/instruct-terminating-member.ts";
 import { createEngineJobs, createPooledJobsClient } from "../../engine/jobs/client.ts";
 import { createMarkerClient } from "../../engine/maps/partition-markers.ts";
 import { createHeapClient } from "../../engine/metrics/heap-client.ts";
@@ -86,6 +87,7 @@ function engineClients() {
     pooledJobs: createPooledJobsClient(),
     heaps: createHeapClient(),
     markers: createMarkerClient(),
+    termination: createTerminationClient(),
     mapStats: createMapStatsSource(),
     jobLoad: createJobLoadClient(),
   };

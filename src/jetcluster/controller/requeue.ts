@@ -32,7 +32,10 @@ export function computeRequeue(
     return {
       requeueAfterMillis: waitsForFirstPod(observation)
         ? Math.max(progressRequeueMillis, observer.millisUntilEventRead(state))
-        : pollDelayForWait(state, observation, assessed.for),
+        : Math.min(
+            pollDelayForWait(state, observation, assessed.for),
+            Math.max(progressRequeueMillis, millisUntilSettled(observation)),
+          ),
     };
   }
   if (isJobListUnconfirmed(finished) || areJetJobsLoading(observation))

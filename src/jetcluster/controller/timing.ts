@@ -32,6 +32,13 @@ export const commandPolling: GrowingInterval = { minMillis: 50, maxMillis: progr
 /** Members that are starting or migrating partitions need seconds, and each poll takes CPU time from them. */
 export const memberPolling: GrowingInterval = { ...commandPolling, minMillis: 200 };
 
+/** A dead node takes pods from many clusters for hours, and a watch event reports their return. */
+export const absentPodPolling: GrowingInterval = {
+  minMillis: progressRequeueMillis,
+  maxMillis: idlePollMillis,
+  share: 0.25,
+};
+
 /** The requeue delay while the cache has not yet seen the operator's last write. */
 export const staleCacheRequeueMillis = 200;
 

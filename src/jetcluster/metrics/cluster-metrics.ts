@@ -166,6 +166,17 @@ const metricDefinitions: readonly MetricDefinition[] = [
     ["job"],
   ),
   defineMetric(
+    "job_kafka_lag_records",
+    "Records that a Kafka source has yet to fetch. Absent if its brokers do not answer. Needs spec.monitoring.loadSignals.",
+    ({ load }) =>
+      load.flatMap(({ job, measurements }) =>
+        (measurements?.kafkaLag ?? []).flatMap(({ source, records }): Sample[] =>
+          records === undefined ? [] : [[{ job, source }, records]],
+        ),
+      ),
+    ["job", "source"],
+  ),
+  defineMetric(
     "job_falling_behind",
     "Has the value 1 for each job that is falling behind its input, with its slow stage. Needs spec.monitoring.loadSignals.",
     (c) =>

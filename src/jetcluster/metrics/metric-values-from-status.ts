@@ -1,4 +1,5 @@
 import type { JetCluster, JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
+import type { SourceLag } from "../../hazelcast/kafka-lag.ts";
 
 /** The data from which the metrics of one JetCluster are computed. The controller records it after each reconcile. */
 export interface ClusterFacts {
@@ -52,6 +53,7 @@ export interface LoadMeasurements {
   readonly itemsPerSecond: number | undefined;
   readonly queueFill: number;
   readonly lagMillis: number | undefined;
+  readonly kafkaLag?: readonly SourceLag[] | undefined;
 }
 
 interface JobLoadFacts {

@@ -69,7 +69,7 @@ export function createStore<T = KubeObject>(): Store<T> {
   };
   const byIndex = (indexFunction: IndexFunction, value: string) => {
     const keys = (indexes.get(indexFunction) ?? buildIndex(indexFunction)).get(value) ?? [];
-    return Array.from(keys, (key) => objects.get(key) as T & KubeObject);
+    return [...keys].map((key) => objects.get(key) as T & KubeObject);
   };
   const put = (object: KubeObject, initial = false): StoreChange<T> | undefined => {
     const key = keyOf(object);

@@ -1,6 +1,7 @@
 package jetlauncher;
 
 import com.hazelcast.client.impl.clientside.HazelcastClientInstanceImpl;
+import com.hazelcast.instance.impl.HazelcastInstanceFactory;
 import com.hazelcast.jet.config.JobConfig;
 import com.hazelcast.jet.impl.AbstractJetInstance;
 import java.lang.reflect.Field;
@@ -40,6 +41,27 @@ final class EngineInternals {
         Field counter = HazelcastClientInstanceImpl.class.getDeclaredField("CLIENT_ID");
         counter.setAccessible(true);
         return (AtomicInteger) counter.get(null);
+    }
+
+    /** The counter of generated names also covers a member that was shut down again, as Spring Boot does after an error. */
+    static boolean hasStartedMember() {
+        try {
+            Field counter = HazelcastInstanceFactory.class.getDeclaredField("FACTORY_ID_GEN");
+            counter.setAccessible(true);
+            return ((AtomicInteger) counter.get(null)).get() > 0;
+        } catch (ReflectiveOperationException unknown) {
+            return false;
+        }
+    }
+
+    static boolean snapshotsBeforeProcessing(JobConfig config) {
+        try {
+            return (Boolean) JobConfig.class
+                    .getMethod("isRequireSnapshotBeforeProcessing")
+                    .invoke(config);
+        } catch (ReflectiveOperationException olderEngine) {
+            return false;
+        }
     }
 
     /** Whether an SQL job has finite input. Call it only on versions that have SQL JetJobs. */

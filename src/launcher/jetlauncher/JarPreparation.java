@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import jetlauncher.program.JarResources;
+import jetlauncher.program.StateShape;
 
 /** Does what the engine's client does to submit a job, except that it stages the request instead of sending it. */
 final class JarPreparation {
@@ -54,6 +55,8 @@ final class JarPreparation {
         Report report = new Report(
                 vertices(job.definition), config.getProcessingGuarantee(), config.getSnapshotIntervalMillis());
         if (job.awaitedAt != null) report.with("mainEndedAt", job.awaitedAt);
+        report.with("shape", StateShape.of(job.definition));
+        if (EngineInternals.snapshotsBeforeProcessing(config)) report.withFlag("initialSnapshot");
         if (hasXaSink) report.withFlag("xaSink");
         UploadCheck.requireRoom(config, options);
         Staging staging = new Staging(jet, options);

@@ -38,10 +38,25 @@ public final class MainRunner {
         current = this;
         System.setOut(output.watchStandardOutput(System.out));
         System.setErr(output.watchStandardError(System.err));
-        awaitMain();
+        try {
+            awaitMain();
+        } catch (Failure failure) {
+            throw ownMemberOr(failure);
+        }
         if (recorder.recordedJob() != null) return recorder.recordedJob();
-        throw new Failure("The main method defined no job. It must submit exactly one through "
-                + (JobRecorder.IS_PLATFORM ? "Hazelcast" : "Jet") + ".bootstrappedInstance()." + output.quote());
+        throw ownMemberOr(new Failure("The main method defined no job. It must submit exactly one through "
+                + (JobRecorder.IS_PLATFORM ? "Hazelcast" : "Jet")
+                + ".bootstrappedInstance(). If another thread submits the job, main must wait for that thread."
+                + output.quote()));
+    }
+
+    /** A job that goes to such a member fails with an error about its classes, which hides the cause. */
+    private static Failure ownMemberOr(Failure failure) {
+        if (!EngineInternals.hasStartedMember()) return failure;
+        return Failure.withMessage(
+                "The program started its own Hazelcast member. Use bootstrappedInstance() instead, "
+                        + "and in Spring Boot, return it from a HazelcastInstance bean. " + failure.getMessage(),
+                failure);
     }
 
     private void awaitMain() throws InterruptedException {

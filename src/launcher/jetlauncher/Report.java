@@ -24,6 +24,11 @@ final class Report {
         return this;
     }
 
+    Report with(String field, JsonObject value) {
+        json.add(field, value);
+        return this;
+    }
+
     Report withFlag(String field) {
         json.add(field, true);
         return this;

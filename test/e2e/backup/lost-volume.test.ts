@@ -106,16 +106,22 @@ test("the earlier cluster's backup can be restored", async () => {
   expect(await (await connect()).differing("stock", stock)).toBe(0);
 });
 
-test("a stopped cluster whose volume's zone is gone returns from the bucket with the printed commands", async () => {
+test("a stopped cluster whose volume's zone is gone returns from the bucket with one printed command", async () => {
   await using bucket = await startBucket();
   await createSecrets(cluster);
   await cluster.apply({ ...spec, backup: { to: { s3: bucket.s3() } } });
   await plugin("backup", "create", "orders");
+  const onNewVolume = (id: string) => plugin("backup", "restore", "orders", id, "--from=bucket", "--new-volume");
+  await expect(onNewVolume("backup-5")).rejects.toMatchObject({ output: naming("is running") });
   await plugin("stop", "orders", "--wait");
   await cluster.kubectl("label", "node", nodePlans[0].name, `${zoneLabel}-`);
+  const key = (await bucket.keys()).find((each) => each.endsWith(".entries"))!;
+  const content = await bucket.get(key);
+  await bucket.put(key, content.toReversed());
+  await expect(onNewVolume("backup-5")).rejects.toMatchObject({ output: naming("digest") });
+  await bucket.put(key, content);
+  expect(await cluster.kubectl("get", "pvc", "orders-archive")).toContain("Bound");
   await plugin("start", "orders");
-  await clusterHost.kubectl([...(await printed(/kubectl (delete pvc .*)$/))]);
-  await expect(plugin("backup", "list", "orders")).rejects.toMatchObject({ output: naming("--from=bucket") });
   await plugin(...(await printed(/kubectl jet (backup restore .*)$/)));
   expect(await (await connect()).differing("stock", stock)).toBe(0);
   expect(await plugin("backup", "create", "orders")).toContain("s3://");

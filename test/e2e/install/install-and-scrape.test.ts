@@ -61,7 +61,6 @@ afterAll(async () => {
   shell?.close();
   await jobReader?.stop();
   await strangers?.end();
-  await prometheus?.stop();
   await release?.end();
 });
 
@@ -98,7 +97,7 @@ const memberIds = async () => (await members()).map(({ metadata }) => `${metadat
 async function expectJobProgress(): Promise<void> {
   if (!jobReader) throw new Error("the client did not start");
   const before = await waitForCount(jobReader, { count: 1, keys, ...waitOptions });
-  const after = await waitForCount(jobReader, { count: before.count + 200, keys, ...waitOptions });
+  const after = await waitForCount(jobReader, { count: before.count + 40, keys, ...waitOptions });
   expect(after).toMatchObject({ bad: 0, origin: before.origin });
 }
 
@@ -140,11 +139,13 @@ describe("the upgrade in docs/guide/quick-start.md", () => {
 
 describe("a real Prometheus with the chart's PodMonitors", () => {
   beforeAll(async () => {
-    await submitSampleJob(clusterHost, target, { name: "count", rate: 100, keys, snapshotMillis: 500 }, console.log);
+    // These members have the default JVM settings, with which frequent snapshots would use up two cores.
+    await submitSampleJob(clusterHost, target, { name: "count", rate: 20, keys, snapshotMillis: 10_000 }, console.log);
     jobReader = await startClient(clusterHost, { namespace: shop, name: "reader", engine: target, labels: client });
     const rendered = await release.rendered(["--set=podMonitor.enabled=true"]);
     prometheus = await deployPrometheus(clusterHost, filterByKind(rendered, "PodMonitor") as unknown as PodMonitor[]);
   });
+  afterAll(() => prometheus?.stop());
 
   const querySamples = async (expression: string) => (await prometheus?.query(expression)) ?? [];
   const untilFound = (expression: string) =>

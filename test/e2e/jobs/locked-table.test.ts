@@ -55,6 +55,8 @@ test("a member shuts down long before its grace period ends, although the job is
   await postgres.sql("BEGIN; LOCK TABLE new_ticks; PREPARE TRANSACTION 'holds-another-lock';");
   const waiting = "SELECT count(*) FROM pg_locks WHERE NOT granted AND relation = 'new_ticks'::regclass";
   await expect.poll(() => postgres.sql(waiting), polling).toBe("1");
+  // The member would otherwise wait for a save.
+  await cluster.kubectl("annotate", "jetcluster", "orders", "jet-operator.io/paused=true");
   const [log] = await Promise.all([
     cluster.kubectl("logs", "--follow", "orders-0"),
     cluster.kubectl("delete", "pod", "orders-0"),

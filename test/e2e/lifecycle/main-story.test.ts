@@ -10,6 +10,7 @@ import type { EngineClient } from "../support/clients/clients.ts";
 import { waitForNewProgress } from "../support/jobs/counting-job.ts";
 import { connectionTarget, smallSpec } from "../support/jobs/job-cluster.ts";
 import { type JobProgress, submitSampleJob, waitForCount } from "../support/jobs/sample-job.ts";
+import { deleteMemberPods } from "../support/members/delete-member-pods.ts";
 import { condition, testedCluster } from "../support/members/jet-clusters.ts";
 import { operatorFor, printState } from "../support/operator/operator-for.ts";
 import type { Release } from "../support/operator/operator-release.ts";
@@ -76,6 +77,15 @@ test("a start restores the map and resumes the job with no update lost or repeat
   reader = await nextReader(reader, target);
   await waitForNewProgress(reader, progress);
   expect(await reader.differing("stock", stock)).toBe(0);
+});
+
+test("deleting the only pod keeps the map and the job's state", async () => {
+  await reader.set("notes", "last", "written after the last archive");
+  await deleteMemberPods(cluster);
+  await cluster.ready(1);
+  reader = await nextReader(reader, target);
+  await waitForNewProgress(reader, progress);
+  expect(await reader.get("notes", "last")).toBe("written after the last archive");
 });
 
 test("a scale-up keeps the job's state", async () => {

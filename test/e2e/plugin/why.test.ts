@@ -100,7 +100,7 @@ test("resolves a cluster state that a user changed and did not reset", async () 
 });
 
 test("resolves the loss of all members", async () => {
-  await cluster.kubectl("delete", "pod", "shop-0");
+  await cluster.kubectl("delete", "pod", "shop-0", "--grace-period=0", "--force");
   await solve("StateLost", /all members were replaced/);
   expect(condition(await cluster.ready(1), "StateLost")?.status).toBe("False");
 });

@@ -95,7 +95,8 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
   const javaOptions = options.javaOptions ?? (await fastStartOptions(version));
   const classPath = [await engineClassPath(version), ...(options.classPath ?? [])].join(":");
   const directory = mkdtempSync(join(tmpdir(), "jet-members-"));
-  const agentOptions = options.agent === false ? [] : [writeAgent(directory)];
+  // No operator releases these members.
+  const agentOptions = options.agent === false ? [] : [writeAgent(directory), "-Djetoperator.hold=false"];
   const members: TestMember[] = [];
   let next = 1;
   const add = async (host = `${network}.${next++}`, own = sections) => {
@@ -103,8 +104,8 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
     const java = [
       options.javaProgram ?? "java",
       ...javaFlags(host, heap, join(directory, host)),
-      ...javaOptions,
       ...agentOptions,
+      ...javaOptions,
     ];
     const member = await startMember({
       name,

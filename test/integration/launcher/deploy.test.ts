@@ -37,6 +37,7 @@ describe.each(enginesToTest())("on %s", (version) => {
       jarSha256: sha256,
     });
     expect(prepared.report.vertices).toEqual(["numbers", "filter", "zählen", "mapSink(counts)"]);
+    expect(prepared.report.shape).toMatchObject({ zählen: { state: expect.any(String) } });
     expect(prepared.report.mainEndedAt).toMatch(/^programs\.Program\.main\(Program\.java:\d+\)$/);
     expect(await rig.command("show arguments")).toBe(`[given=${given.join("|")}]`);
     expect(await rig.list()).toEqual([]);
@@ -135,6 +136,7 @@ describe.each(enginesToTest())("on %s", (version) => {
 
   test("main may shut down all clients and call System.exit(0) after it has defined its job", async () => {
     const prepared = await rig.prepare(running("exit-with", "0"));
+    expect(prepared.report.shape).toMatchObject({ zählen: { state: expect.any(String) } });
     expect(prepared.report.mainEndedAt).toBeUndefined();
     await rig.cancel(await rig.submit(prepared));
   });

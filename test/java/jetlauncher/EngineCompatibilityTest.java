@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerInterceptor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -205,7 +206,11 @@ class EngineCompatibilityTest {
 
         Engine(File jar) throws IOException {
             version = jar.getName().replaceAll("^\\D+|\\.\\d+\\.jar$", "");
-            URL[] classPath = {CLASSES.toUri().toURL(), jar.toURI().toURL()};
+            URL kafka = ConsumerInterceptor.class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation();
+            URL[] classPath = {CLASSES.toUri().toURL(), jar.toURI().toURL(), kafka};
             loader = new URLClassLoader(
                     classPath, ClassLoader.getSystemClassLoader().getParent());
         }

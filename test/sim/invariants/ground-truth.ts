@@ -175,12 +175,7 @@ export class GroundTruth {
 
   look(): void {
     const { engine, timeline, network, pods, statefulSet } = this.#world;
-    const joined = new Set(engine.joined);
-    for (const member of joined) if (!this.joinedAt.has(member.uuid)) this.joinedAt.set(member.uuid, timeline.now);
-    for (const member of this.#alive) {
-      if (!joined.has(member) && !this.#removed.has(member.podUid)) this.unplanned.add(member.uuid);
-    }
-    this.#alive = joined;
+    this.#lookAtMembers();
     this.#lookAtJobs();
     const together = engine.subclusters
       .map((subcluster) => subcluster.members.map((m) => m.uuid).join(" "))
@@ -200,10 +195,24 @@ export class GroundTruth {
       2 * view > (this.#world.ledger?.quorumBase ?? replicas) &&
       pods.filter((pod) => pod.status?.podIP !== undefined).length === view;
     this.lasted();
-    if (!this.settled()) return;
+    if (view !== replicas || !this.settled()) return;
     this.settledSize = replicas;
     this.settledClusterId = engine.largest?.clusterId;
     this.unplanned.clear();
+  }
+
+  #lookAtMembers(): void {
+    const { joined } = this.#world.engine;
+    if (
+      joined.length === this.#alive.size &&
+      joined.every((each) => this.#alive.has(each) && this.joinedAt.has(each.uuid))
+    )
+      return;
+    for (const { uuid } of joined) if (!this.joinedAt.has(uuid)) this.joinedAt.set(uuid, this.#world.timeline.now);
+    for (const member of this.#alive) {
+      if (!joined.includes(member) && !this.#removed.has(member.podUid)) this.unplanned.add(member.uuid);
+    }
+    this.#alive = new Set(joined);
   }
 
   #lookAtJobs(): void {
@@ -239,7 +248,11 @@ export class GroundTruth {
   }
 
   #podsRight(pods: readonly StoredObject[], replicas: number): boolean {
-    const leaves = pods.some((pod) => pod.metadata.deletionTimestamp !== undefined || podOrdinal(pod) >= replicas);
+    // A member that waits for its release is as much a part of the cluster as before.
+    const isHeld = (member: Member | undefined) => member?.instruction?.kind === "hold" && !member.hasSigterm;
+    const isLeaving = ({ metadata }: StoredObject) =>
+      metadata.deletionTimestamp !== undefined && !isHeld(this.memberIn(metadata.uid));
+    const leaves = pods.some((pod) => isLeaving(pod) || podOrdinal(pod) >= replicas);
     return pods.length === replicas && !leaves;
   }
 
@@ -250,11 +263,10 @@ export class GroundTruth {
     if (pods.length === 1 && cluster?.spec.version?.startsWith("4.") && this.#answering(pods[0])) return 1;
     const [subcluster, ...others] = engine.subclusters;
     if (subcluster?.state !== "ACTIVE" || others.length > 0 || isBecomingPassive(subcluster)) return undefined;
-    const whole = subcluster.members.map((member) => member.uuid).join(" ");
-    const agree = subcluster.members.every(
-      (m) =>
-        m.phase === "joined" && !isLite(m) && m.believedSafe && m.view.map((seen) => seen.uuid).join(" ") === whole,
-    );
+    const isWhole = ({ view }: Member) =>
+      view.length === subcluster.members.length &&
+      view.every(({ uuid }, index) => uuid === subcluster.members[index]?.uuid);
+    const agree = subcluster.members.every((m) => m.phase === "joined" && !isLite(m) && m.believedSafe && isWhole(m));
     return agree ? subcluster.members.length : undefined;
   }
 

@@ -25,7 +25,7 @@ import { JobRunner } from "./job-runner.ts";
 import { requestedProgram } from "./programs.ts";
 
 export interface JobWorldOptions
-  extends Pick<WorldOptions, "seed" | "spec" | "faults" | "fateOf" | "plan" | "client" | "usage"> {
+  extends Pick<WorldOptions, "seed" | "spec" | "faults" | "fateOf" | "plan" | "client" | "usage" | "holdsMembers"> {
   readonly moreInvariants?: readonly Invariant[];
   /** Wraps the JetJob planner with a mutation. */
   readonly planJob?: (plan: JobPlanner) => JobPlanner;

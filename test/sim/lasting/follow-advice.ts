@@ -8,7 +8,8 @@ import type { World } from "../world.ts";
 
 export function followAdvice(world: World): void {
   const { blockedBy = [], conditions = [] } = world.cluster?.status ?? {};
-  for (const { command = "" } of blockedBy) {
+  for (const { command = "", remedy } of blockedBy) {
+    if (remedy?.includes("if the bucket is lost, remove spec.backup.to")) removeBucket(world);
     const pod = /^kubectl taint node "\$\(kubectl get pod -n \S+ (\S+) /.exec(command)?.[1];
     if (pod !== undefined) taintNodeOf(world, pod);
   }
@@ -23,6 +24,15 @@ export function followAdvice(world: World): void {
   }));
 }
 
+function removeBucket(world: World): void {
+  const { to: _, ...backup } = world.cluster?.spec.backup ?? {};
+  world.counters.add("advice: no bucket");
+  world.api.change("person", jetClusterResource, clusterName, (object) => ({
+    ...object,
+    spec: { ...object.spec, backup },
+  }));
+}
+
 function taintNodeOf(world: World, name: string): void {
   const pod = world.api.get(resources.pods, name);
   if (!pod) return;
@@ -32,7 +42,7 @@ function taintNodeOf(world: World, name: string): void {
   else world.api.remove("person", resources.pods, name);
 }
 
-/** These runs have no bucket, so the volume has the only copies. A user may follow any printed command at any time. */
+/** These runs have no bucket or have lost it, so the volume has the only copies. A user may follow any printed command at any time. */
 export function checkAdviceKeepsCopies(world: World): void {
   const { blockedBy = [], conditions = [] } = world.cluster?.status ?? {};
   const texts = [

@@ -5,6 +5,7 @@ import { resources } from "../../../src/kube/resource-types.ts";
 import { outcomeOf } from "../jetjob/convergence.ts";
 import type { JobWorld } from "../jetjob/job-world.ts";
 import { deleteJetJob, deploy, editJob, suspend, unsuspend } from "../jetjob/user-actions.ts";
+import type { StoredObject } from "../model/api-server.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";
 import { heapBytes, type Usage } from "../model/usage.ts";
 import { clusterName } from "../stored-cluster.ts";
@@ -38,12 +39,16 @@ const runningProgram = ({ base }: Run, name: string) => {
   return job?.status === "RUNNING" ? job.deployment?.program : undefined;
 };
 
-/** A limit of the planner: a scale-up that the user has asked for keeps its turn until it has its new pods. */
+/**
+ * A limit of the planner: a scale-up that the user has asked for keeps its turn until it has its new pods. It has raised the quorum
+ * base, so the loss of one old member can also leave a minority.
+ */
 function unfinishedScaleUp({ base, scenario }: Run): string | undefined {
-  const { changing, formedSize = 0 } = base.ledger ?? {};
+  const { changing, formedSize = 0, quorumBase = 0 } = base.ledger ?? {};
+  if (!changing || scenario.features.includes("autoscaling") || !statusNames(base, /PodsNotReady/)) return undefined;
+  if (quorumBase > formedSize && memberCount(base) < majorityOf(quorumBase)) return "a scale-up has left a minority";
   const hasOldMembers = base.engine.joined.filter(({ ordinal }) => ordinal < formedSize).length === formedSize;
-  if (!changing || scenario.features.includes("autoscaling") || !hasOldMembers) return undefined;
-  return lacksMembers(base) && statusNames(base, /PodsNotReady/) ? "a scale-up lacks new pods" : undefined;
+  return hasOldMembers && lacksMembers(base) ? "a scale-up lacks new pods" : undefined;
 }
 
 /** A job that is submitted to too few members could later run on two sides of a split. */
@@ -62,7 +67,7 @@ function hangingJob({ base }: Run): string | undefined {
 }
 
 function fullVolume({ base, scenario }: Run): string | undefined {
-  return scenario.fault === "a full volume" && statusNames(base, /BackupFailed|ArchiveFailed/)
+  return scenario.fault === "a full volume" && statusNames(base, /BackupFailed|ArchiveFailed|SaveFailed/)
     ? "the volume is full"
     : undefined;
 }
@@ -85,7 +90,7 @@ export const deployed = (name: string) =>
 export const upgraded = (program: string) =>
   jobGoal(
     "a JetJob is upgraded",
-    ({ world, scenario }) => editJob(world, "a", () => jobSpecOf(scenario, program)),
+    ({ world, scenario }) => editJob(world, "a", () => ({ ...jobSpecOf(scenario, program), suspend: false })),
     (run) => runningProgram(run, "a") === program && outcomeOf(run.world.jetJob("a")) === "Ready",
   );
 
@@ -186,6 +191,11 @@ const lostVolumeReported: Goal = {
   },
 };
 
+export const lostBucketReported: Goal = {
+  name: "a lost bucket is reported",
+  begin: (run) => () => statusNames(run.base, /Access Denied/) || fullVolume(run) !== undefined,
+};
+
 const restored: Goal = {
   name: "the recorded backup is restored",
   begin({ base, scenario }) {
@@ -202,6 +212,36 @@ const restored: Goal = {
   obstacle: tooFewToRestore,
 };
 
+const keptDespiteDeletion: Goal = {
+  name: "deleted pods lose nothing",
+  begin({ base, scenario }) {
+    const { random, timeline, api, kubelet } = base;
+    if (memberCount(base) < majorityOf(base.ledger?.quorumBase ?? 0)) {
+      base.counters.add("excused: deleted pods lose nothing, unless the members were a minority before");
+      return () => true;
+    }
+    const { noRoomFrom } = kubelet;
+    if (scenario.lacksReplacements) kubelet.noRoomFrom = 0;
+    const pods = base.pods.slice(random.pick([0, 0, 1]));
+    const intervalMillis = random.pick([10, scenario.lacksReplacements ? 10_000 : 2_000]);
+    const exists = ({ metadata }: StoredObject) =>
+      api.get(resources.pods, metadata.name)?.metadata.uid === metadata.uid;
+    for (const [index, pod] of pods.entries())
+      timeline.after(
+        index * intervalMillis,
+        () => exists(pod) && api.delete("person", resources.pods, pod.metadata.name),
+      );
+    return () => {
+      if (base.ledger?.stateLost || base.ledger?.pendingRestore)
+        base.violated("deleted pods lose nothing", "a loss is recorded");
+      if (pods.some(exists)) return false;
+      kubelet.noRoomFrom = noRoomFrom;
+      return isServing(base);
+    };
+  },
+  obstacle: tooFewToRestore,
+};
+
 /** Each story is a sequence of goals that depend on each other. */
 export const stories: Record<Scenario["story"], readonly Goal[]> = {
   upgrade: [upgraded("healthy_3")],
@@ -213,6 +253,7 @@ export const stories: Record<Scenario["story"], readonly Goal[]> = {
 /** A run ends with one of these, because an obstacle in them leaves no cluster to continue with. */
 export const endings: Record<Scenario["ending"], readonly Goal[]> = {
   stop: [stopped, started, upgraded("healthy_4")],
+  "deleted pods": [keptDespiteDeletion, upgraded("healthy_4")],
   "total loss": [backedUp, lossRecorded, restored, backedUp],
   "a damaged backup": [backedUp, backedUp, lossWithDamagedBackup, restored, backedUp],
   "a deleted volume": [lostVolumeReported, backedUp, lossRecorded, restored],

@@ -15,7 +15,7 @@ import { edit } from "../user-actions.ts";
 import type { World } from "../world.ts";
 import { checkAdviceKeepsCopies, followAdvice } from "./follow-advice.ts";
 import type { Goal, Run } from "./goals.ts";
-import { backedUp, deployed, endings, grown, stories, upgraded } from "./goals.ts";
+import { backedUp, deployed, endings, grown, lostBucketReported, stories, upgraded } from "./goals.ts";
 import { lastingFaults } from "./lasting-faults.ts";
 import type { Scenario } from "./scenario.ts";
 import { clusterSpecOf, drawScenario } from "./scenario.ts";
@@ -40,7 +40,7 @@ export async function lastingFaultLane(seeds: readonly number[]): Promise<Lane> 
 export async function runScenario(
   scenario: Scenario,
   seed: number,
-  mutation: Pick<JobWorldOptions, "plan"> = {},
+  mutation: Pick<JobWorldOptions, "plan" | "holdsMembers"> = {},
 ): Promise<World> {
   const usage = new Usage();
   if (scenario.features.includes("full heaps")) usage.dataBytes = 0.3 * heapBytes * (scenario.size - 1);
@@ -52,7 +52,7 @@ export async function runScenario(
     readyIsAccurate,
     ...automaticRestoreInvariants,
   ];
-  const world = new JobWorld({ seed, faults: noFaults, spec, usage, moreInvariants, ...mutation });
+  const world = new JobWorld({ seed, faults: noFaults, spec, usage, moreInvariants, holdsMembers: true, ...mutation });
   const { base } = world;
   const run = { world, base, scenario, usage };
   base.statefulSetController.namesNodes = true;
@@ -62,9 +62,11 @@ export async function runScenario(
   await untilMemberCanBeSpared(run);
   base.note(`lasting fault: ${scenario.fault}`);
   lastingFaults[scenario.fault](base);
+  base.bucket.refuses = true;
   await base.timeline.advance(base.random.between(0, 60_000));
   if (scenario.isFaultFirst) await beginOperation(run);
   await pursue(run, stories[scenario.story]);
+  if (scenario.losesBucket) await pursue(run, [lostBucketReported]);
   await pursue(run, endings[scenario.ending]);
   return base;
 }

@@ -25,9 +25,13 @@ export interface Scenario {
   readonly moment: (typeof moments)[number];
   readonly size: number;
   readonly story: (typeof stories)[number];
-  readonly ending: (typeof endings | typeof lostCopies)[number];
+  readonly ending: (typeof endings | typeof lostCopies)[number] | "deleted pods";
   /** Set if the fault has lasted for a while when the user asks for `moment`. */
   readonly isFaultFirst?: boolean;
+  /** Set if backups go to a bucket, which is lost when the fault begins. */
+  readonly losesBucket?: boolean;
+  /** Set if no new pod can start until all deleted pods are gone. */
+  readonly lacksReplacements?: boolean;
 }
 
 export function drawScenario(seed: number): Scenario {
@@ -42,11 +46,19 @@ export function drawScenario(seed: number): Scenario {
     story: random.pick(stories),
     ending: random.pick(endings),
     isFaultFirst: random.chance(0.25),
+    losesBucket: seed % 7 >= 5,
   };
-  return random.chance(0.3) ? { ...scenario, ending: random.pick(lostCopies) } : scenario;
+  if (random.chance(0.3)) return { ...scenario, ending: random.pick(lostCopies) };
+  if (!random.chance(0.3)) return scenario;
+  // With neither a volume nor a new member, the state has nowhere to go.
+  return {
+    ...scenario,
+    ending: "deleted pods",
+    lacksReplacements: scenario.fault !== "a full volume" && random.chance(0.5),
+  };
 }
 
-export function clusterSpecOf({ features, size }: Scenario): JetClusterSpecInput {
+export function clusterSpecOf({ features, size, losesBucket }: Scenario): JetClusterSpecInput {
   return {
     replicas: size,
     resources: { limits: { cpu: "1", memory: "2Gi" } },
@@ -55,6 +67,7 @@ export function clusterSpecOf({ features, size }: Scenario): JetClusterSpecInput
     backup: {
       schedule: "* * * * *",
       keep: 2,
+      ...(losesBucket && { to: { s3: { bucket: "backups" } } }),
       ...(features.includes("autoRestore") && { autoRestore: { maxAgeSeconds: 86_400 } }),
     },
     ...(features.includes("windows") && { maintenanceWindows }),

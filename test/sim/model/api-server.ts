@@ -1,6 +1,7 @@
 import { jetClusterResource } from "../../../src/api/jetcluster/group-version-resource.ts";
 import type { JsonPatchOperation } from "../../../src/kube/client/client.ts";
 import { apiVersionOf, type KubeObject, type Resource, resources } from "../../../src/kube/resource-types.ts";
+import { sameJson } from "../../../src/lib/same-json.ts";
 import { applyJsonPatch, PatchRefused } from "./json-patch.ts";
 import type { Timeline } from "./timeline.ts";
 
@@ -171,6 +172,7 @@ export class ApiServer {
       ...before.metadata,
       ...(finalizers.length > 0 && { finalizers }),
       deletionTimestamp: this.#time(grace),
+      deletionGracePeriodSeconds: grace / 1_000,
     };
     this.#commit(author, resource, before, { ...before, metadata });
   }
@@ -190,9 +192,8 @@ export class ApiServer {
   }
 
   #commit(author: Author, resource: Resource, before: StoredObject | undefined, after: StoredObject): StoredObject {
-    if (before && (after === before || JSON.stringify(after) === JSON.stringify(before))) return before;
-    const specChanged =
-      before && after.spec !== before.spec && JSON.stringify(after.spec) !== JSON.stringify(before.spec);
+    if (before && sameJson(after, before)) return before;
+    const specChanged = before && !sameJson(after.spec, before.spec);
     const object: StoredObject = {
       ...after,
       apiVersion: apiVersionOf(resource),

@@ -1,4 +1,8 @@
-import { archiveContainerName, label } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import {
+  archiveContainerName,
+  label,
+  uploadContainerName,
+} from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { jobLabel } from "../../../src/api/jetjob/labels-annotations-and-names.ts";
 import { UsageError } from "../../../src/archive/command-line/parse-command-line.ts";
 import { parseTask, type Task } from "../../../src/archive/job/arguments.ts";
@@ -7,7 +11,7 @@ import { resources } from "../../../src/kube/resource-types.ts";
 import type { ApiServer, StoredObject } from "./api-server.ts";
 import type { ArchiveProgram } from "./archive-program.ts";
 import type { ArchiveVolume } from "./archive-volume.ts";
-import type { DownloadTask } from "./bucket.ts";
+import type { Bucket, DownloadTask } from "./bucket.ts";
 import { podEngineVersion } from "./engine-versions.ts";
 import type { Random } from "./random.ts";
 import type { Timeline } from "./timeline.ts";
@@ -42,6 +46,7 @@ export class ArchivePods {
   readonly #api: ApiServer;
   readonly #timeline: Timeline;
   readonly #random: Random;
+  readonly #bucket: Bucket;
   readonly #newProgram: NewProgram;
   readonly #volumeOf: (claimUid: string) => ArchiveVolume;
   readonly #running = new Map<string, Running>();
@@ -50,13 +55,14 @@ export class ArchivePods {
   readonly #lost = new Set<string>();
 
   constructor(
-    { api, timeline, random }: { api: ApiServer; timeline: Timeline; random: Random },
+    { api, timeline, random, bucket }: { api: ApiServer; timeline: Timeline; random: Random; bucket: Bucket },
     newProgram: NewProgram,
     volumeOf: (claimUid: string) => ArchiveVolume,
   ) {
     this.#api = api;
     this.#timeline = timeline;
     this.#random = random;
+    this.#bucket = bucket;
     this.#newProgram = newProgram;
     this.#volumeOf = volumeOf;
     api.listen(({ resource, type, object }) => {
@@ -149,7 +155,8 @@ export class ArchivePods {
 
   #ended(pod: StoredObject, end: ContainerExit): void {
     if (this.#lost.has(pod.metadata.uid ?? "") || !this.#running.delete(pod.metadata.uid ?? "")) return;
-    this.#setStatus(pod, terminatedPodStatus(end, this.#timeline.now));
+    const { now } = this.#timeline;
+    this.#setStatus(pod, uploads(pod) ? statusWithUpload(end, now, this.#bucket) : terminatedPodStatus(end, now));
     if (this.#now(pod)?.metadata.deletionTimestamp !== undefined)
       this.#timeline.after(this.#random.between(100, 1_000), () => this.#remove(pod));
   }
@@ -199,14 +206,26 @@ interface ContainerExit {
   readonly reason?: string;
 }
 
-function terminatedPodStatus(end: ContainerExit, now: number): Record<string, unknown> {
+function terminatedPodStatus(
+  end: ContainerExit,
+  now: number,
+  name: string = archiveContainerName,
+): Record<string, unknown> {
   return {
     phase: end.exitCode === 0 ? "Succeeded" : "Failed",
     conditions: [{ type: "Ready", status: "False" }],
-    containerStatuses: [
-      { name: archiveContainerName, state: { terminated: { ...end, finishedAt: new Date(now).toISOString() } } },
-    ],
+    containerStatuses: [{ name, state: { terminated: { ...end, finishedAt: new Date(now).toISOString() } } }],
   };
+}
+
+/** An upload takes no time and stores nothing, because the runs that have one lose the bucket before they restore. */
+function statusWithUpload(copied: ContainerExit, now: number, bucket: Bucket): Record<string, unknown> {
+  const { containerStatuses: initContainerStatuses, ...afterCopy } = terminatedPodStatus(copied, now);
+  const waiting = [{ name: uploadContainerName, state: { waiting: { reason: "PodInitializing" } } }];
+  if (copied.exitCode !== 0) return { ...afterCopy, initContainerStatuses, containerStatuses: waiting };
+  const message = JSON.stringify({ ...JSON.parse(copied.message ?? ""), location: "s3://backups/generation" });
+  const uploaded = bucket.refuses ? { exitCode: 1, message: "Access Denied" } : { exitCode: 0, message };
+  return { ...terminatedPodStatus(uploaded, now, uploadContainerName), initContainerStatuses };
 }
 
 /** Parses the arguments as the real program does. Returns its usage error message if they are invalid. */
@@ -222,11 +241,15 @@ function parseProgramArguments(subcommand: string, argv: readonly string[]): Tas
 
 interface PodSpec {
   readonly containers: readonly { readonly args: readonly string[] }[];
+  readonly initContainers?: PodSpec["containers"];
   readonly volumes?: readonly { readonly persistentVolumeClaim?: { readonly claimName: string } }[];
 }
 
+const uploads = (pod: StoredObject) => (pod.spec as unknown as PodSpec).containers[0]?.args[0] === "upload";
+
 function firstContainer(pod: StoredObject): PodSpec["containers"][number] {
-  const [container] = (pod.spec as unknown as PodSpec).containers;
+  const { initContainers = [], containers } = pod.spec as unknown as PodSpec;
+  const [container] = uploads(pod) ? initContainers : containers;
   if (!container) throw new Error("a pod without a container");
   return container;
 }

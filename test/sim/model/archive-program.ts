@@ -109,12 +109,13 @@ export class ArchiveProgram {
     return task.kind === "save" ? this.#save(task) : this.#restore(task);
   }
 
-  async #search({ noted, clusterId, before }: DownloadTask & { kind: "search" }) {
+  async #search({ noted, clusterId, before, location }: DownloadTask & { kind: "search" }) {
     await this.#step("opens the volume");
     const found = [...this.volume.good, ...this.volume.backups.good].find(
       ({ nonce, manifest }) =>
         nonce === noted || (manifest?.clusterId === clusterId && Date.parse(manifest?.live?.since ?? "") < before),
     );
+    if (location && this.#parts.bucket.refuses && found?.nonce !== noted) throw new ProgramAborted("Access Denied");
     if (!found) throw new VolumeError("no intact copy");
     return successResult(found);
   }

@@ -16,9 +16,12 @@ import {
   type Subcluster,
   stayingMemberUuids,
 } from "./subcluster.ts";
+import { awaitRelease } from "./termination.ts";
 import type { Timeline } from "./timeline.ts";
 
 export interface EngineOptions {
+  /** Without it, members leave as soon as they get SIGTERM, like those that an earlier operator has started. */
+  readonly holdsMembers?: boolean | undefined;
   readonly backups: number;
   /**
    * Returns a member's partition group by address, for tests with at least two groups. By default each member is its
@@ -111,7 +114,8 @@ export class Engine {
 
   /** Simulates SIGTERM. */
   terminate(member: Member): void {
-    demoteAndShutDown(this, member);
+    if (this.options.holdsMembers) awaitRelease(this, member);
+    else demoteAndShutDown(this, member);
   }
 
   /** Simulates the engine's shutdown hook with the policy GRACEFUL. */

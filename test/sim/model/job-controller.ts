@@ -1,3 +1,4 @@
+import type { V1JobSpec, V1PodStatus } from "@kubernetes/client-node";
 import { resources } from "../../../src/kube/resource-types.ts";
 import type { ApiServer, StoredObject } from "./api-server.ts";
 import { controllerReference } from "./controller-reference.ts";
@@ -73,6 +74,7 @@ export class JobController {
       if (job?.metadata.uid !== owner.uid || finishedConditionType(job)) return;
       const { phase } = pod.status ?? {};
       if (phase === "Succeeded") this.#end(job, "Complete", "");
+      else if (matchesFailurePolicy(job, pod)) this.#end(job, "Failed", "PodFailurePolicy");
       else if (phase === "Failed" || gone || pod.metadata.deletionTimestamp !== undefined) this.#podFailed(job, pod);
     });
   }
@@ -109,4 +111,15 @@ export class JobController {
 
 export function finishedConditionType(job: StoredObject | undefined): string | undefined {
   return job?.status?.conditions?.[0]?.type;
+}
+
+function matchesFailurePolicy(job: StoredObject, pod: StoredObject): boolean {
+  const { rules = [] } = (job.spec as unknown as V1JobSpec).podFailurePolicy ?? {};
+  const { containerStatuses = [] } = (pod.status ?? {}) as V1PodStatus;
+  return containerStatuses.some(({ name, state }) =>
+    rules.some(
+      ({ onExitCodes }) =>
+        onExitCodes?.containerName === name && onExitCodes.values.includes(state?.terminated?.exitCode ?? 0),
+    ),
+  );
 }

@@ -139,7 +139,7 @@ export class Jobs {
   takeOver(record: Job): void {
     const status = record.status === "SUSPENDED" ? "SUSPENDED" : "NOT_RUNNING";
     const fresh = { sizeAtSuspension: undefined, orphaned: false, blocked: false, restored: true };
-    this.#jobs.set(record.id, { ...record, status, ...fresh, sinkOutage: undefined });
+    this.#jobs.set(record.id, { ...record, status, ...fresh, endsAtStart: false, sinkOutage: undefined });
     this.vanished.delete(record.id);
   }
 

@@ -1,4 +1,5 @@
 import type { SeenMember } from "../../../src/jetcluster/core/model/membership/member-facts.ts";
+import type { TerminationInstruction } from "../../../src/jetcluster/core/plan/lifecycle/decide-on-deleted-pods.ts";
 import type { Subcluster } from "./subcluster.ts";
 
 type Phase =
@@ -26,6 +27,9 @@ export interface Member {
   readonly demotes: boolean;
   /** The agent of operator 0.3.0 also makes the member a lite member, and restarts the jobs without it. */
   hasOutdatedAgent?: boolean;
+  /** When the member began to wait for its release. `hasSigterm` is set when that wait ends. */
+  signaledAt?: number;
+  instruction?: { readonly kind: TerminationInstruction; readonly at: number };
   hasSigterm?: boolean;
   /** True from the beginning of a demotion. */
   givesUpData?: boolean;

@@ -196,7 +196,7 @@ const podSpec = z
       .min(120)
       .max(86_400)
       .describe(
-        "Grace period of the pod. Defaults to 660. A departing member has this time minus 60 seconds to hand over its partitions.",
+        "Grace period of the pod. Defaults to 660. A departing member has this time minus 60 seconds to hand over its partitions or be saved.",
       )
       .exactOptional(),
     ...ownedFieldSchemas(ownedPodFields, (instead) => `Not allowed: ${instead}.`),

@@ -6,6 +6,7 @@ import { readLedger } from "../../../jetcluster/core/ledger/ledger-annotation.ts
 import {
   currentRestoreRequest,
   fullBackupId,
+  isStateOnVolumeOnly,
   parseRestoreValue,
   type RestoreRequest,
   type RestoreSourceKind,
@@ -43,6 +44,10 @@ If the command fails or is interrupted, run it again to continue.`,
   ],
   options: {
     from: fromOption,
+    "new-volume": {
+      type: "boolean",
+      description: "delete a stopped cluster's PVC with all its copies; needs --from=bucket",
+    },
     "suspend-jobs": { type: "boolean", description: "keep all jobs suspended until you accept resume-jobs" },
   },
   examples: ["kubectl jet backup restore orders backup-7", "kubectl jet backup restore orders backup-7 --from=bucket"],
@@ -54,7 +59,7 @@ If the command fails or is interrupted, run it again to continue.`,
     const cluster = await readCluster(session, word);
     const options = optionValues["suspend-jobs"] ? ({ suspendJobs: true } as const) : {};
     const context = { session, initial: cluster, options, show: createProgressPrinter(terminal) };
-    const request = await restore(context, id, place);
+    const request = await (optionValues["new-volume"] ? restoreOnNewVolume : restore)(context, id, place);
     const { namespace, name } = cluster.metadata;
     if ((await fetchLedger(context))?.jobsOnHold)
       context.show(
@@ -103,7 +108,48 @@ async function restore(
     request = { ...resolveId(buildCatalog(await findCopies(session, initial, place)), id), ...context.options };
     await stopAndRequest(context, request);
   }
-  show("Waiting for the backup to be verified and for the cluster to stop.");
+  return await completeRestore(context, request);
+}
+
+/** Gives up a volume that no pod can mount. It is deleted only after the backup has been verified in the bucket. */
+async function restoreOnNewVolume(
+  context: RestoreContext,
+  id: string,
+  place: RestoreSourceKind | undefined,
+): Promise<RestoreRequest> {
+  const { session, initial, show } = context;
+  const { namespace, name } = initial.metadata;
+  if (place !== "bucket") throw new Refused("--new-volume deletes all copies on the volume, so it needs --from=bucket");
+  rejectIfUnrestorable(session, initial);
+  await requireNotRunning(context);
+  show(`Looking for ${id}.`);
+  const request = { ...resolveId(buildCatalog(await findCopies(session, initial, place)), id), ...context.options };
+  show(`Verifying ${id} in the bucket.`);
+  await findCopies(session, initial, place, request.nonce);
+  const ledger = await requireNotRunning(context);
+  const claim = { resource: resources.persistentVolumeClaims, namespace, name: childNames(name).archiveClaim };
+  const oldVolume = await ignoreNotFound(session.client.get<KubeObject>(claim));
+  await stopAndRequest(context, request);
+  const isDownloaded = ledger?.accepted === restoreValue(initial.metadata, request);
+  if (oldVolume && !oldVolume.metadata.deletionTimestamp && !isDownloaded) {
+    show(`Deleting the PVC ${claim.name}.`);
+    await session.client.delete(claim, { uid: oldVolume.metadata.uid ?? "" });
+  }
+  return await completeRestore(context, request);
+}
+
+async function requireNotRunning(context: RestoreContext): Promise<Ledger | undefined> {
+  const ledger = await fetchLedger(context);
+  if (!isStateOnVolumeOnly(ledger)) {
+    throw new Refused(
+      `${namespacedName(context.initial)} is running, and --new-volume is only for a cluster that is stopped or cannot start`,
+    );
+  }
+  return ledger;
+}
+
+async function completeRestore(context: RestoreContext, request: RestoreRequest): Promise<RestoreRequest> {
+  context.show("Waiting for the backup to be verified and for the cluster to stop.");
   await awaitSelection(context, request);
   await start(context, request);
   return await awaitReady(context, request);
@@ -226,6 +272,11 @@ function awaitReady(context: RestoreContext, request: RestoreRequest): Promise<R
       throw new Refused(`${namespacedName(cluster)} was stopped again before the restore had finished`);
     }
     if (isObserved(cluster) && findCondition(cluster, "Ready")?.status === "True") return request;
+    // A cluster that lacks a pod is restored into the others, and does not become Ready.
+    const { stopped, operation, lastOperation } = (await fetchLedger(context)) ?? {};
+    const hasStarted =
+      !stopped && !operation && lastOperation?.kind === "Start" && lastOperation.result === "Succeeded";
+    if (hasStarted && findCondition(cluster, "Ready")?.reason === "PodsNotReady") return request;
     followStatus(context, cluster, waitedMillis, "The start continues when this is resolved.");
     return undefined;
   });

@@ -10,7 +10,12 @@ const columns: readonly (readonly [title: string, classes: string, cell: (vertex
   ["In", "wide-only", ({ inPerSecond }) => formatRate(inPerSecond)],
   ["Out", "", ({ outPerSecond }) => formatRate(outPerSecond)],
   ["Queue", "", ({ queueFill }) => formatPercent(queueFill)],
-  ["Lag", "", ({ watermarkLagMillis }) => formatMillis(watermarkLagMillis)],
+  [
+    "Lag",
+    "",
+    ({ watermarkLagMillis, kafkaLagRecords }) =>
+      kafkaLagRecords === undefined ? formatMillis(watermarkLagMillis) : `${formatAmount(kafkaLagRecords)} records`,
+  ],
 ];
 
 /** The graph as a table, with the full names and the totals. */

@@ -42,14 +42,22 @@ export const clientName = "jet-operator";
  * Authenticates with the cluster name, which is the only credential that the open-source engine supports.
  * @throws EngineError if the member rejects the client
  */
-export function authenticate(clusterName: string): Message<Authenticated> {
+export function authenticate(clusterName: string, labels: readonly string[] = []): Message<Authenticated> {
   const serializationVersion = Buffer.from([1]);
   return {
     type: 0x000100,
     fixed: [uuidField(randomUUID()), serializationVersion],
     // The fields are: cluster name, user, password, client type, client version, client name and labels. The client
     // type is one that the engine knows.
-    fields: [text(clusterName), null, null, text("NJS"), text("5.7.0"), text(clientName), []],
+    fields: [
+      text(clusterName),
+      null,
+      null,
+      text("NJS"),
+      text("5.7.0"),
+      text(clientName),
+      labels.map((label) => text(label)),
+    ],
     read(fixed, fields) {
       const status = fixed[offset.responseFixed] ?? -1;
       if (status !== 0)

@@ -163,13 +163,17 @@ async function readLoad(client: JobLoadClient, { target, id, signal }: JobQuery,
   return job.graph && computeJobLoad(job.graph, job.samples, rateMillis);
 }
 
-function toPoint({ executionId, itemsInPerSecond, queueFill, lag, slowStage }: JobLoad, at: number): LoadPoint {
+function toPoint(
+  { executionId, itemsInPerSecond, queueFill, lag, kafkaLag, slowStage }: JobLoad,
+  at: number,
+): LoadPoint {
   return {
     at,
     executionId,
     itemsPerSecond: itemsInPerSecond,
     queueFill,
     lagMillis: lag.kind === "Measured" ? lag.millis : undefined,
+    kafkaLag,
     slowStage: slowStage && publicStageName(slowStage),
   };
 }

@@ -19,6 +19,7 @@ import { unreadableKinds } from "../informer-caches.ts";
 import type { LoadRequest, LoadSource } from "../load/sample-job-load.ts";
 import { hasConcurrentCollector } from "../load/sample-member-cpu.ts";
 import type { MarkerSource } from "../loss/check-partition-markers.ts";
+import type { TerminationSource } from "../loss/instruct-deleted-members.ts";
 import { memoryRequest } from "../memory/memory-request.ts";
 import type { MemorySource } from "../memory/memory-source.ts";
 import type { PerClusterState } from "../per-cluster-state.ts";
@@ -49,6 +50,8 @@ export interface Observer {
   millisUntilEventRead(state: PerClusterState): number;
   /** Discards the cached member responses and closes the connection that lists jobs. */
   invalidate(state: PerClusterState): void;
+  /** Lets the members of a JetCluster that is gone leave without waiting. */
+  releaseMembers(state: PerClusterState): void;
 }
 
 export interface ObserverDependencies extends CacheReaderDependencies {
@@ -61,6 +64,7 @@ export interface ObserverDependencies extends CacheReaderDependencies {
   readonly progress: ProgressSource;
   readonly stateSize: StateSizeSource;
   readonly markers: MarkerSource;
+  readonly termination: TerminationSource;
   readonly load: LoadSource;
   readonly memory: MemorySource;
 }
@@ -83,6 +87,7 @@ export function createObserver(deps: ObserverDependencies): Observer {
       return state.hasListedJobs ? deps.jobs.isUnchanged(state, signal) : true;
     },
     millisUntilEventRead: (state) => deps.warningEvents.millisUntilRead(state),
+    releaseMembers: (state) => deps.termination.releaseAll(state),
     invalidate(state) {
       deps.members.invalidate(state);
       deps.jobs.closeConnection(state);
@@ -98,6 +103,7 @@ function queriedFacts(observation: Observation) {
     jobs: observation.jobs,
     sides: observation.sides,
     markers: observation.markers,
+    heldPods: observation.heldPods,
     namespaceTerminating: observation.namespaceTerminating,
     warningEvents: observation.warningEvents,
     claimsAwaitingPod: observation.claimsAwaitingPod,
@@ -145,13 +151,14 @@ async function observeCluster(
   const memory = deps.memory.observe(state, state.memoryRequest);
   // Requests take time, so the caches and the clock are read again to make all facts describe the same moment.
   const responses = { members, jobs, sides, namespaceTerminating, ...events, archiveProgress, stateSize, load, memory };
-  return {
+  const observation = {
     ...(isAnyPending(pending) ? readCaches(deps, state, cluster) : cachedAfterQueries),
     ...responses,
     cpu: state.loadSampler?.cpuPoints,
     markers,
     deletedMembers,
   };
+  return { ...observation, heldPods: await deps.termination.observe(state, observation, signal) };
 }
 
 async function queryEngine(

@@ -2,7 +2,13 @@
 
 import type { Bottleneck } from "../../../hazelcast/job-bottleneck.ts";
 import { groupBy } from "../../../lib/group-by.ts";
-import { assessJobLoad, lagDecline, lagNoiseMillis, minCoverage } from "../model/load/assess-job-load.ts";
+import {
+  assessByAvailableSignals,
+  hasBacklog,
+  lagDecline,
+  lagNoiseMillis,
+  minCoverage,
+} from "../model/load/assess-job-load.ts";
 import {
   type CpuPoint,
   type LoadPoint,
@@ -98,7 +104,7 @@ function classify(
   job: JobInputs,
   points: readonly LoadPoint[],
 ): JobSummary["state"] {
-  const { state } = assessJobLoad({ history: job.history, previous: undefined, windowMillis, now });
+  const { state } = assessByAvailableSignals({ history: job.history, previous: undefined, windowMillis, now });
   // An overload that has only just begun is no reason to add members, but it must prevent a scale-down.
   const [earlier] = halves(points);
   const usualLag = Math.max(...earlier.map(({ lagMillis = 0 }) => lagMillis));
@@ -111,7 +117,8 @@ function classify(
   const isAboveTarget = points.every(isFull) && demandAt(Math.min(early, late)) > 1.1 * targetUtilization;
   if (state === "CatchingUp" && isAboveTarget) return "Overloaded";
   if (state !== "FallingBehind" && !(state === "BackPressured" && job.takesSnapshots)) return "Busy";
-  if (late >= lagGrowthLimits.standstill || points.at(-1)?.itemsPerSecond === 0) return "Stalled";
+  const hasWatermarkStopped = late >= lagGrowthLimits.standstill && !hasBacklog(points);
+  if (hasWatermarkStopped || points.at(-1)?.itemsPerSecond === 0) return "Stalled";
   return isAboveTarget || Math.min(early, late) > lagGrowthLimits.overload ? "Overloaded" : "Busy";
 }
 

@@ -1,6 +1,7 @@
 /** Reads and writes the annotation of the StatefulSet that stores the ledger. */
 
 import * as z from "zod";
+import { memoizeParser } from "../../../lib/memoize-parser.ts";
 import { withLegacyOperation, withoutLegacyOperation } from "./convert-legacy-operation.ts";
 import {
   autoscalingVersion,
@@ -22,7 +23,7 @@ export type LedgerReading =
   | { kind: "tooNew"; version: number }
   | { kind: "damaged"; detail: string };
 
-export function readLedger(annotation: string | undefined): LedgerReading {
+export const readLedger = memoizeParser((annotation): LedgerReading => {
   if (annotation === undefined) return { kind: "absent" };
   let json: unknown;
   try {
@@ -37,7 +38,7 @@ export function readLedger(annotation: string | undefined): LedgerReading {
   if (parsed.success) return { kind: "ledger", ledger: withoutLegacyOperation(parsed.data) };
   const issue = parsed.error.issues[0];
   return { kind: "damaged", detail: issue ? `${issue.path.join(".")}: ${issue.message}` : "unreadable" };
-}
+});
 
 export function writeLedger(ledger: Ledger, v: number = ledgerVersion): string {
   const needed = Math.max(

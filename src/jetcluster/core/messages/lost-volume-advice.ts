@@ -4,6 +4,7 @@ import { childNames } from "../../../api/jetcluster/labels-annotations-and-names
 import { storageOf } from "../../../api/jetcluster/spec/object-storage.ts";
 import { storageArguments } from "../desired/archive/storage-arguments-and-mounts.ts";
 import type { ArchiveJobFacts } from "../model/archive/archive-pvc-and-job-types.ts";
+import { isStateOnVolumeOnly } from "../model/archive/restore-request-annotation.ts";
 import type { ClusterContext } from "../model/cluster-context.ts";
 
 const singleSlashes = (url: string) => url.replaceAll(/\/+/g, "/");
@@ -21,9 +22,12 @@ function newestInBucket({ cluster, ledger }: ClusterContext) {
 export function restoreFromBucketAdvice(context: ClusterContext): string | undefined {
   const backup = newestInBucket(context);
   if (!backup) return undefined;
-  const { namespace, name } = context.cluster.metadata;
-  const id = backup.location.replace(/.*\/generation-/, "backup-");
-  return `If the volume is lost for good, give up the state since ${backup.at}: kubectl jet backup restore ${name} ${id} --from=bucket -n ${namespace}`;
+  return `If the volume is lost for good, give up the state since ${backup.at}: ${restoreCommand(context, backup.location)}`;
+}
+
+function restoreCommand({ cluster: { metadata } }: ClusterContext, location: string): string {
+  const id = location.replace(/.*\/generation-/, "backup-");
+  return `kubectl jet backup restore ${metadata.name} ${id} --from=bucket -n ${metadata.namespace}`;
 }
 
 /** No pod can be scheduled to a volume whose zone is gone. */
@@ -36,6 +40,10 @@ export function lostZoneAdvice(context: ClusterContext, job: ArchiveJobFacts | u
   if (/Insufficient|Too many pods/.test(cause)) return undefined;
   const newer =
     context.ledger?.archive?.location === undefined ? `, including those that are newer than ${backup.at}` : "";
+  if (isStateOnVolumeOnly(context.ledger)) {
+    const command = `${restoreCommand(context, backup.location)} --new-volume`;
+    return `if no node will return to the volume's zone, give up all copies on the volume${newer}: ${command}`;
+  }
   return (
     `if no node will return to the volume's zone, check that ${backup.location} exists, and give up all copies on the volume${newer}: ` +
     `kubectl delete pvc -n ${namespace} ${childNames(name).archiveClaim} --wait=false`

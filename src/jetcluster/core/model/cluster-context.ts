@@ -10,6 +10,7 @@ import { membershipViews, type Views } from "./membership/group-members-by-view.
 import type { MemberFacts } from "./membership/member-facts.ts";
 import type { Observation } from "./observation.ts";
 import { observedLedger } from "./observed-ledger.ts";
+import { withHeldPods } from "./pods/held-pods.ts";
 import { computePodSlots, type PodSlot } from "./pods/pod-state-per-ordinal.ts";
 
 /**
@@ -40,7 +41,8 @@ export interface LedgerContext extends ClusterContext {
   readonly ledger: Ledger;
 }
 
-export function clusterContext(observation: Observation): ClusterContext {
+export function clusterContext(observed: Observation): ClusterContext {
+  const observation = withHeldPods(observed);
   const { cluster, statefulSet, members, jobs } = observation;
   const views = membershipViews(observation);
   const context: Pick<ClusterContext, keyof ClusterContext> = {

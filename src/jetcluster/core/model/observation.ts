@@ -42,6 +42,8 @@ export interface Observation {
   readonly memory?: MemoryFacts | undefined;
   /** The state of the partition markers. Undefined until the current members have been connected and safe. */
   readonly markers?: MarkerFacts | undefined;
+  /** The UIDs of the terminating pods whose members wait for a save. */
+  readonly heldPods?: readonly string[] | undefined;
   /** The recent load of the jobs. Undefined without load signals. */
   readonly load?: LoadFacts | undefined;
   /** The recent CPU use of the members, oldest first. Undefined without `spec.autoscaling`. */

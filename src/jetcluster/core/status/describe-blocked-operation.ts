@@ -3,6 +3,7 @@ import { currentOperation } from "../ledger/convert-legacy-operation.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import type { OperationRecord } from "../ledger/operation.ts";
 import type { ClusterContext } from "../model/cluster-context.ts";
+import { heldPods } from "../model/pods/held-pods.ts";
 import { targetReplicas } from "../model/spec/desired-and-current-replicas.ts";
 import { isStopRequested, needsFullRestart, podSpecChanged } from "../model/spec/stop-or-restart-needed.ts";
 import type { Blocker, Step } from "../plan/step/step.ts";
@@ -39,6 +40,7 @@ function describePendingOperation(context: ClusterContext): string | undefined {
   const { ledger, statefulSet, templateHash } = context;
   if (context.deleting) return "The deletion";
   if (!ledger) return undefined;
+  if (heldPods(context).length > 0) return "The save for the deleted pods";
   const operation = currentOperation(ledger);
   if (operation) return operationText(operation);
   if (ledger.stopped) return isStopRequested(context) ? undefined : "The start";

@@ -21,15 +21,15 @@ export function eventsForStatusChange(before: JetClusterStatus | undefined, afte
     ...risks,
     recommendationEvent(before, after),
   ].filter((change) => change !== undefined);
-  const lost = partialLossEvent(before, after);
+  const lost = lossEvent(before, after);
   return lost ? [...changes.filter(({ reason }) => reason !== lost.reason), lost] : changes;
 }
 
-/** Emits a warning as soon as a partial loss is recorded, and again if the loss becomes certain. */
-function partialLossEvent(before: JetClusterStatus | undefined, after: JetClusterStatus): StatusEvent | undefined {
+/** Emits a warning as soon as a loss is recorded, and again if it becomes certain. Ready may name another problem. */
+function lossEvent(before: JetClusterStatus | undefined, after: JetClusterStatus): StatusEvent | undefined {
   const [then, now] = [before, after].map((status) => findCondition({ status: status }, "StateLost"));
-  if (now?.reason !== "StatePartlyLost" || (then?.reason === now.reason && then.status === now.status))
-    return undefined;
+  const isLoss = now?.status === "True" || now?.reason === "StatePartlyLost";
+  if (!now || !isLoss || (then?.reason === now.reason && then.status === now.status)) return undefined;
   return { type: "Warning", reason: now.reason, message: now.message };
 }
 

@@ -4,10 +4,11 @@
  */
 
 import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
+import { hasLagDoubledOrHalved, silentSource } from "../../../hazelcast/kafka-lag.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import { toApiTimestamp } from "../../../lib/truncate-text-and-format-time.ts";
 import { jobsWithoutDryRuns } from "../model/jobs/managed-jobs.ts";
-import { assessJobLoad } from "../model/load/assess-job-load.ts";
+import { assessJobLoad, secondsToCatchUp } from "../model/load/assess-job-load.ts";
 import { currentLoad, jobsToSample, type LoadPoint, loadWindowMillis } from "../model/load/load-history.ts";
 import type { Assessment } from "./condition-inputs.ts";
 
@@ -31,7 +32,13 @@ export function loadStatus({ context, cluster, keepsPreviousJobs }: Assessment):
     // After a restart of the operator or the job, the rate is unknown until the second sample.
     const measurements =
       roundedMeasurements(point) ?? (point || verdict.state !== "Unknown" ? previous?.measurements : undefined);
-    return { id, ...verdict, ...(measurements && { measurements }) };
+    const catchUpSeconds =
+      verdict.state === "CatchingUp" && history ? secondsToCatchUp(history, windowMillis) : undefined;
+    return {
+      id,
+      ...verdict,
+      ...(measurements && { measurements: { ...measurements, ...(catchUpSeconds && { catchUpSeconds }) } }),
+    };
   });
   const isCurrent = before?.jobs.length === jobs.length && !jobs.some((job) => needsRefresh(previousOf(job.id), job));
   return { load: isCurrent ? before : { jobs } };
@@ -44,6 +51,7 @@ function roundedMeasurements(point: LoadPoint | undefined): Measurements | undef
     sampledAt: toApiTimestamp(point.at),
     itemsPerSecond: bounded(Number(point.itemsPerSecond.toPrecision(3))),
     queueFillPercent: Math.round(100 * point.queueFill),
+    ...(point.kafkaLag && { kafkaLag: [...point.kafkaLag] }),
     ...(point.lagMillis !== undefined && { lagSeconds: bounded(point.lagMillis / 1_000) }),
   };
 }
@@ -52,6 +60,7 @@ function needsRefresh(previous: JobLoadStatus | undefined, next: JobLoadStatus):
   if (previous?.state !== next.state || previous.slowStage !== next.slowStage) return true;
   const [before, after] = [previous.measurements, next.measurements];
   if (!before || !after) return before !== after;
+  if (silentSource(before.kafkaLag) !== silentSource(after.kafkaLag)) return true;
   const age = Math.abs(Date.parse(after.sampledAt) - Date.parse(before.sampledAt));
   return age >= maxRefreshMillis || (age >= minRefreshMillis && differGreatly(before, after));
 }
@@ -62,6 +71,7 @@ function differGreatly(before: Measurements, after: Measurements): boolean {
   return (
     hasDoubledOrHalved(before.itemsPerSecond, after.itemsPerSecond) ||
     hasDoubledOrHalved(before.lagSeconds, after.lagSeconds) ||
+    hasLagDoubledOrHalved(before.kafkaLag, after.kafkaLag, after.itemsPerSecond) ||
     Math.abs(before.queueFillPercent - after.queueFillPercent) >= 50
   );
 }

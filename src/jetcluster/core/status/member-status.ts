@@ -19,7 +19,7 @@ export function memberStatuses(assessment: Assessment): MemberStatus[] {
       ...(pod.address !== undefined && { address: pod.address }),
       ...(zone !== undefined && { zone }),
       ...(publicAddress !== undefined && { publicAddress: truncateText(publicAddress, statusLimit.name) }),
-      state: pod.terminating ? "Leaving" : memberState(assessment, facts),
+      state: pod.terminating || pod.isHeld ? "Leaving" : memberState(assessment, facts),
       ...(facts?.known && {
         uuid: facts.uuid,
         master: facts.uuid === master,

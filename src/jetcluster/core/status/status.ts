@@ -89,7 +89,7 @@ export function buildStatus(assessment: Assessment): JetClusterStatus {
     replicas: reportedReplicas(assessment),
     selector: `${label.cluster}=${cluster.metadata.name}`,
     version: assessment.ledger?.version ?? cluster.status?.version ?? context.engine.version,
-    readyMembers: context.pods.filter((pod) => pod.ready && !pod.terminating).length,
+    readyMembers: context.pods.filter((pod) => pod.ready && !pod.terminating && !pod.isHeld).length,
     updatedMembers: countUpdatedMembers(assessment),
     members: memberStatuses(assessment),
     ...(isSplit && { views: viewStatuses(assessment) }),

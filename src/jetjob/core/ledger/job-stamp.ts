@@ -7,6 +7,7 @@
  */
 
 import * as z from "zod";
+import { memoizeParser } from "../../../lib/memoize-parser.ts";
 import { type JobLedger, ledgerSchema, ownedJobSchema, revisionSchema, submissionSchema } from "./ledger.ts";
 
 const revision = revisionSchema.omit({ pinnedImage: true });
@@ -33,10 +34,10 @@ export function formatJobStamp(ledger: JobLedger): string {
 }
 
 /** @returns undefined if the stamp is absent or damaged. */
-export function readJobStamp(text: string | undefined): JobStamp | undefined {
+export const readJobStamp = memoizeParser((text): JobStamp | undefined => {
   try {
     return stampSchema.parse(JSON.parse(text ?? ""));
   } catch {
     return undefined;
   }
-}
+});

@@ -4,7 +4,9 @@
  */
 
 import * as z from "zod";
+import { stateShapeSchema } from "../../../hazelcast/state-shape.ts";
 import { isPlainObject } from "../../../lib/hash.ts";
+import { memoizeParser } from "../../../lib/memoize-parser.ts";
 import { launcherResultSchema } from "../model/launcher-result.ts";
 import { isPrivateJar, type Program } from "../model/program.ts";
 
@@ -40,6 +42,11 @@ export const revisionSchema = z.object({
   /** Set if the job can leave prepared transactions in a database or a message broker. */
   xaSink: z.literal(true).optional(),
   vertices: z.array(z.string()).optional(),
+  /** Empty for SQL, whose definitions are compared instead. Absent if an earlier operator prepared the revision. */
+  shape: stateShapeSchema.optional(),
+  /** The stages of the previous revision whose state this one did not take over. */
+  droppedStages: z.array(z.string()).optional(),
+  initialSnapshot: z.literal(true).optional(),
   takesSnapshots: z.boolean().optional(),
 });
 
@@ -137,7 +144,7 @@ const rolloutSchema = z.object({
 
 const historyEntrySchema = z.object({
   id: z.string(),
-  revision: revisionSchema.omit({ vertices: true }),
+  revision: revisionSchema.omit({ vertices: true, shape: true }),
   source: z.string().optional(),
   startedFrom: z.string().optional(),
   submittedAt: z.string(),
@@ -217,7 +224,7 @@ export type JobLedgerReading =
 
 const anyLedgerSchema = z.object({ v: z.int() });
 
-export function readJobLedger(text: string | undefined): JobLedgerReading {
+export const readJobLedger = memoizeParser((text): JobLedgerReading => {
   let json: unknown;
   try {
     json = JSON.parse(text ?? "");
@@ -228,7 +235,7 @@ export function readJobLedger(text: string | undefined): JobLedgerReading {
   if (version !== undefined && version > newestVersion) return { kind: "tooNew", version };
   const { data } = ledgerSchema.safeParse(json);
   return data ? { kind: "ledger", ledger: data } : { kind: "absent" };
-}
+});
 
 /** Returns the ledger to write next. It drops the programs that nothing refers to, because a ConfigMap is small. */
 export function nextLedger(ledger: JobLedger, change: Partial<JobLedger>): JobLedger {

@@ -3,6 +3,7 @@ import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import type { HelperTask } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import type { SnapshotDelay } from "../../../hazelcast/blocked-jobs.ts";
 import type { JobFlow } from "../../../hazelcast/job-flow.ts";
+import type { StateShape } from "../../../hazelcast/state-shape.ts";
 import type { ClusterForJobs } from "../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import type { JobStamp } from "../ledger/job-stamp.ts";
@@ -130,6 +131,8 @@ interface JobSnapshot {
 }
 
 export interface Preparation {
+  readonly shape?: StateShape | undefined;
+  readonly initialSnapshot?: true | undefined;
   readonly jobId?: string | undefined;
   readonly vertices: readonly string[];
   readonly guarantee: "NONE" | "AT_LEAST_ONCE" | "EXACTLY_ONCE";

@@ -81,7 +81,12 @@ function awaitBackOff(
   });
 }
 
+export const skipBadRecordsOption = "'interceptor.classes' = 'jetagent.SkipBadRecords'";
+
 function failureRemedy({ spec }: JobContext["jetJob"], error: string): string {
+  if (spec.sql && /(null|json|jackson).*in the stage "Kafka\[/is.test(error)) {
+    return `remove the cause; to skip tombstones and malformed JSON and keep the state, add the option ${skipBadRecordsOption} to the source's mapping`;
+  }
   return /\bINSERT\s+INTO\b/i.test(spec.sql?.statement ?? "") && error.includes("Duplicate key")
     ? "use SINK INTO, which overwrites entries, or remove the existing entries: " +
         "INSERT INTO fails on every key that the map already has, including those that an earlier attempt wrote"

@@ -6,6 +6,7 @@
 import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
 import type { FlowState } from "../../../api/jetjob/status.ts";
 import type { JobFlow } from "../../../hazelcast/job-flow.ts";
+import { hasLagDoubledOrHalved, silentSource, totalLag } from "../../../hazelcast/kafka-lag.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import { toApiTimestamp } from "../../../lib/truncate-text-and-format-time.ts";
 import { type Blockage, type ProgressInputs, previousFlow } from "./job-progress.ts";
@@ -51,18 +52,36 @@ function measure(
     return { state: blocked ? "Blocked" : unblocked, items: before };
   }
   const state = blocked ? "Blocked" : flowState(inputs, flow);
-  const items = { in: flow.itemsIn, out: flow.itemsOut, countedAt: toApiTimestamp(now) };
-  if (!before || state !== previous.state || (before.out === 0 && items.out > 0)) return { state, items };
+  const items = {
+    in: flow.itemsIn,
+    out: flow.itemsOut,
+    ...(flow.kafkaLag && { kafkaLag: flow.kafkaLag }),
+    countedAt: toApiTimestamp(now),
+  };
+  if (!before || state !== previous.state || isLagOutdated(before, flow, now) || (before.out === 0 && items.out > 0))
+    return { state, items };
   // The next refresh of `lastSnapshot` comes first, unless the job takes snapshots rarely or never.
   const isOld = now - Date.parse(before.countedAt) >= (lastSnapshot ? 2 : 1) * refreshMillis;
-  const hasChanged = items.in !== before.in || items.out !== before.out;
+  const hasChanged =
+    items.in !== before.in || items.out !== before.out || totalLag(items.kafkaLag) !== totalLag(before.kafkaLag);
   const isWrittenAnyway = lastSnapshot?.completedAt !== jetJob.status?.lastSnapshot?.completedAt;
   return { state, items: isWrittenAnyway || (isOld && hasChanged) ? items : before };
 }
 
+const minLagRefreshSeconds = 30;
+
+function isLagOutdated(before: NonNullable<FlowStatus["items"]>, { kafkaLag, itemsIn }: JobFlow, now: Millis): boolean {
+  if ((kafkaLag && !before.kafkaLag) || silentSource(before.kafkaLag) !== silentSource(kafkaLag)) return true;
+  const seconds = (now - Date.parse(before.countedAt)) / 1_000;
+  return (
+    seconds >= minLagRefreshSeconds && hasLagDoubledOrHalved(before.kafkaLag, kafkaLag, (itemsIn - before.in) / seconds)
+  );
+}
+
 /** `quietMillis` starts again with the operator, so the published state stays for as long as its count does. */
-function flowState(inputs: ProgressInputs, { itemsIn, quietMillis }: JobFlow): FlowState | undefined {
+function flowState(inputs: ProgressInputs, { itemsIn, quietMillis, kafkaLag }: JobFlow): FlowState | undefined {
   const previous = previousFlow(inputs);
+  if (silentSource(kafkaLag) !== undefined && (quietMillis > 0 || previous?.state === "NoInput")) return "NoInput";
   if (itemsIn > 0) {
     const staysIdle = previous?.state === "Idle" && previous.items?.in === itemsIn;
     return staysIdle || quietMillis >= refreshMillis ? "Idle" : "Flowing";
@@ -80,6 +99,9 @@ function flowState(inputs: ProgressInputs, { itemsIn, quietMillis }: JobFlow): F
 /** Returns the warning about a new revision that reads nothing. It is no failure, because the source may be quiet. */
 export function describeMissingInput(flow: FlowStatus | undefined): string | undefined {
   if (flow?.state !== "NoInput") return undefined;
+  const source = silentSource(flow.items?.kafkaLag);
+  if (source !== undefined)
+    return `The Kafka brokers of the source "${source}" do not answer. Check them, and the source's credentials.`;
   return (
     `The job has read nothing, although revision ${flow.lastInputRevision} did. ` +
     "Unless its source is quiet, check the source's address, name and credentials."

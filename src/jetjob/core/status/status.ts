@@ -3,6 +3,7 @@ import type { BlockedBy } from "../../../api/common/shared-status-schemas.ts";
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
 import { knownJobs } from "../../../hazelcast/job-status.ts";
+import { withoutSecrets } from "../../../lib/mask-secrets.ts";
 import { toApiTimestamp, truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import type { JobLedger } from "../ledger/ledger.ts";
 import { recoverLedger } from "../ledger/recover-ledger.ts";
@@ -85,6 +86,9 @@ function describeLedger({
     jobId: id,
     ...(source !== undefined && { source: truncateText(source, statusLimit.name) }),
     ...(startedFrom !== undefined && { startedFrom }),
+    ...(revision.droppedStages && {
+      droppedState: truncateText(withoutSecrets(revision.droppedStages.join(", ")), statusLimit.name),
+    }),
     submittedAt: apiTime(submittedAt),
   }));
   return {

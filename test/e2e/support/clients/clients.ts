@@ -1,3 +1,4 @@
+import { cpuShare } from "../../../cluster/cpu-share.ts";
 import { ApiError, connect, type KubeApi } from "../../../cluster/kube-watch.ts";
 import { until } from "../../../cluster/run.ts";
 import { ensureImage } from "../../../images/images.ts";
@@ -184,6 +185,7 @@ function clientPodManifest({ namespace, name, labels = {}, engine }: ClientPod, 
           image,
           imagePullPolicy: "IfNotPresent",
           env,
+          resources: cpuShare,
           ports: [{ name: "http", containerPort: 8000 }],
           readinessProbe: { httpGet: { path: "/state", port: "http" }, periodSeconds: 1 },
           securityContext: {

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import type { Progress } from "../../../cluster/binaries.ts";
+import { cpuShare } from "../../../cluster/cpu-share.ts";
 import { ApiError, connect, type KubeApi } from "../../../cluster/kube-watch.ts";
 import { until } from "../../../cluster/run.ts";
 import { ensureImage, type ImageName } from "../../../images/images.ts";
@@ -210,6 +211,7 @@ function jarPodManifest(name: string, image: string, command: readonly string[],
           image,
           imagePullPolicy: "IfNotPresent",
           command,
+          resources: cpuShare,
           env: [
             {
               name: "JAVA_OPTS",

@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { clusterHost } from "../../../cluster/cluster.ts";
+import { cpuShare } from "../../../cluster/cpu-share.ts";
 import { ApiError, connect, type KubeApi } from "../../../cluster/kube-watch.ts";
 import { until } from "../../../cluster/run.ts";
 import { ensureImage } from "../../../images/images.ts";
@@ -117,6 +118,7 @@ function manifest({ name, labels = {}, script, claim, node, graceSeconds = 1 }: 
           name: "busybox",
           image,
           command: ["sh", "-c", script ?? "exec sleep 100000"],
+          resources: cpuShare,
           volumeMounts: claim === undefined ? [] : [{ name: "data", mountPath: "/data" }],
         },
       ],

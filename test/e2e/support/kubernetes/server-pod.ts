@@ -1,4 +1,5 @@
 import { clusterHost } from "../../../cluster/cluster.ts";
+import { cpuShare } from "../../../cluster/cpu-share.ts";
 
 export interface ServerPod {
   readonly namespace: string;
@@ -20,6 +21,7 @@ export async function startServerPod({ namespace, name, image, command, ports }:
     name,
     image,
     command,
+    resources: cpuShare,
     securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
     readinessProbe: { tcpSocket: { port: ports[0] }, periodSeconds: 2, failureThreshold: 30 },
   };

@@ -33,6 +33,7 @@ import static com.hazelcast.jet.Util.entry;
  * {@code hold kind name from count} and {@code held kind name} (fill and show any structure), {@code put map key liveSeconds idleSeconds},
  * {@code view map key} (how long it has to live), {@code sample jar autoScaling name=value …} where the sample job is on the class path,
  * {@code lookup millis name=value …} where the versioned job is on the class path,
+ * {@code kafka command …} where KafkaJobs is on the class path,
  * and the commands of {@link Settings}: {@code configure kind name setting…}, {@code configured kind name setting…},
  * {@code index map type attribute…}, {@code indexes map}, {@code orders map count},
  * {@code replicatedOrders replicatedMap count} and {@code sql statement}.
@@ -148,6 +149,8 @@ public final class TestMember {
                 return Settings.sql(jet.getHazelcastInstance(), String.join(" ", from(1, command)));
             case "lookup":
                 return lookup(jet, Long.parseLong(command[1]), from(2, command));
+            case "kafka":
+                return String.valueOf(Class.forName("KafkaJobs").getMethod("run", String[].class).invoke(null, (Object) from(1, command)));
             case "sample":
                 return sample(jet, from(1, command));
             default:

@@ -50,6 +50,11 @@ public final class Program {
             case "own-jar":
                 jet.newJob(counting(null), config.addJar(Program.class.getProtectionDomain().getCodeSource().getLocation()));
                 break;
+            case "own-member":
+                com.hazelcast.config.Config own = new com.hazelcast.config.Config().setProperty("hazelcast.phone.home.enabled", "false");
+                own.getNetworkConfig().setPort(5901).getJoin().getAutoDetectionConfig().setEnabled(false);
+                com.hazelcast.core.Hazelcast.newHazelcastInstance(own).shutdown();
+                throw new ClassCastException("cannot assign a lambda");
             case "builder":
                 submitWithBuilder(jet, config);
                 break;

@@ -135,6 +135,7 @@ SHOW JOBS`;
   });
 
   test.each([
+    [`CREATE JOB a AS ${sink}\nCREATE JOB b AS ${sink}`, "a semicolon is missing before CREATE in line 2"],
     ["SELECT 1", "has no CREATE JOB"],
     [`${sink};\nDELETE FROM a`, 'line 2: "DELETE FROM"'],
     [`DROP MAPPING other; ${sink}`, '"DROP MAPPING"'],
@@ -149,6 +150,16 @@ SHOW JOBS`;
   ])("is refused with the reason: case %#", async (script, message) => {
     expect(await submit("a.sql", script)).toMatchObject({ code: 2, errors: expect.stringContaining(message) });
     expect(api.requests).toEqual([]);
+  });
+
+  test.each([
+    ["'password' = 'hunter2'", 1],
+    [`'sasl.jaas.config' = 'Login required password="hunter2";'`, 1],
+    [`'password' = '\${PASSWORD}'`, 0],
+  ])("with the option %s gets %i warnings", (option, count) => {
+    const { notes } = convert(`CREATE MAPPING a TYPE Kafka OPTIONS (${option}); ${sink}`);
+    expect(notes).toHaveLength(count);
+    expect(notes.join()).not.toContain("hunter2");
   });
 
   test("keeps any literal, whatever separates the words", () => {
@@ -227,8 +238,56 @@ describe("the rollout", () => {
     });
     expect(await submit("totals.sql", sink)).toMatchObject({
       code: 0,
-      printed: "JetJob shop/totals restarted\nIt runs.\n",
+      printed: "JetJob shop/totals restarted\nIt runs.\nState: started empty.\n",
     });
+  });
+
+  test.each([
+    [ready, {}, "State: kept, from the snapshot totals.r2."],
+    [ready, { droppedState: "count" }, "State: partly dropped. That of count is gone"],
+    [rolledBack, {}, "State: rolled back to revision 2, from the snapshot totals.r2."],
+  ])("ends with what became of the state: case %#", async (status, more, text) => {
+    const revisions = [{ revision: 2, jobId: "2", submittedAt: since, startedFrom: "totals.r2", ...more }];
+    existing({ jar: { image: "a" } }, ready, { ...status, revisions });
+    const { printed, errors } = await submit("totals.sql", sink);
+    expect(printed + errors).toContain(text);
+  });
+
+  test("takes a script that recreates the job from its own snapshot for an ordinary upgrade", async () => {
+    const job = existing({ jar: { image: "a" }, upgrade: { mode: "KeepState" } });
+    const script = `DROP JOB totals WITH SNAPSHOT s; CREATE JOB totals OPTIONS ('initialSnapshotName' = 's') AS ${sink}`;
+    await submit("a.sql", script, "--no-wait");
+    expect(job.spec).toEqual({ cluster: "orders", sql: { statement: sink }, upgrade: { mode: "KeepState" } });
+  });
+
+  test("prints only its own warnings", async () => {
+    existing({ jar: { image: "a" } }, ready, ready);
+    const event = (reason: string, count: number) => ({
+      metadata: { name: reason, namespace: "shop", resourceVersion: "1" },
+      reason,
+      message: "text",
+      count,
+    });
+    const nextStatus = api.whileWaiting;
+    api.objects["events"] = [event("CopyFailed", 1), event("InputMayBeSkipped", 1)];
+    api.whileWaiting = () => {
+      api.objects["events"] = [event("CopyFailed", 1), event("InputMayBeSkipped", 2)];
+      nextStatus?.();
+    };
+    expect((await submit("totals.sql", sink)).errors).toBe("Warning: InputMayBeSkipped: text\n");
+  });
+
+  test("asks for a name before it replaces another main class", async () => {
+    const manifest = Buffer.from("Manifest-Version: 1.0\r\nMain-Class: shop.Ref\r\n unds\r\n");
+    const refunds = zipSync({ "META-INF/MANIFEST.MF": manifest, "shop/Refunds.class": Buffer.from("code") });
+    const job = existing({ jar: { upload: "totals-1.0-orders.jar" } });
+    const reachesUpload = expect.stringContaining("the upload needs");
+    expect((await submit("totals-1.0-refunds.jar", refunds)).errors).toEqual(reachesUpload);
+    job.metadata.annotations = { "jet-operator.io/main-class": "shop.Orders" };
+    expect((await submit("totals-1.0-refunds.jar", refunds)).errors).toMatch(
+      /shop.Orders.*shop.Refunds.*--name=totals/s,
+    );
+    expect((await submit("totals-1.0-refunds.jar", refunds, "--name=totals")).errors).toEqual(reachesUpload);
   });
 
   test("reports that no operator reacts", async () => {

@@ -70,6 +70,14 @@ describe("status", () => {
     expect(jetJobs[0]).toMatchObject({ name: "fraud", cluster: "orders", status: { revision: 4 } });
   });
 
+  test("shows the Kafka lag of each source, and its age", async () => {
+    const kafkaLag = [{ source: "payments", records: 700 }, { source: "refunds" }];
+    api.objects["jetjobs"] = [jetJob("fraud", { flow: { items: { in: 1, out: 1, kafkaLag, countedAt: since } } })];
+    expect((await api.plugin("status", "fraud")).printed).toContain(
+      "payments: 700 records, refunds: no answer, measured 3 min ago",
+    );
+  });
+
   test("escapes control characters in the job's error", async () => {
     api.objects["jetjobs"] = [jetJob("fraud", { lastError: { at: since, revision: 4, message: "bad\u001b[2Jinput" } })];
     const { printed } = await api.plugin("status", "fraud");

@@ -35,6 +35,14 @@ test("the graph has the measurements of each vertex and names the slow one", () 
   });
 });
 
+test("a Kafka source shows its lag", () => {
+  const graph = chain("read", "write");
+  const source = { ...sample.processors[0]!, vertex: "read", kafkaLag: 900 };
+  const lagging = { ...sample, processors: [source, ...sample.processors] };
+  const reading = { member: "orders-0", graph, load: computeJobLoad(graph, [lagging]), sample: lagging, history };
+  expect(liveView(reading, presenter).vertices.map(({ kafkaLagRecords }) => kafkaLagRecords)).toEqual([900, undefined]);
+});
+
 test("passes on that the job is falling behind", () => {
   const reading = { member: "orders-0", graph: chain("read", "write"), load, sample, history };
   expect(liveView({ ...reading, verdict: { state: "FallingBehind" } }, presenter).backlog).toBe("FallingBehind");

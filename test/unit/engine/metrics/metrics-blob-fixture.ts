@@ -5,6 +5,8 @@ export interface MetricSample {
   readonly metric: string;
   readonly subject: string;
   readonly value: number;
+  /** The name of a tag, whose value is the subject. */
+  readonly tag?: string;
 }
 
 const int = (value: number) => {
@@ -18,17 +20,20 @@ const int = (value: number) => {
  * previous one.
  */
 export function metricsBlob(measured: readonly MetricSample[]): Buffer {
-  const words = [...new Set(measured.flatMap(({ prefix, metric, subject }) => [prefix, metric, subject, "name"]))];
+  const words = [
+    ...new Set(measured.flatMap(({ prefix, metric, subject, tag = "name" }) => [prefix, metric, subject, "name", tag])),
+  ];
   const id = (word: string) => int(words.indexOf(word));
   const dictionary = words.map((word, index) =>
     Buffer.concat([int(index), Buffer.from([0, word.length]), Buffer.from(word, "utf16le").swap16()]),
   );
-  const records = measured.map(({ prefix, metric, subject, value }) => {
+  const records = measured.map(({ prefix, metric, subject, value, tag }) => {
     const long = Buffer.alloc(8);
     long.writeBigInt64BE(BigInt(value));
     const named = [id(prefix), id(metric), id("name"), id(subject)];
-    // The four bytes are the unit, the excluded targets, the number of tags and the value type (integer).
-    return Buffer.concat([Buffer.from([0]), ...named, Buffer.from([1, 0, 0, 0]), long]);
+    const tags = tag ? [Buffer.from([1]), id(tag), id(subject)] : [Buffer.from([0])];
+    // The unit and the excluded targets precede the tags, and the value type (integer) follows them.
+    return Buffer.concat([Buffer.from([0]), ...named, Buffer.from([1, 0]), ...tags, Buffer.from([0]), long]);
   });
   const packed = deflateSync(Buffer.concat([int(words.length), ...dictionary]));
   return Buffer.concat([

@@ -50,6 +50,12 @@ describe("a wait", () => {
     expect([waitDelay({}, "PodsNotReady", 0, restoring), waitDelay({}, "PodsNotReady", 0)]).toEqual([200, 1_500]);
   });
 
+  test("for a pod that stays absent slows down to the rate of an idle cluster", () => {
+    const state = {};
+    const delays = [0, 20_000, 3_600_000].map((waited) => waitDelay(state, "PodsNotReady", waited, formedLedger(3)));
+    expect(delays).toEqual([1_500, 5_000, 10_000]);
+  });
+
   test.each<[string, BlockReason, Ledger]>([
     ["a watch event ends it", "PodsLeaving", stopping],
     ["the cluster is forming", "MembersJoining", forming],

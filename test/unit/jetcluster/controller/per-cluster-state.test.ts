@@ -23,6 +23,7 @@ async function setUpIdleCluster() {
     observe: async () => observation,
     isUnchanged: async () => ++world.polls > 0,
     invalidate: (_: PerClusterState) => void world.closed++,
+    releaseMembers: () => {},
   };
   const reconcile = createReconciler({
     client: { apply: async (_: unknown, body: object) => body },

@@ -73,6 +73,17 @@ describe("jetcluster metrics", () => {
     expect(await loadSamples()).toEqual([]);
   });
 
+  test("report the Kafka lag of each source whose brokers answer", async () => {
+    const { metrics, samples } = createHarness();
+    const kafkaLag = [{ source: "payments", records: 700 }, { source: "refunds" }];
+    const measurements = { itemsPerSecond: 1, queueFill: 0, lagMillis: undefined, kafkaLag };
+    const load = { jobs: [{ id: "4", state: "Unknown" }] };
+    metrics.record(clusterFacts(cluster("orders"), { ...status, load }, () => measurements));
+    expect((await samples()).filter((line) => line.includes("kafka"))).toEqual([
+      'jetcluster_job_kafka_lag_records{namespace="shop",name="orders",job="large",source="payments"} 700',
+    ]);
+  });
+
   test("report a job that is falling behind without a slow stage", async () => {
     const { metrics, samples } = createHarness();
     const load = { jobs: [{ id: "4", state: "FallingBehind" }] };

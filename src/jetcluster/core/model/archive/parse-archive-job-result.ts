@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { parseStoredJson } from "../../../../api/common/parse-stored-json.ts";
+import { memoizeParser } from "../../../../lib/memoize-parser.ts";
 
 const archiveResultSchema = z.object({
   generation: z.int().min(1),
@@ -50,6 +51,6 @@ const archiveResultSchema = z.object({
 export type ArchiveResult = z.output<typeof archiveResultSchema>;
 
 /** Parses the termination message of a successful Job. Returns undefined for any other text. */
-export function readArchiveResult(text: string | undefined): ArchiveResult | undefined {
-  return parseStoredJson(archiveResultSchema, text);
-}
+export const readArchiveResult = memoizeParser((text): ArchiveResult | undefined =>
+  parseStoredJson(archiveResultSchema, text),
+);

@@ -66,7 +66,7 @@ export function archiveJobFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveJobF
         ? messageOrReason(ended.reason, ended.message)
         : (failed?.message ?? jobWaitingReason(job, pod)),
     ...(ended && ended.exitCode !== 0 && readRefusal(ended.message)),
-    ...(ended?.exitCode === 0 && reportsNoBackup(ended.message) && { noBackup: true }),
+    ...(ended?.exitCode === 0 && !result && reportsNoBackup(ended.message) && { noBackup: true }),
     result,
   };
 }

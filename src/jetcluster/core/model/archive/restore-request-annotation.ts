@@ -64,3 +64,9 @@ export function mayReplaceVolume({ stopped, operation }: Ledger, metadata: Metad
   if (stopped) return currentRestoreRequest(metadata)?.source === "bucket";
   return operation?.kind !== "Stop" && operation?.kind !== "Start";
 }
+
+/** Whether the cluster is stopped, or is starting and has not resumed its jobs. */
+export function isStateOnVolumeOnly(ledger: Ledger | undefined): boolean {
+  const { stopped, operation } = ledger ?? {};
+  return stopped !== undefined || (operation?.kind === "Start" && operation.step !== "Releasing");
+}

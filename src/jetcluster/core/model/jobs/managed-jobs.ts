@@ -1,6 +1,6 @@
 /** Relates the engine's jobs to the JetJobs that manage them. */
 
-import { dryRunJobName } from "../../../../api/jetjob/labels-annotations-and-names.ts";
+import { dryRunJobName, dryRunSnapshotPrefix } from "../../../../api/jetjob/labels-annotations-and-names.ts";
 import { knownJobs } from "../../../../hazelcast/job-status.ts";
 import type { ClusterContext } from "../cluster-context.ts";
 import type { Observation } from "../observation.ts";
@@ -45,8 +45,13 @@ export function isResumeLeftToJetJob(context: ClusterContext, id: string): boole
  * snapshot, which is the expected result.
  */
 export function isDryRun(observation: Observation, name: string | undefined): boolean {
-  if (areJetJobsLoading(observation)) return name?.endsWith(dryRunJobName("")) ?? false;
-  return knownJetJobs(observation).some((jetJob) => name === dryRunJobName(jetJob.name));
+  if (!name?.endsWith(dryRunJobName(""))) return false;
+  if (areJetJobsLoading(observation) || knownJetJobs(observation).some((jetJob) => name === dryRunJobName(jetJob.name)))
+    return true;
+  // A dry run can outlive a JetJob that is deleted during its preparation.
+  return unfinishedJobs(observation).some(
+    (job) => job.name === name && [job.statement, job.suspension].some((text) => text?.includes(dryRunSnapshotPrefix)),
+  );
 }
 
 /** Returns the unfinished jobs that the status reports and whose loss matters. */

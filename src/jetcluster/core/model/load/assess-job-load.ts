@@ -1,5 +1,6 @@
 /** Decides from a window of samples whether a job keeps up with its input. */
 
+import { backlogThreshold, silentSource, totalLag } from "../../../../hazelcast/kafka-lag.ts";
 import { groupBy } from "../../../../lib/group-by.ts";
 import type { Millis } from "../../../../lib/millis.ts";
 import {
@@ -55,12 +56,23 @@ const standstillGrowth = 0.8;
 /** A healthy job's lag varies by this much. */
 export const lagNoiseMillis: Millis = 2_000;
 
+/** A slow source fills no queue, so a job that has input counts as keeping up only if it has a lag to show that. */
 export function assessJobLoad(inputs: LoadInputs): LoadVerdict {
+  const verdict = assessByAvailableSignals(inputs);
+  const points = inputs.history?.points ?? [];
+  const hasLag = points.some(({ lagMillis, kafkaLag }) => lagMillis !== undefined || kafkaLag);
+  const hasInput = points.some(({ itemsPerSecond = 0 }) => itemsPerSecond > 0);
+  return verdict.state === "KeepingUp" && hasInput && !hasLag ? unknown : verdict;
+}
+
+/** Without a lag, this takes empty queues for keeping up. Autoscaling needs that, or it could never shrink such a job's cluster. */
+export function assessByAvailableSignals(inputs: LoadInputs): LoadVerdict {
   const { history, windowMillis, now } = inputs;
   const latest = currentLoad(history, now);
   if (!history || !latest) {
     return !history || now - history.since <= maxSampleAgeMillis ? previousVerdict(inputs) : unknown;
   }
+  if (silentSource(latest.kafkaLag) !== undefined) return unknown;
   // A restart interrupts the lag's trend, so samples of earlier executions say nothing about this one.
   const execution = history.points.filter(({ executionId }) => executionId === latest.executionId);
   const points = execution.filter(({ at }) => latest.at - at <= windowMillis);
@@ -83,7 +95,7 @@ function beforeFullWindow(inputs: LoadInputs, points: readonly LoadPoint[]): Loa
   const previous = executions.size > 2 ? unknown : previousVerdict(inputs);
   if (previous.state !== "Unknown") return previous;
   // The first sample may precede the engine's first measurement of the queues.
-  return points.length >= 2 && !points.some(isFull) ? { state: "KeepingUp" } : unknown;
+  return points.length >= 2 && !points.some(isFull) && !hasBacklog(points) ? { state: "KeepingUp" } : unknown;
 }
 
 const isFull = ({ slowStage }: LoadPoint) => slowStage !== undefined;
@@ -93,9 +105,20 @@ function assessWindow(points: readonly LoadPoint[], previous: LoadInputs["previo
   const wasBehind = previous?.state === "FallingBehind";
   const limits = thresholds[wasBehind ? "toClear" : "toRaise"];
   const full = points.filter(isFull);
-  if (full.length <= points.length * thresholds[wasFull ? "toClear" : "toRaise"].fullShare) {
-    return { state: lagGrowsSteadily(points, limits.lagGrowth) ? "FallingBehind" : "KeepingUp" };
+  const isMostlyFull = full.length > points.length * thresholds[wasFull ? "toClear" : "toRaise"].fullShare;
+  if (hasBacklog(points)) {
+    const state = (lagDecline(points) ?? 0) > limits.lagDecline ? "CatchingUp" : "FallingBehind";
+    return { state, ...(isMostlyFull && { slowStage: usualSlowStage(full, previous?.slowStage) }) };
   }
+  if (isMostlyFull) return assessFullQueues(points, previous);
+  // The job may have other sources than Kafka.
+  return { state: lagGrowsSteadily(points, limits.lagGrowth) ? "FallingBehind" : "KeepingUp" };
+}
+
+function assessFullQueues(points: readonly LoadPoint[], previous: LoadInputs["previous"]): LoadVerdict {
+  const wasBehind = previous?.state === "FallingBehind";
+  const limits = thresholds[wasBehind ? "toClear" : "toRaise"];
+  const full = points.filter(isFull);
   const slowStage = usualSlowStage(full, previous?.slowStage);
   const decline = lagDecline(points);
   if (decline === undefined) return { state: "BackPressured", slowStage };
@@ -139,17 +162,55 @@ function usualSlowStage(full: readonly LoadPoint[], previous: string | undefined
   return scores.sort((a, b) => b.score - a.score)[0]?.stage ?? "";
 }
 
+/** Whether Kafka has had more than five seconds of input waiting in most of the later half of the window. */
+export function hasBacklog(points: readonly LoadPoint[]): boolean {
+  const late = points.slice(Math.floor(points.length / 2)).filter(({ kafkaLag }) => totalLag(kafkaLag) !== undefined);
+  const high = late.filter(
+    ({ kafkaLag, itemsPerSecond = 0 }) => (totalLag(kafkaLag) ?? 0) > backlogThreshold(itemsPerSecond),
+  );
+  return high.length > 0.75 * late.length;
+}
+
 /**
- * Returns by how many seconds the lag falls per second, or undefined if most samples have no lag. It is the median of
- * the slopes between samples that are half a window apart, because the lag of a windowed job is a sawtooth.
+ * Returns by how many seconds the lag falls per second, or undefined if most samples have no lag. A backlog in Kafka takes
+ * precedence, because a watermark stands still while one partition waits for its turn.
  */
 export function lagDecline(points: readonly LoadPoint[]): number | undefined {
-  const lags = points.flatMap(({ at, lagMillis }) => (lagMillis === undefined ? [] : [{ at, lagMillis }]));
+  const records = backlogDecline(points);
+  if (records === undefined) return medianDecline(points, ({ lagMillis }) => lagMillis);
+  const rates = points.flatMap(({ itemsPerSecond }) => itemsPerSecond ?? []);
+  const input = rates.reduce((a, b) => a + b, 0) / Math.max(1, rates.length) - records;
+  // A replay may have no new input at all.
+  return records === 0 ? 0 : records / Math.max(input, records / 100);
+}
+
+/** In records per second. */
+function backlogDecline(points: readonly LoadPoint[]): number | undefined {
+  const perMilli = hasBacklog(points) ? medianDecline(points, ({ kafkaLag }) => totalLag(kafkaLag)) : undefined;
+  return perMilli && 1_000 * perMilli;
+}
+
+/** @returns undefined unless a backlog in Kafka is shrinking */
+export function secondsToCatchUp({ points }: LoadHistory, windowMillis: Millis): number | undefined {
+  const latest = points.at(-1);
+  const decline = backlogDecline(points.filter(({ at }) => (latest?.at ?? 0) - at <= windowMillis)) ?? 0;
+  return decline > 0 ? Math.round((totalLag(latest?.kafkaLag) ?? 0) / decline) : undefined;
+}
+
+/** Takes the slopes between samples that are half a window apart, because the lag of a windowed job is a sawtooth. */
+function medianDecline(
+  points: readonly LoadPoint[],
+  lagOf: (point: LoadPoint) => number | undefined,
+): number | undefined {
+  const lags = points.flatMap((point) => {
+    const lag = lagOf(point);
+    return lag === undefined ? [] : [{ at: point.at, lag }];
+  });
   if (2 * lags.length <= points.length) return undefined;
   const distance = Math.ceil(lags.length / 2);
   const declines = lags.flatMap((early, index) => {
     const late = lags[index + distance];
-    return late && late.at > early.at ? [(early.lagMillis - late.lagMillis) / (late.at - early.at)] : [];
+    return late && late.at > early.at ? [(early.lag - late.lag) / (late.at - early.at)] : [];
   });
   return declines.sort((a, b) => a - b)[Math.floor(declines.length / 2)];
 }

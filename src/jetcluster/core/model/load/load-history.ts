@@ -3,6 +3,7 @@
 import { defaultLoadWindowSeconds, statusLimit } from "../../../../api/common/validation-limits.ts";
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import type { Bottleneck } from "../../../../hazelcast/job-bottleneck.ts";
+import type { SourceLag } from "../../../../hazelcast/kafka-lag.ts";
 import type { Millis } from "../../../../lib/millis.ts";
 
 export const loadSampleIntervalMillis: Millis = 15_000;
@@ -18,6 +19,7 @@ export interface LoadPoint {
   readonly queueFill: number;
   /** Undefined if the job has no watermark or is idle. */
   readonly lagMillis: Millis | undefined;
+  readonly kafkaLag?: readonly SourceLag[] | undefined;
   /** Defined exactly if a queue is full. */
   readonly slowStage: string | undefined;
   /** The number of members that reported metrics. This and the next two fields are recorded only for autoscaling. */

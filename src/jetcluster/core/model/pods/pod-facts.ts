@@ -12,6 +12,13 @@ export interface PodFacts {
   readonly ipFamilies?: readonly IpFamily[] | undefined;
   readonly ready: boolean;
   readonly terminating: boolean;
+  /**
+   * Set in a cluster context if the pod was deleted, but its member keeps running for a save. The pod then counts as ready
+   * and not as terminating, so that the ordinary stop applies.
+   */
+  readonly isHeld?: true;
+  /** The length of a terminating pod's grace period. */
+  readonly graceMillis?: Millis;
   /** The end of a terminating pod's grace period. */
   readonly deletionDeadline: Millis | undefined;
   /** The address of the pod's node. Undefined until the pod is scheduled. */

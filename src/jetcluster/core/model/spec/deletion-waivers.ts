@@ -2,10 +2,12 @@
  * A stop normally waits, or asks the user, rather than lose anything. A deletion has a deadline after which nothing is
  * saved, so it saves whatever there is, even if it arrives in the middle of another stop. This file lists everything
  * that a deletion waives. Each flag is true for a normal stop and false once a deletion waives it. The planner reads
- * these flags instead of testing for a deletion.
+ * these flags instead of testing for a deletion. Held pods have a deadline too. Their stop waives at once what loses
+ * nothing, and the rest after half of their grace period.
  */
 
 import type { ClusterContext } from "../cluster-context.ts";
+import { heldPods, isGraceSpent } from "../pods/held-pods.ts";
 
 export interface StopPolicy {
   /** The reason that the ledger records for a requested stop. */
@@ -37,21 +39,25 @@ export interface StopPolicy {
 }
 
 export function stopPolicy(context: ClusterContext): StopPolicy {
-  const hasNoDeadline = !context.deleting;
+  const held = heldPods(context);
+  const staysAfterStop = !context.deleting;
+  const hasNoDeadline = staysAfterStop && held.length === 0;
+  const isGraceShort = isGraceSpent(held, context.now, 1 / 2);
+  const keepsEverything = staysAfterStop && !isGraceShort;
   return {
-    because: hasNoDeadline ? "Suspend" : "Remove",
-    asksBeforeLosingState: hasNoDeadline,
-    requiresCompleteSnapshots: hasNoDeadline,
-    requiresWrittenEntries: hasNoDeadline,
-    requiresClientsGone: hasNoDeadline,
+    because: staysAfterStop ? "Suspend" : "Remove",
+    asksBeforeLosingState: staysAfterStop,
+    requiresCompleteSnapshots: keepsEverything,
+    requiresWrittenEntries: keepsEverything,
+    requiresClientsGone: keepsEverything,
     blocksOnLoss: hasNoDeadline,
-    waitsForJobFacts: hasNoDeadline,
+    waitsForJobFacts: keepsEverything,
     waitsForUnreachableNodes: hasNoDeadline,
-    waitsFullJobTimeout: !isDeletionTimeoutHalfSpent(context),
+    waitsFullJobTimeout: !isDeletionTimeoutHalfSpent(context) && !isGraceShort,
     finishesRollingUpdate: hasNoDeadline,
-    insistsOnSaving: hasNoDeadline,
-    retriesForNewerState: hasNoDeadline,
-    allowsRestore: hasNoDeadline,
+    insistsOnSaving: staysAfterStop,
+    retriesForNewerState: keepsEverything,
+    allowsRestore: staysAfterStop,
   };
 }
 

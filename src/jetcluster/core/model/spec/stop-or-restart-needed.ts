@@ -5,13 +5,15 @@
 import type { ClusterContext } from "../cluster-context.ts";
 import type { Observation } from "../observation.ts";
 import { noPodRuns } from "../pods/find-stuck-and-non-member-pods.ts";
+import { heldPods } from "../pods/held-pods.ts";
 import { desiredReplicas } from "./desired-and-current-replicas.ts";
 
 /**
- * Returns whether the whole cluster must stop, because of `suspend`, `replicas: 0` or the deletion of the JetCluster.
+ * Returns whether the whole cluster must stop, because of `suspend`, `replicas: 0`, the deletion of the JetCluster, or
+ * that of pods whose members cannot hand their data over.
  */
-export function isStopRequested({ cluster, deleting }: ClusterContext): boolean {
-  return cluster.spec.suspend || desiredReplicas(cluster.spec) === 0 || deleting;
+export function isStopRequested({ cluster, deleting, pods }: ClusterContext): boolean {
+  return cluster.spec.suspend || desiredReplicas(cluster.spec) === 0 || deleting || heldPods({ pods }).length > 0;
 }
 
 /**

@@ -17,10 +17,10 @@ import {
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { observationTime } from "../../model/observation.ts";
+import { heldPods } from "../../model/pods/held-pods.ts";
 import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { archiveVolumeExists } from "../checks/archive/archive-volume-usable.ts";
 import { whyCopyDoesNotFit } from "../checks/archive/copy-fits-cluster.ts";
-import { versionAccepted } from "../checks/upgrade/minor-version-compatible.ts";
 import { resumeNextWaitingJob } from "../jobs/resume-jobs-after-member-loss.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, blocked, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
@@ -50,7 +50,7 @@ function uncheckedRequest(context: LedgerContext): RestoreRequest | undefined {
   const { cluster, ledger } = context;
   if (ledger.stopped || !cluster.spec.suspend || !usesArchive(context) || !stopPolicy(context).allowsRestore)
     return undefined;
-  if (hasLoss(context, "Total", "Partial", "VanishedJobs")) return undefined;
+  if (hasLoss(context, "Total", "Partial", "VanishedJobs") || heldPods(context).length > 0) return undefined;
   const request = currentRestoreRequest(cluster.metadata);
   return request && restoreValue(cluster.metadata, request) !== ledger.checkedRestore ? request : undefined;
 }
@@ -60,11 +60,8 @@ export function checkRequestedBackup(context: LedgerContext): Step | undefined {
   const request = uncheckedRequest(context);
   if (!request) return undefined;
   const step = withVerifiedCopy(context, request, (archive, checkedRestore) => {
-    const otherVersion = versionAccepted(archive)(context);
-    if (otherVersion?.check === "JetJobsUnknown") return waitFor(otherVersion);
-    const misfit = otherVersion
-      ? { blocker: otherVersion, edit: "choose a copy of this version" }
-      : whyCopyDoesNotFit(context, archive);
+    const misfit = whyCopyDoesNotFit(context, archive);
+    if (misfit?.blocker.check === "JetJobsUnknown") return waitFor(misfit.blocker);
     if (!misfit) {
       const ledger = { ...withNextEpoch(context.ledger), checkedRestore };
       return planEffect(context, { kind: "WriteLedger", ledger }, `${describeRequest(request)} is intact and fits`);

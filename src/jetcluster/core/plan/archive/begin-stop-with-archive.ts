@@ -11,6 +11,7 @@ import { isSkippedAsStuck, staysSuspended, stuckJobs } from "../../model/jobs/de
 import { unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { observationTime } from "../../model/observation.ts";
+import { heldPods } from "../../model/pods/held-pods.ts";
 import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { archiveVolumeExists } from "../checks/archive/archive-volume-usable.ts";
 import {
@@ -66,7 +67,9 @@ export function stopToArchive(context: LedgerContext, because: StopReason): Step
     observationTime(context),
   );
   const left = describeSkippedJobs(begun.busy);
-  const message = `stopping ${formatAllMembers(size)} with an archive${left === undefined ? "" : `: ${left}`}`;
+  const deleted = heldPods(context).map(({ name }) => name);
+  const cause = deleted.length > 0 ? `, because of the deletion of ${deleted.join(", ")}` : "";
+  const message = `stopping ${formatAllMembers(size)} with an archive${cause}${left === undefined ? "" : `: ${left}`}`;
   return planEffect(context, { kind: "WriteLedger", ledger: next }, message, left ? "JobLeftBehind" : undefined);
 }
 

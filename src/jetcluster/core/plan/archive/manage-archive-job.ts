@@ -105,7 +105,7 @@ export function deleteUnwantedArchiveJob(context: LedgerContext): Step | undefin
       expectsAutomaticRestore(context.cluster, context.ledger);
     return stillWanted
       ? undefined
-      : deleteArchiveJob(context, "cancelling the archive verification: it is no longer requested");
+      : deleteArchiveJob(context, "deleting the Job that checks the archive: it is no longer needed");
   }
   // After an empty start no restore follows that would delete the download Job.
   if (run?.startsWith("fetch/") && !stopped && operation?.kind !== "Start") {

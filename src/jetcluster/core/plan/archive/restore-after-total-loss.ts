@@ -1,24 +1,19 @@
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import { formatAllMembers } from "../../../../lib/format-numbers.ts";
 import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
-import { returnToArchive } from "../../ledger/stop-transitions.ts";
 import { usesAutomaticRestore } from "../../model/archive/automatic-restore.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
-import { observationTime } from "../../model/observation.ts";
 import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { targetReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { lossAcknowledgement, requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
-import { archiveVolumeExists } from "../checks/archive/archive-volume-usable.ts";
 import { automaticRestoreVerdict } from "../checks/archive/automatic-restore-allowed.ts";
 import { loweredQuorum } from "../checks/archive/enough-members-for-archived-jobs.ts";
 import { membersAccountedFor } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown, noJobs } from "../checks/job-status-and-quorum.ts";
-import { archiveVersionMatches } from "../checks/upgrade/minor-version-compatible.ts";
-import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitFor, waitOrBlocked } from "../step/step.ts";
-import { verifyCopy } from "./verify-copy-before-restore.ts";
+import type { RestoreDecision } from "./stop-for-restore.ts";
+import { stopForRestore } from "./stop-for-restore.ts";
 
 /**
  * Restores the newest archive after all members have lost their state. Jobs then repeat the work that they have done
@@ -26,7 +21,7 @@ import { verifyCopy } from "./verify-copy-before-restore.ts";
  * Accepting a lower quorum for the archived jobs implies the restore.
  * The archive is never restored into running members. Clients may be connected to them, and some network plugins keep
  * open connections when access is blocked. All members are stopped, which closes every connection, and a normal start
- * follows. That start checks the cluster's size, because by then an edit of the spec no longer cancels the acceptance.
+ * follows.
  * @returns undefined if the user has to decide
  */
 export function restoreAfterTotalLoss(context: LedgerContext): Step | undefined {
@@ -49,21 +44,9 @@ export function restoreAfterTotalLoss(context: LedgerContext): Step | undefined 
   });
 }
 
-function stopEmptyMembers(
-  context: LedgerContext,
-  archive: Archive,
-  decision: { readonly accepted: string | undefined; readonly automatic?: true },
-): Step {
+function stopEmptyMembers(context: LedgerContext, archive: Archive, decision: RestoreDecision): Step {
   // With the policy, clients are kept out, and the status has said that an acceptance discards new jobs.
   const emptiness = usesAutomaticRestore(context.cluster, context.ledger) ? [] : [noJobs];
-  const gates = [membersAccountedFor, jobsKnown, archiveVolumeExists, archiveVersionMatches(archive), ...emptiness];
-  const blocker = firstBlocker(context, gates);
-  if (blocker) return waitOrBlocked(blocker);
-  const verification = verifyCopy(context, archive);
-  if (verification) return verification;
-  const size = context.replicas;
-  const next = returnToArchive(context.ledger, { size, ...decision }, observationTime(context));
-  const authority = decision.automatic ? "as spec.backup.autoRestore allows" : "as accepted";
-  const message = `stopping ${formatAllMembers(size)}, to restore ${archiveName(archive)}, ${authority}`;
-  return planEffect(context, { kind: "Scale", from: size, to: 0, ledger: next }, message);
+  const blocker = firstBlocker(context, [membersAccountedFor, jobsKnown, ...emptiness]);
+  return blocker ? waitOrBlocked(blocker) : stopForRestore(context, archive, decision);
 }

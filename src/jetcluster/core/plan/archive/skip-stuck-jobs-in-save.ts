@@ -14,6 +14,8 @@ import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
 import { wasSuspensionRequestedByStop } from "../../model/jobs/infer-suspension-cause.ts";
 import { jobById, nameAndId, unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
 import { observationTime } from "../../model/observation.ts";
+import { heldPods } from "../../model/pods/held-pods.ts";
+import { isLastMajority } from "../checks/cluster-health.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitFor } from "../step/step.ts";
 import { attemptNonce } from "./manage-archive-job.ts";
@@ -114,8 +116,9 @@ export function withRemedy(context: ClusterContext, step: Step): Step {
     `wait: clients can connect meanwhile; after ${jobTimeoutSeconds} s without progress the ` +
     "operator saves the cluster anyway, and the job will resume from its last complete snapshot";
   const [first] = pods;
-  // Do not suggest deleting the only member, because all state would be lost with it.
-  if (!first || pods.length === 1) return waitFor({ ...step.for, remedy: waitRemedy });
+  // Do not suggest deleting a member that the save needs.
+  if (!first || pods.length === 1 || isLastMajority(context) || heldPods(context).length > 0)
+    return waitFor({ ...step.for, remedy: waitRemedy });
   const command = deletePodCommand({ namespace: cluster.metadata.namespace, name: first.name });
   const remedy =
     `${waitRemedy}. To end a hanging job sooner, delete the pod of the member in which it hangs; ` +

@@ -30,13 +30,12 @@ import {
   userAccepted,
 } from "../../model/spec/risk-acceptance-annotation.ts";
 import { archiveVolumeExists, lostArchiveRemedy, volumeFree } from "../checks/archive/archive-volume-usable.ts";
-import { enoughMembersForArchive, loweredQuorum } from "../checks/archive/enough-members-for-archived-jobs.ts";
+import { loweredQuorum } from "../checks/archive/enough-members-for-archived-jobs.ts";
 import { orRestorableMajority } from "../checks/archive/restore-into-majority.ts";
 import { checkRestoredJobs } from "../checks/archive/restored-jobs-match-archive.ts";
 import { connectedMemberCount, healthyBeforeProbes, majorityAlone } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown, noJobs } from "../checks/job-status-and-quorum.ts";
-import { desiredProtectionMet } from "../checks/split-brain-minimum-size.ts";
 import { needsManualResubmission } from "../checks/upgrade/minor-version-compatible.ts";
 import { resumeNextJob } from "../jobs/suspend-and-resume-for-operation.ts";
 import { planEffect } from "../step/build-effect-step.ts";
@@ -53,10 +52,7 @@ export function startFromArchive(context: LedgerContext, archive: Archive): Step
   const busy = deleteArchiveJob(context, "releasing the archive's volume");
   if (busy) return busy;
   const asSnapshots = isOtherMinorVersion(context, archive);
-  const fits = asSnapshots ? [] : [enoughMembersForArchive(archive, size)];
-  // A cluster that could be saved at this size uses no data structure that needs more members.
-  const usable = size === context.ledger.formedSize ? [] : [desiredProtectionMet(size)];
-  const blocker = firstBlocker(context, [archiveVolumeExists, volumeFree, ...fits, ...usable]);
+  const blocker = firstBlocker(context, [archiveVolumeExists, volumeFree]);
   if (blocker) return waitOrBlocked(blocker);
   const lowered = asSnapshots ? undefined : loweredQuorum(context, archive, size);
   const accepted = asSnapshots ? { asSnapshots, accepted: resubmitAcceptance(context) } : lowered;

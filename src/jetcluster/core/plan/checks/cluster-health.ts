@@ -141,3 +141,8 @@ export function runsNoProcess(slot: PodSlot, { earlierPods }: ClusterContext): b
 export function connectedMemberCount({ views }: ClusterContext): number {
   return dataMemberCount(undividedView(views));
 }
+
+/** Whether members are missing, and one more would leave a minority. The deletion of a member then saves and restarts the whole cluster. */
+export function isLastMajority(context: ClusterContext, members = connectedMemberCount(context)): boolean {
+  return members === majorityOf(context.ledger?.quorumBase ?? context.replicas) && members < context.replicas;
+}

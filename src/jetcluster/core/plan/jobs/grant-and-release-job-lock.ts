@@ -10,6 +10,7 @@ import { jobsStrandedAtSize } from "../../model/jobs/job-status-queries.ts";
 import { areJetJobsUnknown, knownJetJobs } from "../../model/jobs/managed-jobs.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { observationTime } from "../../model/observation.ts";
+import { heldPods } from "../../model/pods/held-pods.ts";
 import { cannotReadJobs } from "../../model/spec/stop-or-restart-needed.ts";
 import { canReplaceJobs, jobLockHeld, lockHolderKnown, nextLockRequest } from "../checks/jet-jobs-and-lock.ts";
 import { planEffect } from "../step/build-effect-step.ts";
@@ -55,7 +56,8 @@ export function withJobLockRespected(rule: (context: LedgerContext) => Step | un
  * that may bring this about. The gates of each operation decide whether it is safe in an unhealthy cluster.
  */
 function overridesLock(context: LedgerContext, step: Step): boolean {
-  if (context.deleting || hasLoss(context, "Total") || !canReplaceJobs(context) || cannotReadJobs(context)) return true;
+  if (context.deleting || heldPods(context).length > 0) return true;
+  if (hasLoss(context, "Total") || !canReplaceJobs(context) || cannotReadJobs(context)) return true;
   const addsMembers = step.kind === "effect" && step.effect.kind === "Scale" && step.effect.to > step.effect.from;
   return addsMembers && jobsNeedMoreMembers(context);
 }

@@ -10,6 +10,7 @@ import { beginStopAbort, enterHalting } from "../../ledger/stop-transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { quiescedState } from "../../model/jobs/detect-stuck-jobs.ts";
 import { observationTime } from "../../model/observation.ts";
+import { heldPods } from "../../model/pods/held-pods.ts";
 import { isStopWithdrawn } from "../../model/spec/stop-or-restart-needed.ts";
 import { abortOnSnapshotLoss } from "../archive/abort-save.ts";
 import { awaitArchive, startSaving } from "../archive/await-and-record-archive.ts";
@@ -21,6 +22,7 @@ import {
 } from "../checks/archive/before-and-during-save.ts";
 import { readyToSaveQuiesced } from "../checks/archive/save-with-absent-pods.ts";
 import { membershipCompleteGates } from "../checks/cluster-health.ts";
+import type { Gate } from "../checks/gates.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { memberVolumesExist } from "../checks/member-pvcs-exist-and-owned.ts";
 import {
@@ -33,6 +35,7 @@ import { evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
 import { jobsAfterStop } from "../jobs/sync-ledger-job-records.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, type Step, waitFor } from "../step/step.ts";
+import { mustHandOver } from "./decide-on-deleted-pods.ts";
 
 /**
  * Quiesces the cluster, relying only on the state that each member reports. The engine's response to a state change
@@ -44,7 +47,7 @@ export function quiesce(context: LedgerContext, operation: StopOperation): Step 
   const size = operation.from;
   const unwanted = isStopWithdrawn(context);
   const saves = operation.archive !== undefined;
-  const kept = [noMemberJoined, noMemberLost(operation), noPassiveSplit, memberVolumesExist(size)];
+  const kept = [noMemberJoined, noMemberLost(operation), noPassiveSplit, memberVolumesExist(size), graceSuffices];
   const broken = firstBlocker(context, kept);
   if (unwanted || broken) return abortQuiescedStop(context, broken);
   const unsaved = saves ? checkSaveJobAlive(context, operation) : undefined;
@@ -79,6 +82,17 @@ export function quiesce(context: LedgerContext, operation: StopOperation): Step 
     `every member is PASSIVE: stopping ${formatAllMembers(size)}`,
   );
 }
+
+const graceSuffices: Gate = (context) => {
+  if (heldPods(context).length === 0 || context.archive?.work?.phase === "Succeeded" || !mustHandOver(context))
+    return undefined;
+  return {
+    check: "SaveFailed",
+    observed: "the grace period of the deleted pods is too short for the save",
+    needed: "a verified archive",
+    remedy: "wait: the members hand their data to those that stay",
+  };
+};
 
 /**
  * Fails the save if the cluster left PASSIVE during it, because the archive may then mix data from before and after a

@@ -4,6 +4,7 @@ import { withNextEpoch } from "../../ledger/transition-helpers.ts";
 import { adoptReplicas, recordMembershipChange } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { observationTime } from "../../model/observation.ts";
+import { heldPods } from "../../model/pods/held-pods.ts";
 import { healthy, membershipCompleteGates } from "../checks/cluster-health.ts";
 import { firstBlocker, type Gate } from "../checks/gates.ts";
 import { memberVolumesExist } from "../checks/member-pvcs-exist-and-owned.ts";
@@ -27,6 +28,7 @@ function revertManualScale(context: LedgerContext, expected: number): Step {
   const { ledger, replicas } = context;
   if (requiresExactSize(ledger)) return scaleToExpected(context, expected);
   if (replicas > expected) return adoptLargerSize(context, replicas);
+  if (heldPods(context).length > 0) return scaleToExpected(context, expected);
   if (isScaleUpReverted(ledger, replicas)) {
     const next = recordMembershipChange(ledger, { replicas, to: replicas }, observationTime(context));
     const message = `the StatefulSet was scaled manually to ${replicas}: the scale-up ends at that size`;

@@ -15,15 +15,17 @@ import { isOtherMinorVersion, minorVersion } from "../../model/spec/compare-mino
 import { targetReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { isStopRequested, podSpecChanged } from "../../model/spec/stop-or-restart-needed.ts";
 import { continueRestore, startFromArchive, startHeldRestore } from "../archive/start-from-archive.ts";
+import { whyCopyDoesNotFit } from "../checks/archive/copy-fits-cluster.ts";
 import { orRestorableMajority } from "../checks/archive/restore-into-majority.ts";
 import { healthy, membershipCompleteGates } from "../checks/cluster-health.ts";
 import { fitsAfterRestore } from "../checks/data-fits-in-memory.ts";
+import type { Gate } from "../checks/gates.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown, noPassivePending } from "../checks/job-status-and-quorum.ts";
 import { memberVolumesExist } from "../checks/member-pvcs-exist-and-owned.ts";
 import { allPodsGone, podsReady, podsReadyOrJoined } from "../checks/pods-ready-or-terminated.ts";
-import { archiveStaysReadable, stateStaysReadable } from "../checks/upgrade/config-keeps-state-readable.ts";
-import { stoppedJobsVersionMatches, versionAccepted } from "../checks/upgrade/minor-version-compatible.ts";
+import { stateStaysReadable } from "../checks/upgrade/config-keeps-state-readable.ts";
+import { stoppedJobsVersionMatches } from "../checks/upgrade/minor-version-compatible.ts";
 import { resumeJobs } from "../jobs/suspend-and-resume-for-operation.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, done, type Step, waitOrBlocked } from "../step/step.ts";
@@ -41,9 +43,13 @@ export function startIfStopped(context: LedgerContext): Step | undefined {
 function start(context: LedgerContext): Step {
   const { ledger } = context;
   const saved = ledger.stopped?.lossless && !keepsStateOnMemberVolumes(context) ? ledger.archive : undefined;
-  const readable = ledger.stopped?.lossless ? [saved ? archiveStaysReadable(saved) : stateStaysReadable] : [];
-  const versionGate = saved ? versionAccepted(saved) : stoppedJobsVersionMatches;
-  const blocker = firstBlocker(context, [allPodsGone, versionGate, ...readable]);
+  const stateGates: Gate<LedgerContext>[] = saved
+    ? [() => whyCopyDoesNotFit(context, saved, targetReplicas(context))?.blocker]
+    : [
+        stoppedJobsVersionMatches,
+        ...(ledger.stopped?.lossless ? [stateStaysReadable, () => fitsAfterRestore(context, undefined)] : []),
+      ];
+  const blocker = firstBlocker(context, [allPodsGone, ...stateGates]);
   if (blocker) return waitOrBlocked(blocker);
   // No member runs, so even a template that changed only through an operator upgrade can be written without restarting
   // a member.
@@ -56,8 +62,6 @@ function start(context: LedgerContext): Step {
       "writing the new pod template while no member runs",
     );
   }
-  const tooSmall = ledger.stopped?.lossless ? fitsAfterRestore(context, saved) : undefined;
-  if (tooSmall) return waitOrBlocked(tooSmall);
   if (saved) return startFromArchive(context, saved);
   const size = ledger.stopped?.lossless ? (ledger.formedSize ?? 1) : targetReplicas(context);
   const missing = ledger.stopped?.lossless ? firstBlocker(context, [memberVolumesExist(size)]) : undefined;

@@ -1,8 +1,10 @@
+import { roundUpToOdd } from "../../../../hazelcast/majority-arithmetic.ts";
 import type { MembershipChange } from "../../ledger/ledger.ts";
 import { interruptMembershipChange } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { observationTime } from "../../model/observation.ts";
 import { expectedPodSlots } from "../../model/pods/find-stuck-and-non-member-pods.ts";
+import { heldPods } from "../../model/pods/held-pods.ts";
 import { isStopRequested } from "../../model/spec/stop-or-restart-needed.ts";
 import { recordPendingSuspensions } from "../archive/skip-stuck-jobs-in-save.ts";
 import { majorityAlone, runsNoProcess } from "../checks/cluster-health.ts";
@@ -30,12 +32,16 @@ export function interruptChange(
 ): Step | undefined {
   const { formedSize = 0, quorumBase } = context.ledger;
   const size = context.replicas;
-  // Only a complete view may lower the quorum base.
-  if (step.kind !== "wait" || quorumBase !== size) return undefined;
-  const absent = expectedPodSlots(context).find((slot) => slot.ordinal < formedSize && runsNoProcess(slot, context));
+  // Only a complete view may lower the quorum base, so a scale-down normally has to finish. Held pods cannot wait for that.
+  const isUrgent = heldPods(context).length > 0;
+  if (step.kind !== "wait" || (quorumBase !== size && !isUrgent)) return undefined;
+  // An even size is what a withdrawn stop has left, so the next pod is a former member too.
+  const absent = expectedPodSlots(context).find(
+    (slot) => slot.ordinal < roundUpToOdd(formedSize) && runsNoProcess(slot, context),
+  );
   if (!absent || majorityAlone(context) || markersCounted(context) || repair(context, step)) return undefined;
   const dueAt = Date.parse(at) + (lackedPod || isStopRequested(context) ? newPodMillis : newNodeMillis);
-  if (context.now < dueAt) {
+  if (context.now < dueAt && !isUrgent) {
     const outlook = `otherwise the change is interrupted at ${new Date(dueAt).toISOString()}, and jobs and backups continue`;
     return { ...step, for: { ...step.for, remedy: `${step.for.remedy}; ${outlook}` } };
   }
@@ -43,6 +49,6 @@ export function interruptChange(
   if (resume) return resume;
   const cause = `${context.cluster.metadata.name}-${absent.ordinal} cannot start`;
   const pending = recordPendingSuspensions(context, { jobs: suspended ?? [], from: size });
-  const ledger = interruptMembershipChange(pending, observationTime(context), cause);
+  const ledger = { ...interruptMembershipChange(pending, observationTime(context), cause), formedSize: size };
   return planEffect(context, { kind: "WriteLedger", ledger }, `the change is interrupted, because ${cause}`);
 }

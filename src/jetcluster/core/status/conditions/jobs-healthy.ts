@@ -10,6 +10,7 @@ import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-arc
 import { findMasterPod } from "../../model/membership/member-of-pod.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
 import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
+import { isLastMajority } from "../../plan/checks/cluster-health.ts";
 import { jobsNotOnHold, resumeBlocker, suspendedWaitingJobs } from "../../plan/checks/job-may-resume.ts";
 import { describeSnapshotLoss, incompleteSnapshotRemedy } from "../../plan/checks/job-snapshots-complete.ts";
 import { previousCondition } from "../carry-over-previous-status.ts";
@@ -190,7 +191,8 @@ function hangProblem(job: JobFacts, context: ClusterContext): JobProblem | undef
   const overdue =
     `Job ${nameAndId(job)} is ${job.status} but has stored no state since ${new Date(since).toISOString()}: ` +
     "a source or sink may be blocked, so look in the members' logs for a connector that retries";
-  if (context.now - since <= suspectEngineMillis) return { message: overdue, damaged: false };
+  if (context.now - since <= suspectEngineMillis || isLastMajority(context))
+    return { message: overdue, damaged: false };
   const { metadata, spec } = context.cluster;
   const { name, namespace } = metadata;
   // Standalone Jet does not shut down until a hanging job has ended.

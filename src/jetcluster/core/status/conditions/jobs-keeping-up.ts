@@ -1,3 +1,4 @@
+import { silentSource } from "../../../../hazelcast/kafka-lag.ts";
 import { nameAndId } from "../../model/jobs/job-status-queries.ts";
 import { jobsWithoutDryRuns } from "../../model/jobs/managed-jobs.ts";
 import type { LoadState } from "../../model/load/assess-job-load.ts";
@@ -28,7 +29,7 @@ export function jobsKeepingUp(assessment: Assessment): ConditionResult {
     return { type, status: "False", reason: "FallingBehind", message };
   }
   if (names("Unknown")) {
-    const message = `There are not enough samples to assess these jobs: ${names("Unknown")}.`;
+    const message = `These jobs have too few samples, or neither a watermark nor a Kafka lag: ${names("Unknown")}.`;
     return { type, status: "Unknown", reason: "TooFewSamples", message };
   }
   if (names("BackPressured")) {
@@ -38,7 +39,7 @@ export function jobsKeepingUp(assessment: Assessment): ConditionResult {
     return { type, status: "Unknown", reason: "BackPressured", message };
   }
   if (names("CatchingUp")) {
-    const message = `These jobs have full queues, but their lag is falling: ${names("CatchingUp")}.`;
+    const message = `These jobs are behind, but their lag is falling: ${names("CatchingUp")}.`;
     return { type, status: "True", reason: "CatchingUp", message };
   }
   return { type, status: "True", reason: "KeepingUp", message: "No job is falling behind its input." };
@@ -52,6 +53,8 @@ function jobNamesByState(assessment: Assessment): (state: LoadState) => string {
     jobs
       .filter(({ id }) => (loads.get(id)?.state ?? "Unknown") === state)
       .map((job) => {
+        const source = silentSource(loads.get(job.id)?.measurements?.kafkaLag);
+        if (source !== undefined) return `${nameAndId(job)} (the Kafka brokers of "${source}" do not answer)`;
         const stage = loads.get(job.id)?.slowStage;
         return stage === undefined ? nameAndId(job) : `${nameAndId(job)} at the stage "${stage}"`;
       })

@@ -2,6 +2,7 @@ import type { ConditionReason } from "../../../../api/reasons/cluster-conditions
 import { isLedgerIdle } from "../../ledger/ledger.ts";
 import type { OperationKind } from "../../ledger/operation.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
+import { heldPods } from "../../model/pods/held-pods.ts";
 import { currentClusterSize, targetReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { healthy } from "../../plan/checks/cluster-health.ts";
 import type { Step } from "../../plan/step/step.ts";
@@ -35,7 +36,10 @@ export function ready(assessment: Assessment): ConditionResult {
         reason: operationReason(assessment),
         message: describeOperationProgress(assessment) ?? explainCheck(blockers),
       };
-    return { type, status, reason: blockers.check, message: explainCheck(blockers) };
+    // The reason is the STATUS column, in which a missing pod must not hide a total loss.
+    const shown =
+      (blockers.check === "PodsNotReady" && assessment.blockers.find(({ check }) => check === "StateLost")) || blockers;
+    return { type, status, reason: shown.check, message: explainCheck(shown) };
   }
   if (assessment.currentOperation) {
     const message = describeOperationProgress(assessment) ?? "The last step is being recorded.";
@@ -91,7 +95,7 @@ function aboutToAct({ message }: Pick<Extract<Step, { kind: "effect" }>, "messag
  * Acknowledging a loss does not count, because the status reports the loss until that write is done.
  */
 function isBookkeepingOnly(assessment: Assessment): boolean {
-  if (hasLoss(assessment.context, "Total")) return false;
+  if (hasLoss(assessment.context, "Total") || heldPods(assessment.context).length > 0) return false;
   if (assessment.step.kind !== "effect" || assessment.step.effect.kind !== "WriteLedger" || !hasDesiredSize(assessment))
     return false;
   const { ledger } = assessment.step.effect;

@@ -3,6 +3,8 @@
  * a job even if some state has no vertex or goes to the wrong one.
  */
 
+import { changedDefinitions, changedTopics } from "../../../../hazelcast/compare-sql-inputs.ts";
+import { incompatibleChanges } from "../../../../hazelcast/state-shape.ts";
 import type { Revision } from "../../ledger/ledger.ts";
 import { type RolloutContext, returnsToStableRevision, snapshotToCheck } from "../../model/job-context.ts";
 import type { Preparation } from "../../model/observation.ts";
@@ -22,6 +24,7 @@ export function stateFitsRevision(context: RolloutContext, preparation: Preparat
     (old && snapshotUndamaged(context, old)) ??
     everyVertexIsKept(context, preparation) ??
     generatedNamesAreStable(context, preparation) ??
+    shapeIsKept(context, preparation) ??
     sqlStateIsAccepted(context, preparation) ??
     (old && snapshotsComplete(context, old))
   );
@@ -40,7 +43,6 @@ export function startSnapshotExists({ rollout: { start }, engine }: RolloutConte
 function keepsGuarantee(context: RolloutContext, preparation: Preparation): JobBlocker | undefined {
   const observed = missingGuarantee(context, preparation);
   if (observed === undefined) return undefined;
-  const startFrom = { snapshot: null, empty: true, token: `revision-${context.rollout.revision.number}` };
   const isFromSnapshot = context.rollout.start.kind === "Snapshot";
   return {
     check: "NoGuarantee",
@@ -50,8 +52,14 @@ function keepsGuarantee(context: RolloutContext, preparation: Preparation): JobB
       ? "set spec.config.processingGuarantee"
       : "set spec.config.processingGuarantee for future upgrades; the command starts only this revision without state, " +
         "whereas spec.upgrade.mode FromScratch applies to all later ones too",
-    command: isFromSnapshot ? undefined : patchJobCommand(context.jetJob, { startFrom }),
+    command: isFromSnapshot ? undefined : startEmptyCommand(context),
   };
+}
+
+function startEmptyCommand({ jetJob, rollout }: RolloutContext): string {
+  return patchJobCommand(jetJob, {
+    startFrom: { snapshot: null, empty: true, token: `revision-${rollout.revision.number}` },
+  });
 }
 
 function missingGuarantee(context: RolloutContext, { guarantee }: Preparation): string | undefined {
@@ -59,27 +67,35 @@ function missingGuarantee(context: RolloutContext, { guarantee }: Preparation): 
   const old = rollout.start.kind === "Current" ? active : undefined;
   if (old?.details?.takesSnapshots === false)
     return "the running job has no processing guarantee, so it has no snapshot";
-  const hasState = snapshotToCheck(ledger, active) !== undefined;
+  const hasSnapshot = snapshotToCheck(ledger, active) !== undefined;
   // An adopted job may have started from an exported snapshot that the ledger does not know.
-  if (old?.status === "SUSPENDED" && !hasState && ledger.job?.verified) return "the suspended job has no snapshot";
-  if (old?.snapshotDelay === "Blocked" && !hasState && ledger.job?.verified) return "the blocked job has no snapshot";
-  return guarantee === "NONE" && (hasState || old) ? "the new revision has no processing guarantee" : undefined;
+  if (old?.status === "SUSPENDED" && !hasSnapshot && ledger.job?.verified) return "the suspended job has no snapshot";
+  if (old?.snapshotDelay === "Blocked" && !hasSnapshot && ledger.job?.verified)
+    return "the blocked job has no snapshot";
+  return guarantee === "NONE" && (hasSnapshot || old) ? "the new revision has no processing guarantee" : undefined;
 }
 
 function statefulVertices({ engine, rollout }: RolloutContext): string[] {
   return [...new Set([...engine.statefulVertices, ...(rollout.statefulVertices ?? [])])].sort();
 }
 
+/** Returns the stages whose state the new revision has no stage for. */
+export function droppedStages(context: RolloutContext, vertices: readonly string[]): string[] {
+  if (context.rollout.start.kind === "Empty") return [];
+  const kept = new Set(vertices);
+  return statefulVertices(context).filter((name) => !kept.has(name));
+}
+
 function everyVertexIsKept(context: RolloutContext, { vertices }: Preparation): JobBlocker | undefined {
   const { dropStateOf } = context.jetJob.spec.upgrade;
-  const known = new Set([...vertices, ...dropStateOf]);
-  const dropped = statefulVertices(context).filter((name) => !known.has(name));
+  const dropped = droppedStages(context, [...vertices, ...dropStateOf]);
   if (dropped.length === 0) return undefined;
+  const undo = context.jetJob.spec.sql ? "undo the change" : "give the stages their previous names with setName";
   return {
     check: "StateWouldBeDropped",
     observed: `the new revision has no stage for the state of ${quoted(dropped)}; its stages are ${quoted(vertices)}`,
     needed: "a stage of the same name for each stage that has state",
-    remedy: "give the stages their previous names with setName, or allow the loss in spec.upgrade.dropStateOf",
+    remedy: `${undo}, or allow the loss in spec.upgrade.dropStateOf`,
     command: patchJobCommand(context.jetJob, { upgrade: { dropStateOf: [...dropStateOf, ...dropped] } }),
   };
 }
@@ -109,22 +125,58 @@ function withoutNumber(name: string): string {
   return name.replace(/-\d+(-prepare)?$/, "$1");
 }
 
+/** After an engine upgrade, the program is the same, and a difference would come from the engine's own classes. */
+function shapeIsKept(context: RolloutContext, { shape = {} }: Preparation): JobBlocker | undefined {
+  const { ledger, active, rollout } = context;
+  const hasFailedEmpty = active?.status === "SUSPENDED" && snapshotToCheck(ledger, active) === undefined;
+  if (!hasState(context) || hasFailedEmpty || rollout.kind === "Resubmit") return undefined;
+  const changes = [
+    ...incompatibleChanges(previousRevision(context)?.shape ?? {}, shape),
+    ...compareSql(context, changedTopics),
+  ];
+  if (changes.length === 0) return undefined;
+  return {
+    check: "StateWouldBeDropped",
+    observed: `the state does not fit the new revision: ${changes.slice(0, 5).join("; ")}`,
+    needed: "the same windows, key types, state classes and topics in each stage that keeps its name",
+    remedy:
+      "undo the change; or, to drop only that state, rename the stage or mapping and allow the loss in spec.upgrade.dropStateOf; " +
+      "to keep it anyway, start from a named snapshot; the command starts this revision without any state",
+    command: startEmptyCommand(context),
+  };
+}
+
+function hasState({ ledger, rollout, active }: RolloutContext): boolean {
+  return snapshotToCheck(ledger, active) !== undefined || (active !== undefined && rollout.start.kind === "Current");
+}
+
+function compareSql(context: RolloutContext, compare: typeof changedTopics): string[] {
+  const { programs } = context.ledger;
+  const previous = previousRevision(context);
+  const before = previous?.shape && programs[previous.hash]?.sql;
+  const after = programs[context.rollout.revision.hash]?.sql;
+  return before && after ? compare(before, after) : [];
+}
+
 /** An SQL job's vertices keep their names when the statement changes, even if the state no longer fits. */
 function sqlStateIsAccepted(context: RolloutContext, { sqlState = [] }: Preparation): JobBlocker | undefined {
-  const { jetJob, ledger, rollout, active } = context;
+  const { jetJob, ledger, rollout } = context;
   const statementOf = (revision: Revision | undefined) => revision && ledger.programs[revision.hash]?.sql?.statement;
   const hasChanged = statementOf(previousRevision(context)) !== statementOf(rollout.revision);
-  const hasState = snapshotToCheck(ledger, active) !== undefined || (active && rollout.start.kind === "Current");
+  const changes = [...(hasChanged ? ["the statement has changed"] : []), ...compareSql(context, changedDefinitions)];
   const isUnkeyed = sqlState.includes("UnkeyedWindow");
   const value = acceptanceValue("keep-sql-state", rollout.revision.number);
-  if (!hasState || !(isUnkeyed || (hasChanged && sqlState.length > 0)) || isAccepted(jetJob, value)) return undefined;
+  if (!hasState(context) || !(isUnkeyed || (changes.length > 0 && sqlState.length > 0)) || isAccepted(jetJob, value))
+    return undefined;
   return {
     check: "SqlStateUnverified",
     observed: isUnkeyed
       ? "the statement has a window without a grouping key, so each open window would be emitted twice, in parts"
-      : "the statement has changed and has window or join state, and the operator cannot tell whether that state still fits",
+      : `${changes.slice(0, 5).join("; ")}, and the operator cannot tell whether the window or join state still fits`,
     needed: "your decision whether the SQL job keeps its state",
-    remedy: `accept it${isUnkeyed ? "" : " if the keys, windows and aggregates are unchanged"}, or start without state by setting spec.startFrom`,
+    remedy:
+      `accept it${isUnkeyed ? "" : " if the keys, windows and aggregates are unchanged"}, ` +
+      `or start without state by setting spec.startFrom: ${startEmptyCommand(context)}`,
     ...offerAcceptance(jetJob, value),
   };
 }

@@ -4,7 +4,7 @@ import { snapshotCopyName } from "../../../../api/jetjob/labels-annotations-and-
 import { isStillTransient } from "../../ledger/ledger.ts";
 import { availableMillisSince, findHelper, type RolloutContext } from "../../model/job-context.ts";
 import type { EngineJob } from "../../model/observation.ts";
-import { stateFitsRevision } from "../checks/state-fits-revision.ts";
+import { droppedStages, stateFitsRevision } from "../checks/state-fits-revision.ts";
 import { act, type EffectStep, inProgress, type JobStep, normal, record, warning } from "../step/step.ts";
 import { suspendJob } from "../stop-job.ts";
 import { unusedPreparation } from "./prepare.ts";
@@ -65,7 +65,9 @@ function checkCopy(context: RolloutContext, snapshot: string, snapshotId: number
     const statefulVertices = [...context.engine.statefulVertices];
     return record(context, backToPreparing(context, { statefulVertices }), refusal.observed, warning(refusal.check));
   }
-  const rollout = atStep(context, "Canceling", { copied: { snapshot, snapshotId }, failure: undefined });
+  const dropped = droppedStages(context, preparation.vertices);
+  const revision = { ...context.rollout.revision, ...(dropped.length > 0 && { droppedStages: dropped }) };
+  const rollout = atStep(context, "Canceling", { revision, copied: { snapshot, snapshotId }, failure: undefined });
   // The old revision wrote the copy, so no earlier one may be rolled back to it.
   return record(
     context,

@@ -9,7 +9,7 @@ import type { EngineJob, HelperFacts, Preparation } from "../../model/observatio
 import { isPrivateJar } from "../../model/program.ts";
 import { heldByCluster } from "../checks/cluster-available.ts";
 import { awaitTransition } from "../checks/job-in-transition.ts";
-import { stateFitsRevision } from "../checks/state-fits-revision.ts";
+import { droppedStages, stateFitsRevision } from "../checks/state-fits-revision.ts";
 import { uploadFits, uploadLimit } from "../checks/upload-fits.ts";
 import { jobLogsCommand } from "../step/kubectl-commands.ts";
 import {
@@ -228,9 +228,10 @@ export function awaitCopyPodTermination({ name }: HelperFacts): JobStep {
 
 function preparedRevision(
   context: RolloutContext,
-  { vertices, jarSha256, guarantee, mainEndedAt, xaSink }: Preparation,
+  { vertices, jarSha256, guarantee, mainEndedAt, xaSink, shape = {}, initialSnapshot }: Preparation,
 ): Revision {
   const { revision, preparation } = context.rollout;
+  const dropped = droppedStages(context, vertices);
   const pinnedImage = findHelper(context, preparation)?.pinnedImage ?? revision.pinnedImage;
   return {
     ...revision,
@@ -239,6 +240,9 @@ function preparedRevision(
     pinnedImage,
     mainEndedAt,
     xaSink,
+    shape,
+    initialSnapshot,
+    droppedStages: dropped.length > 0 ? dropped : undefined,
     takesSnapshots: guarantee !== "NONE",
   };
 }

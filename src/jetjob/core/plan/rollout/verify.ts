@@ -46,9 +46,16 @@ export function awaitProof(job: EngineJob): JobStep {
   return inProgress("Verifying", observed, `the new job's first ${proof}`);
 }
 
-export function hasProvenItself(context: JobContext, { details, status }: EngineJob, since: string): boolean {
-  if (details?.takesSnapshots !== false) return details?.snapshot !== undefined;
-  return status === "RUNNING" && availableMillisSince(context, since) >= stableRunMillis;
+export function hasProvenItself(context: JobContext, job: EngineJob, since: string): boolean {
+  if (job.details?.takesSnapshots !== false) return hasSnapshotOfWork(context, job);
+  return job.status === "RUNNING" && availableMillisSince(context, since) >= stableRunMillis;
+}
+
+/** A snapshot that is taken before the first item proves nothing, and commits no output. */
+function hasSnapshotOfWork({ ledger: { job } }: JobContext, engineJob: EngineJob | undefined): boolean {
+  const snapshot = engineJob?.details?.snapshot;
+  const isInitial = snapshot?.id === 0 && job?.revision.initialSnapshot && job.startedFrom === undefined;
+  return snapshot !== undefined && !isInitial;
 }
 
 export function verified({ ledger: { job } }: JobContext): Partial<JobLedger> {
@@ -78,7 +85,7 @@ export function recordAppliedStartFrom(context: JobContext): JobStep | undefined
   const { ledger, active } = context;
   const { job, rollout } = ledger;
   if (job?.startFrom === undefined || ledger.usedStartFrom?.includes(job.startFrom)) return undefined;
-  if (!active?.details?.snapshot && !job.completed) return undefined;
+  if (!hasSnapshotOfWork(context, active) && !job.completed) return undefined;
   // A rollback and a verification end by themselves, and a cancellation that may have been sent cannot be taken back.
   if (rollout && (rollout.kind === "Rollback" || !["Preparing", "Copying"].includes(rollout.step))) return undefined;
   const outdated = rollout?.startFrom === job.startFrom && {
@@ -115,7 +122,7 @@ export function recoverFromFailedStart(context: RolloutContext, job: EngineJob):
  * from the copy would repeat that output. The job is then kept.
  */
 export function stopFailedRevision(context: RolloutContext, job: EngineJob): JobStep | undefined {
-  if (job.details?.snapshot) {
+  if (hasSnapshotOfWork(context, job)) {
     const message = `revision ${context.ledger.job?.revision.number} has taken a snapshot, so it is not rolled back`;
     const change = { ...verified(context), ...withoutRejection(context), rollout: undefined };
     return record(context, change, message, warning("RollbackCanceled"));

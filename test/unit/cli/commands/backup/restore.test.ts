@@ -101,6 +101,20 @@ test("keeps waiting during a long download", async () => {
   expect(await restore(steps, "backup-1")).toMatchObject({ code: 0 });
 });
 
+test("returns when the cluster has started without one of its pods, but not before", async () => {
+  const orders = install(api);
+  const lacksPod = () => {
+    orders.status = {
+      observedGeneration: orders.metadata.generation ?? 0,
+      conditions: [condition("Ready", "False", "PodsNotReady")],
+    };
+  };
+  const lastOperation = { kind: "Start", result: "Succeeded", finishedAt: savedArchive.at } as const;
+  const steps = [() => fulfillRequest(orders), lacksPod, () => setLedger(formedLedger(3, { lastOperation }))];
+  expect(await restore(steps, "backup-2")).toMatchObject({ code: 0 });
+  expect(steps).toEqual([]);
+});
+
 test("only waits when it is run again during the start", async () => {
   const orders = install(api);
   const steps = [() => fulfillRequest(orders), () => setCondition(orders, "Stalled", "TooFewForJobs")];

@@ -130,6 +130,13 @@ describe("the recommendation for five members, when the scale-down delay has pas
       "rebalance()",
     ],
     ["a blocked sink", { point: lagging(1) }, 5, "WatermarkStalled", "orders"],
+    [
+      "a Kafka job with fifty times too much input",
+      { point: (second) => ({ itemsPerSecond: 100, kafkaLag: [{ source: "orders", records: 5_000 * second }] }) },
+      9,
+      "Overloaded",
+      "orders",
+    ],
     ["garbage collection", { point: lagging(0.2), cpu: { garbageCollection: 0.3 } }, 5, "GarbageCollection", "30%"],
     ["unknown pauses", { point: lagging(0.2), cpu: { garbageCollection: undefined } }, 9, "Overloaded", "125%"],
     ["a queue that cannot migrate", { point: lagging(0.2), facts: withLargeQueue }, 5, "AtMaxReplicas", "heap"],

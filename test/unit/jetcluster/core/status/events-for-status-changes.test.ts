@@ -64,3 +64,12 @@ describe("events for status changes", () => {
     expect(eventsForStatusChange(before, after).map(({ type, reason }) => `${type} ${reason}`)).toEqual(events);
   });
 });
+
+test("a total loss gets an event, whatever Ready says", () => {
+  const loss = { reason: "StateLost", message: "All members were replaced." };
+  const conditions = [
+    { type: "StateLost", status: "True" as const, lastTransitionTime: "2026-01-01T00:00:00Z", ...loss },
+  ];
+  expect(eventsForStatusChange({}, { conditions })).toEqual([{ type: "Warning", ...loss }]);
+  expect(eventsForStatusChange({ conditions }, { conditions })).toEqual([]);
+});

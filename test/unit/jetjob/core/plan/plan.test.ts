@@ -1,6 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
 import { planJob } from "../../../../../src/jetjob/core/plan/plan.ts";
+import { skipBadRecordsOption } from "../../../../../src/jetjob/core/plan/suspend-and-resume.ts";
+import { naming } from "../../../../naming.ts";
 import {
   type Change,
   canceled,
@@ -271,6 +273,14 @@ describe("a submission with an unknown outcome", () => {
 
   test("is reported after the third time", () => {
     expect(commands(loseSubmission(loseSubmission(sent)))).toEqual(["wait SubmissionFailed"]);
+  });
+});
+
+test("the remedy for an SQL job that fails on a Kafka record names the option that skips it", () => {
+  const running = settle(created, { spec: sql("alerts") });
+  const error = 'JsonParseException: Unrecognized token oops, in the stage "Kafka[orders]"';
+  expect(planJob(settle(running, { job: failed(error) }))).toMatchObject({
+    for: { remedy: naming(skipBadRecordsOption) },
   });
 });
 

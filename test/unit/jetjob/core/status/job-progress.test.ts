@@ -4,6 +4,7 @@ import { status as statusSchema } from "../../../../../src/api/jetjob/status.ts"
 import { nextJobFlow } from "../../../../../src/hazelcast/job-flow.ts";
 import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
 import { planJob } from "../../../../../src/jetjob/core/plan/plan.ts";
+import { describeMissingInput } from "../../../../../src/jetjob/core/status/flow-status.ts";
 import { buildJobStatus } from "../../../../../src/jetjob/core/status/status.ts";
 import { currentJobError } from "../../../../../src/views/jet-job-summaries.ts";
 import { naming } from "../../../../naming.ts";
@@ -32,7 +33,7 @@ const graph = graphOf(["source>count", `count>${sink}`]);
 type Counts = (second: number) => readonly [number, number, number];
 
 /** Samples the job every ten seconds, and returns the last observation and each status that had to be written. */
-function watch(start: JobObservation, seconds: number, counts: Counts) {
+function watch(start: JobObservation, seconds: number, counts: Counts, kafkaLag?: number | "NoAnswer") {
   const writes: JetJobStatus[] = [];
   let last = start;
   while (last.now < start.now + 1_000 * seconds) {
@@ -40,7 +41,7 @@ function watch(start: JobObservation, seconds: number, counts: Counts) {
     const [read, passed, written] = counts(second);
     const sample = sampleAt(second, [
       // The source has received its state from a snapshot.
-      { vertex: "source", items: 7, emitted: new Map([[0, read]]) },
+      { vertex: "source", items: 7, emitted: new Map([[0, read]]), ...(kafkaLag !== undefined && { kafkaLag }) },
       { vertex: "count", items: passed, emitted: new Map([[0, passed]]) },
       { vertex: sink, items: written },
     ]);
@@ -100,6 +101,31 @@ describe("a healthy job", () => {
   });
 });
 
+describe("a job that reads Kafka", () => {
+  test("shows its lag, and causes no further write while it is idle", () => {
+    const { writes } = watch(unguarded, 3_600, silent, 0);
+    expect(writes.map(({ flow }) => flow?.items?.kafkaLag)).toEqual([[{ source: "source", records: 0 }]]);
+  });
+
+  test("publishes the beginning and the end of a backlog within half a minute, but no small change", () => {
+    const lagAfter = (before: number, after: number) =>
+      watch(watch(stable, 10, flowing, before).last, 30, flowing, after).last.jetJob.status?.flow?.items?.kafkaLag?.[0]
+        ?.records;
+    expect([lagAfter(0, 1_200), lagAfter(1_200, 0), lagAfter(0, 50)]).toEqual([1_200, 0, 0]);
+  });
+
+  test("reports a silent source at once although items still flow", () => {
+    const { writes } = watch(watch(stable, 20, flowing, 5).last, 10, flowing, "NoAnswer");
+    expect(writes.at(-1)?.flow?.items?.kafkaLag).toEqual([{ source: "source" }]);
+  });
+
+  test("says that its brokers do not answer, until they do", () => {
+    const { last } = watch(watch(stable, 20, flowing, 5).last, 30, () => [20, 20, 20], "NoAnswer");
+    expect(describeMissingInput(statusOf(last).flow)).toEqual(naming('"source" do not answer'));
+    expect(watch(last, 10, flowing, 5).states).toEqual(["Running Flowing"]);
+  });
+});
+
 describe.each([
   ["SnapshotsOverdue", stable, { snapshotsOverdueSince: stable.now + 2_000 }],
   ["StageBlocked", unguarded, {}],
@@ -110,6 +136,7 @@ describe.each([
     const status = statusOf(blocked);
     expect(conditionOf(status, "Ready")).toMatchObject({ status: "False", reason, message: naming("jdbcSink") });
     expect(conditionOf(status, "Stalled")?.status).toBe("True");
+    expect(status.blockedBy?.[0]?.remedy).toEqual(naming("kubectl exec", "kill -3", "cut -d/ -f3)'"));
     expect(JSON.stringify(status)).not.toContain("hunter2");
   });
 

@@ -7,6 +7,7 @@ import type { ClusterContext } from "../../../model/cluster-context.ts";
 import { isJobStuck, isSkippedAsStuck } from "../../../model/jobs/detect-stuck-jobs.ts";
 import type { JobFacts } from "../../../model/jobs/engine-job-facts.ts";
 import { jobById, nameAndId, unfinishedJobs } from "../../../model/jobs/job-status-queries.ts";
+import { heldPods } from "../../../model/pods/held-pods.ts";
 import { stopPolicy } from "../../../model/spec/deletion-waivers.ts";
 import type { Blocker } from "../../step/step.ts";
 import { healthy } from "../cluster-health.ts";
@@ -27,6 +28,7 @@ export function readyToArchive(because: StopReason | undefined): readonly Gate[]
 }
 
 const retryMillis: Millis = 60_000;
+const heldRetryMillis: Millis = 20_000;
 
 /**
  * Enforces a pause after an aborted stop, because jobs make no progress if they are suspended and resumed repeatedly.
@@ -35,13 +37,16 @@ export const retryDelayElapsed: Gate = (context) => {
   const last = context.ledger?.lastOperation;
   if (last?.kind !== "Stop" || last.result !== "Abandoned") return undefined;
   // A timestamp far in the future means that the clock has been reset since.
-  if (Math.abs(context.now - Date.parse(last.finishedAt)) > retryMillis) return undefined;
+  if (
+    Math.abs(context.now - Date.parse(last.finishedAt)) > (heldPods(context).length > 0 ? heldRetryMillis : retryMillis)
+  )
+    return undefined;
   const unreadable = runningProtectionMet(context.replicas)(context);
   if (unreadable) return { ...unreadable, remedy: `set spec.suspend to false and ${unreadable.remedy}; then stop it` };
   return {
     check: "SaveFailed",
     observed: `the last attempt failed${last.message === undefined ? "" : `: ${last.message}`}`,
-    needed: "a pause of a minute between two attempts",
+    needed: "a pause of up to a minute between two attempts",
     remedy: "wait: the operator retries the stop; if it fails again, follow the advice in the error message",
   };
 };

@@ -156,15 +156,15 @@ test("the status names the restored moment once the jobs may resume, but not aft
   expect(lastRestore(release({ ...starting, pendingRestore: undefined }))).toBeUndefined();
 });
 
-test("an accepted restore that needs more members continues when the user raises spec.replicas", () => {
+test("an automatic restore that needs more members stops none, and continues when the user raises spec.replicas", () => {
   const archive = { ...backup, live: { jobs: 1, quorum: 4 } };
-  const accepted = { ...accepting("restore-archive"), spec: archiveMode };
-  const ledger = finishStop(writtenLedger(lost({ archive }, accepted)), ago(0));
-  const stopped = (replicas: number, generation: number) =>
-    running(
-      {},
-      { size: 0, ledger, spec: { ...archiveMode, replicas }, metadata: { ...accepted.metadata, generation } },
-    );
-  expect(summarizeStep(plan(stopped(3, 1)))).toBe("blocked TooFewForJobs");
-  expect(writtenLedger(stopped(5, 2)).operation).toMatchObject({ kind: "Start", to: 5, archive: backup.nonce });
+  const tooSmall = lost({ archive });
+  expect(summarizeStep(plan(tooSmall))).toBe("blocked TooFewForJobs");
+  const spec = { ...tooSmall.cluster.spec, replicas: 5 };
+  const ledger = finishStop(writtenLedger(lost({ archive }, { spec })), ago(0));
+  expect(writtenLedger(running({}, { size: 0, ledger, spec })).operation).toMatchObject({
+    kind: "Start",
+    to: 5,
+    archive: backup.nonce,
+  });
 });

@@ -105,9 +105,9 @@ const rows: [string, Case, string][] = [
     "blocked ArchiveVolumeMissing",
   ],
   [
-    "leaves the check of its size to the start",
+    "checks its size before it stops a member",
     accepted({ ledger: lostWith(highQuorumArchive) }),
-    "Scale 3→0 Stop/Halting Q3",
+    "blocked TooFewForJobs",
   ],
   [
     "restores with fewer members if a lower job quorum is accepted",

@@ -125,6 +125,18 @@ describe("the status", () => {
   };
   const protectedJob = { ...managedJob, protected: true, quorum: 2 };
 
+  test("reports no loss for a dry run that has outlived its JetJob, but does for a user's job of that name", () => {
+    const stateLost = (snapshot: string) => {
+      const job = {
+        ...dryRun,
+        name: "gone.check",
+        statement: `CREATE JOB "gone.check" OPTIONS ('initialSnapshotName'='${snapshot}')`,
+      };
+      return statusOf(withJetJob({ ...backedUp, jobs: [protectedJob, job] })).condition("StateLost")?.status;
+    };
+    expect([stateLost("jet-operator-dry-run-1"), stateLost("mine")]).toEqual(["False", "True"]);
+  });
+
   test.each([
     ["known", jetJobs({})],
     ["being listed", loading],

@@ -120,3 +120,11 @@ describe("members that were replaced before the operator saw them missing", () =
     expect(step).not.toMatchObject({ effect: { ledger: { partLost: expect.anything() } } });
   });
 });
+
+test("a missing pod does not hide a total loss in the reason of Ready", () => {
+  const stateLost = { at: new Date(now).toISOString(), jobs: [] };
+  const ledger = formedLedger(3, { members: [0, 1].map(uuidAt), stateLost });
+  const observation = observe({ size: 3, ledger, pod: { 2: notStarted }, subclusters: [[0, 1]] });
+  const { conditions } = buildStatus(assess(observation, plan(observation)));
+  expect(conditions?.find(({ type }) => type === "Ready")).toMatchObject({ status: "False", reason: "StateLost" });
+});

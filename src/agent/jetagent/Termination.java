@@ -1,0 +1,141 @@
+package jetagent;
+
+import com.hazelcast.client.Client;
+import com.hazelcast.client.ClientListener;
+import com.hazelcast.cluster.ClusterState;
+import com.hazelcast.core.HazelcastException;
+import com.hazelcast.core.HazelcastInstance;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps a member running after SIGTERM until it may leave, so that the operator can save a cluster whose pods were
+ * deleted together.
+ *
+ * <p>The operator gives an instruction as a label of a client connection, and reads the answer from a system property.
+ * Both are local to the member and work in every cluster state. They need no further port, and store no data.
+ */
+final class Termination implements ClientListener {
+    private static final String STATE_PROPERTY = "jetoperator.termination";
+    private static final String LABEL_PREFIX = "jet-operator.io/";
+    /** The pods of one command get their signals within this time. */
+    private static final long SIMULTANEOUS_MILLIS = 1_000;
+    /** A working operator needs much less time to object to a leave. */
+    private static final long OBJECTION_MILLIS = 3_000;
+    /** This covers a restart of the operator, which may have been deleted by the same command. */
+    private static final long OPERATOR_MILLIS = 30_000;
+    /** The operator repeats a hold in every reconcile. */
+    private static final long HOLD_MILLIS = 120_000;
+
+    private static volatile Termination instance;
+
+    private enum Instruction {
+        HOLD,
+        ALLOW,
+        LEAVE
+    }
+
+    private final HazelcastInstance member;
+    private final OtherMembers others;
+    private Instruction instruction;
+    private long instructedAt;
+
+    private Termination(HazelcastInstance member) {
+        this.member = member;
+        this.others = new OtherMembers(member);
+    }
+
+    static void register(HazelcastInstance member) {
+        if ("false".equals(System.getProperty("jetoperator.hold"))) {
+            return;
+        }
+        Termination termination = new Termination(member);
+        member.getClientService().addClientListener(termination);
+        instance = termination;
+        System.setProperty(STATE_PROPERTY, "staying");
+    }
+
+    /** Returns when the member may leave, and after the limit at the latest. */
+    static void awaitRelease(long limitSeconds) throws Exception {
+        try {
+            if (instance != null) {
+                instance.await(TimeUnit.SECONDS.toMillis(limitSeconds));
+            }
+        } finally {
+            System.setProperty(STATE_PROPERTY, "leaving");
+        }
+    }
+
+    private void await(long limitMillis) throws Exception {
+        long signaledAt = millis();
+        boolean isAnnounced = false;
+        while (millis() - signaledAt < limitMillis
+                && member.getLifecycleService().isRunning()
+                && !mayLeave(millis() - signaledAt)) {
+            if (!isAnnounced && millis() - signaledAt > OBJECTION_MILLIS) {
+                isAnnounced = true;
+                System.out.println("This member has received SIGTERM, and waits for the operator to save the cluster.");
+            }
+            synchronized (this) {
+                wait(200);
+            }
+        }
+        if (millis() - signaledAt >= limitMillis) {
+            reactivateForHandover();
+        }
+    }
+
+    /** The operator has not finished its stop, and a member that leaves a quiesced cluster takes its data with it. */
+    private void reactivateForHandover() throws Exception {
+        if (member.getCluster().getClusterState() == ClusterState.ACTIVE || !others.isAnyStaying()) {
+            return;
+        }
+        Agent.within(20, () -> {
+            // The other deleted members try the same, and only one change can hold the cluster's lock.
+            while (member.getCluster().getClusterState() != ClusterState.ACTIVE) {
+                try {
+                    member.getCluster().changeClusterState(ClusterState.ACTIVE);
+                } catch (HazelcastException | IllegalStateException refused) {
+                    Thread.sleep(500);
+                }
+            }
+            return null;
+        });
+    }
+
+    private boolean mayLeave(long waitedMillis) {
+        boolean isActive = member.getCluster().getClusterState() == ClusterState.ACTIVE;
+        synchronized (this) {
+            long age = millis() - instructedAt;
+            if (instruction == Instruction.HOLD) {
+                // The save of a quiesced cluster continues without the operator.
+                return isActive && age > HOLD_MILLIS;
+            }
+            // The pods of a JetCluster that was deleted without its children keep running after their release.
+            if (instruction != null && age < OPERATOR_MILLIS) {
+                return instruction == Instruction.LEAVE || waitedMillis >= SIMULTANEOUS_MILLIS;
+            }
+        }
+        return waitedMillis >= OPERATOR_MILLIS || (waitedMillis >= OBJECTION_MILLIS && isActive && others.areStaying());
+    }
+
+    @Override
+    public synchronized void clientConnected(Client client) {
+        for (Instruction each : Instruction.values()) {
+            if (client.getLabels().contains(LABEL_PREFIX + each.name().toLowerCase(Locale.ROOT))) {
+                instruction = each;
+                instructedAt = millis();
+                notifyAll();
+            }
+        }
+    }
+
+    @Override
+    public void clientDisconnected(Client client) {
+        // An instruction outlasts its connection.
+    }
+
+    static long millis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+}

@@ -1,0 +1,48 @@
+/** Tells the user of `submit` what became of the job's state, and what the operator has warned about. */
+
+import type { JetJob } from "../../api/jetjob/jet-job.ts";
+import { ApiError } from "../../kube/errors.ts";
+import type { KubeObject } from "../../kube/resource-types.ts";
+import { resources } from "../../kube/resource-types.ts";
+import type { KubeEvent } from "../../views/kubernetes-events.ts";
+import { occurrenceCount } from "../../views/kubernetes-events.ts";
+import type { Session } from "../api-server-session.ts";
+
+/** @returns undefined if no revision was submitted */
+export function describeState(before: JetJob, { status }: JetJob): string | undefined {
+  const [newest] = status?.revisions ?? [];
+  if (!newest || newest.jobId === before.status?.revisions?.[0]?.jobId) return undefined;
+  const { revision, startedFrom, droppedState } = newest;
+  if (status?.blockedBy?.[0]?.check === "RolledBack")
+    return `State: rolled back to revision ${revision}, ${startedFrom ? `from the snapshot ${startedFrom}` : "which started empty"}.`;
+  if (startedFrom === undefined) return "State: started empty.";
+  return droppedState === undefined
+    ? `State: kept, from the snapshot ${startedFrom}.`
+    : `State: partly dropped. That of ${droppedState} is gone, and the rest is from the snapshot ${startedFrom}.`;
+}
+
+/** Counts the JetJob's warnings by their text. Counts are compared instead of times, because this machine's clock may differ. */
+export async function countWarnings({ client, namespace }: Session, name: string): Promise<Map<string, number>> {
+  const fieldSelector = `involvedObject.kind=JetJob,involvedObject.name=${name},type=Warning`;
+  const counts = new Map<string, number>();
+  try {
+    const { items } = await client.list<KubeObject & KubeEvent>(resources.events, { namespace, fieldSelector });
+    for (const event of items) {
+      const text = `Warning: ${event.reason}: ${event.message}`;
+      counts.set(text, (counts.get(text) ?? 0) + occurrenceCount(event));
+    }
+  } catch (error) {
+    // A submission needs no permission to list events.
+    if (!(error instanceof ApiError)) throw error;
+  }
+  return counts;
+}
+
+export async function newWarnings(
+  session: Session,
+  name: string,
+  before: ReadonlyMap<string, number>,
+): Promise<string[]> {
+  const counts = [...(await countWarnings(session, name))];
+  return counts.filter(([text, count]) => count > (before.get(text) ?? 0)).map(([text]) => text);
+}

@@ -1,0 +1,145 @@
+/** Deletes member pods while a client writes and an exactly-once job runs. Each test continues with the previous one's cluster. */
+
+import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
+import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
+import type { History } from "../../chaos/history.ts";
+import type { Writers } from "../../chaos/writers.ts";
+import { startWriters } from "../../chaos/writers.ts";
+import { clusterHost } from "../../cluster/cluster.ts";
+import { run } from "../../cluster/run.ts";
+import { cleanCluster, nextReader } from "../support/archive/archived-clusters.ts";
+import type { EngineClient } from "../support/clients/clients.ts";
+import { testedJob } from "../support/jobs/jet-jobs.ts";
+import { connectionTarget } from "../support/jobs/job-cluster.ts";
+import {
+  expectExactlyOnce,
+  jetJobClusterSpec,
+  uploadVersionedJar,
+  versionedSpec,
+} from "../support/jobs/versioned-job.ts";
+import { forbidPod } from "../support/kubernetes/forbid-pod.ts";
+import { deleteMemberPods } from "../support/members/delete-member-pods.ts";
+import { newestEngine } from "../support/members/engines.ts";
+import type { TestedCluster } from "../support/members/jet-clusters.ts";
+import { condition } from "../support/members/jet-clusters.ts";
+import { operatorFor, printState } from "../support/operator/operator-for.ts";
+import type { Release } from "../support/operator/operator-release.ts";
+
+const namespace = "jet-e2e-deleted-pods";
+const heap = { resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "1Gi" } } };
+const history: Pick<History, "writes"> = { writes: [] };
+const waitMessage = "waits for the operator to save the cluster";
+let stock = { entries: 0, length: 20_000 };
+let operator: Release;
+let cluster: TestedCluster;
+let client: EngineClient;
+let writers: Writers;
+
+function apply(replicas: number, more: JetClusterSpecInput = {}) {
+  const spec = jetJobClusterSpec(newestEngine, replicas);
+  return cluster.apply({ ...spec, ...heap, jvm: { heapPercent: 25 }, ...more });
+}
+
+/** Fills 40% of each heap of 256 MiB, of which the engine itself takes about 25 MB. */
+async function fillHeaps(replicas: number): Promise<void> {
+  await apply(replicas);
+  await cluster.ready(replicas);
+  stock = { ...stock, entries: (4_200 * replicas) / Math.min(2, replicas) };
+  await client.fill("stock", stock);
+}
+
+async function expectNothingLost(replicas: number): Promise<void> {
+  await cluster.ready(replicas);
+  await writers.waitForProgress();
+  const acknowledged = history.writes.map(({ key }) => key);
+  const found = new Set(await writers.readKeys());
+  expect(acknowledged.filter((key) => !found.has(key))).toEqual([]);
+  expect(await client.differing("stock", stock)).toBe(0);
+  await expectExactlyOnce(client, "counter", ["v1"]);
+  expect(condition(await cluster.read(), "StateLost")?.status).toBe("False");
+}
+
+async function logOfDeletion(remove: () => Promise<unknown>): Promise<string> {
+  const [log] = await Promise.all([cluster.kubectl("logs", "--follow", "orders-0"), remove()]);
+  return log;
+}
+
+beforeAll(async () => {
+  operator = await operatorFor(namespace, { name: "deleted-pods", version: newestEngine });
+  cluster = await cleanCluster(namespace, "orders");
+  await apply(1);
+  await uploadVersionedJar(cluster, newestEngine);
+  const job = testedJob(cluster, "counter", () => operator);
+  await job.apply(versionedSpec(job.name, { version: "v1", rate: 2 }));
+  await job.ready();
+  client = await nextReader(undefined, connectionTarget(cluster, newestEngine));
+  writers = startWriters([client], history);
+});
+beforeEach(() => onTestFailed(() => printState(cluster, operator)));
+afterAll(async () => {
+  writers?.[Symbol.dispose]();
+  await operator?.end();
+});
+
+test("the only pod is saved", async () => {
+  await fillHeaps(1);
+  expect(await logOfDeletion(() => deleteMemberPods(cluster))).toContain(waitMessage);
+  await expectNothingLost(1);
+});
+
+test("a save finishes although the operator is killed during it", async () => {
+  const idField = "-o=jsonpath={.status.containerStatuses[0].containerID}";
+  const id = await clusterHost.kubectl(["get", "pod", "-n", operator.namespace, await operator.pod(), idField]);
+  const container = id.trim().replace("containerd://", "");
+  const deletion = deleteMemberPods(cluster);
+  await cluster.waitFor("the save", ({ status }) =>
+    ["Quiescing", "Saving", "Halting"].includes(status?.operation?.step ?? ""),
+  );
+  await run(clusterHost.enter(["/usr/bin/ctr", "-n", "k8s.io", "tasks", "kill", "--signal", "SIGKILL", container]));
+  await deletion;
+  await expectNothingLost(1);
+});
+
+test("the last majority is saved when its pods are deleted four seconds apart", async () => {
+  // The data fits on one member, so only the majority is a reason to save.
+  await apply(3);
+  await cluster.ready(3);
+  const admitPod = await forbidPod(cluster, 2);
+  try {
+    await cluster.waitFor("the absence", (now) => /no room/.test(condition(now, "Ready")?.message ?? ""));
+    expect(await logOfDeletion(() => deleteMemberPods(cluster, { intervalMillis: 4_000 }))).toContain(waitMessage);
+  } finally {
+    await admitPod();
+  }
+  await expectNothingLost(3);
+});
+
+test.each([
+  { count: 3, replicas: 3, intervalMillis: 0 },
+  { count: 3, replicas: 3, intervalMillis: 2_000 },
+  { count: 4, replicas: 5, intervalMillis: 0 },
+  { count: 4, replicas: 5, intervalMillis: 2_000 },
+])("deleting $count of $replicas pods, $intervalMillis ms apart, loses nothing", async ({ replicas, ...deletion }) => {
+  await fillHeaps(replicas);
+  await deleteMemberPods(cluster, deletion);
+  await expectNothingLost(replicas);
+});
+
+test("one of five pods hands its data over without a save", async () => {
+  const { status } = await cluster.read();
+  await deleteMemberPods(cluster, { count: 1 });
+  await expectNothingLost(5);
+  expect((await cluster.read()).status?.archive).toEqual(status?.archive);
+});
+
+test("a save that five seconds of grace cut short is reported as a loss", async () => {
+  const { status } = await cluster.read();
+  await deleteMemberPods(cluster, { graceSeconds: 5 });
+  const lost = await cluster.waitFor("the loss", (now) => condition(now, "StateLost")?.status === "True");
+  expect(lost.status?.archive?.generation).toBe(status?.archive?.generation);
+});
+
+test("a deletion of the JetCluster that is not graceful holds no member", async () => {
+  await apply(5, { deletion: { graceful: false } });
+  expect(await logOfDeletion(() => cluster.kubectl("delete", "jetcluster", "orders"))).not.toContain(waitMessage);
+});

@@ -1,0 +1,82 @@
+import com.hazelcast.core.Hazelcast;
+import com.hazelcast.jet.config.JobConfig;
+import com.hazelcast.jet.config.ProcessingGuarantee;
+import com.hazelcast.jet.kafka.KafkaSources;
+import com.hazelcast.jet.pipeline.*;
+import java.util.*;
+import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.clients.producer.*;
+import org.apache.kafka.common.serialization.*;
+
+/** Writes topics and submits jobs that read them. It runs inside a test member. */
+public class KafkaJobs {
+    private static final Map<String, Integer> WRITTEN = new HashMap<>();
+
+    public static Object run(String[] command) throws Exception {
+        switch (command[0]) {
+            case "create":
+                try (Admin admin = Admin.create(settings())) {
+                    return admin.createTopics(List.of(new NewTopic(command[1], Integer.parseInt(command[2]), (short) 1))).all().get();
+                }
+            case "write":
+                return write(command[1], Integer.parseInt(command[2]), command[3].equals("null") ? null : command[3], command.length > 4);
+            case "cancel":
+                Hazelcast.getAllHazelcastInstances().iterator().next().getJet().getJobs().stream()
+                        .filter(job -> !job.getStatus().isTerminal())
+                        .forEach(job -> job.cancel());
+                return "canceled";
+            default:
+                return read(command[1], Long.parseLong(command[2]), Long.parseLong(command[3]), Arrays.copyOfRange(command, 4, command.length));
+        }
+    }
+
+    private static Properties settings(String... more) {
+        Properties settings = new Properties();
+        settings.put("bootstrap.servers", "localhost:9092");
+        for (String each : more) settings.put(each.split("=", 2)[0], each.split("=", 2)[1].replace('+', ' '));
+        return settings;
+    }
+
+    /** A # in the value stands for the record's number. An uncommitted transaction stays open for the rest of the test. */
+    private static Object write(String topic, int count, String value, boolean isUncommitted) {
+        Properties settings = isUncommitted ? settings("transactional.id=open", "transaction.timeout.ms=900000") : settings();
+        Producer<Integer, String> producer = new KafkaProducer<>(settings, new IntegerSerializer(), new StringSerializer());
+        if (isUncommitted) {
+            producer.initTransactions();
+            producer.beginTransaction();
+        }
+        int first = WRITTEN.merge(topic, count, Integer::sum) - count;
+        for (int key = first; key < first + count; key++) {
+            producer.send(new ProducerRecord<>(topic, key, value == null ? null : value.replace("#", "" + key)));
+        }
+        producer.flush();
+        if (!isUncommitted) producer.close();
+        return count;
+    }
+
+    /** The source and the sink take this long for each record. The setting "snapshot" gives the job a guarantee, and may name its initial state. */
+    private static String read(String topic, long sourceMillis, long sinkMillis, String... more) {
+        Properties settings = settings(more);
+        String snapshot = (String) settings.remove("snapshot");
+        settings.putIfAbsent("auto.offset.reset", "earliest");
+        settings.put("key.deserializer", IntegerDeserializer.class.getName());
+        settings.put("value.deserializer", StringDeserializer.class.getName());
+        Pipeline pipeline = Pipeline.create();
+        pipeline.readFrom(KafkaSources.kafka(settings, record -> pause(sourceMillis), topic))
+                .withoutTimestamps()
+                .setName("input")
+                .setLocalParallelism(1)
+                .writeTo(SinkBuilder.sinkBuilder("output", context -> 0).receiveFn((state, item) -> pause(sinkMillis)).build());
+        // The class gives the job a class loader of its own.
+        JobConfig config = new JobConfig().addClass(KafkaJobs.class);
+        if (snapshot != null) {
+            config.setProcessingGuarantee(ProcessingGuarantee.EXACTLY_ONCE).setInitialSnapshotName(snapshot.isEmpty() ? null : snapshot);
+        }
+        return Hazelcast.getAllHazelcastInstances().iterator().next().getJet().newJob(pipeline, config).getIdString();
+    }
+
+    private static Long pause(long millis) throws InterruptedException {
+        if (millis > 0) Thread.sleep(millis);
+        return millis;
+    }
+}

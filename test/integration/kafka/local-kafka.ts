@@ -1,0 +1,69 @@
+/** Runs a Kafka broker beside the test's members, in the test's own network namespace. */
+
+import { spawn } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { run } from "../../cluster/run.ts";
+import { cachedPath } from "../../images/image-cache.ts";
+import { contentKey } from "../../images/image-writer.ts";
+import { copyMavenDependencies, mavenArtifact } from "../../images/maven.ts";
+import { sqlJar } from "../archive/shop-classes.ts";
+import { engineClassPath } from "../engine/members.ts";
+
+const brokerFile = (name: string) => join(import.meta.dirname, "../../images/kafka", name);
+
+export const kafkaConnector = () =>
+  mavenArtifact("com.hazelcast.jet:hazelcast-jet-kafka:5.6.0:jar:jar-with-dependencies", console.log);
+
+export function brokerLibraries(): Promise<string> {
+  const pom = brokerFile("pom.xml");
+  return cachedPath("kafka-libraries", contentKey([], [pom]), "", (target) => copyMavenDependencies(pom, target));
+}
+
+/** What a 5.7.0 member needs for its `kafka` command. */
+export async function kafkaJobsClassPath(): Promise<string[]> {
+  const source = join(import.meta.dirname, "java/KafkaJobs.java");
+  const libraries = [
+    await kafkaConnector(),
+    await sqlJar("5.7.0"),
+    join(await brokerLibraries(), "slf4j-api-1.7.36.jar"),
+  ];
+  const classes = await cachedPath("kafka-jobs", contentKey([], [source]), "", async (target) => {
+    await run([
+      "javac",
+      "-proc:none",
+      "-cp",
+      [await engineClassPath("5.7.0"), ...libraries].join(":"),
+      "-d",
+      target,
+      source,
+    ]);
+  });
+  return [...libraries, classes];
+}
+
+/** It does not wait for the broker, because Kafka's clients do. */
+export async function startLocalKafka() {
+  const directory = mkdtempSync(join(tmpdir(), "jet-kafka-"));
+  const config = join(directory, "server.properties");
+  const settings = readFileSync(brokerFile("server.properties"), "utf8");
+  writeFileSync(config, settings.replaceAll("//kafka:", "//localhost:").replace("/tmp/kafka", join(directory, "log")));
+  const options = [
+    "-Xmx256m",
+    "-XX:+UseSerialGC",
+    "-XX:TieredStopAtLevel=1",
+    "-cp",
+    join(await brokerLibraries(), "*"),
+  ];
+  await run(["java", ...options, "kafka.tools.StorageTool", "format", "-t", "amV0LW9wZXJhdG9yLWUyZQ", "-c", config]);
+  const broker = spawn("setpriv", ["--pdeathsig=KILL", "java", ...options, "kafka.Kafka", config], { stdio: "ignore" });
+  return {
+    freeze: () => broker.kill("SIGSTOP"),
+    thaw: () => broker.kill("SIGCONT"),
+    [Symbol.dispose]() {
+      broker.kill("SIGKILL");
+      rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
+    },
+  };
+}
