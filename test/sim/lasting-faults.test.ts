@@ -17,10 +17,6 @@ import { expectLaneToPass } from "./report.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 
 const seedsFrom = (first: number, count: number) => Array.from({ length: count }, (_, index) => first + index);
-/** With `onePodMissing`, this seed deletes all pods at once. */
-const allPodsSeed = 3;
-/** This one deletes them seconds apart. */
-const staggeredSeed = 7;
 const fullRunSeeds = 300;
 
 const onePodMissing: Scenario = {
@@ -30,6 +26,11 @@ const onePodMissing: Scenario = {
   size: 3,
   story: "upgrade",
   ending: "stop",
+};
+const allPodsDeleted: Scenario = {
+  ...onePodMissing,
+  ending: "deleted pods",
+  deletion: { sparedPods: 0, intervalMillis: 10 },
 };
 const noRoomToGrow = { features: ["autoscaling", "autoRestore"], fault: "no room for more pods" } as const;
 
@@ -88,20 +89,24 @@ describe("while a fault lasts", { timeout: testTimeoutMillis }, () => {
   });
 
   test("deleted pods are saved although one is absent", async () => {
-    const { violation, ledger } = await runScenario({ ...onePodMissing, ending: "deleted pods" }, allPodsSeed);
+    const { violation, ledger } = await runScenario(allPodsDeleted, 1);
     expect(violation).toBeUndefined();
     expect(ledger?.lastOperation?.kind).toBe("Start");
   });
 
   test("the last majority is saved although its pods are deleted one after another and cannot be replaced", async () => {
-    const scenario = { ...onePodMissing, ending: "deleted pods", lacksReplacements: true } as const;
-    const { violation, ledger } = await runScenario(scenario, staggeredSeed);
+    const scenario = {
+      ...allPodsDeleted,
+      lacksReplacements: true,
+      deletion: { sparedPods: 0, intervalMillis: 10_000 },
+    };
+    const { violation, ledger } = await runScenario(scenario, 1);
     expect(violation).toBeUndefined();
     expect(ledger?.lastOperation?.kind).toBe("Start");
   });
 
   test("the loss is detected if the members of deleted pods do not wait", async () => {
-    const { violation } = await runScenario({ ...onePodMissing, ending: "deleted pods" }, allPodsSeed, {
+    const { violation } = await runScenario(allPodsDeleted, 1, {
       holdsMembers: false,
     });
     expect(violation?.invariant).toBe("deleted pods lose nothing");
@@ -119,7 +124,7 @@ describe("while a fault lasts", { timeout: testTimeoutMillis }, () => {
           "lowered",
         );
       };
-    const { violation } = await runScenario({ ...onePodMissing, ending: "deleted pods" }, allPodsSeed, { plan });
+    const { violation } = await runScenario(allPodsDeleted, 1, { plan });
     expect(violation?.invariant).toBe("quorumBaseCoversMembers");
   });
 

@@ -222,8 +222,11 @@ const keptDespiteDeletion: Goal = {
     }
     const { noRoomFrom } = kubelet;
     if (scenario.lacksReplacements) kubelet.noRoomFrom = 0;
-    const pods = base.pods.slice(random.pick([0, 0, 1]));
-    const intervalMillis = random.pick([10, scenario.lacksReplacements ? 10_000 : 2_000]);
+    const { sparedPods, intervalMillis } = scenario.deletion ?? {
+      sparedPods: random.pick([0, 0, 1]),
+      intervalMillis: random.pick([10, scenario.lacksReplacements ? 10_000 : 2_000]),
+    };
+    const pods = base.pods.slice(sparedPods);
     const exists = ({ metadata }: StoredObject) =>
       api.get(resources.pods, metadata.name)?.metadata.uid === metadata.uid;
     for (const [index, pod] of pods.entries())

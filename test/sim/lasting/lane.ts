@@ -24,7 +24,8 @@ import { clusterSpecOf, drawScenario } from "./scenario.ts";
 const goalTimeoutMillis = 25 * 60_000;
 /** The operator has this long to get past an obstacle before it counts. */
 const obstacleMillis = 5 * 60_000;
-const adviceIntervalMillis = 150_000;
+/** With a multiple of the operator's retry interval, the user would always look during a retry, when there is no advice. */
+const adviceIntervalMillis = 130_000;
 const checkIntervalMillis = 5_000;
 
 export async function lastingFaultLane(seeds: readonly number[]): Promise<Lane> {

@@ -32,6 +32,8 @@ export interface Scenario {
   readonly losesBucket?: boolean;
   /** Set if no new pod can start until all deleted pods are gone. */
   readonly lacksReplacements?: boolean;
+  /** How the pods are deleted. The default is a random choice. */
+  readonly deletion?: { readonly sparedPods: number; readonly intervalMillis: number };
 }
 
 export function drawScenario(seed: number): Scenario {
