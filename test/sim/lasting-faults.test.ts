@@ -128,6 +128,39 @@ describe("while a fault lasts", { timeout: testTimeoutMillis }, () => {
     expect(violation?.invariant).toBe("quorumBaseCoversMembers");
   });
 
+  test("a quorum base that rises without a scale-up excuses no missed goal", async () => {
+    const plan =
+      (real: Planner): Planner =>
+      (observation) => {
+        const context = clusterContext(observation);
+        const { ledger, pods } = context;
+        if (!ledger?.archive || ledger.quorumBase > 3 || pods.every(({ ready }) => ready)) return real(observation);
+        return planEffect(
+          context,
+          { kind: "WriteLedger", ledger: { ...withNextEpoch(ledger), quorumBase: 5 } },
+          "raised",
+        );
+      };
+    const { violation } = await runScenario({ ...allPodsDeleted, story: "overload" }, 1, { plan });
+    expect(violation?.invariant).toBe("deleted pods lose nothing");
+  });
+
+  test.each(["SaveFailed", "PodsNotReady"] as const)(
+    "a stop that reports %s without a cause is detected",
+    async (check) => {
+      const plan =
+        (real: Planner): Planner =>
+        (observation) =>
+          observation.cluster.spec.suspend
+            ? blocked({ check, observed: "a fault", needed: "none", remedy: "wait" })
+            : real(observation);
+      const { violation } = await runScenario({ ...onePodMissing, moment: "more members", story: "overload" }, 1, {
+        plan,
+      });
+      expect(violation?.invariant).toBe("a stop finishes");
+    },
+  );
+
   test("advice to delete the volume with the last intact backup is detected", async () => {
     const remedy = "kubectl delete pvc orders-archive";
     const plan =

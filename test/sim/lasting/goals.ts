@@ -39,14 +39,24 @@ const runningProgram = ({ base }: Run, name: string) => {
   return job?.status === "RUNNING" ? job.deployment?.program : undefined;
 };
 
+/** The pods of a scale-up count toward the size, but a quorum base above the size that was asked for excuses nothing. */
+function justifiedQuorumBase({ base, scenario }: Run): number {
+  const mayHaveGrown = scenario.moment === "more members" || scenario.features.includes("autoscaling");
+  const largestSize = scenario.size + (mayHaveGrown ? 2 : 0);
+  return Math.min(base.ledger?.quorumBase ?? 0, largestSize);
+}
+
+const isMinority = (run: Run) => memberCount(run.base) < majorityOf(justifiedQuorumBase(run));
+
 /**
  * A limit of the planner: a scale-up that the user has asked for keeps its turn until it has its new pods. It has raised the quorum
  * base, so the loss of one old member can also leave a minority.
  */
-function unfinishedScaleUp({ base, scenario }: Run): string | undefined {
+function unfinishedScaleUp(run: Run): string | undefined {
+  const { base, scenario } = run;
   const { changing, formedSize = 0, quorumBase = 0 } = base.ledger ?? {};
   if (!changing || scenario.features.includes("autoscaling") || !statusNames(base, /PodsNotReady/)) return undefined;
-  if (quorumBase > formedSize && memberCount(base) < majorityOf(quorumBase)) return "a scale-up has left a minority";
+  if (quorumBase > formedSize && isMinority(run)) return "a scale-up has left a minority";
   const hasOldMembers = base.engine.joined.filter(({ ordinal }) => ordinal < formedSize).length === formedSize;
   return hasOldMembers && lacksMembers(base) ? "a scale-up lacks new pods" : undefined;
 }
@@ -146,10 +156,11 @@ function isServing({ ledger, engine }: World): boolean {
   return !ledger?.operation && !ledger?.stopped && !ledger?.stateLost && engine.largest?.jobs.named("a") !== undefined;
 }
 
-function tooFewToRestore({ base, usage }: Run): string | undefined {
-  const { operation, quorumBase = 0 } = base.ledger ?? {};
+function tooFewToRestore(run: Run): string | undefined {
+  const { base, usage } = run;
+  const { operation } = base.ledger ?? {};
   if (operation?.kind !== "Start" || !lacksMembers(base) || !statusNames(base, /PodsNotReady/)) return undefined;
-  if (quorumBase > operation.to || 2 * memberCount(base) <= quorumBase) return "the quorum base is higher";
+  if (justifiedQuorumBase(run) > operation.to || isMinority(run)) return "the quorum base is higher";
   return (2 * usage.dataBytes) / memberCount(base) > 0.75 * heapBytes ? "the data does not fit" : undefined;
 }
 
@@ -214,9 +225,10 @@ const restored: Goal = {
 
 const keptDespiteDeletion: Goal = {
   name: "deleted pods lose nothing",
-  begin({ base, scenario }) {
+  begin(run) {
+    const { base, scenario } = run;
     const { random, timeline, api, kubelet } = base;
-    if (memberCount(base) < majorityOf(base.ledger?.quorumBase ?? 0)) {
+    if (isMinority(run)) {
       base.counters.add("excused: deleted pods lose nothing, unless the members were a minority before");
       return () => true;
     }
