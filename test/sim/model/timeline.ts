@@ -1,3 +1,5 @@
+import process from "node:process";
+
 /** A scheduled event, which can be canceled until it runs. */
 export interface Timer {
   cancel(): void;
@@ -77,7 +79,7 @@ export class Timeline {
       this.beforeEach();
       next.run();
       // Let all runnable promises continue before the next event, so that the order is the same in every run.
-      if (this.#beside > 0) await flushPromises();
+      if (this.#beside > 0) await flushPromises(this.events);
       if (this.#failure) throw this.#failure.error;
       this.afterEach();
     }
@@ -85,9 +87,14 @@ export class Timeline {
   }
 }
 
-function flushPromises(): Promise<void> {
+/**
+ * A tick that a microtask has queued runs after all other microtasks, and needs no system call. The test runner still needs an
+ * occasional turn of the event loop.
+ */
+function flushPromises(events: number): Promise<void> {
   return new Promise((resolve) => {
-    setImmediate(resolve);
+    if (events % 100 === 0) setImmediate(resolve);
+    else void Promise.resolve(resolve).then(process.nextTick);
   });
 }
 

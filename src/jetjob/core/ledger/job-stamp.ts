@@ -35,8 +35,9 @@ export function formatJobStamp(ledger: JobLedger): string {
 
 /** @returns undefined if the stamp is absent or damaged. */
 export const readJobStamp = memoizeParser((text): JobStamp | undefined => {
+  if (text === undefined) return undefined;
   try {
-    return stampSchema.parse(JSON.parse(text ?? ""));
+    return stampSchema.parse(JSON.parse(text));
   } catch {
     return undefined;
   }
