@@ -1,3 +1,4 @@
+import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import type { Condition, JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { describeMissingInput } from "../../jetjob/core/status/flow-status.ts";
@@ -33,7 +34,8 @@ Exits with code 3 if there is a blocker. A cluster is checked with its JetJobs. 
       for (const { object, obstacles, risks } of clusters) {
         const shown = obstacles.map((obstacle) => withAcceptCommands(session, object, obstacle));
         const riskLines = risks.map((risk) => formatRisk(terminal, risk));
-        await terminal.print([formatObstacles(terminal, object, shown, now), ...riskLines].join(""));
+        const pending = shown.length > 0 ? formatPendingChange(terminal, object) : "";
+        await terminal.print([formatObstacles(terminal, object, shown, now), pending, ...riskLines].join(""));
       }
       for (const job of jobs) await terminal.print(formatJobExplanation(terminal, job, now));
     }
@@ -85,6 +87,15 @@ function formatObstacles(
 ): string {
   if (obstacles.length === 0) return `${objectTitle(object)}: ${colorize(terminal, "green", "nothing is blocked")}\n`;
   return obstacles.map((obstacle) => formatObstacle(terminal, object, obstacle, now)).join("");
+}
+
+/** A blocker describes the current step, and not the request that waits behind it. */
+function formatPendingChange(terminal: Terminal, cluster: JetCluster): string {
+  const { spec, status } = cluster;
+  if (findCondition(cluster, "Suspended")?.status === "True" || status?.operation?.kind === "Stop") return "";
+  const change =
+    spec.suspend || spec.replicas === 0 ? "the requested stop has not begun" : status?.pendingTemplate?.reason;
+  return change === undefined ? "" : paragraph(terminal, "Pending", change);
 }
 
 function formatRisk(terminal: Terminal, { type, status, reason, message }: Condition): string {

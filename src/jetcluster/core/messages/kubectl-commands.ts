@@ -41,6 +41,11 @@ export function restartCommand({ namespace, name }: Ref): string {
   return `kubectl annotate --overwrite -n ${namespace} jetcluster ${name} ${annotation.restartAt}="$(date +%s)"`;
 }
 
+/** After a pod was refused, Kubernetes backs off for up to 17 minutes. Any change to the StatefulSet ends that wait. */
+export function retryPodCreationCommand({ namespace, name }: Ref): string {
+  return `kubectl annotate --overwrite -n ${namespace} statefulset ${name} retry="$(date +%s)"`;
+}
+
 export function describeClaimCommand({ namespace, name, claim }: PodRef): string {
   return describeCommand("pvc", { namespace, name: claim ?? `${childNames(name).dataClaimTemplate}-${name}` });
 }

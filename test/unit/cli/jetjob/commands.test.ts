@@ -96,6 +96,16 @@ describe("status", () => {
 });
 
 describe("why", () => {
+  test.each([
+    [true, "the requested stop has not begun"],
+    [false, "2 pods are outdated"],
+  ])("names what waits behind a cluster's blocker if spec.suspend is %s", async (suspend, pending) => {
+    const blockedBy = [{ check: "PodsNotReady", observed: "no room", needed: "3 pods", remedy: "add nodes", since }];
+    const pendingTemplate = { hash: "new", reason: "2 pods are outdated" };
+    api.objects["jetclusters"] = [cluster("orders", { blockedBy, pendingTemplate }, { suspend })];
+    expect((await api.plugin("why", "orders")).printed).toMatch(new RegExp(`Pending +${pending}`));
+  });
+
   test("finds nothing for a stable job, even if it has failed earlier", async () => {
     api.objects["jetjobs"] = [jetJob("fraud", { lastError: { at: since, revision: 4, message: "old" } })];
     expect(await api.plugin("why", "fraud")).toMatchObject({

@@ -9,7 +9,7 @@ import { maxHeapShare } from "../../../../hazelcast/heap-capacity.ts";
 import { terminationGraceSeconds } from "../../desired/member-timeouts.ts";
 import { explainTermination } from "../../messages/explain-container-termination.ts";
 import { explainStuckMigration } from "../../messages/explain-stuck-migration.ts";
-import { describeCommand, logCommand, type PodRef } from "../../messages/kubectl-commands.ts";
+import { describeCommand, logCommand, type PodRef, retryPodCreationCommand } from "../../messages/kubectl-commands.ts";
 import { remedyCommandFor, remedyFor } from "../../messages/kubernetes-error-remedies.ts";
 import type { ClusterContext } from "../cluster-context.ts";
 import type { Observation } from "../observation.ts";
@@ -44,11 +44,7 @@ function whyNotReady(observation: ClusterContext, ordinal: number): UnreadyPod |
     return { pod: name, observed: "the pod of an earlier StatefulSet is still there" };
   }
   const ref = { namespace: metadata.namespace, name, cluster: metadata.name };
-  if (!pod) {
-    const why = findWarningEvent(observation, `Pod/${name}`);
-    const inspectCommand = describeCommand("statefulset", { namespace: metadata.namespace, name: metadata.name });
-    return why === undefined ? { pod: name, observed: "not there yet" } : explainWithRemedy(ref, why, inspectCommand);
-  }
+  if (!pod) return explainMissingPod(observation, ref);
   if (pod.terminating) return { pod: name, observed: "terminating", ...explainSlowTermination(pod, observation) };
   if (pod.ready) return undefined;
   const cause =
@@ -64,6 +60,22 @@ function whyNotReady(observation: ClusterContext, ordinal: number): UnreadyPod |
   ];
   const why = messages.filter((text) => text !== undefined).join("; ");
   return why === "" ? { pod: name, observed: "not ready" } : explainWithRemedy(ref, why, describeCommand("pod", ref));
+}
+
+function explainMissingPod(context: ClusterContext, ref: PodRef): UnreadyPod {
+  const { cluster, ledger, now, podSlots } = context;
+  const retry = retryPodCreationCommand(cluster.metadata);
+  const why = findWarningEvent(context, `Pod/${ref.name}`);
+  if (why !== undefined) {
+    const refused = explainWithRemedy(ref, why, describeCommand("statefulset", cluster.metadata));
+    return { ...refused, remedy: `${refused.remedy}; after that, to make Kubernetes retry at once: ${retry}` };
+  }
+  const missing = { pod: ref.name, observed: "not there yet" };
+  const operation = ledger?.operation;
+  const isOverdue = operation?.kind === "Start" && now - Date.parse(operation.startedAt) > usualStartMillis;
+  if (!isOverdue || podSlots.some(({ pod, phase }) => !pod && phase === "CannotStart")) return missing;
+  const remedy = "after many refused pods, Kubernetes delays its attempts and their events: make it try again";
+  return { ...missing, remedy, command: retry };
 }
 
 /**

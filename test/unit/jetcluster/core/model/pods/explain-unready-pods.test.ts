@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
+import { beginStart } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { unreadyPods } from "../../../../../../src/jetcluster/core/model/pods/explain-unready-pods.ts";
 import type { ContainerTermination } from "../../../../../../src/jetcluster/core/model/pods/pod-facts.ts";
-import { type Case, observe } from "../../observation-fixture.ts";
+import { type Case, formedLedger, now, observe } from "../../observation-fixture.ts";
 
 const log = "kubectl logs -n shop orders-2 --previous";
 const edit = "kubectl edit jetcluster -n shop orders";
@@ -96,4 +97,22 @@ test.each<[string, Case, string | undefined]>([
   ],
 ])("does not report an earlier termination if %s", (_, scenario, observed) => {
   expect(unreadyPods(clusterContext(observe(scenario)))).toMatchObject([{ pod: "orders-2", observed }]);
+});
+
+const retry = 'kubectl annotate --overwrite -n shop statefulset orders retry="$(date +%s)"';
+
+test("the remedy for a refused pod says how to end the backoff of Kubernetes", () => {
+  const warningEvents = [{ object: "Pod/orders-2", message: "FailedCreate: exceeded quota: few" }];
+  const [refused] = unreadyPods(clusterContext(observe({ size: 3, pods: [0, 1], warningEvents })));
+  expect(refused?.remedy).toContain(retry);
+  expect(refused?.command).toBe("kubectl edit resourcequota -n shop few");
+});
+
+test.each([
+  [60, undefined],
+  [180, retry],
+])("a pod that has no event %i seconds into a start gets the command %s", (seconds, command) => {
+  const ledger = beginStart(formedLedger(3), 3, new Date(now - seconds * 1_000).toISOString());
+  const unready = unreadyPods(clusterContext(observe({ size: 3, pods: [0, 1], ledger })));
+  expect(unready.map((pod) => pod.command)).toEqual([command]);
 });
