@@ -161,6 +161,31 @@ describe("while a fault lasts", { timeout: testTimeoutMillis }, () => {
     },
   );
 
+  test("a scale-down while a quota refuses an old member's pod is detected", async () => {
+    const plan =
+      (real: Planner): Planner =>
+      (observation) => {
+        const context = clusterContext(observation);
+        const { ledger, warningEvents } = context;
+        if (!ledger || warningEvents.length === 0) return real(observation);
+        return planEffect(context, { kind: "Scale", from: 5, to: 4, ledger: withNextEpoch(ledger) }, "removed");
+      };
+    const { violation } = await runScenario({ ...onePodMissing, size: 5, fault: "a quota" }, 1, { plan });
+    expect(violation?.invariant).toBe("disruptOnlyWhenSafe");
+  });
+
+  test("a start that claims to need more members than any job does is detected", async () => {
+    const needed = "more than 2 members, because a job needs 3 members";
+    const plan =
+      (real: Planner): Planner =>
+      (observation) =>
+        clusterContext(observation).ledger?.operation?.kind === "Start"
+          ? blocked({ check: "PodsNotReady", observed: "no room", needed, remedy: "wait" })
+          : real(observation);
+    const { violation } = await runScenario(onePodMissing, 1, { plan });
+    expect(violation?.invariant).toBe("a start finishes");
+  });
+
   test("advice to delete the volume with the last intact backup is detected", async () => {
     const remedy = "kubectl delete pvc orders-archive";
     const plan =

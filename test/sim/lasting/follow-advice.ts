@@ -15,7 +15,7 @@ export function followAdvice(world: World): void {
   }
   const loss = conditions.find(({ type }) => type === "StateLost")?.message ?? "";
   const value = /jet-operator.io\/accept=([\w/-]+)/.exec(loss)?.[1];
-  if (value === undefined || loss.includes("the automatic restore, which")) return;
+  if (value === undefined || /the automatic restore, which|First wait/.test(loss)) return;
   world.note(`person accepts ${value}`);
   world.counters.add("advice: acceptance");
   world.api.change("person", jetClusterResource, clusterName, ({ metadata, ...object }) => ({

@@ -39,11 +39,13 @@ const runningProgram = ({ base }: Run, name: string) => {
   return job?.status === "RUNNING" ? job.deployment?.program : undefined;
 };
 
+function largestSize({ size, moment, features }: Scenario): number {
+  return size + (moment === "more members" || features.includes("autoscaling") ? 2 : 0);
+}
+
 /** The pods of a scale-up count toward the size, but a quorum base above the size that was asked for excuses nothing. */
 function justifiedQuorumBase({ base, scenario }: Run): number {
-  const mayHaveGrown = scenario.moment === "more members" || scenario.features.includes("autoscaling");
-  const largestSize = scenario.size + (mayHaveGrown ? 2 : 0);
-  return Math.min(base.ledger?.quorumBase ?? 0, largestSize);
+  return Math.min(base.ledger?.quorumBase ?? 0, largestSize(scenario));
 }
 
 const isMinority = (run: Run) => memberCount(run.base) < majorityOf(justifiedQuorumBase(run));
@@ -161,6 +163,8 @@ function tooFewToRestore(run: Run): string | undefined {
   const { operation } = base.ledger ?? {};
   if (operation?.kind !== "Start" || !lacksMembers(base) || !statusNames(base, /PodsNotReady/)) return undefined;
   if (justifiedQuorumBase(run) > operation.to || isMinority(run)) return "the quorum base is higher";
+  const mayNeedMore = memberCount(base) < majorityOf(largestSize(run.scenario));
+  if (mayNeedMore && statusNames(base, /because a job needs/)) return "a job has the quorum of a withdrawn scale-up";
   return (2 * usage.dataBytes) / memberCount(base) > 0.75 * heapBytes ? "the data does not fit" : undefined;
 }
 

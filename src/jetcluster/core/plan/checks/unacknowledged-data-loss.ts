@@ -8,6 +8,7 @@ import { nameAndId } from "../../model/jobs/job-status-queries.ts";
 import { missingJobs } from "../../model/loss/detect-vanished-jobs.ts";
 import { findLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
+import { areMarkersMissing } from "../../model/loss/partition-marker-facts.ts";
 import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
 import { automaticRestoreVerdict, type RestoreVerdict } from "./archive/automatic-restore-allowed.ts";
@@ -85,18 +86,29 @@ export const noLossSinceArchive: Gate = (context) => {
   const loss = partialLossSinceArchive(context);
   if (!loss) return undefined;
   const archive = context.ledger?.archive;
-  const restoreRemedy = archive
-    ? `to stop all members, restore ${describeArchiveContents(archive)}, and lose what they hold now: ${acceptCommand(context, "restore-archive")}; or, `
-    : "";
-  return {
+  const blocker = {
     check: "StatePartlyLost",
     observed: `some jobs or data ${loss.certain ? "are" : "may be"} lost: ${loss.message}`,
     needed: `your decision, before ${archive ? `a new archive replaces ${archiveName(archive)}` : "anything is saved"}`,
-    remedy:
-      `${restoreRemedy}to keep the members' current data, cancel damaged jobs, submit missing ones again, ` +
-      `then let the operator continue: ${acceptCommand(context, "acknowledge-loss")}`,
-    accepts: archive ? ["restore-archive", "acknowledge-loss"] : ["acknowledge-loss"],
-  };
+  } as const;
+  const acknowledge = acceptCommand(context, "acknowledge-loss");
+  const keep = `to keep the members' current data, cancel damaged jobs, submit missing ones again, then let the operator continue: ${acknowledge}`;
+  if (!archive) return { ...blocker, remedy: keep, accepts: ["acknowledge-loss"] };
+  const restore = `to stop all members, restore ${describeArchiveContents(archive)}, and lose what they hold now: ${acceptCommand(context, "restore-archive")}`;
+  const accepts = ["restore-archive", "acknowledge-loss"] as const;
+  if (loss.certain || !context.ledger?.partLost?.refutable)
+    return { ...blocker, remedy: `${restore}; or, ${keep}`, accepts };
+  // The members may have handed their data over, and a restore would then discard it for nothing.
+  const keepNow = `to keep the current data: ${acknowledge}`;
+  const { markers } = context;
+  if (markers?.kind !== "Counted" || markers.missingInMultiMap !== 0 || areMarkersMissing(markers))
+    return {
+      ...blocker,
+      remedy: `first wait until the members have settled and the partitions are checked; ${restore}; or, ${keepNow}`,
+      accepts,
+    };
+  const remedy = `no partition was lost, so this clears by itself when the cluster has settled; ${keepNow}; or, ${restore}`;
+  return { ...blocker, remedy, accepts: accepts.toReversed() };
 };
 
 /**

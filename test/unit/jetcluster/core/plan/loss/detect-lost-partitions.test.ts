@@ -6,7 +6,9 @@ import {
   withMarkers,
   withPartialLoss,
 } from "../../../../../../src/jetcluster/core/ledger/loss-transitions.ts";
+import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import type { MarkerFacts } from "../../../../../../src/jetcluster/core/model/loss/partition-marker-facts.ts";
+import { noLossSinceArchive } from "../../../../../../src/jetcluster/core/plan/checks/unacknowledged-data-loss.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import * as firstRelease from "../../../../../fixtures/planners/f63df2d.mjs";
 import { type Case, formedLedger, observe } from "../../observation-fixture.ts";
@@ -82,6 +84,24 @@ describe("a possible loss after members were missing together", () => {
   const doubt = { at: "2026-01-01T11:00:00.000Z", says: "2 of 5 members were missing at once", certain: false };
   const inferred = withInferredLoss(ledger, doubt);
   const complete = { kind: "Counted", partitions: 271, missingInMap: 0, missingInMultiMap: 0 } as const;
+
+  test.each<[string, Ledger, MarkerFacts | undefined, string]>([
+    ["first wait", inferred, undefined, "restore-archive"],
+    ["first wait", inferred, { ...complete, missingInMap: 9 }, "restore-archive"],
+    ["no partition was lost", inferred, complete, "acknowledge-loss"],
+    ["to stop all members", withPartialLoss(ledger, doubt), complete, "restore-archive"],
+  ])("has a remedy that begins with: %s", (beginning, recorded, markers, firstChoice) => {
+    const at = "2026-01-01T10:00:00.000Z";
+    const archive = { generation: 1, nonce: "n", digest: "d", at, version: "5.7.0", entries: 1, bytes: 1, jobs: [] };
+    const observation = observe({
+      size: 5,
+      spec: { losslessRestart: { mode: "Archive" } },
+      ledger: { ...recorded, archive },
+    });
+    const blocker = noLossSinceArchive(clusterContext({ ...observation, markers }));
+    expect(blocker?.remedy).toMatch(new RegExp(`^${beginning}`));
+    expect(blocker?.accepts?.[0]).toBe(firstChoice);
+  });
 
   test("is cleared by complete markers", () => {
     const next = plannedLedger({ ...observe({ size: 5, ledger: inferred }), markers: complete });
