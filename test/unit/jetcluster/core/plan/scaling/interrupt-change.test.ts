@@ -29,6 +29,13 @@ test("waits only a minute if the pod was absent before the update, or if a stop 
     expect(plannedLedger(observe({ ...pending, ...scenario }))?.lastOperation?.result).toBe("Abandoned");
 });
 
+test("interrupts a half-withdrawn scale-up that lacks an old pod, and keeps the quorum base", () => {
+  const ledger = recordMembershipChange(growingTo(5, 60), { replicas: 4, to: 4 }, minutesAgo(15));
+  const pods = { size: 4, pod: { 0: { ready: false, address: undefined } }, subclusters: [[1, 2, 3]] };
+  const next = plannedLedger(observe({ ...pods, spec: { replicas: 3 }, ledger }));
+  expect(next).toMatchObject({ quorumBase: 5, formedSize: 4, lastOperation: { result: "Abandoned" } });
+});
+
 test("says when it will interrupt the change", () => {
   const remedy = expect.stringContaining(`interrupted at ${minutesAgo(-10)}`);
   expect(plan(observe({ ...pending, ledger: rolling(5) }))).toMatchObject({ for: { check: "PodsNotReady", remedy } });
