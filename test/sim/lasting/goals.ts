@@ -72,15 +72,6 @@ function lowerQuorum({ base, world }: Run): string | undefined {
   return isLower && isNamed ? "the new job would get a lower quorum" : undefined;
 }
 
-/** Members that joined for a moment have raised the job's quorum, and the engine never lowers it. */
-function raisedJobQuorum({ base }: Run): string | undefined {
-  const quorum = base.engine.largest?.jobs.named("a")?.quorum ?? 0;
-  const isNamed = base.cluster?.status?.conditions?.some(
-    ({ type, status }) => type === "QuorumMet" && status === "False",
-  );
-  return quorum > memberCount(base) && lacksMembers(base) && isNamed ? "the job's quorum is not met" : undefined;
-}
-
 /** The engine can hang a job if the fault takes a member while that job starts. It then takes no final snapshot. */
 function hangingJob({ base }: Run): string | undefined {
   const hangs = base.engine.largest?.jobs.named("a")?.status === "COMPLETING";
@@ -98,11 +89,7 @@ function jobGoal(name: string, act: (run: Run) => void, isDone: (run: Run) => bo
     act(run);
     return () => isDone(run);
   };
-  return {
-    name,
-    begin,
-    obstacle: (run) => unfinishedScaleUp(run) ?? lowerQuorum(run) ?? hangingJob(run) ?? raisedJobQuorum(run),
-  };
+  return { name, begin, obstacle: (run) => unfinishedScaleUp(run) ?? lowerQuorum(run) ?? hangingJob(run) };
 }
 
 export const deployed = (name: string) =>
@@ -176,8 +163,6 @@ function tooFewToRestore(run: Run): string | undefined {
   const { operation } = base.ledger ?? {};
   if (operation?.kind !== "Start" || !lacksMembers(base) || !statusNames(base, /PodsNotReady/)) return undefined;
   if (justifiedQuorumBase(run) > operation.to || isMinority(run)) return "the quorum base is higher";
-  const mayNeedMore = memberCount(base) < majorityOf(largestSize(run.scenario));
-  if (mayNeedMore && statusNames(base, /because a job needs/)) return "a job has the quorum of a withdrawn scale-up";
   return (2 * usage.dataBytes) / memberCount(base) > 0.75 * heapBytes ? "the data does not fit" : undefined;
 }
 

@@ -12,7 +12,11 @@ import { desiredReplicas } from "./desired-and-current-replicas.ts";
  * Returns whether the whole cluster must stop, because of `suspend`, `replicas: 0`, the deletion of the JetCluster, or
  * that of pods whose members cannot hand their data over.
  */
-export function isStopRequested({ cluster, deleting, pods }: ClusterContext): boolean {
+export function isStopRequested({
+  cluster,
+  deleting,
+  pods,
+}: Pick<ClusterContext, "cluster" | "deleting" | "pods">): boolean {
   return cluster.spec.suspend || desiredReplicas(cluster.spec) === 0 || deleting || heldPods({ pods }).length > 0;
 }
 

@@ -12,6 +12,7 @@ import { sizeForRestore } from "../checks/archive/enough-members-for-archived-jo
 import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
 import { newNodeMillis } from "./interrupt-change.ts";
+import { holdAwaitsNewMembers } from "./scale-up.ts";
 
 /**
  * Records the recommended size in the ledger, from where the usual rules scale to it with all their gates. A change
@@ -31,7 +32,7 @@ export function followRecommendation(context: LedgerContext): Step | undefined {
 
 function sizeToRecord(context: LedgerContext): number | undefined {
   const { ledger, cluster } = context;
-  if (ledger.formedSize === undefined) return ledger.autoscaledReplicas;
+  if (ledger.formedSize === undefined || holdAwaitsNewMembers(context)) return ledger.autoscaledReplicas;
   if (isStopRequested(context)) {
     // The next start uses the size that the cluster has reached, because a larger one may find no room.
     const isFinal = ledger.stopped || ledger.operation || ledger.autoscaledReplicas === undefined;

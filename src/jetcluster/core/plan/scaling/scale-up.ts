@@ -5,6 +5,7 @@ import type { ClusterContext, LedgerContext } from "../../model/cluster-context.
 import { memberIp, splitSides } from "../../model/membership/group-members-by-view.ts";
 import { memberOfPod } from "../../model/membership/member-of-pod.ts";
 import { observationTime } from "../../model/observation.ts";
+import { heldPods, isGraceSpent } from "../../model/pods/held-pods.ts";
 import { targetReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { isStopRequested } from "../../model/spec/stop-or-restart-needed.ts";
 import { healthy } from "../checks/cluster-health.ts";
@@ -42,7 +43,7 @@ export function revertScaleUp(context: LedgerContext): Step | undefined {
   const { ledger } = context;
   const size = context.replicas;
   const { formedSize: before = size } = ledger;
-  const isWanted = targetReplicas(context) >= size && !isStopRequested(context);
+  const isWanted = targetReplicas(context) >= size && (!isStopRequested(context) || holdAwaitsNewMembers(context));
   if ((isWanted && !areOriginalMembersSplit(context, before)) || !isLastPodOutsideCluster(context, before))
     return undefined;
   // The pod may have been a member briefly, and a job that saw the larger cluster would never start with fewer members.
@@ -58,6 +59,19 @@ export function revertScaleUp(context: LedgerContext): Step | undefined {
     { kind: "Scale", from: size, to: keep, ledger: next },
     `removing a pod that never joined: ${formatCount(keep, "pod")} left`,
   );
+}
+
+/**
+ * Whether only one held pod asks for a stop, and the pods of a scale-up are about to join. They let it hand its data over instead.
+ * If they were removed while they join, they would leave quorums that the remaining members cannot meet.
+ */
+export function holdAwaitsNewMembers(context: LedgerContext): boolean {
+  const { changing, formedSize = context.replicas } = context.ledger;
+  const held = heldPods(context);
+  if (!changing || held.length !== 1 || isStopRequested({ ...context, pods: [] })) return false;
+  const added = context.podSlots.filter(({ ordinal }) => ordinal >= formedSize);
+  const areJoining = added.length > 0 && added.every(({ phase }) => phase === "Starting" || phase === "Running");
+  return areJoining && !isGraceSpent(held, context.now, 1 / 10);
 }
 
 /** Whether the original members have split. A member that joins now could give either side a majority. */

@@ -36,6 +36,23 @@ test("interrupts a half-withdrawn scale-up that lacks an old pod, and keeps the 
   expect(next).toMatchObject({ quorumBase: 5, formedSize: 4, lastOperation: { result: "Abandoned" } });
 });
 
+test.each([
+  [1, 5],
+  [100, 4],
+])("a pod that has been held for %i seconds leaves a scale-up with %i pods", (seconds, replicas) => {
+  const joining = { ready: false, createdAt: now - 5_000 };
+  const held = { isHeld: true, graceMillis: 660_000, deletionDeadline: now + (660 - seconds) * 1_000 } as const;
+  const pods = {
+    size: 5,
+    pod: { 0: held, 3: joining, 4: joining },
+    member: { 3: "NoAnswer", 4: "NoAnswer" },
+    subclusters: [[0, 1, 2]],
+  };
+  const ledger = growingTo(5, 1);
+  const next = plannedLedger(observe({ ...pods, spec: { replicas: 5 }, ledger, jobs: [] })) ?? ledger;
+  expect(next.changing?.replicas).toBe(replicas);
+});
+
 test("says when it will interrupt the change", () => {
   const remedy = expect.stringContaining(`interrupted at ${minutesAgo(-10)}`);
   expect(plan(observe({ ...pending, ledger: rolling(5) }))).toMatchObject({ for: { check: "PodsNotReady", remedy } });
