@@ -34,7 +34,7 @@ export function interruptChange(
   const size = context.replicas;
   // Only a complete view may lower the quorum base, so a scale-down normally has to finish. Held pods cannot wait for that.
   const isUrgent = heldPods(context).length > 0;
-  // A scale-up that is half withdrawn need not either, because its even size ensures that another change follows.
+  // A half-withdrawn scale-up may be interrupted too, because its even size ensures that another change follows.
   const isHalfWithdrawn = size > formedSize && size % 2 === 0;
   if (step.kind !== "wait" || (quorumBase !== size && !isUrgent && !isHalfWithdrawn)) return undefined;
   // An even size is what a withdrawn stop has left, so the next pod is a former member too.
