@@ -1,13 +1,14 @@
 /** Compares the reported losses with the partitions that the simulated engine has really lost. */
 
 import { describe, expect, test } from "vitest";
+import { resources } from "../../src/kube/resource-types.ts";
 import { noFaults } from "./faults.ts";
 import { specReplicas } from "./model/stateful-set-controller.ts";
 import { firstSeed, testTimeoutMillis } from "./settings.ts";
 import { acceptLoss, edit, isSteady, pause } from "./user-actions.ts";
 import { World, type WorldOptions } from "./world.ts";
 
-type Overrides = Pick<WorldOptions, "plan">;
+type Overrides = Partial<Pick<WorldOptions, "plan" | "spec">>;
 
 const seeds = Array.from({ length: 10 }, (_, index) => firstSeed + index);
 const stateLost = ({ cluster }: World) => cluster?.status?.conditions?.find(({ type }) => type === "StateLost")?.status;
@@ -91,6 +92,36 @@ describe("the markers", { timeout: testTimeoutMillis }, () => {
     }
     expect(stateLost(world)).toBe("True");
   });
+});
+
+describe("a possible loss beside a member that never returns", { timeout: testTimeoutMillis }, () => {
+  test.each(seeds.slice(0, 4))(
+    "stops no backups, and keeps the older copy until the user decides (seed %i)",
+    async (seed) => {
+      const backup = { schedule: "* * * * *", keep: 1, ...(seed % 2 === 0 && { to: { s3: { bucket: "backups" } } }) };
+      const spec = { replicas: 5, backupCount: 1, losslessRestart: { mode: "Archive" }, backup } as const;
+      const world = await runningCluster(seed, { spec });
+      await advanceUntil(world, () => world.ledger?.archive !== undefined);
+      await world.timeline.advance(world.random.between(0, 60_000));
+      const { ordinal } = world.engine.joined[1]!;
+      world.kubelet.noRoomFor = ordinal;
+      crashOnlyHolder(world);
+      world.api.remove("person", resources.pods, `${world.cluster?.metadata.name}-${ordinal}`);
+      await advanceUntil(world, () => stateLost(world) === "Unknown");
+      const { archive } = world.ledger!;
+      await settle(world);
+      const [newest, ...older] = world.archiveTruth.volume!.backups.good;
+      expect(world.timeline.now - Date.parse(newest!.manifest!.live!.since)).toBeLessThan(120_000);
+      expect(older.at(-1)?.nonce).toBe(archive!.nonce);
+      expect(world.ledger?.archive).toEqual(archive);
+      const uploads = () => JSON.stringify(world.api.list(resources.cronJobs)).includes('"upload"');
+      expect(uploads()).toBe(false);
+      acceptLoss().act(world);
+      await settle(world);
+      expect(world.ledger?.archive?.generation).toBeGreaterThan(newest!.number);
+      expect(uploads()).toBe("to" in backup);
+    },
+  );
 });
 
 function crashAll({ engine }: World): void {

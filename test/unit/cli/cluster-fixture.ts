@@ -3,7 +3,7 @@ import { jetClusterSpec } from "../../../src/api/jetcluster/jet-cluster.ts";
 
 const since = "2026-01-01T11:57:00Z";
 
-export const condition = (type: string, status: "True" | "False", reason: string, message = reason) => ({
+export const condition = (type: string, status: "True" | "False" | "Unknown", reason: string, message = reason) => ({
   type,
   status,
   reason,

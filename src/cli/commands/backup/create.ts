@@ -40,6 +40,7 @@ export const backupCreate = defineCommand({
     const session = connect();
     const show = createProgressPrinter(terminal);
     const { cluster, cronJob } = await waitUntilReadyForBackup(session, word, show);
+    if (mayHaveLostState(cluster)) show("Part of the state may be lost, so this backup may be incomplete.");
     const job = await createJob(session, jobFromCronJob(cronJob));
     show(`Started the Job ${job.name}.`);
     const result = await followBackup(session, job, show);
@@ -109,13 +110,19 @@ function rejectIfStoppedOrStateLost(session: Session, cluster: JetCluster): void
 
 /**
  * Returns whether the CronJob has the cluster ID and, if a bucket is configured, the upload container. During an
- * operation, the operator removes both from the CronJob and ignores the backups that the CronJob makes.
+ * operation, the operator removes both from the CronJob and ignores the backups that the CronJob makes. During a possible
+ * loss, it removes only the upload.
  */
-function makesCompleteBackups(cronJob: V1CronJob, { spec }: JetCluster): boolean {
+function makesCompleteBackups(cronJob: V1CronJob, cluster: JetCluster): boolean {
   const { initContainers = [], containers = [] } = cronJob.spec?.jobTemplate.spec?.template.spec ?? {};
   const args = [...initContainers, ...containers].flatMap((container) => container.args ?? []);
   const uploads = containers.some(({ name }) => name === uploadContainerName);
-  return args.some((argument) => argument.startsWith("--cluster-id=")) && uploads === (spec.backup?.to !== undefined);
+  const isUploadCurrent = uploads === (cluster.spec.backup?.to !== undefined) || mayHaveLostState(cluster);
+  return args.some((argument) => argument.startsWith("--cluster-id=")) && isUploadCurrent;
+}
+
+function mayHaveLostState(cluster: JetCluster): boolean {
+  return findCondition(cluster, "StateLost")?.reason === "StatePartlyLost";
 }
 
 /** Builds the same Job as `kubectl create job --from` does. The operator recognizes a backup by its owner. */

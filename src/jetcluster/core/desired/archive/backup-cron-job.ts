@@ -92,9 +92,9 @@ function permanentFailureRules(steps: readonly ArchiveStep[]): V1PodFailurePolic
 function backupSteps(context: DesiredContext, source: BackupSource): [...ArchiveStep[], ArchiveStep] {
   const copy = { name: archiveContainerName, args: backupArguments(context, source) };
   const storage = storageOf(context.cluster.spec.backup?.to);
-  // Without a cluster ID, the cluster may be empty or partly restored, so skip the upload. A manual backup of it would
+  // Without a cluster ID, the cluster may be empty or partly restored, so skip the upload. An incomplete backup would
   // become the newest one in the bucket, and a new cluster would start from it.
-  if (!storage || source.clusterId === undefined) return [copy];
+  if (!storage || source.clusterId === undefined || source.mayBeIncomplete) return [copy];
   const args = [
     "upload",
     ...storageArguments(context, storage, "spec.backup.to"),

@@ -27,8 +27,8 @@ import { deletedVolumeText } from "./record-lost-volume.ts";
 export function backupSource(context: ClusterContext): BackupSource | undefined {
   const { ledger, cluster, statefulSet } = context;
   if (!cluster.spec.backup || !statefulSet || !ledger || backupBlocker(context)) return undefined;
-  const isLost =
-    hasLoss(context, "Total") || partialLossSinceArchive(context) !== undefined || ledger.earlierLoss?.certain;
+  const partial = partialLossSinceArchive(context);
+  const isLost = hasLoss(context, "Total") || partial?.certain || ledger.earlierLoss?.certain;
   // Backups already pause for a request, so that none starts as the lock is granted and none keeps a JetJob waiting.
   const isJobBeingReplaced = ledger.jobLock !== undefined || nextLockRequest(context) !== undefined;
   return {
@@ -37,6 +37,7 @@ export function backupSource(context: ClusterContext): BackupSource | undefined 
     mapStores: statefulSet.mapStores ?? mapStoresFromSpec(cluster.spec),
     ...(context.config?.running && { declared: context.config.running.declared }),
     clusterId: isRunningNormally(ledger) && !isLost && !isJobBeingReplaced ? ledger.clusterId : undefined,
+    ...(partial && { mayBeIncomplete: true }),
     retainedNonce: ledger.archive?.nonce,
   };
 }

@@ -31,6 +31,10 @@ export const noTotalLoss: Gate = (context) => {
   const decision = archive
     ? `your decision whether to restore the saved state${verdict ? " (clients are kept out until then)" : ""}`
     : "your confirmation, before the operator changes anything";
+  const newer =
+    context.cluster.spec.backup && lost.clusterId === undefined
+      ? `; any newer backups may be incomplete, and are restored only by name (${listBackupsCommand(context.cluster.metadata)})`
+      : "";
   return {
     check: "StateLost",
     observed:
@@ -40,7 +44,7 @@ export const noTotalLoss: Gate = (context) => {
     needed: verdict ? neededWithPolicy(verdict, decision) : decision,
     remedy: archive
       ? `to stop all members, restore ${describeArchiveContents(archive)}, and lose what was written after that ` +
-        `copy: ${acceptCommand(context, "restore-archive")}; or, to continue without it, ${acknowledgeRemedy}`
+        `copy: ${acceptCommand(context, "restore-archive")}; or, to continue without it, ${acknowledgeRemedy}${newer}`
       : acknowledgeRemedy,
     accepts: archive ? ["restore-archive", "acknowledge-loss"] : ["acknowledge-loss"],
   };

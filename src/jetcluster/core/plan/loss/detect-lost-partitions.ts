@@ -51,13 +51,13 @@ function recordMissingMarkers(context: LedgerContext, count: CountedMarkers): St
   const { ledger } = context;
   const { partLost: earlier } = ledger;
   const found = lossShownByMarkers(context, count);
-  const record = (loss: NonNullable<Ledger["partLost"]>) => ({
-    ...withPartialLoss(ledger, loss),
-    ...(!earlier && consumeEarlierAcceptance(context)),
-  });
+  // The user may have acknowledged a refutable loss only because the markers were still complete.
+  const consumed = (!earlier || earlier.refutable) && consumeEarlierAcceptance(context);
+  const record = (loss: NonNullable<Ledger["partLost"]>) => ({ ...withPartialLoss(ledger, loss), ...consumed });
   // An absent member may be cut off and bring its data back, so the markers stay as they are until all are present.
   if ((undividedView(context.views)?.members.length ?? 0) < context.replicas) {
-    if (earlier?.refutable) return writeLedger(context, withLossIrrefutable(ledger), "partition markers are missing");
+    if (earlier?.refutable)
+      return writeLedger(context, { ...withLossIrrefutable(ledger), ...consumed }, "partition markers are missing");
     return found && !earlier ? writeLedger(context, record({ ...found, certain: false }), found.says) : undefined;
   }
   if (!found) return writeLedger(context, withMarkers(ledger, undefined), "partitions lost only their markers");

@@ -34,10 +34,7 @@ export function backedUp(assessment: Assessment): ConditionResult {
     };
   }
   const undecided = pendingLossDecision(assessment);
-  if (undecided) {
-    const message = `Automatic backups are paused until you decide which state the cluster continues with: ${undecided.message}. ${newestBackupText}`;
-    return { type, status: "False", reason: undecided.reason, message };
-  }
+  if (undecided) return { type, status: "False", ...undecided, message: `${undecided.message} ${newestBackupText}` };
   if (archive?.unreadable !== undefined) {
     const { name, namespace } = cluster.metadata;
     const message = `${newestBackupText} To back up now: kubectl jet backup create ${name} -n ${namespace}`;
@@ -150,11 +147,16 @@ function whyBackupsImpossible({ context }: Assessment): ReasonAndMessage | undef
 }
 
 function pendingLossDecision({ context }: Assessment): ReasonAndMessage | undefined {
-  if (hasLoss(context, "Total")) return { reason: "StateLost", message: "see StateLost" };
-  if (context.ledger?.earlierLoss?.certain) return { reason: "StatePartlyLost", message: "see StateLost" };
+  const paused = (cause: string) =>
+    `Automatic backups are paused until you decide which state the cluster continues with: ${cause}.`;
+  if (hasLoss(context, "Total")) return { reason: "StateLost", message: paused("see StateLost") };
+  if (context.ledger?.earlierLoss?.certain) return { reason: "StatePartlyLost", message: paused("see StateLost") };
   const partLost = partialLossSinceArchive(context);
   if (!partLost) return undefined;
-  const message = `part of the state ${partLost.certain ? "is" : "may be"} lost (${partLost.message})`;
+  const message = partLost.certain
+    ? paused(`part of the state is lost (${partLost.message})`)
+    : `Part of the state may be lost (${partLost.message}). ` +
+      "Until that is resolved, new backups stay on the volume and are restored only by name.";
   return { reason: "StatePartlyLost", message };
 }
 

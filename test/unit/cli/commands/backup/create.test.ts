@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { naming } from "../../../../naming.ts";
-import { clusterWithLostState } from "../../cluster-fixture.ts";
+import { cluster, clusterWithLostState, condition } from "../../cluster-fixture.ts";
 import { type ApiServer, apiServer } from "../../fake-api-server.ts";
 import { currentJob, install, setPod, terminatedState, withBucket, writes } from "../backup-fixture.ts";
 
@@ -101,4 +101,17 @@ test.each([
   arrange();
   expect(await create()).toMatchObject({ code: 1, errors: naming(message) });
   expect(writes(api)).toEqual([]);
+});
+
+test("backs up to the volume alone during a possible loss, and warns of it", async () => {
+  install(api, { backup: {} });
+  api.objects["jetclusters"] = [
+    cluster("orders", { conditions: [condition("StateLost", "Unknown", "StatePartlyLost")] }, withBucket),
+  ];
+  const outcome = await create([() => setPod(api, { archive: copied })]);
+  expect(outcome).toMatchObject({
+    code: 0,
+    printed: naming("is on the volume\n"),
+    errors: naming("may be incomplete"),
+  });
 });

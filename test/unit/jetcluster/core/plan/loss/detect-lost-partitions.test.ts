@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { annotation } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { readLedger, writeLedger } from "../../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
 import {
@@ -11,7 +12,7 @@ import type { MarkerFacts } from "../../../../../../src/jetcluster/core/model/lo
 import { noLossSinceArchive } from "../../../../../../src/jetcluster/core/plan/checks/unacknowledged-data-loss.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import * as firstRelease from "../../../../../fixtures/planners/f63df2d.mjs";
-import { type Case, formedLedger, observe } from "../../observation-fixture.ts";
+import { type Case, clusterUid, formedLedger, observe } from "../../observation-fixture.ts";
 import { plannedLedger } from "../absent-pods-fixture.ts";
 
 const ledger = formedLedger(5, { markers: { clusterId: "cluster-id", withMultiMap: true } });
@@ -101,6 +102,17 @@ describe("a possible loss after members were missing together", () => {
     const blocker = noLossSinceArchive(clusterContext({ ...observation, markers }));
     expect(blocker?.remedy).toMatch(new RegExp(`^${beginning}`));
     expect(blocker?.accepts?.[0]).toBe(firstChoice);
+  });
+
+  test("needs a new acknowledgment once markers are missing", () => {
+    const accepted = `${clusterUid}/1/acknowledge-loss`;
+    const observation = observe({
+      size: 5,
+      ledger: inferred,
+      metadata: { annotations: { [annotation.accept]: accepted } },
+    });
+    const next = plannedLedger({ ...observation, markers: { ...complete, missingInMap: 9, missingInMultiMap: 9 } });
+    expect(next).toMatchObject({ accepted, partLost: { says: expect.stringContaining("9 of 271") } });
   });
 
   test("is cleared by complete markers", () => {
