@@ -15,6 +15,7 @@ import type { Measurement } from "./report.ts";
 import type { Operation } from "./settings.ts";
 import type { Side, SideContext } from "./side.ts";
 import { divideOperation } from "./steps.ts";
+import { withWritingClient } from "./writing-client.ts";
 
 export interface Chain extends SideContext {
   readonly side: Side;
@@ -37,6 +38,8 @@ const rescaleMillis = 11_000;
 /** If partitions are still migrating by then, it tries again every 2 s. */
 const rescaleRetryMillis = 2_500;
 const addsMembers: readonly Operation[] = ["scale-up", "rolling-update", "member-killed"];
+/** These keep clients out for as long as the jobs pause, so they run without the writing client. */
+const stopsCluster: readonly Operation[] = ["engine-upgrade", "stop-start", "stop-start-20-jobs"];
 
 /** @throws Error if the operation does not finish, or if state or results were lost */
 export async function measureOperation(
@@ -46,17 +49,19 @@ export async function measureOperation(
   const { side, engine, job, signal } = chain;
   if (operation === "stop-start-20-jobs") await deployMoreJobs(chain);
   const before = await waitForSteadyState(chain);
-  const requestedAt = Date.now();
-  await perform(chain, operation, before);
-  const jobIds = await engine.waitForJobs("RUNNING");
-  const span = { from: requestedAt, to: Date.now() };
+  const run = async () => {
+    const from = Date.now();
+    await perform(chain, operation, before);
+    return { jobIds: await engine.waitForJobs("RUNNING"), span: { from, to: Date.now() } };
+  };
+  const { jobIds, span, ...client } = await (stopsCluster.includes(operation) ? run() : withWritingClient(chain, run));
+  const requestedAt = span.from;
   if (addsMembers.includes(operation)) await waitForRescale(requestedAt, signal);
   await engine.waitForSnapshots(jobIds.slice(0, 1), Date.now());
   await engine.waitForState(jobIds[0] ?? "");
   const { gap, pausedMillis } = await readPauses(chain, { from: requestedAt, to: Date.now() });
-  const starts = readLogLines(requestedAt).filter(({ message }) =>
-    message.includes(`Start executing job '${job.metadata.name}'`),
-  );
+  const timesLogged = (text: string) =>
+    readLogLines(requestedAt).filter(({ message }) => message.includes(text)).length;
   // A killed member is restarted by Kubernetes and the engine, so neither side makes a call that would begin a step.
   const recovery = operation === "member-killed" ? [{ at: requestedAt, begins: "recover" as const }] : [];
   const timeline = [...recovery, ...(await side.readTimeline(requestedAt))];
@@ -66,7 +71,9 @@ export async function measureOperation(
     durationMillis: span.to - span.from,
     gapMillis: gap.to - gap.from,
     pausedMillis,
-    restarts: starts.length,
+    ...client,
+    restarts: timesLogged(`Start executing job '${job.metadata.name}'`),
+    fullCollections: timesLogged("requested a full garbage collection"),
     steps: divideOperation(timeline, span, gap),
     timeline,
   };

@@ -1,5 +1,6 @@
 /** The JetCluster and the JetJobs on which one side runs its operations. */
 
+import { dirname } from "node:path/posix";
 import type { JetCluster, JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../../src/api/jetjob/jet-job.ts";
 import { type KubeObject, watch } from "../../../test/cluster/kube-watch.ts";
@@ -51,6 +52,7 @@ const plainEngine = {
   jvm: {
     options: [
       "-Djetoperator.demote=false",
+      "-Djetoperator.hold=false",
       "-Dhazelcast.jet.job.scan.period=5000",
       "-Dsun.net.inetaddr.ttl=30",
       "-Dsun.net.inetaddr.negative.ttl=10",
@@ -70,7 +72,9 @@ export async function createCluster(
 ): Promise<MeasuredCluster> {
   const workload = workloads[plan.workload];
   const handle = testedCluster(namespace, name);
-  await handle.apply({ ...clusterSpec(version, workload), ...(plan.side === "baseline" && plainEngine) });
+  const spec = { ...clusterSpec(version, workload), ...(plan.side === "baseline" && plainEngine) };
+  // The handle's own apply would add the tests' settings, which turn the optimizing compiler off.
+  await handle.api.request("POST", dirname(handle.path), { ...JSON.parse(handle.manifest(spec)), spec });
   await uploadVersionedJar(handle, version);
   let requested = await handle.read();
   const jobVersions = new Map<string, readonly string[]>();

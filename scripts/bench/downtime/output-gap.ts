@@ -34,7 +34,7 @@ export function readPauses(context: SideContext, window: Interval): Promise<Paus
   });
 }
 
-/** The client is connected only during this call, so that it takes no CPU time from an operation. */
+/** The client is connected only during this call. */
 export async function withClient<T>({ engine }: SideContext, use: (client: Client) => Promise<T>): Promise<T> {
   const { address, clusterName } = engine.target();
   const client = await Client.newHazelcastClient({

@@ -17,6 +17,10 @@ export interface Measurement {
   readonly pausedMillis: number;
   /** How many executions of the first job the master started. */
   readonly restarts: number;
+  /** The slowest write of a client. It is not measured if the cluster stops. */
+  readonly clientWaitMillis?: number;
+  /** How many full garbage collections the operator forced. */
+  readonly fullCollections: number;
   readonly steps: readonly StepTime[];
   readonly timeline: readonly TimelineEvent[];
 }
@@ -27,6 +31,8 @@ interface SideResult {
   readonly gapMillis: Spread;
   readonly pausedMillis: Spread;
   readonly restarts: Spread;
+  readonly clientWaitMillis: Spread | undefined;
+  readonly fullCollections: Spread;
   /** The median of each step. A round without the step counts as 0. */
   readonly steps: readonly StepTime[];
 }
@@ -85,7 +91,10 @@ function summarizeSide(rounds: readonly Measurement[]): SideResult | undefined {
   if (rounds.length === 0) return undefined;
   const medianOf = (step: Step, field: "millis" | "gapMillis") =>
     median(rounds.map((round) => findStep(round, step)?.[field] ?? 0));
+  const clientWaits = rounds.flatMap((round) => round.clientWaitMillis ?? []);
   return {
+    clientWaitMillis: clientWaits.length > 0 ? spread(clientWaits) : undefined,
+    fullCollections: spread(rounds.map((round) => round.fullCollections)),
     rounds: rounds.length,
     durationMillis: spread(rounds.map((round) => round.durationMillis)),
     gapMillis: spread(rounds.map((round) => round.gapMillis)),
@@ -163,12 +172,17 @@ function pausesTable(operations: readonly OperationResult[]): string {
       "Baseline",
       "Gap to that without data",
       "Worst gap to the median",
+      "Client's wait (s)",
+      "Baseline (s)",
+      "Most forced collections",
     ],
     operations.map(({ operation, operator, baseline, gapToSmall, worstToMedian }) => [
       operation,
       ...[operator, baseline].map((side) => formatSpread(side?.pausedMillis)),
       ...[operator, baseline].map((side) => String(side?.restarts.median ?? missing)),
       ...[gapToSmall, worstToMedian].map(formatRatio),
+      ...[operator, baseline].map((side) => formatSpread(side?.clientWaitMillis)),
+      String(operator?.fullCollections.max ?? missing),
     ]),
   );
 }

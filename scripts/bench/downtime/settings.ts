@@ -25,7 +25,7 @@ const sideNames = ["operator", "baseline"] as const;
 
 export type SideName = (typeof sideNames)[number];
 
-export const workloadNames = ["small", "maps", "keys"] as const;
+export const workloadNames = ["small", "maps", "entries", "keys"] as const;
 
 export type WorkloadName = (typeof workloadNames)[number];
 

@@ -7,6 +7,7 @@ import type { WorkloadName } from "./settings.ts";
 
 export interface Workload {
   readonly mapEntries: number;
+  readonly valueBytes?: number;
   /** The small keys in the state of the first job. */
   readonly idleKeys: number;
   readonly snapshotIntervalSeconds: number;
@@ -16,19 +17,26 @@ export interface Workload {
 
 export const workloads: Readonly<Record<WorkloadName, Workload>> = {
   small: { mapEntries: 0, idleKeys: 0, snapshotIntervalSeconds: 1, memoryLimit: "700Mi" },
-  maps: { mapEntries: 100_000, idleKeys: 0, snapshotIntervalSeconds: 1, memoryLimit: "3Gi" },
+  maps: { mapEntries: 100_000, valueBytes: 10_000, idleKeys: 0, snapshotIntervalSeconds: 1, memoryLimit: "3Gi" },
+  entries: { mapEntries: 9_000_000, valueBytes: 100, idleKeys: 0, snapshotIntervalSeconds: 1, memoryLimit: "6Gi" },
   keys: { mapEntries: 0, idleKeys: 1_000_000, snapshotIntervalSeconds: 5, memoryLimit: "1500Mi" },
 };
 
 const mapName = "ballast";
-const valueBytes = 10_000;
-const batchEntries = 2_000;
+const batchEntries = 10_000;
 
 /** The values are random, so that an archive cannot compress them. */
-export async function fillMap(client: Client, { mapEntries }: Workload, signal: AbortSignal): Promise<void> {
+export async function fillMap(
+  client: Client,
+  { mapEntries, valueBytes = 0 }: Workload,
+  signal: AbortSignal,
+): Promise<void> {
   const map = await client.getMap<string, Buffer>(mapName);
-  const writeBatch = (batch: number) =>
-    map.setAll(Array.from({ length: batchEntries }, (_, index) => [`${batch}-${index}`, randomBytes(valueBytes)]));
+  const writeBatch = (batch: number) => {
+    const values = randomBytes(batchEntries * valueBytes);
+    const value = (index: number) => values.subarray(index * valueBytes, (index + 1) * valueBytes);
+    return map.setAll(Array.from({ length: batchEntries }, (_, index) => [`${batch}-${index}`, value(index)]));
+  };
   const tasks = Array.from({ length: mapEntries / batchEntries }, (_, batch) => () => writeBatch(batch));
   await inParallel(tasks, 2, signal);
 }

@@ -9,7 +9,7 @@ describe("parseSettings", () => {
     const sides = ["operator", "baseline"];
     expect(parseSettings([])).toMatchObject({
       rounds: 5,
-      workloads: ["small", "maps", "keys"],
+      workloads: ["small", "maps", "entries", "keys"],
       operations: operationNames,
       sides,
       json: undefined,
@@ -30,7 +30,7 @@ describe("parseSettings", () => {
     ["--operations=scale-up,drain", /--operations "drain": expected any of engine-upgrade, /],
     ["--operations=", /--operations "": expected any of /],
     ["--sides=both", /--sides "both": expected any of operator, baseline/],
-    ["--workloads=big", /--workloads "big": expected any of small, maps, keys/],
+    ["--workloads=big", /--workloads "big": expected any of small, maps, entries, keys/],
     ["--rounds=0", /--rounds "0": expected a positive integer/],
   ])("rejects %s", (argument, message) => {
     expect(() => parseSettings([argument])).toThrow(message);
@@ -97,6 +97,8 @@ describe("the report", () => {
     durationMillis: 1_000 * (seconds + 10),
     gapMillis: 1_000 * seconds,
     pausedMillis: 2_000 * seconds,
+    clientWaitMillis: 500 * seconds,
+    fullCollections: 0,
     restarts: 3,
     workload: "small",
     steps: [{ step: "save", millis: 200 * seconds, gapMillis: 100 * seconds }],
@@ -114,8 +116,8 @@ describe("the report", () => {
       expect.arrayContaining([
         "| stop-start | 40.00 (30.00 to 90.00) | 10.00 | 4.00 | 50.00 (40.00 to 100.00) | 20.00 | 2.50 |",
         "| stop-start-20-jobs | 60.00 | – | – | 70.00 | – | – |",
-        "| stop-start | 80.00 (60.00 to 180.00) | 20.00 | 3 | 3 | 1.00 | 2.25 |",
-        "| stop-start | 100.00 | – | 3 | – | 1.25 | 1.00 |",
+        "| stop-start | 80.00 (60.00 to 180.00) | 20.00 | 3 | 3 | 1.00 | 2.25 | 20.00 (15.00 to 45.00) | 5.00 | 0 |",
+        "| stop-start | 100.00 | – | 3 | – | 1.25 | 1.00 | 25.00 | – | 0 |",
         "| operator | 1.50 | 1.40 |",
         "| baseline | – | – |",
         "| stop-start | save | 8.00 | 4.00 | 2.00 | 1.00 |",
