@@ -15,16 +15,17 @@ export interface TerminationClient {
     instruction: "hold" | "allow" | "leave",
     signal: AbortSignal,
   ): Promise<Answer<boolean>>;
+  /** Tells a member that stays that another one leaves after the next join (src/agent/jetagent/RescaleDelay.java). */
+  postponeRescale(target: MemberTarget, signal: AbortSignal): Promise<unknown>;
 }
 
 export function createTerminationClient(addresses: AddressPolicy = podAddressPolicy()): TerminationClient {
   const ask = requester(addresses, { connectMillis: 1_200, totalMillis: 5_000, receivedBytes: 1024 * 1024 });
-  return {
-    instruct(target, instruction, signal) {
-      const labeled = { ...target, labels: [`jet-operator.io/${instruction}`], sharesConnections: false };
-      return ask(labeled, signal, (session) => session.request(isStaying));
-    },
+  const instruct = (target: MemberTarget, instruction: string, signal: AbortSignal) => {
+    const labeled = { ...target, labels: [`jet-operator.io/${instruction}`], sharesConnections: false };
+    return ask(labeled, signal, (session) => session.request(isStaying));
   };
+  return { instruct, postponeRescale: (target, signal) => instruct(target, "postpone-rescale", signal) };
 }
 
 /** Requests the system properties, which arrive as alternating names and values. */

@@ -5,6 +5,7 @@ import com.hazelcast.cluster.ClusterState;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
+import com.hazelcast.instance.impl.Node;
 import java.lang.instrument.Instrumentation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Proxy;
@@ -59,7 +60,9 @@ public final class Agent {
         try {
             HazelcastInstance member = awaitMember();
             Termination.register(member);
-            AgentMetrics.register(((HazelcastInstanceProxy) member).getOriginal().node);
+            Node node = ((HazelcastInstanceProxy) member).getOriginal().node;
+            AgentMetrics.register(node);
+            RescaleDelay.register(node.nodeEngine);
         } catch (InterruptedException | RuntimeException | LinkageError failure) {
             System.out.println("The agent cannot report to the operator, because of " + failure);
         }

@@ -10,14 +10,15 @@ import com.hazelcast.internal.metrics.ProbeUnit;
 /** Tells the operator about the agent through the engine's own metrics, which need no further port. */
 final class AgentMetrics implements DynamicMetricsProvider {
     static final String PREFIX = "jetOperator";
-    /** The agent of operator 0.3.0 counts as version 1, and publishes no metrics. */
-    private static final long VERSION = 2;
+    /** The agent of operator 0.3.0 counts as version 1, and publishes no metrics. Version 3 collects garbage on request. */
+    private static final long VERSION = 3;
 
     private static final AgentMetrics INSTANCE = new AgentMetrics();
 
     private AgentMetrics() {}
 
     static void register(Node node) {
+        CollectionRequests.register(node.nodeEngine);
         // The registry holds its providers weakly.
         node.nodeEngine.getMetricsRegistry().registerDynamicMetricsProvider(INSTANCE);
         HeapMetrics.register(node.nodeEngine);

@@ -44,6 +44,14 @@ export function parseHeapMetrics(blob: Buffer): HeapSample | undefined {
   };
 }
 
+/**
+ * Returns the heap that the agent's collection for this request left.
+ * @returns undefined before the collection, and 0 if the JVM does not support it
+ */
+export function parseCollectedHeap(blob: Buffer, request: string): number | undefined {
+  return readMetricsBlob(blob, ["collectedHeap"]).find(({ subject }) => subject === request)?.value;
+}
+
 type Measurements = ReturnType<typeof readMetricsBlob>;
 
 function fromAgent(measured: Measurements, name: string): Measurements {

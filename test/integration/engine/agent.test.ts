@@ -1,6 +1,9 @@
 import { existsSync } from "node:fs";
 import process from "node:process";
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
+import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
+import { createTerminationClient } from "../../../src/engine/instruct-terminating-member.ts";
 import { eventually } from "./eventually.ts";
 import { heapClient, signal } from "./measure-members.ts";
 import { clusterName, enginesToTest, fastStartOptions, startCluster, type TestMember } from "./members.ts";
@@ -21,7 +24,7 @@ test.each(enginesToTest())("a job that reads a replicated map survives a gracefu
       () => master!.command("jobs"),
       (jobs) => /RUNNING;|FAILED/.test(jobs) && !jobs.includes("NOT_RUNNING"),
     );
-  expect(await reportOf(master!)).toEqual({ version: 2, snapshotsPatched: true });
+  expect(await reportOf(master!)).toEqual({ version: 3, snapshotsPatched: true });
   await master!.command("replicatedLookup");
   await settledJob();
   process.kill(leaving!.pid, "SIGTERM");
@@ -44,5 +47,23 @@ test("the options for failed DNS lookups and for the snapshot patch take effect"
     javaOptions: [...javaOptions, "--add-exports=java.base/sun.net=ALL-UNNAMED"],
   });
   expect(await cluster.members[0]!.command("negativeDnsSeconds")).toBe("1");
-  expect(await reportOf(cluster.members[0]!)).toEqual({ version: 2, snapshotsPatched: false });
+  expect(await reportOf(cluster.members[0]!)).toEqual({ version: 3, snapshotsPatched: false });
+});
+
+test("an announced leave postpones the restart of jobs for one join only", async () => {
+  const javaOptions = [...(await fastStartOptions("5.7.0")), "-Dhz.jet.scale-up-delay-millis=500"];
+  await using cluster = await startCluster({ version: "5.7.0", size: 1, partitions: 7, javaOptions });
+  const master = cluster.members[0]!;
+  const runsJob = async (member: TestMember) => (await member.command("executions")) === "1";
+  await master.command("replicatedLookup");
+  await Promise.all([reportOf(master), eventually(() => runsJob(master), Boolean)]);
+  await createTerminationClient(podOrLoopbackAddresses()).postponeRescale(
+    { address: master.address, clusterName },
+    signal,
+  );
+  const second = await cluster.add();
+  await sleep(6_000);
+  expect([await runsJob(master), await runsJob(second)]).toEqual([true, false]);
+  await cluster.add();
+  await expect.poll(() => runsJob(second), { timeout: 60_000 }).toBe(true);
 });

@@ -55,6 +55,21 @@ test.each([
     const most = /ZGC|Shenandoah|Concurrent/.test(flags) ? 330e6 : 180e6;
     const liveBytes = expect.toSatisfy((bytes: number) => bytes > 100e6 && bytes < most);
     expect(heap.value?.usedBytes).toEqual(flags.includes("Disable") ? undefined : liveBytes);
+    const young = /ZGC|Shenandoah/.test(flags)
+      ? undefined
+      : { usedBytes: expect.toSatisfy((bytes: number) => bytes > 100e6) };
+    expect(await heapClient.sampleWithoutGarbage(target, signal, "young")).toMatchObject({ known: true, value: young });
   },
   200_000,
 );
+
+test("a member without the agent runs only full collections", async () => {
+  await using cluster = await startCluster({ version: "5.7.0", size: 1, heap: "400m", agent: false });
+  const member = cluster.members[0]!;
+  const target = { address: member.address, clusterName };
+  await member.command("large list data 100");
+  await member.command("churn");
+  expect(await heapClient.sampleWithoutGarbage(target, signal, "young")).toEqual({ known: true, value: undefined });
+  const usedBytes = expect.toSatisfy((bytes: number) => bytes > 100e6 && bytes < 180e6);
+  expect(await heapClient.sampleWithoutGarbage(target, signal)).toMatchObject({ value: { usedBytes } });
+}, 200_000);

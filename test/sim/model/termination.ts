@@ -29,6 +29,8 @@ function mayLeave(member: Member, now: number): boolean {
 
 export function createSimTermination(engine: Engine, faults: RestFaults): TerminationClient {
   return {
+    // The model has no restart for a new member that this could postpone.
+    postponeRescale: async () => undefined,
     async instruct({ address: { host } }, kind) {
       if (!engine.options.holdsMembers) return known(false);
       const member = engine.members.find((each) => each.address === host && isInCluster(each));

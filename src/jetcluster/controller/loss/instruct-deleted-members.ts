@@ -7,10 +7,11 @@ import { port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { keepsStateOnMemberVolumes } from "../../../api/jetcluster/spec/lossless-restart.ts";
 import type { TerminationClient } from "../../../engine/instruct-terminating-member.ts";
 import type { MemberTarget } from "../../../engine/jobs/client.ts";
-import { clusterContext } from "../../core/model/cluster-context.ts";
+import { type ClusterContext, clusterContext } from "../../core/model/cluster-context.ts";
 import type { Observation } from "../../core/model/observation.ts";
 import type { PodFacts } from "../../core/model/pods/pod-facts.ts";
 import { runningClusterName } from "../../core/model/spec/stop-or-restart-needed.ts";
+import { outdatedPods } from "../../core/plan/checks/choose-next-outdated-pod.ts";
 import { notPaused } from "../../core/plan/checks/preconditions.ts";
 import { terminationInstruction } from "../../core/plan/lifecycle/decide-on-deleted-pods.ts";
 
@@ -82,11 +83,20 @@ async function instruct(
       return (answer?.known ? answer.value : heldBefore.includes(pod.uid)) ? [pod.uid] : [];
     }
     if (context.now - (releasedAt.get(pod.uid) ?? 0) < repeatMillis) return [];
+    if (!releasedAt.has(pod.uid)) announceNextLeave(deps, state, context);
     releasedAt.set(pod.uid, context.now);
     release(deps, state, pod, instruction === "allow" ? "allow" : "leave");
     return [];
   });
   return (await Promise.all(held)).flat();
+}
+
+/** Saves the jobs a restart for the replacement. Any member may be the master by then, so all are notified. */
+function announceNextLeave(deps: Dependencies, state: TerminationState, context: ClusterContext): void {
+  const stays = ({ terminating, address }: PodFacts) => !terminating && address !== undefined;
+  if (!context.ledger?.changing?.rollout || !outdatedPods(context).some(stays) || !deps.isLeader()) return;
+  for (const pod of context.pods.filter(stays))
+    void deps.client.postponeRescale(targetOf(state, pod), new AbortController().signal);
 }
 
 /** Nothing waits for the answer, because a request to a pod that has just lost its address ends only with its timeout. */

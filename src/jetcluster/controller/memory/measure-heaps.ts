@@ -1,16 +1,16 @@
 /**
  * Measures the members' heaps once. The engine's statistics give a lower bound of the live data, and the used heap gives
- * an upper bound. Only a full garbage collection shows what lies in between, but it pauses the member, so it is requested
- * only if the result matters.
+ * an upper bound. Garbage collections lower that bound, and are requested only if the result matters.
  */
 
 import type { MemoryUsage } from "../../../api/jetcluster/memory-status.ts";
 import { type Answer, known } from "../../../engine/known-or-unknown.ts";
 import type { HeapClient } from "../../../engine/metrics/heap-client.ts";
-import type { CollectionSize, HeapSample } from "../../../hazelcast/heap-sample.ts";
+import type { CollectionSize } from "../../../hazelcast/heap-sample.ts";
 import { estimateMemoryUsage, sum, unexplainedBytes } from "../../core/model/memory/estimate-memory-usage.ts";
 import type { OutOfMemoryReport, PodAgentReport } from "../../core/model/memory/memory-facts.ts";
 import { collectionTiming } from "../timing.ts";
+import { collectUntilHeapsFit, type Sampled } from "./collect-until-heaps-fit.ts";
 import { hasRoom, type MemoryRequest } from "./memory-request.ts";
 import { outOfMemoryReports } from "./read-out-of-memory-errors.ts";
 
@@ -31,11 +31,6 @@ interface Collection {
   uncounted: ReadonlyMap<string, number>;
 }
 
-interface Sampled {
-  readonly name: string;
-  readonly sample: HeapSample;
-}
-
 /** The value is undefined if the members report no heap metrics. */
 export async function measureHeaps(
   { client, now }: { readonly client: HeapClient; readonly now: () => number },
@@ -43,7 +38,7 @@ export async function measureHeaps(
   request: MemoryRequest,
   signal: AbortSignal,
 ): Promise<Answer<MemoryUsage | undefined>> {
-  const sampled = await sampleAll(request, client.sample, signal);
+  const sampled = await sampleAll(request, client, signal);
   if (!sampled.known) return sampled;
   state.outOfMemory = outOfMemoryReports(sampled.value ?? []);
   state.agents = sampled.value && agentReports(request, sampled.value);
@@ -56,9 +51,8 @@ export async function measureHeaps(
   if (last) last.uncounted = uncounted;
   const usage = estimate(sampled.value, uncounted);
   if (!needsCollection(request, { sampled: sampled.value, usage, last, estimate }, now())) return known(usage);
-  const answer = await sampleAll(request, client.sampleWithoutGarbage, signal);
-  // A collection that does not finish suggests a full heap, so a change then has to fit together with the garbage.
-  const collected = answer.known ? answer.value : request.change && sampled.value;
+  const fits = (heaps: readonly Sampled[]) => hasRoom(request, estimate(heaps, unexplainedByMember(heaps)));
+  const collected = await collectUntilHeapsFit(client, request, { sampled: sampled.value, fits }, signal);
   const key = collectionKey(request);
   state.lastCollection = {
     at: now(),
@@ -67,10 +61,13 @@ export async function measureHeaps(
       last?.key === key
         ? Math.min(collectionTiming.maxBackoffMillis, 2 * last.backoffMillis)
         : collectionTiming.firstBackoffMillis,
-    fullCollections: countFullCollections(collected ?? sampled.value),
-    uncounted: collected ? unexplainedByMember(collected) : uncounted,
+    fullCollections: countFullCollections(collected),
+    uncounted: new Map([
+      ...carryOverUncounted(last, collected),
+      ...unexplainedByMember(collected.filter(({ isAllData }) => isAllData)),
+    ]),
   };
-  return known(collected ? estimate(collected, state.lastCollection.uncounted) : usage);
+  return known(estimate(collected, state.lastCollection.uncounted));
 }
 
 function agentReports({ pods }: MemoryRequest, sampled: readonly Sampled[]): PodAgentReport[] {
@@ -82,11 +79,11 @@ function agentReports({ pods }: MemoryRequest, sampled: readonly Sampled[]): Pod
 
 async function sampleAll(
   { members }: MemoryRequest,
-  read: HeapClient["sample"],
+  client: HeapClient,
   signal: AbortSignal,
 ): Promise<Answer<Sampled[] | undefined>> {
   const answers = await Promise.all(
-    members.map(async ({ name, target }) => [name, await read(target, signal)] as const),
+    members.map(async ({ name, target }) => [name, await client.sample(target, signal)] as const),
   );
   const sampled: Sampled[] = [];
   for (const [name, answer] of answers) {
@@ -115,7 +112,6 @@ interface Findings {
 function needsCollection(request: MemoryRequest, { sampled, usage, last, estimate }: Findings, now: number): boolean {
   if (hasRoom(request, estimate(sampled, unexplainedByMember(sampled)))) return false;
   const previous = last?.key === collectionKey(request) ? last : undefined;
-  // The change pauses the jobs anyway.
   if (request.change && !previous) return true;
   if (!hasRoom(request, estimate(sampled, new Map()))) return false;
   const hasWaited = (most: number) => !previous || now - previous.at >= Math.min(most, previous.backoffMillis);

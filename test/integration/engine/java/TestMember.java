@@ -57,6 +57,15 @@ public final class TestMember {
         }
     }
 
+    /** Counts the jobs that run on this member. The service's class differs between engine versions. */
+    private static int executions(JetInstance jet) throws ReflectiveOperationException {
+        Object service = com.hazelcast.jet.impl.util.Util.class.getMethod("getNodeEngine", com.hazelcast.core.HazelcastInstance.class)
+                .invoke(null, jet.getHazelcastInstance());
+        service = ((com.hazelcast.spi.impl.NodeEngine) service).getService("hz:impl:jetService");
+        Object executions = service.getClass().getMethod("getJobExecutionService").invoke(service);
+        return ((java.util.Collection<?>) executions.getClass().getMethod("getExecutionContexts").invoke(executions)).size();
+    }
+
     private static String answer(JetInstance jet, String[] command) throws Exception {
         switch (command[0]) {
             case "submit":
@@ -74,6 +83,8 @@ public final class TestMember {
                 return "canceled";
             case "jobs":
                 return jobs(jet);
+            case "executions":
+                return String.valueOf(executions(jet));
             case "size":
                 return String.valueOf(jet.getMap(command[1]).size());
             case "backups":

@@ -1,9 +1,9 @@
 import { setImmediate as settle } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { known, unknown } from "../../../../../src/engine/known-or-unknown.ts";
-import type { HeapClient } from "../../../../../src/engine/metrics/heap-client.ts";
+import type { CollectionKind, HeapClient } from "../../../../../src/engine/metrics/heap-client.ts";
 import type { HeapSample } from "../../../../../src/hazelcast/heap-sample.ts";
-import { memoryRequest } from "../../../../../src/jetcluster/controller/memory/memory-request.ts";
+import { hasRoom, memoryRequest } from "../../../../../src/jetcluster/controller/memory/memory-request.ts";
 import { createMemorySource } from "../../../../../src/jetcluster/controller/memory/memory-source.ts";
 import { baselineBytes } from "../../../../../src/jetcluster/core/model/memory/estimate-memory-usage.ts";
 import { type Case, observe } from "../../core/observation-fixture.ts";
@@ -17,6 +17,9 @@ function setUp() {
     maps: { orders: 100 } as Record<string, number>,
     queues: 0,
     garbage: 0,
+    /** The garbage that each kind of collection leaves. A missing kind is not supported. */
+    leftBy: { full: 0 } as Partial<Record<CollectionKind, number>>,
+    finishesCollection: true,
     fullCollections: 0,
     responds: true,
     agent: undefined as HeapSample["agent"],
@@ -42,9 +45,15 @@ function setUp() {
   const client: HeapClient = {
     sample: async () => (heap.responds ? known(sample(heap.garbage)) : unknown("NoAnswer", "timed out")),
     collectionSizes: async () => [],
-    sampleWithoutGarbage() {
-      counts.collections += 1;
-      return Promise.resolve(known(sample(0)));
+    async sampleWithoutGarbage(_member, _signal, kind = "full") {
+      const garbage = heap.leftBy[kind];
+      if (kind === "full") {
+        const own = ++counts.collections;
+        await Promise.resolve();
+        expect(counts.collections, "full collections must not overlap").toBe(own);
+      }
+      if (!heap.finishesCollection) return unknown("NoAnswer", "timed out");
+      return known(garbage === undefined ? undefined : sample(garbage));
     },
   };
   let time = 0;
@@ -130,6 +139,43 @@ test("finds data without statistics before a change, and notices when it is remo
   expect(await measure(scaleDown)).toBe(600);
   Object.assign(heap, { queues: 0, garbage: 700 });
   expect(await measure(scaleDown)).toBe(100);
+});
+
+test.each([
+  [{ young: 50, full: 0 }, 0],
+  [{ young: 800, concurrent: 50, full: 0 }, 0],
+  [{ young: 800, concurrent: 800, full: 0 }, 3],
+])("counts no garbage as data if collections leave %o, and needs %i full ones", async (leftBy, collections) => {
+  const { heap, counts, measure } = setUp();
+  Object.assign(heap, { garbage: 850, leftBy });
+  expect(await measure(scaleDown)).toBe(100);
+  expect(counts.collections).toBe(collections);
+});
+
+test("refuses the same changes as full collections alone, whatever the other collections leave", async () => {
+  const request = memoryRequest(observe({ size: 3, ...scaleDown }), []);
+  const isAllowed = async (contents: object) => {
+    const { heap, measure, read } = setUp();
+    Object.assign(heap, contents);
+    await measure(scaleDown);
+    return hasRoom({ ...request, change: "ScaleDown" }, read(scaleDown)!.usage!);
+  };
+  const verdicts = new Set<boolean>();
+  for (let queues = 0; queues <= 500; queues += 20) {
+    const expected = await isAllowed({ queues });
+    verdicts.add(expected);
+    for (const young of [0, 30, 100, 300])
+      expect(await isAllowed({ queues, garbage: 350, leftBy: { young, concurrent: young / 2, full: 0 } })).toBe(
+        expected,
+      );
+  }
+  expect(verdicts.size).toBe(2);
+});
+
+test("counts the garbage before a change if no collection finishes", async () => {
+  const { heap, measure } = setUp();
+  Object.assign(heap, { garbage: 800, finishesCollection: false });
+  expect(await measure(scaleDown)).toBe(900);
 });
 
 test("finds such data without a change when the members run full collections on their own", async () => {
