@@ -1,4 +1,4 @@
-/** Upgrades operator 0.3.0 under a running JetJob, and then runs `helm rollback`. Each test depends on the one before. */
+/** Upgrades operator 0.3.0 under a running and a suspended JetJob, and then runs `helm rollback`. Each test depends on the one before. */
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
 import { until } from "../../cluster/run.ts";
 import { nextReader } from "../support/archive/archived-clusters.ts";
@@ -13,6 +13,7 @@ import {
 } from "../support/jobs/versioned-job.ts";
 import { newestEngine } from "../support/members/engines.ts";
 import { condition, testedCluster } from "../support/members/jet-clusters.ts";
+import { installPlugin } from "../support/operator/installed-plugin.ts";
 import { operatorFor, printState } from "../support/operator/operator-for.ts";
 import type { Release } from "../support/operator/operator-release.ts";
 import { removeClusters } from "../support/operator/operator-release.ts";
@@ -24,6 +25,7 @@ const cluster = testedCluster(installation.watches, "orders");
 const target = connectionTarget(cluster, newestEngine);
 const spec = jetJobClusterSpec(newestEngine, 1);
 const job = testedJob(cluster, "counter", () => operator);
+const uploaded = testedJob(cluster, "uploaded", () => operator);
 const stock = { entries: 1_000, length: 100 };
 
 let operator: Release;
@@ -33,7 +35,21 @@ let settleSeconds = spec.splitBrain.settleSeconds;
 const upgrade = () => switchToCurrent(installation).then(() => operator.leads());
 const rollBack = () => helmIn(installation, "rollback", installation.name).then(() => operator.leads());
 
+const editUploaded = (spec: object) =>
+  cluster.kubectl("patch", "jetjob", uploaded.name, "--type=merge", "-p", JSON.stringify({ spec }));
+const uploadedArguments = (version: string) => versionedSpec(uploaded.name, { version }).jar.arguments;
+
+async function submitAndSuspend(jar: string): Promise<void> {
+  using plugin = await installPlugin();
+  const command = ["submit", cluster.name, jar, `--name=${uploaded.name}`, "--", ...uploadedArguments("v1")];
+  const { code, errors } = await plugin.start("-n", cluster.namespace, ...command).result;
+  expect(code, errors).toBe(0);
+  await expectExactlyOnce(reader, uploaded.name, ["v1"]);
+  await editUploaded({ suspend: true });
+}
+
 async function expectStateKept(): Promise<void> {
+  await uploaded.waitForPhase("Suspended");
   await job.ready();
   await expectExactlyOnce(reader, job.name, ["v1"]);
   expect(await reader.differing("stock", stock)).toBe(0);
@@ -67,11 +83,12 @@ beforeAll(async () => {
   await switchToRelease(installation, release);
   await operator.leads();
   await cluster.apply(spec);
-  await uploadVersionedJar(cluster, newestEngine);
+  const jar = await uploadVersionedJar(cluster, newestEngine);
   await job.apply(versionedSpec(job.name, { version: "v1" }));
   await cluster.ready(1);
   reader = await nextReader(undefined, target);
   await reader.fill("stock", stock);
+  await submitAndSuspend(jar);
   await expectStateKept();
 });
 beforeEach(() => onTestFailed(() => printState(cluster, operator)));
@@ -92,3 +109,10 @@ test("after another upgrade, the new operator restores what the release saved", 
 
 test("a rollback restarts neither the member that the new operator built nor the job", () =>
   expectNoRestartBy(rollBack));
+
+test("after all of that, the suspended job is upgraded from its uploaded JAR and has its state", async () => {
+  await upgrade();
+  await editUploaded({ suspend: false, jar: { arguments: uploadedArguments("v2") } });
+  await uploaded.ready();
+  await expectExactlyOnce(reader, uploaded.name, ["v1", "v2"]);
+});

@@ -18,9 +18,15 @@ const errorsOf = ({ members }: TestCluster) => readOutOfMemoryErrors(heapClient,
 
 async function fillQueue({ members }: TestCluster, megabytes: number) {
   await members[0]!.command(`large queue work ${megabytes}`);
-  await expect
-    .poll(async () => (await measureBeforeUpdate(members)).largestUnit?.bytes, polling)
-    .toBeGreaterThan(megabytes * 1e6);
+  // The queue's size can be known before any metrics include it.
+  const countedBytes = async () => {
+    const {
+      largestUnit,
+      members: [member],
+    } = await measureBeforeUpdate(members);
+    return Math.min(largestUnit?.bytes ?? 0, member!.usedBytes - baselineBytes / 2);
+  };
+  await expect.poll(countedBytes, polling).toBeGreaterThan(megabytes * 1e6);
   return measureBeforeUpdate(members);
 }
 
