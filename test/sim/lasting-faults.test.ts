@@ -37,6 +37,7 @@ const noRoomToGrow = { features: ["autoscaling", "autoRestore"], fault: "no room
 describe("while a fault lasts", { timeout: testTimeoutMillis }, () => {
   test.each<[string, Partial<Scenario>]>([
     ["a job is upgraded and the cluster restarts under a quota", { fault: "a quota" }],
+    ["the same happens if no event names the quota", { fault: "a quota", dropsEvents: true }],
     [
       "a total loss beside a dead node is restored",
       { features: ["autoRestore"], fault: "a dead node", ending: "total loss" },

@@ -160,7 +160,8 @@ async function copyJob(
 
 /** Returns advice for a job with an incomplete snapshot. A running job still has the missing state in memory. */
 function remedyFor({ status }: Job): string {
-  if (status === "SUSPENDED") return "cancel the job, whose state is lost, and submit it again";
+  if (status === "SUSPENDED")
+    return "restore an earlier backup, or cancel the job, whose state is lost, and submit it again";
   return "let the job run on, which has all of its state in memory, and add members or divide it into smaller ones";
 }
 

@@ -57,6 +57,7 @@ export async function runScenario(
   const { base } = world;
   const run = { world, base, scenario, usage };
   base.statefulSetController.namesNodes = true;
+  base.statefulSetController.dropsEvents = scenario.dropsEvents ?? false;
   base.startOperator();
   await pursue(run, [deployed("a"), deployed("bystander"), backedUp]);
   if (!scenario.isFaultFirst) await beginOperation(run);

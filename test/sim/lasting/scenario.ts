@@ -30,6 +30,8 @@ export interface Scenario {
   readonly isFaultFirst?: boolean;
   /** Set if backups go to a bucket, which is lost when the fault begins. */
   readonly losesBucket?: boolean;
+  /** Set if Kubernetes throttles the events that explain a refused pod. */
+  readonly dropsEvents?: boolean;
   /** Set if no new pod can start until all deleted pods are gone. */
   readonly lacksReplacements?: boolean;
   /** How the pods are deleted. The default is a random choice. */
@@ -49,6 +51,7 @@ export function drawScenario(seed: number): Scenario {
     ending: random.pick(endings),
     isFaultFirst: random.chance(0.25),
     losesBucket: seed % 7 >= 5,
+    dropsEvents: seed % 5 === 0,
   };
   if (random.chance(0.3)) return { ...scenario, ending: random.pick(lostCopies) };
   if (!random.chance(0.3)) return scenario;

@@ -17,6 +17,7 @@ const author = "stateful-set-controller";
 export class StatefulSetController {
   /** The number of member pods that the namespace admits. */
   quota = Number.POSITIVE_INFINITY;
+  dropsEvents = false;
   /** Gives each pod a node of its own. No such Node object exists, so the node of a deleted pod counts as gone. */
   namesNodes = false;
   readonly #api: ApiServer;
@@ -49,7 +50,7 @@ export class StatefulSetController {
     for (let ordinal = 0; ordinal < replicas; ordinal += 1) {
       const pod = this.#api.get(resources.pods, `${name}-${ordinal}`);
       if (!pod && this.#api.list(resources.pods).filter(isMemberPod).length >= this.quota) {
-        this.#reportQuota(name, `${name}-${ordinal}`);
+        if (!this.dropsEvents) this.#reportQuota(name, `${name}-${ordinal}`);
         break;
       }
       if (!pod) this.#create(statefulSet, ordinal);

@@ -185,13 +185,15 @@ function rejectIfUnrestorable(session: Session, cluster: JetCluster): void {
       `${namespacedName(cluster)} has spec.replicas: 0. Set spec.suspend to true and spec.replicas to the size that it should start with.`,
     );
   }
-  if (findCondition(cluster, "StateLost")?.status !== "True" || findCondition(cluster, "Suspended")?.status === "True")
-    return;
+  const loss = findCondition(cluster, "StateLost");
+  // A possible loss blocks the stop only if there is a copy to go back to.
+  const blocksStop = loss?.status === "True" || loss?.message.includes("/restore-archive");
+  if (!blocksStop || findCondition(cluster, "Suspended")?.status === "True") return;
   const accept = (action: string) => session.plugin(`accept ${name} ${action} -n ${namespace}`);
   throw new Refused(
-    `${namespacedName(cluster)} has lost state and cannot be stopped until you decide how to continue. ` +
-      `To restore the newest copy: ${accept("restore-archive")}. ` +
-      `To restore another one, run ${accept("acknowledge-loss")} and then repeat this command.`,
+    `${namespacedName(cluster)} ${loss?.status === "True" ? "has" : "may have"} lost state and cannot be stopped until you decide how to continue. ` +
+      `To restore the newest good copy: ${accept("restore-archive")}. ` +
+      `To restore another one, cancel jobs whose snapshots are damaged, run ${accept("acknowledge-loss")} and then repeat this command.`,
   );
 }
 

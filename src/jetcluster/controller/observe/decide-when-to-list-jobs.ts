@@ -63,7 +63,7 @@ export async function observeJobs(
 
 /** Whether the last events said that a pod cannot be created, for example because of a quota. */
 function isPodRejected({ warningEvents }: PerClusterState): boolean {
-  const events = warningEvents?.reading?.facts.warningEvents ?? [];
+  const events = warningEvents?.reported ?? [];
   return events.some(({ object, uid }) => uid === undefined && object.startsWith("Pod/"));
 }
 

@@ -13,6 +13,7 @@ import {
   readEventsIfDue,
 } from "../../../runtime/read-warning-events.ts";
 import type { Observation, WarningEvent } from "../../core/model/observation.ts";
+import { podStartMillis } from "../../core/model/pods/pod-state-per-ordinal.ts";
 import { pendingGraceMillis } from "../timing.ts";
 import { isAnyPending, type PendingObjects } from "./find-pending-pods-and-pvcs.ts";
 
@@ -22,7 +23,7 @@ import { isAnyPending, type PendingObjects } from "./find-pending-pods-and-pvcs.
  * state.
  */
 export interface WarningEventSource {
-  /** @returns the relevant events. The result is empty if the operator is not permitted to read events. */
+  /** @returns the relevant events that the operator may read, and a warning for a pod that stays missing without one. */
   observe(state: WarningEventState, pending: PendingObjects, signal: AbortSignal): Promise<EventFacts>;
   /** Returns the milliseconds until `observe` would read events, or 0 if nothing is pending. */
   millisUntilRead(state: WarningEventState): number;
@@ -42,6 +43,10 @@ const noEvents: EventFacts = { warningEvents: [], claimsAwaitingPod: [] };
 
 interface CachedEvents {
   readonly since: number;
+  /** Since when each missing pod has been missing, by name. */
+  readonly missing?: ReadonlyMap<string, number>;
+  /** The warnings of the last observation. */
+  readonly reported?: readonly WarningEvent[];
   readonly reading?: EventReading<EventFacts> | undefined;
 }
 
@@ -67,9 +72,12 @@ export function createWarningEventSource(
         isLate && !onlyWaitsForFirstConsumer(pending, last?.facts ?? noEvents)
           ? await readEventsIfDue(query, (list) => readEventFacts(list, mayHaveWarning, pending, signal))
           : last;
-      state.warningEvents = { since, reading };
+      const missing = new Map(pending.pods.map((pod) => [pod, state.warningEvents?.missing?.get(pod) ?? at]));
       const { warningEvents, claimsAwaitingPod } = reading?.facts ?? noEvents;
-      return { warningEvents: warningEvents.filter((warning) => isStillPending(warning, pending)), claimsAwaitingPod };
+      const current = warningEvents.filter((warning) => isStillPending(warning, pending));
+      const reported = [...current, ...unexplainedAbsences(missing, current, at)];
+      state.warningEvents = { since, reading, missing, reported };
+      return { warningEvents: reported, claimsAwaitingPod };
     },
     millisUntilRead({ warningEvents: entry }) {
       if (!entry) return 0;
@@ -77,6 +85,20 @@ export function createWarningEventSource(
       return Math.max(0, entry.since + pendingGraceMillis - now());
     },
   };
+}
+
+/** After 25 events of a StatefulSet, Kubernetes records only one in five minutes, so a refusal may have none. */
+function unexplainedAbsences(
+  missing: ReadonlyMap<string, number>,
+  events: readonly WarningEvent[],
+  now: number,
+): WarningEvent[] {
+  if (events.some(({ object, uid }) => uid === undefined && object.startsWith("Pod/"))) return [];
+  const message =
+    "no event explains why it is not created; check quotas, admission policies and the controller manager";
+  return [...missing].flatMap(([pod, since]) =>
+    now - since > podStartMillis ? [{ object: `Pod/${pod}`, message }] : [],
+  );
 }
 
 function isStillPending(

@@ -7,7 +7,7 @@ import { findWarningEvent } from "./find-warning-event.ts";
 import type { PodFacts } from "./pod-facts.ts";
 
 /** Longer than a pod normally takes to start, and longer than members take to notice that one of them is gone. */
-const podStartMillis: Millis = 120_000;
+export const podStartMillis: Millis = 120_000;
 
 /**
  * The state of the pod's process according to Kubernetes.

@@ -44,7 +44,7 @@ export function terminationInstruction(
   // Even during a rolling update, this may be the first of several pods that a user deletes.
   if (canHandOver(context, deleted, staying, held)) return "allow";
   const isNextInTurn = pod === deleted[0] && deleted.every(({ uid }) => held.includes(uid));
-  return isNextInTurn && isSaveFailing(context, deleted) && canSpareOneMember(context) ? "leave" : "hold";
+  return isNextInTurn && isSaveFailing(context, deleted) && canSpareOneMember(context, pod) ? "leave" : "hold";
 }
 
 function hasStateToSave(context: LedgerContext): boolean {
@@ -123,12 +123,14 @@ function isSaveFailing(
 }
 
 /** Without a save, the members can still keep the state by leaving one at a time, as in a rolling update. */
-function canSpareOneMember(context: LedgerContext): boolean {
+function canSpareOneMember(context: LedgerContext, leaving: PodFacts): boolean {
   const members = connectedMemberCount(context);
   const isReturning = (slot: PodSlot) => slot.membership === "None" && !runsNoProcess(slot, context);
   if (members < 2 || context.podSlots.some(isReturning) || startingJobs(context).length > 0) return false;
   // If the replacements cannot start, a later save is the only hope, and it needs a majority.
-  const hasReplacement = context.pods.some((pod) => !pod.terminating && isMember(context, pod));
+  const hasReplacement = context.pods.some(
+    (pod) => !pod.terminating && isMember(context, pod) && pod.createdAt >= deletionTime(leaving),
+  );
   if (!hasReplacement && members - 1 < majorityOf(context.ledger.quorumBase)) return false;
   return !firstBlocker(context, [remainingMembersSafe, jobsKnown]) && fitsOn(context, members - 1);
 }

@@ -148,6 +148,14 @@ test.each([
     () => Object.assign(install(api), { status: clusterWithLostState("orders").status }),
     "acknowledge-loss",
   ],
+  [
+    "may have lost state",
+    () =>
+      Object.assign(install(api), {
+        status: { conditions: [condition("StateLost", "Unknown", "StatePartlyLost", "accept=uid/3/restore-archive")] },
+      }),
+    "may have lost state",
+  ],
   ["has no replicas", () => install(api, { ...withBucket, replicas: 0 }), "spec.replicas"],
   ["is paused", () => Object.assign(install(api).metadata, { annotations: { [annotation.paused]: "true" } }), "paused"],
 ])("changes nothing if the cluster %s", async (_, arrange, message) => {

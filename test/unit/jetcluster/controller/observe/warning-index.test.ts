@@ -77,3 +77,11 @@ test("assumes that any object may have a Warning when the namespace's Warnings c
     true,
   );
 });
+
+test("warns of a pod that stays missing without an event, and gives a newly missing pod its own time", async () => {
+  const { warningEvents } = createHarness();
+  for (const seconds of [0, 100]) expect(await warningEvents(seconds, "a")).toEqual([]);
+  expect(await warningEvents(130, "a", { pods: ["a-0", "a-1"] })).toEqual([
+    { object: "Pod/a-0", message: expect.stringContaining("no event") },
+  ]);
+});

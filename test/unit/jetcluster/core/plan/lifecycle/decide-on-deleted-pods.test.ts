@@ -35,6 +35,14 @@ test.each<[string, number, number, number, Case, string]>([
   ["one of four members beside an absent pod", 5, 1, 0, { pod: { 4: pending }, subclusters: [[0, 1, 2, 3]] }, "allow"],
   ["a pod during a rolling update, which others may follow", 3, 1, 0, rolling, "allow"],
   ["all pods, when no save has begun", 3, 3, 200, {}, "leave hold hold"],
+  [
+    "two of the last three of five, when no save has begun",
+    5,
+    2,
+    200,
+    { pod: { 3: pending, 4: pending }, subclusters: [[0, 1, 2]] },
+    "hold hold",
+  ],
   ["a majority, when only the time for a handover is left", 3, 2, 500, {}, "allow allow"],
   ["the only pod in the mode Disabled", 1, 1, 0, { spec: { losslessRestart: { mode: "Disabled" } } }, "leave"],
 ])("the deletion of %s", (_, size, count, elapsedSeconds, more, expected) => {
