@@ -1,3 +1,4 @@
+import type { V1Namespace } from "@kubernetes/client-node";
 import { kindDescriptors } from "../../../../src/api/kinds.ts";
 import { clusterHost } from "../../../cluster/cluster.ts";
 import { chart, helm } from "../../../cluster/helm.ts";
@@ -182,8 +183,15 @@ async function removeNamespace(name: string): Promise<void> {
   const api = connect(clusterHost.kubeconfigPath);
   const path = `/api/v1/namespaces/${name}`;
   if (!(await succeedsUnlessMissing(api.request("DELETE", path)))) return;
-  await killPods(api, path);
-  const gone = async () => ((await succeedsUnlessMissing(api.request("GET", path))) ? undefined : true);
+  const gone = async () => {
+    await killPods(api, path);
+    // When the namespace controller finds a pod, it waits for half of the grace period in that pod's spec, which is
+    // 330 s for a member. A change to the namespace makes it check again.
+    const change = { metadata: { annotations: { "checked-at": String(Date.now()) } } };
+    if (!(await succeedsUnlessMissing(api.request("PATCH", path, change, "application/merge-patch+json")))) return true;
+    const { status } = (await api.request("GET", path)) as V1Namespace;
+    throw new Error(JSON.stringify(status?.conditions?.filter((each) => each.status === "True")));
+  };
   await until(`namespace ${name} to be gone`, gone, { timeoutMillis: 300_000, everyMillis: 1_000 });
 }
 
