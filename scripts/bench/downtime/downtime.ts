@@ -6,10 +6,11 @@ import { type EngineVersion, importEngineImage, newestEngine } from "../../../te
 import type { TestedCluster } from "../../../test/e2e/support/members/jet-clusters.ts";
 import { operatorFor, printState } from "../../../test/e2e/support/operator/operator-for.ts";
 import { type Release, removeWithClusters } from "../../../test/e2e/support/operator/operator-release.ts";
+import { switchToCurrent, switchToRelease } from "../../../test/e2e/support/operator/released-chart.ts";
 import { createBaselineSide } from "./baseline/baseline-side.ts";
 import { EngineWatcher } from "./engine-watcher.ts";
 import { measureOperation } from "./measure.ts";
-import { createCluster } from "./measured-cluster.ts";
+import { createCluster, plainEngine } from "./measured-cluster.ts";
 import { readOperatorSettings, releaseName, startOperator, stopOperator } from "./operator-deployment.ts";
 import { createOperatorSide } from "./operator-side.ts";
 import { withClient } from "./output-gap.ts";
@@ -70,7 +71,14 @@ async function* measureCluster(run: Run, name: string, plan: PlannedCluster): As
   signal.throwIfAborted();
   console.error(`${plan.workload}, ${plan.side}: starting the cluster and its job`);
   await startOperator(operator);
-  using cluster = await createCluster(namespace, name, firstEngine(settings), plan);
+  if (settings.against !== undefined) {
+    const installation = { name: releaseName, namespace: operator.namespace, watches: namespace };
+    await (plan.side === "operator" ? switchToCurrent(installation) : switchToRelease(installation, settings.against));
+    await operator.leads();
+  }
+  const usesScript = plan.side === "baseline" && settings.against === undefined;
+  const spec = usesScript ? plainEngine : {};
+  using cluster = await createCluster(namespace, name, firstEngine(settings), { ...plan, spec });
   using engine = new EngineWatcher(cluster, signal);
   const context = { cluster, engine, signal };
   using operatorSide = createOperatorSide(context, operator);
@@ -79,7 +87,7 @@ async function* measureCluster(run: Run, name: string, plan: PlannedCluster): As
     const job = await cluster.applyJob(1);
     await operatorSide.waitUntilIdle();
     await withClient(context, (client) => fillMap(client, cluster.workload, signal));
-    const side = plan.side === "operator" ? operatorSide : await replaceOperator(context, operator);
+    const side = usesScript ? await replaceOperator(context, operator) : operatorSide;
     for (const { round, operation } of plan.runs) {
       const measured = {
         round,

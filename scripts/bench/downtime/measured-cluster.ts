@@ -48,7 +48,7 @@ const jobSettings = (number: number, workload: Workload) =>
   number === 1 ? { ...workload, rate: 50 } : { rate: 10, snapshotIntervalSeconds: 5, idleKeys: 0 };
 
 /** The baseline borrows the operator's pod template, but leaves gracefully without a demotion and has the engine's delays. */
-const plainEngine = {
+export const plainEngine = {
   jvm: {
     options: [
       "-Djetoperator.demote=false",
@@ -68,11 +68,11 @@ export async function createCluster(
   namespace: string,
   name: string,
   version: EngineVersion,
-  plan: PlannedCluster,
+  plan: PlannedCluster & { readonly spec: JetClusterSpecInput },
 ): Promise<MeasuredCluster> {
   const workload = workloads[plan.workload];
   const handle = testedCluster(namespace, name);
-  const spec = { ...clusterSpec(version, workload), ...(plan.side === "baseline" && plainEngine) };
+  const spec = { ...clusterSpec(version, workload), ...plan.spec };
   // The handle's own apply would add the tests' settings, which turn the optimizing compiler off.
   await handle.api.request("POST", dirname(handle.path), { ...JSON.parse(handle.manifest(spec)), spec });
   await uploadVersionedJar(handle, version);

@@ -37,6 +37,8 @@ export interface Settings {
   /** The directory for the pods' logs, with one file for each measurement. */
   readonly logs: string;
   readonly sides: readonly SideName[];
+  /** The commit whose operator is the baseline. Without it, a script is. */
+  readonly against: string | undefined;
   /** The file for the results as JSON. Without it, they are printed. */
   readonly json: string | undefined;
 }
@@ -51,6 +53,7 @@ export function parseSettings(argv: readonly string[]): Settings {
       sides: { type: "string", default: sideNames.join(",") },
       workloads: { type: "string", default: workloadNames.join(",") },
       logs: { type: "string", default: "test-reports/downtime" },
+      against: { type: "string" },
       json: { type: "string" },
     },
   });
@@ -60,6 +63,7 @@ export function parseSettings(argv: readonly string[]): Settings {
     sides: parseNames("sides", values.sides, sideNames),
     workloads: parseNames("workloads", values.workloads, workloadNames),
     logs: values.logs,
+    against: values.against,
     json: values.json,
   };
 }
