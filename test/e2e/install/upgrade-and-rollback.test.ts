@@ -1,6 +1,5 @@
 /** Upgrades operator 0.3.0 under a running and a suspended JetJob, and then runs `helm rollback`. Each test depends on the one before. */
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
-import { until } from "../../cluster/run.ts";
 import { nextReader } from "../support/archive/archived-clusters.ts";
 import type { EngineClient } from "../support/clients/clients.ts";
 import { testedJob } from "../support/jobs/jet-jobs.ts";
@@ -16,7 +15,6 @@ import { condition, testedCluster } from "../support/members/jet-clusters.ts";
 import { installPlugin } from "../support/operator/installed-plugin.ts";
 import { operatorFor, printState } from "../support/operator/operator-for.ts";
 import type { Release } from "../support/operator/operator-release.ts";
-import { removeClusters } from "../support/operator/operator-release.ts";
 import { helmIn, switchToCurrent, switchToRelease } from "../support/operator/released-chart.ts";
 
 const release = "2ca03fd4";
@@ -92,14 +90,7 @@ beforeAll(async () => {
   await expectStateKept();
 });
 beforeEach(() => onTestFailed(() => printState(cluster, operator)));
-afterAll(async () => {
-  // The release gives a newer member no instruction, so that member waits 30 seconds. If Kubernetes still finds its pod
-  // when it deletes the namespace, it looks again only after half of the pod's grace period.
-  await removeClusters(cluster.namespace);
-  const isGone = async () => (await cluster.pods()).every(({ metadata }) => metadata.name !== "orders-0") || undefined;
-  await until("the member to be gone", isGone, { timeoutMillis: 300_000, everyMillis: 1_000 });
-  await operator?.end();
-});
+afterAll(() => operator?.end());
 
 test("the upgrade restarts neither the member nor the job", () => expectNoRestartBy(upgrade));
 
