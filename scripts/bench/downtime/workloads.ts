@@ -12,26 +12,27 @@ export interface Workload {
   readonly idleKeys: number;
   readonly snapshotIntervalSeconds: number;
   /** Two members must be able to hold all data and its backups. */
-  readonly memoryLimit: string;
+  readonly memoryMiB: number;
 }
 
 export const workloads: Readonly<Record<WorkloadName, Workload>> = {
-  small: { mapEntries: 0, idleKeys: 0, snapshotIntervalSeconds: 1, memoryLimit: "700Mi" },
-  maps: { mapEntries: 100_000, valueBytes: 10_000, idleKeys: 0, snapshotIntervalSeconds: 1, memoryLimit: "3Gi" },
-  entries: { mapEntries: 9_000_000, valueBytes: 100, idleKeys: 0, snapshotIntervalSeconds: 1, memoryLimit: "6Gi" },
-  keys: { mapEntries: 0, idleKeys: 1_000_000, snapshotIntervalSeconds: 5, memoryLimit: "1500Mi" },
+  small: { mapEntries: 0, idleKeys: 0, snapshotIntervalSeconds: 1, memoryMiB: 700 },
+  maps: { mapEntries: 100_000, valueBytes: 10_000, idleKeys: 0, snapshotIntervalSeconds: 1, memoryMiB: 3_072 },
+  entries: { mapEntries: 9_000_000, valueBytes: 100, idleKeys: 0, snapshotIntervalSeconds: 1, memoryMiB: 6_144 },
+  keys: { mapEntries: 0, idleKeys: 1_000_000, snapshotIntervalSeconds: 5, memoryMiB: 1_500 },
 };
 
 const mapName = "ballast";
-const batchEntries = 10_000;
+const batchBytes = 1_000_000;
 
 /** The values are random, so that an archive cannot compress them. */
 export async function fillMap(
   client: Client,
-  { mapEntries, valueBytes = 0 }: Workload,
+  { mapEntries, valueBytes = 1 }: Workload,
   signal: AbortSignal,
 ): Promise<void> {
   const map = await client.getMap<string, Buffer>(mapName);
+  const batchEntries = batchBytes / valueBytes;
   const writeBatch = (batch: number) => {
     const values = randomBytes(batchEntries * valueBytes);
     const value = (index: number) => values.subarray(index * valueBytes, (index + 1) * valueBytes);
