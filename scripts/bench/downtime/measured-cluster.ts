@@ -47,11 +47,10 @@ export const usualSize = 3;
 const jobSettings = (number: number, workload: Workload) =>
   number === 1 ? { ...workload, rate: 50 } : { rate: 10, snapshotIntervalSeconds: 5, idleKeys: 0 };
 
-/** The baseline borrows the operator's pod template, but has no demotion, the engine's delays and Java's initial heap. */
+/** The baseline borrows the operator's pod template, but leaves gracefully without a demotion and has the engine's delays. */
 export const plainEngine = {
   jvm: {
     options: [
-      "-XX:InitialRAMPercentage=1.5625",
       "-Djetoperator.demote=false",
       "-Djetoperator.hold=false",
       "-Dhazelcast.jet.job.scan.period=5000",
@@ -106,13 +105,12 @@ export async function createCluster(
   };
 }
 
-function clusterSpec(version: EngineVersion, { memoryMiB }: Workload): JetClusterSpecInput {
+function clusterSpec(version: EngineVersion, { memoryLimit }: Workload): JetClusterSpecInput {
   // The tests shorten the wait before a job is resumed. Users get the default, so the benchmark keeps it.
   const { splitBrain: _, ...spec } = jetJobClusterSpec(version, usualSize);
   return {
     ...spec,
-    // This request gives the same initial heap as the whole limit, and lets five members fit on the node.
-    resources: { requests: { cpu: "50m", memory: `${memoryMiB / 2}Mi` }, limits: { memory: `${memoryMiB}Mi` } },
+    resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: memoryLimit } },
     losslessRestart: { mode: "Archive", archive: { storage: { size: "8Gi" } } },
     // The benchmark connects to the members from this machine.
     network: { policy: "None" },

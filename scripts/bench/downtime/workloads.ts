@@ -12,14 +12,14 @@ export interface Workload {
   readonly idleKeys: number;
   readonly snapshotIntervalSeconds: number;
   /** Two members must be able to hold all data and its backups. */
-  readonly memoryMiB: number;
+  readonly memoryLimit: string;
 }
 
 export const workloads: Readonly<Record<WorkloadName, Workload>> = {
-  small: { mapEntries: 0, idleKeys: 0, snapshotIntervalSeconds: 1, memoryMiB: 700 },
-  maps: { mapEntries: 100_000, valueBytes: 10_000, idleKeys: 0, snapshotIntervalSeconds: 1, memoryMiB: 3_072 },
-  entries: { mapEntries: 9_000_000, valueBytes: 100, idleKeys: 0, snapshotIntervalSeconds: 1, memoryMiB: 6_144 },
-  keys: { mapEntries: 0, idleKeys: 1_000_000, snapshotIntervalSeconds: 5, memoryMiB: 1_500 },
+  small: { mapEntries: 0, idleKeys: 0, snapshotIntervalSeconds: 1, memoryLimit: "700Mi" },
+  maps: { mapEntries: 100_000, valueBytes: 10_000, idleKeys: 0, snapshotIntervalSeconds: 1, memoryLimit: "3Gi" },
+  entries: { mapEntries: 9_000_000, valueBytes: 100, idleKeys: 0, snapshotIntervalSeconds: 1, memoryLimit: "6Gi" },
+  keys: { mapEntries: 0, idleKeys: 1_000_000, snapshotIntervalSeconds: 5, memoryLimit: "1500Mi" },
 };
 
 const mapName = "ballast";

@@ -1,7 +1,7 @@
 import type { V1StatefulSet } from "@kubernetes/client-node";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFailed, test } from "vitest";
 import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
-import { memoryVariables } from "../../../src/jetcluster/core/desired/pod/jvm-heap-size.ts";
+import { memoryLimitVariable } from "../../../src/jetcluster/core/desired/pod/jvm-heap-size.ts";
 import { passwdPart } from "../../../src/jetcluster/core/desired/pod/mount-etc-passwd.ts";
 import { ownedFieldsDiffer } from "../../../src/kube/client/compare-owned-fields.ts";
 import { desiredContext } from "../../unit/jetcluster/core/desired/desired-fixture.ts";
@@ -79,7 +79,7 @@ describe("after the mistake is corrected", () => {
     const live = (await cluster.api.request("GET", cluster.at("apps/statefulsets", "shop"))) as V1StatefulSet;
     const written = {
       volumes: passwdPart(desiredContext())!.volumes,
-      containers: [{ name: "engine", env: memoryVariables() }],
+      containers: [{ name: "engine", env: [memoryLimitVariable()] }],
     };
     expect(ownedFieldsDiffer(written, live.spec!.template.spec!)).toBe(false);
   });

@@ -8,7 +8,7 @@ import type { DesiredContext } from "../desired-state-inputs.ts";
 import { ipFamilyJvmOptions } from "../engine-config/ip-family-settings.ts";
 import { isOwnedEnv, isOwnedJvmOption } from "../engine-config/operator-managed-settings.ts";
 import { memberTimeouts } from "../member-timeouts.ts";
-import { heapPercentOption, memoryVariables } from "./jvm-heap-size.ts";
+import { heapPercentOption, memoryLimitVariable } from "./jvm-heap-size.ts";
 import { startCommand } from "./member-start-script.ts";
 import { shorterDelayOptions } from "./shorten-engine-delays.ts";
 import { engineOverrides } from "./user-pod-template-overrides.ts";
@@ -63,7 +63,7 @@ function environment(context: DesiredContext): V1EnvVar[] {
   return [
     { name: "JAVA_OPTS", value: [...javaOptions(context), ...ipFamilyJvmOptions(context)].join(" ") },
     { name: "PROMETHEUS_PORT", value: String(spec.monitoring.engineMetricsPort) },
-    ...memoryVariables(),
+    memoryLimitVariable(),
     podAddressesVariable(),
     ...(platform ? [{ name: "HAZELCAST_CONFIG", value: `${configDirectory}/hazelcast.yaml` }] : []),
     ...(license
@@ -75,7 +75,7 @@ function environment(context: DesiredContext): V1EnvVar[] {
 }
 
 /**
- * Returns the JVM options. The heap option is first, where `setHeapSize` expects it. The paths of Jet 4.x's
+ * Returns the JVM options. The heap option is first, where `setMaxHeap` expects it. The paths of Jet 4.x's
  * configuration files are last, so that nothing overrides them.
  */
 function javaOptions(context: DesiredContext): string[] {

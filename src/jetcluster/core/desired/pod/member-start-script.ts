@@ -6,7 +6,7 @@ import { terminationLog } from "../../../../lib/pod-template-fragment.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
 import { maskFunctionScript } from "../engine-config/inject-config-secrets.ts";
 import { discoveryDnsName } from "../engine-config/member-discovery-config.ts";
-import { setHeapSize } from "./jvm-heap-size.ts";
+import { setMaxHeap } from "./jvm-heap-size.ts";
 import { loadAgent } from "./mount-operator-java-classes.ts";
 import { engineOverrides } from "./user-pod-template-overrides.ts";
 import { waitForOwnAddress } from "./wait-for-own-address.ts";
@@ -120,7 +120,7 @@ export function startCommand(context: DesiredContext, classPath: readonly string
     waitForOwnAddress,
     ...(keepsStateOnMemberVolumes(context) ? [] : [waitUntilActive, loadAgent(context)]),
     ...(engineOverrides(spec).envFrom ? [dropOwnedVariables] : []),
-    setHeapSize(context),
+    setMaxHeap(context),
     // Append to the class path that the image and `spec.env` set.
     ...(classPath.length > 0 ? [`export CLASSPATH="\${CLASSPATH:+$CLASSPATH:}${classPath.join(":")}"`] : []),
     spec.config?.secrets?.length ? captureMaskedTerminationMessage : captureTerminationMessage,

@@ -148,7 +148,6 @@ describe("the user's configuration", () => {
           "JAVA_OPTS",
           "PROMETHEUS_PORT",
           "JET_OPERATOR_MEMORY_LIMIT_MIB",
-          "JET_OPERATOR_MEMORY_REQUEST_MIB",
           "JET_OPERATOR_POD_IPS",
           "HAZELCAST_CONFIG",
         ]);

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { afterAll, describe, expect, test } from "vitest";
 import type { DesiredContext } from "../../../../../../src/jetcluster/core/desired/desired-state-inputs.ts";
-import { setHeapSize } from "../../../../../../src/jetcluster/core/desired/pod/jvm-heap-size.ts";
+import { setMaxHeap } from "../../../../../../src/jetcluster/core/desired/pod/jvm-heap-size.ts";
 import { startCommand } from "../../../../../../src/jetcluster/core/desired/pod/member-start-script.ts";
 import { podTemplate } from "../../../../../../src/jetcluster/core/desired/pod/pod-template.ts";
 import { desiredContext } from "../desired-fixture.ts";
@@ -21,7 +21,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 function addedOption(context: DesiredContext, more: Environment = {}): string {
   const javaOptions = podTemplate(context).spec?.containers[0]?.env?.[0]?.value ?? "";
   const env = { PATH: process.env["PATH"], JAVA_OPTS: javaOptions, JET_OPERATOR_MEMORY_LIMIT_MIB: "1000", ...more };
-  const script = `${setHeapSize(context)}\nprintenv JAVA_OPTS`;
+  const script = `${setMaxHeap(context)}\nprintenv JAVA_OPTS`;
   const { stdout, stderr } = spawnSync("bash", ["--norc", "-c", script], { env, encoding: "utf8" });
   expect(stderr).toBe("");
   expect(stdout).toContain(javaOptions);
@@ -42,7 +42,7 @@ describe("-Xmx", () => {
     expect(addedOption(desiredContext())).toBe("-Xmx600m");
     const context = desiredContext({ version: "4.5.4", spec: { jvm: { heapPercent: 75 } } });
     expect(addedOption(context, { JET_OPERATOR_MEMORY_LIMIT_MIB: "450" })).toBe("-Xmx337m");
-    expect(startCommand(context)[2]).toContain(setHeapSize(context));
+    expect(startCommand(context)[2]).toContain(setMaxHeap(context));
   });
 
   test("is added despite the defaults of the public images and options that do not size the heap", () => {
@@ -83,17 +83,4 @@ describe("-Xmx", () => {
 test("only the start script of Jet 4.5 has its trace redirected", () => {
   expect(startCommand(desiredContext({ version: "4.5.4" }))[2]).toContain("export BASH_XTRACEFD=");
   expect(startCommand(desiredContext())[2]).not.toContain("BASH_XTRACEFD");
-});
-
-test.each([
-  ["is half of the maximum if the request equals the limit", "1000", "", "-Xmx600m -Xms300m"],
-  ["follows a smaller request", "200", "", "-Xmx600m -Xms120m"],
-  ["is Java's default if that is larger", "20", "", "-Xmx600m"],
-  ["is Java's default without a request", "0", "", "-Xmx600m"],
-  ["is left to a user who sets -Xmn", "1000", "-Xmn400m", "-Xmx600m"],
-  ["is left to a user who sets NewSize", "1000", "-XX:NewSize=400m", "-Xmx600m"],
-  ["is left to a user who sets -Xms", "1000", "-Xms100m", ""],
-])("the initial heap %s", (_, request, options, expected) => {
-  const env = { JET_OPERATOR_MEMORY_REQUEST_MIB: request, JAVA_TOOL_OPTIONS: options };
-  expect(addedOption(desiredContext(), env)).toBe(expected);
 });

@@ -70,9 +70,6 @@ describe("a member's container", () => {
       JAVA_OPTS: expect.stringMatching(/^-XX:MaxRAMPercentage=70 .*before\.join=1 .* -XX:\+UseZGC -Dmine=1$/),
       PROMETHEUS_PORT: "8080",
       JET_OPERATOR_POD_IPS: { fieldRef: { apiVersion: "v1", fieldPath: "status.podIPs" } },
-      JET_OPERATOR_MEMORY_REQUEST_MIB: {
-        resourceFieldRef: { containerName: "engine", resource: "requests.memory", divisor: "1Mi" },
-      },
       JET_OPERATOR_MEMORY_LIMIT_MIB: {
         resourceFieldRef: { containerName: "engine", resource: "limits.memory", divisor: "1Mi" },
       },
@@ -99,7 +96,6 @@ describe("a member's container", () => {
       "JAVA_OPTS",
       "PROMETHEUS_PORT",
       "JET_OPERATOR_MEMORY_LIMIT_MIB",
-      "JET_OPERATOR_MEMORY_REQUEST_MIB",
       "JET_OPERATOR_POD_IPS",
       "HAZELCAST_CONFIG",
       "REGION",
