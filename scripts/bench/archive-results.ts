@@ -79,7 +79,8 @@ export function median(values: readonly number[]): number {
 export function missedTargets(results: ArchiveResults): string[] {
   const { toFile, toClient } = throughputRatios(results);
   const what = `${results.kind} of values of ${results.valueBytes} B`;
-  const [least = 0, most = 0] = [results.peaks[0], Math.max(...results.peaks)];
+  const least = results.peaks[0] ?? 0;
+  const most = Math.max(...results.peaks);
   const megabytes = results.peaks.map((peak) => Math.round(peak / 1e6)).join(", ");
   const missed: string[] = [];
   // The larger ratio is the one to the slower baseline. The comparisons are negated so that NaN counts as a miss.

@@ -36,7 +36,8 @@ async function backUp({ hosts: members }: BenchCluster, backup: LiveBackupOption
 /** Adds entries to grow the map from `from` to `to` megabytes. */
 async function fill(cluster: BenchCluster, from: number, to: number): Promise<void> {
   const entries = (megabytes: number) => Math.round((1e6 * megabytes) / entryBytes({ valueBytes }));
-  const [first, end] = [entries(from), entries(to)];
+  const first = entries(from);
+  const end = entries(to);
   await cluster.plainClient({ kind: "write", by: "raw", streams: streamCounts.restore, valueBytes, first, end });
 }
 
@@ -73,7 +74,8 @@ async function sampleUntilBackupEnds(cluster: BenchCluster, backup: ChildProcess
 /** Returns the ratio of each sample with the backup running to the mean of its two neighbors. */
 function backupToBaselineRatios(samples: readonly ThroughputSample[], of: "perSecond" | "perCpuSecond"): number[] {
   return samples.flatMap((sample, index) => {
-    const [before, after] = [samples[index - 1], samples[index + 1]];
+    const before = samples[index - 1];
+    const after = samples[index + 1];
     return sample.isBeside && before && after ? [(2 * sample[of]) / (before[of] + after[of])] : [];
   });
 }

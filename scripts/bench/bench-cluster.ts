@@ -56,7 +56,7 @@ export async function startBenchCluster(size = 3, classPath: readonly string[] =
   const program = join(import.meta.dirname, "plain-client.ts");
   const cpuMillis = () => cluster.members.reduce((sum, { pid }) => sum + (readProcessUsage(pid)?.[1] ?? 0), 0);
   const rest = async () => {
-    for (let [polls, before] = [0, cpuMillis()]; polls < 120; polls++) {
+    for (let polls = 0, before = cpuMillis(); polls < 120; polls++) {
       await setTimeout(1_000);
       const now = cpuMillis();
       if (now - before <= idleCpuMillis) return;

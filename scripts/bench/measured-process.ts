@@ -24,7 +24,8 @@ export async function runMeasured(
   started?: (child: ChildProcess) => void,
 ): Promise<Measured> {
   const [program = "", ...args] = argv;
-  let [peakBytes, cpuMillis] = [0, 0];
+  let peakBytes = 0;
+  let cpuMillis = 0;
   const output = await new Promise<string>((resolve, reject) => {
     const child = execFile(program, args, { env, timeout: 600_000 }, (error, stdout, stderr) => {
       clearInterval(timer);

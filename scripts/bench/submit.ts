@@ -23,16 +23,15 @@ import { parsePositiveInteger } from "./arguments.ts";
 import { poll, unwrap } from "./job-upgrade/engine-control.ts";
 import { seconds, spread, table } from "./job-upgrade/report.ts";
 
-const [namespace, clusterName] = ["jet-bench-submit", "orders"];
+const namespace = "jet-bench-submit";
+const clusterName = "orders";
 
 /** @throws RangeError for an invalid argument */
 export async function benchSubmit(argv: readonly string[], signal: AbortSignal): Promise<void> {
   const options = { rounds: { type: "string", default: "3" }, megabytes: { type: "string", default: "60" } } as const;
   const { values } = parseArgs({ args: [...argv], options });
-  const [rounds, megabytes] = [
-    parsePositiveInteger("rounds", values.rounds),
-    parsePositiveInteger("megabytes", values.megabytes),
-  ];
+  const rounds = parsePositiveInteger("rounds", values.rounds);
+  const megabytes = parsePositiveInteger("megabytes", values.megabytes);
   const jar = await jarWithPadding(await versionedJobJar("platform", console.error), megabytes);
   const operator = await operatorFor(namespace, { name: "bench-submit", version: newestEngine });
   try {
@@ -98,7 +97,9 @@ async function measure(
   stop: AbortSignal,
   command: (name: string) => Promise<unknown>,
 ) {
-  const [jobs, ended, startedAt] = [createPooledJobsClient(), new AbortController(), performance.now()];
+  const jobs = createPooledJobsClient();
+  const ended = new AbortController();
+  const startedAt = performance.now();
   const signal = AbortSignal.any([stop, ended.signal]);
   const running = poll(`${name} to run`, { everyMillis: 100, signal }, async () => {
     const job = unwrap(await jobs.list(target, signal)).jobs.find(

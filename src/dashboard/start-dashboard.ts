@@ -41,7 +41,8 @@ export interface Dashboard {
 export async function startDashboard(options: DashboardOptions): Promise<Dashboard> {
   const { config, commands, onError } = options;
   const connection = { config, userAgent: `kubectl-jet/${operatorVersion}` };
-  const [client, logs] = [createKubeClient(connection), createPodLogs(connection)];
+  const client = createKubeClient(connection);
+  const logs = createPodLogs(connection);
   const server = createServer().listen(options.port, "127.0.0.1");
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;

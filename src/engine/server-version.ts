@@ -14,7 +14,8 @@ export function isPlatform(serverVersion: string): boolean {
 export function isVersionAtLeast(serverVersion: string, major: number, minor: number): boolean {
   const found = /^(\d{1,3})\.(\d{1,3})(\.|-|$)/.exec(serverVersion);
   if (!found) throw new MalformedError("invalid server version");
-  const [foundMajor, foundMinor] = [Number(found[1]), Number(found[2])];
+  const foundMajor = Number(found[1]);
+  const foundMinor = Number(found[2]);
   return foundMajor > major || (foundMajor === major && foundMinor >= minor);
 }
 

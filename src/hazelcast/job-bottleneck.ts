@@ -17,7 +17,8 @@ export interface Bottleneck {
 /** @param history samples of one execution, oldest first */
 export function findBottleneck(graph: JobGraph, history: readonly JobSample[], load: JobLoad): Bottleneck | undefined {
   const stage = load.slowStage ?? likelySlowStage(load);
-  const [first, last] = [history[0], history.at(-1)];
+  const first = history[0];
+  const last = history.at(-1);
   if (stage === undefined || !first || !last) return undefined;
   const leadsToStage = (vertex: string) => vertex === stage || downstreamVertices(graph, vertex).has(stage);
   const edges = graph.edges.filter(({ to }) => leadsToStage(to));

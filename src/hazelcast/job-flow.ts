@@ -95,7 +95,8 @@ function countItems({ vertices, edges }: JobGraph, { processors }: JobSample): S
   const count = (vertex: string, counter: "received" | "emitted", ordinal: number) =>
     sum(byVertex.get(vertex) ?? [], (processor) => processor[counter].get(ordinal) ?? 0);
   return vertices.map(({ name }) => {
-    const [inputs, outputs] = [edges.filter(({ to }) => to === name), edges.filter(({ from }) => from === name)];
+    const inputs = edges.filter(({ to }) => to === name);
+    const outputs = edges.filter(({ from }) => from === name);
     return {
       name,
       inputs: inputs.length,

@@ -10,10 +10,14 @@ export function matchingConfigName(
 ): string {
   const name = structure.split("@", 1)[0] ?? "";
   if (exists(name)) return name;
-  let [applied, longestMatch] = ["default", -1];
+  let applied = "default";
+  let longestMatch = -1;
   for (const pattern of patterns) {
     const length = matchLength(pattern, name);
-    if (length > longestMatch) [applied, longestMatch] = [pattern, length];
+    if (length > longestMatch) {
+      applied = pattern;
+      longestMatch = length;
+    }
   }
   return applied;
 }
@@ -24,6 +28,7 @@ export function matchingConfigName(
  */
 function matchLength(pattern: string, name: string): number {
   const star = pattern.indexOf("*");
-  const [start, end] = [pattern.slice(0, Math.max(0, star)), pattern.slice(star + 1)];
+  const start = pattern.slice(0, Math.max(0, star));
+  const end = pattern.slice(star + 1);
   return star >= 0 && name.startsWith(start) && name.endsWith(end) ? start.length + end.length : -1;
 }

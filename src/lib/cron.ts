@@ -26,7 +26,8 @@ export function parseSchedule(expression: string): Schedule {
   return {
     minutes: expandField(hour, 0, 23).flatMap((each) => minutes.map((of) => each * 60 + of)),
     isDue: (date) => {
-      const [inDays, inWeek] = [days.includes(date.getUTCDate()), onWeekdays.includes(date.getUTCDay())];
+      const inDays = days.includes(date.getUTCDate());
+      const inWeek = onWeekdays.includes(date.getUTCDay());
       return inMonths.includes(date.getUTCMonth() + 1) && (isEither ? inDays || inWeek : inDays && inWeek);
     },
   };

@@ -2,7 +2,8 @@ const prefixes = ["", "k", "M", "G", "T", "P"] as const;
 
 /** Scales a number of bytes by powers of 1,000 until it has at most three digits when rounded. */
 function scaleSize(bytes: number): { readonly value: number; readonly prefix: string } {
-  let [value, power] = [bytes, 0];
+  let value = bytes;
+  let power = 0;
   while (value >= 999.5 && power < prefixes.length - 1) {
     value /= 1_000;
     power++;

@@ -13,7 +13,8 @@ import type { Health } from "./health-and-job-summaries.ts";
  * healthy, because it does what its spec asks for.
  */
 export function summarizeJetJobHealth(job: JetJob): Health {
-  const [phase, ready] = [job.status?.phase ?? "Unknown", findCondition(job, "Ready")];
+  const phase = job.status?.phase ?? "Unknown";
+  const ready = findCondition(job, "Ready");
   const reason = phase === "Stable" && ready && ready.status !== "True" ? ready.reason : phase;
   if (findCondition(job, "Stalled")?.status === "True") return { reason, level: "NeedsUser" };
   const isSettled = ready?.status === "True" || ["Suspended", "Completed"].includes(reason);

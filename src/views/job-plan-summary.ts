@@ -21,7 +21,8 @@ const headlines = {
 
 export function summarizeJobPlan(job: JetJob, { change, rollout, blocker }: JobForecast): JobPlanSummary {
   if (rollout) {
-    const [steps, notKnown] = [listSteps(job, rollout), listUnknowns(job, rollout)];
+    const steps = listSteps(job, rollout);
+    const notKnown = listUnknowns(job, rollout);
     return { headline: rolloutHeadline(rollout), steps, warning: stateWarning(job, rollout), notKnown };
   }
   const wasRolledBack = blocker?.check === "RolledBack";

@@ -78,7 +78,8 @@ function isSecretSetting(name: string, value: string): boolean {
 
 /** Whether the item of a list is the value of a flag such as `--password`. */
 function followsSecretFlag(list: readonly unknown[], index: number): boolean {
-  const [flag, item] = [list[index - 1], list[index]];
+  const flag = list[index - 1];
+  const item = list[index];
   return typeof item === "string" && typeof flag === "string" && /^-[-\w.]+$/.test(flag) && isSecretName(flag);
 }
 

@@ -17,7 +17,8 @@ const decisionMillis = 60_000;
 /** @returns what still prevents the recovery when the wait ends, or undefined after a recovery */
 export async function waitForRecovery(environment: Environment, history: History): Promise<string | undefined> {
   const began = Date.now();
-  let [obstructedAt, progressingAt] = [began, began];
+  let obstructedAt = began;
+  let progressingAt = began;
   for (;;) {
     const obstacle = await findObstacle(environment, history).catch(String);
     if (obstacle === undefined) {

@@ -180,7 +180,8 @@ async function updateConfig(member: Member, request: Incoming): Promise<Reply> {
 
 /** Reads a raw entry from one of the engine's internal maps. Only the execution records are implemented. */
 function mapGet(member: Member, { fixed, fields }: Incoming): Reply {
-  const [name, key] = [bytes(fields[0]).toString("utf8"), bytes(fields[1])];
+  const name = bytes(fields[0]).toString("utf8");
+  const key = bytes(fields[1]);
   const partition = fixed.readInt32LE(12);
   if (partition !== partitionForKey(key, partitions)) {
     throw new Refusal("java.lang.IllegalArgumentException", `the key is not of partition ${partition}`);

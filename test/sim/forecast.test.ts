@@ -28,7 +28,8 @@ const onVolumes = {
   persistentVolumeClaimRetentionPolicy: { whenScaled: "Delete" },
 } as const;
 const heap = (heapPercent: number) => ({ jvm: { heapPercent } });
-const [suspend, resume] = [{ suspend: true }, { suspend: false }];
+const suspend = { suspend: true };
+const resume = { suspend: false };
 
 const scenarios: [string, JetClusterSpecInput, JetClusterSpecInput[]][] = [
   ["sizes", {}, [{ replicas: 5 }, { replicas: 3 }, { replicas: 7 }, {}]],

@@ -54,7 +54,8 @@ describe("JetJobs in the simulation", { timeout: testTimeoutMillis }, () => {
 
   test("a seed reproduces its schedule, even with all faults enabled", async () => {
     const run = () => runJobSchedule(jobWorkloadNamed("upgrade"), { seed: firstSeed, faults: new Set(faultKinds) });
-    const [first, second] = [await run(), await run()];
+    const first = await run();
+    const second = await run();
     expect(second.base.trace).toEqual(first.base.trace);
     expect(second.base.timeline.events).toBe(first.base.timeline.events);
   });

@@ -80,7 +80,8 @@ async function temporaryRollbackLane(): Promise<Lane> {
   const baseline = await runSchedule(story, { ...options, onMoment });
   expect(restoredAt).toBeGreaterThan(baseline.writesBeforeActs);
   for (let write = baseline.writesBeforeActs; write < restoredAt && !tally.full; write += isFullRun ? 1 : 7) {
-    let [isReplaced, until] = [false, 0];
+    let isReplaced = false;
+    let until = 0;
     const fateOf = (index: number): WriteOutcome => {
       isReplaced ||= index === write;
       return index === write ? "crash-after" : "ok";

@@ -48,11 +48,16 @@ const itemsPerMember = 1_000;
 const changeSteps = { total: 6, paused: 2 } as const;
 
 export function simulate(scenario: Scenario, policy: Policy, initialSize = 3): Outcome {
-  const [backlog, sample] = [createBacklog(), createSampler(scenario)];
+  const backlog = createBacklog();
+  const sample = createSampler(scenario);
   const outcome = { memberHours: 0, changes: [] as Outcome["changes"][number][], lagSeconds: [] as number[] };
-  let [size, running, stepsLeft] = [initialSize, initialSize, 0];
+  let size = initialSize;
+  let running = initialSize;
+  let stepsLeft = 0;
   for (let step = 0; step < scenario.minutes * stepsPerMinute; step++) {
-    const [minute, now, isChanging] = [step / stepsPerMinute, step * loadSampleIntervalMillis, stepsLeft > 0];
+    const minute = step / stepsPerMinute;
+    const now = step * loadSampleIntervalMillis;
+    const isChanging = stepsLeft > 0;
     const isPaused = isChanging && stepsLeft <= changeSteps.paused;
     const { processed, lagMillis } = backlog(
       scenario.loadAt(minute),
@@ -69,7 +74,8 @@ export function simulate(scenario: Scenario, policy: Policy, initialSize = 3): O
     if (isChanging && --stepsLeft === 0) running = size;
     if (!isChanging && to !== size) {
       outcome.changes.push({ minute, to });
-      [size, stepsLeft] = [to, changeSteps.total];
+      size = to;
+      stepsLeft = changeSteps.total;
     }
   }
   return outcome;
@@ -78,7 +84,8 @@ export function simulate(scenario: Scenario, policy: Policy, initialSize = 3): O
 /** Input is processed in order, so the lag is the age of the oldest input that is left. */
 function createBacklog() {
   const input: number[] = [];
-  let [oldest, done] = [0, 0];
+  let oldest = 0;
+  let done = 0;
   return (load: number, capacity: number) => {
     input.push(load);
     done += capacity;
@@ -123,6 +130,7 @@ function cpuAt(job: Scenario["job"], utilization: number): number {
     0,
     curveUtilizations.slice(0, -1).findLastIndex((each) => each <= utilization),
   );
-  const [[from = 0, to = 1], [low = 0, high = 1]] = [curveUtilizations.slice(index), cpuCurves[job].slice(index)];
+  const [from = 0, to = 1] = curveUtilizations.slice(index);
+  const [low = 0, high = 1] = cpuCurves[job].slice(index);
   return low + ((high - low) * (utilization - from)) / (to - from);
 }

@@ -15,8 +15,11 @@ export function simulatedWeek(job: Scenario["job"], seed: number): Scenario {
     return (minute: number) => minute >= start && minute < start + minutes;
   };
   const steps = [1, 1, 1, 1, 1, 0.6, 0.6].flatMap((weight) => {
-    const [peak, burstFactor] = [weight * between(5.5, 7), between(1.3, 1.8)];
-    const [isBurst, isGap, restarts] = [period(between(5, 45)), period(20), [period(1), period(1)]];
+    const peak = weight * between(5.5, 7);
+    const burstFactor = between(1.3, 1.8);
+    const isBurst = period(between(5, 45));
+    const isGap = period(20);
+    const restarts = [period(1), period(1)];
     return Array.from({ length: minutesPerDay * stepsPerMinute }, (_, step) => {
       const minute = step / stepsPerMinute;
       const curve = 1.2 + (peak - 1.2) * Math.sin((Math.PI * minute) / minutesPerDay) ** 2;

@@ -54,7 +54,8 @@ function watchStatus({ cluster, signal }: SideContext) {
   const { api, namespace, name } = cluster.handle;
   const watchAll = <T extends KubeObject>(plural: string) =>
     watch<T>(api, `/apis/${jetJobKind.apiVersion}/namespaces/${namespace}/${plural}`, () => undefined);
-  const [clusters, jobs] = [watchAll<JetCluster>("jetclusters"), watchAll<JetJob>(jetJobKind.plural)];
+  const clusters = watchAll<JetCluster>("jetclusters");
+  const jobs = watchAll<JetJob>(jetJobKind.plural);
   const waitUntil = async (what: string, holds: () => boolean) => {
     await poll(what, { everyMillis: pollMillis.short, signal }, async () => holds() || undefined);
   };

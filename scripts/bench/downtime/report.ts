@@ -71,7 +71,8 @@ function summarizeWorkload(measurements: readonly Measurement[], workload: Workl
       measurements.filter((each) => each.operation === operation && each.side === side && each.workload === of),
     );
   const operations = operationNames.flatMap((operation) => {
-    const [operator, baseline] = [resultOf(operation, "operator"), resultOf(operation, "baseline")];
+    const operator = resultOf(operation, "operator");
+    const baseline = resultOf(operation, "baseline");
     const gapToSmall = compare(operator, resultOf(operation, "operator", "small")).gap;
     const worstToMedian = operator ? operator.gapMillis.max / operator.gapMillis.median : Number.NaN;
     return operator || baseline

@@ -11,7 +11,8 @@ export function withWritingClient<T>(
 ): Promise<T & { clientWaitMillis: number }> {
   return withClient(context, async (client) => {
     const map = await client.getMap<number, number>("writes");
-    let [isWorking, clientWaitMillis] = [true, 0];
+    let isWorking = true;
+    let clientWaitMillis = 0;
     const write = async () => {
       for (let key = 0; isWorking; key = (key + 1) % 1_000) {
         const start = performance.now();

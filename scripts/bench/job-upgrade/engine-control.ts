@@ -25,7 +25,8 @@ const suspensionPollMillis = 25;
 export async function connectToEngine(cluster: TestedCluster): Promise<EngineControl> {
   const [pod] = await cluster.pods();
   const target = { address: { host: pod?.status.podIP ?? "", port: port.member }, clusterName: cluster.name };
-  const [commands, polls] = [createEngineJobs(), createPooledJobsClient()];
+  const commands = createEngineJobs();
+  const polls = createPooledJobsClient();
   const waitForSuspension = (id: JobId, signal: AbortSignal) =>
     poll(`job ${id} to be suspended`, { everyMillis: suspensionPollMillis, signal }, async () => {
       const job = unwrap(await polls.list(target, signal)).jobs.find((each) => each.id === id);

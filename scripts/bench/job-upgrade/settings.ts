@@ -48,7 +48,8 @@ export function parseSettings(argv: readonly string[], machineBytes: number): Se
   const rounds = parsePositiveInteger("rounds", values.rounds);
   const members = parsePositiveInteger("members", values.members);
   if (members % 2 === 0) throw new RangeError(`--members "${values.members}": expected an odd number`);
-  const [largest, limit] = [Math.max(...megabytes), maxMegabytesPerMember * members];
+  const largest = Math.max(...megabytes);
+  const limit = maxMegabytesPerMember * members;
   if (largest > limit) throw new RangeError(`--megabytes "${largest}": expected at most ${limit} for these members`);
   const memberMebibytes = memoryLimitMebibytes(largest, members);
   const usable = Math.floor((machineBytes * usableMemoryFraction) / 2 ** 20);

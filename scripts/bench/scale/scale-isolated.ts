@@ -101,7 +101,8 @@ try {
   const began = Date.now();
   await clusters.create(count);
   await clusters.allReady(count, 120 * minute);
-  const [seconds, untilReady] = [(Date.now() - began) / 1_000, costNow()];
+  const seconds = (Date.now() - began) / 1_000;
+  const untilReady = costNow();
   // During this time, the operator still polls new PVCs and opens its pooled connections.
   await new Promise((resolve) => setTimeout(resolve, minute));
   const settling = sumCosts([costNow(), await waitUntilIdle()]);

@@ -110,7 +110,8 @@ export class FakeEngines {
 
 /** Returns a job that takes a small snapshot every ten seconds. */
 function runningJob(number: number): Job {
-  const [submittedAt, intervalMillis] = [Date.now(), 10_000];
+  const submittedAt = Date.now();
+  const intervalMillis = 10_000;
   return {
     id: String(number).padStart(16, "0"),
     name: `job-${number}`,

@@ -92,11 +92,16 @@ const isWrite = (request: string) => !/^(get|list) /.test(request);
 /** Returns a function that reads the process usage and the audit log, and reports the cost since its previous call. */
 export function costMeter(operator: ManagedProcess, auditLog: string): () => Cost {
   const log = openSync(auditLog, "r");
-  let [cpuBefore, bytesBefore, pidBefore] = [0, 0, operator.pid];
+  let cpuBefore = 0;
+  let bytesBefore = 0;
+  let pidBefore = operator.pid;
   return () => {
     const { pid } = operator;
     const [peakBytes, cpu] = readProcessUsage(pid) ?? [0, 0];
-    if (pid !== pidBefore) [cpuBefore, pidBefore] = [0, pid];
+    if (pid !== pidBefore) {
+      cpuBefore = 0;
+      pidBefore = pid;
+    }
     const added = Buffer.alloc(fstatSync(log).size - bytesBefore);
     readSync(log, added, { position: bytesBefore });
     const lines = added.toString().split("\n").slice(0, -1);
@@ -108,7 +113,8 @@ export function costMeter(operator: ManagedProcess, auditLog: string): () => Cos
       requests[kind] = (requests[kind] ?? 0) + 1;
     }
     const cpuSeconds = (cpu - cpuBefore) / 1_000;
-    [cpuBefore, bytesBefore] = [cpu, bytesBefore + added.lastIndexOf("\n") + 1];
+    cpuBefore = cpu;
+    bytesBefore = bytesBefore + added.lastIndexOf("\n") + 1;
     const writes = Object.entries(requests).reduce((sum, [kind, count]) => sum + (isWrite(kind) ? count : 0), 0);
     return { cpuSeconds, requests, writes, residentMB: residentMB(pid), peakMB: peakBytes / 1_024_000 };
   };

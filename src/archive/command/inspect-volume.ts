@@ -53,7 +53,8 @@ export async function runCommand(argv: readonly string[], output: Output): Promi
 
 const handlers: Record<Arguments["command"], (parsed: Arguments, output: Output) => Promise<number>> = {
   list: async ({ directory, json }, { print }) => {
-    const [owner, found] = [await volumeOwner(directory), await listGenerations(directory)];
+    const owner = await volumeOwner(directory);
+    const found = await listGenerations(directory);
     const generations = found.map(summarizeGeneration);
     print(json ? jsonText({ owner, generations }) : formatGenerationList(owner, generations));
     return generations.some(({ state }) => state === "unreadable") ? 1 : 0;

@@ -25,7 +25,10 @@ export class Compressor {
       const tried = compressAtLevel(raw, level);
       const isWorthwhile = tried.length < requiredSizeRatio * best.length;
       releaseMemory(isWorthwhile ? best : tried);
-      if (isWorthwhile) [best, this.#level] = [tried, level];
+      if (isWorthwhile) {
+        best = tried;
+        this.#level = level;
+      }
     }
     return best;
   }

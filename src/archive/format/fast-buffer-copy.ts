@@ -19,9 +19,12 @@ export class ByteCopier {
   readonly #intoLast: number;
 
   constructor(from: Buffer, into: Buffer) {
-    [this.#from, this.#into] = [from, into];
-    [this.#fromWords, this.#intoWords] = [toDataView(from), toDataView(into)];
-    [this.#fromLast, this.#intoLast] = [from.length - wordBytes, into.length - wordBytes];
+    this.#from = from;
+    this.#into = into;
+    this.#fromWords = toDataView(from);
+    this.#intoWords = toDataView(into);
+    this.#fromLast = from.length - wordBytes;
+    this.#intoLast = into.length - wordBytes;
   }
 
   /**

@@ -246,11 +246,13 @@ class BlockReader {
     const footer = decodeFooter(payload);
     for (const field of ["entries", "bytes", "digest"] as const) {
       if (counted[field] !== footer[field]) {
-        const [found, expected] = [`${field} ${counted[field]}`, `${footer[field]} according to the footer`];
+        const found = `${field} ${counted[field]}`;
+        const expected = `${footer[field]} according to the footer`;
         throw new DamagedFileError(this.#path, { offset: at, found, expected });
       }
       if (counted[field] !== this.#expected[field]) {
-        const [found, expected] = [String(counted[field]), `${this.#expected[field]} according to the manifest`];
+        const found = String(counted[field]);
+        const expected = `${this.#expected[field]} according to the manifest`;
         throw new WrongFileError(this.#path, field, { found, expected });
       }
     }

@@ -16,7 +16,8 @@ export async function acquireLock(
   heartbeatMillis = 1_000,
 ): Promise<AsyncDisposable> {
   const file = join(directory, "in-use");
-  let [seen, missed] = [0, 0];
+  let seen = 0;
+  let missed = 0;
   while ((await createExclusively(file)) === "Exists") {
     const touched = await lastHeartbeat(file);
     missed = touched === seen ? missed + 1 : 0;

@@ -77,7 +77,8 @@ const maxListedJobIds = 150;
 function previousJobStates({ jobs }: Manifest): Pick<ArchiveJobResult, "ran" | "rested"> {
   const jobIds = (wasSuspended: boolean) =>
     jobs.filter(({ statusBefore }) => (statusBefore === "SUSPENDED") === wasSuspended).map(({ id }) => id);
-  const [ran, rested] = [jobIds(false), jobIds(true)];
+  const ran = jobIds(false);
+  const rested = jobIds(true);
   if (Math.min(ran.length, rested.length) > maxListedJobIds) return {};
   return ran.length < rested.length ? { ran } : { rested };
 }

@@ -24,7 +24,8 @@ export async function nonEmptyStructures(
   named: readonly NamedStructure[],
 ): Promise<NonEmptyStructures> {
   const sized = await mapInBatches(named, async (each) => ({ ...each, size: await structures.size(each) }));
-  const [chosen, leftOut]: [SizedStructure[], OmittedItem[]] = [[], []];
+  const chosen: SizedStructure[] = [];
+  const leftOut: OmittedItem[] = [];
   for (const each of sized.filter(({ size }) => size > 0)) {
     if (await hasExternalStore(structures, each))
       leftOut.push({ name: each.name, kind: each.kind, reason: externalStoreReason });
@@ -81,7 +82,8 @@ export async function checkStructureSizes(
 ): Promise<void> {
   const now = await mapInBatches(before, (each) => structures.size(each));
   for (const [index, { kind, name, size }] of before.entries()) {
-    const [entries = 0, after = 0] = [copied[index]?.entries, now[index]];
+    const entries = copied[index]?.entries ?? 0;
+    const after = now[index] ?? 0;
     const mayShrink = kind === "ringbuffer" || kind === "replicated map";
     // The size of a replicated map is only a lower bound, because all its copies can lag behind the partition owners.
     const isTooLarge = entries > size && kind !== "replicated map";

@@ -192,7 +192,8 @@ async function copySnapshot(
 
 function supersededProblem(name: string, last: ExecutionRecord, next: ExecutionRecord): JobCopyProblem {
   const observed = `job ${name} took its next snapshot before the last one was copied, ${maxAttempts} times`;
-  const [one, other] = [last.snapshot?.stats, next.snapshot?.stats];
+  const one = last.snapshot?.stats;
+  const other = next.snapshot?.stats;
   const problem = { reason: "ContentChanged", observed, remedy: "lengthen the job's snapshot interval" } as const;
   if (!one || !other) return problem;
   const seconds = (other.endedAt - one.endedAt) / 1_000 / Math.max(1, other.snapshotId - one.snapshotId);

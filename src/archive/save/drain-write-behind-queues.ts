@@ -91,7 +91,8 @@ async function awaitEmptyQueues(maps: ClusterMaps, awaited: readonly WriteBehind
   const limitMillis = Math.max(...awaited.map(({ delayMillis }) => delayMillis)) + options.timeoutMillis;
   // Members collect their metrics every few seconds, so the first ones may predate the last write.
   const { collectedAt: stale } = await maps.dirtyEntries();
-  let [shortest, deadline] = [Number.POSITIVE_INFINITY, performance.now() + limitMillis];
+  let shortest = Number.POSITIVE_INFINITY;
+  let deadline = performance.now() + limitMillis;
   for (;;) {
     const { entries, collectedAt } = await maps.dirtyEntries();
     const unwritten = new Map(
@@ -101,7 +102,8 @@ async function awaitEmptyQueues(maps: ClusterMaps, awaited: readonly WriteBehind
     const isFresh = collectedAt.every((at, member) => at !== undefined && at !== stale[member]);
     if (isFresh && total === 0) return unwritten;
     if (options.awaitsProgress && isFresh && total < shortest) {
-      [shortest, deadline] = [total, performance.now() + limitMillis];
+      shortest = total;
+      deadline = performance.now() + limitMillis;
     }
     if (performance.now() > deadline) {
       return isFresh

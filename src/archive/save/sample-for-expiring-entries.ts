@@ -36,7 +36,8 @@ export async function mayExpire(
   const perPartition = Math.ceil(sampleSize / maps.partitionCount);
   let needsEntryReads = false;
   const sampleTasks = Array.from({ length: maps.partitionCount }, (_, partition) => async (stop: AbortSignal) => {
-    let [entries, bytes] = [0, 0];
+    let entries = 0;
+    let bytes = 0;
     if (needsEntryReads) return;
     for await (using batch of expiry.partition(partition, perPartition)) {
       const { permanent, expiring, expired } = batch;

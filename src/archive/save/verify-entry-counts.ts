@@ -21,7 +21,8 @@ export function checkEntryCounts(
   after: readonly SizedMap[],
 ): void {
   for (const [index, { name, kind, entries }] of copied.entries()) {
-    const [first, last] = [before[index]?.size ?? 0, after[index]?.size ?? 0];
+    const first = before[index]?.size ?? 0;
+    const last = after[index]?.size ?? 0;
     if (kind === "user" ? first >= entries && entries >= last : first === entries && entries === last) continue;
     const observed = `map ${name} had ${first} entries before it was copied, ${last} after, and ${entries} in the copy`;
     const remedy = "if it fails again, look for a client that uses the engine's internal maps";

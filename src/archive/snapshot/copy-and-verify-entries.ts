@@ -29,7 +29,8 @@ interface SnapshotCopy {
 export async function copySnapshotMap({ maps, signal }: OpenCluster, from: string, to: string): Promise<SnapshotCopy> {
   // Without a proxy, the members would not list the map, and neither a stop nor a backup would save it.
   await maps.createProxy(to);
-  const [reader, writer] = [maps.reader(from), maps.writer(to)];
+  const reader = maps.reader(from);
+  const writer = maps.writer(to);
   const limits = { ahead: prefetchedPartitions, large: createSemaphore(largeBatchesAtOnce) };
   let summary: Buffer | undefined;
   const tasks = Array.from({ length: streams }, (_, stream) => async (stop: AbortSignal) => {

@@ -87,7 +87,8 @@ function readRetained({ metadata = {}, data }: V1ConfigMap): RetainedState[] {
   const reading = readJobLedger(data?.[ledgerKey]);
   if (reading.kind !== "ledger") return [];
   const { retainedIn: cluster, job, saved, namedSnapshots = [], copies = [] } = reading.ledger;
-  const [namespace = "", name = ""] = [metadata.namespace, metadata.labels?.[jobLabel.job]];
+  const namespace = metadata.namespace ?? "";
+  const name = metadata.labels?.[jobLabel.job] ?? "";
   const snapshots = [...namedSnapshots, ...copies.flatMap((copy) => (copy.discarded ? [] : copy.name))];
   return cluster === undefined
     ? []

@@ -30,7 +30,8 @@ export const status = defineCommand({
     const { terminal, json, now, positionals } = call;
     const session = call.connect();
     const { clusters, jobs } = await selectClustersAndJetJobs(session, call);
-    const [[cluster], [job]] = [clusters, jobs];
+    const [cluster] = clusters;
+    const [job] = jobs;
     if (json) {
       await terminal.print(
         formatJson({ clusters: clusters.map(summarizeCluster), jetJobs: jobs.map(summarizeJetJob) }),

@@ -69,7 +69,8 @@ function toJson({ object: { metadata }, ...rest }: { readonly object: JetCluster
 
 function formatJobExplanation(terminal: Terminal, explained: ReturnType<typeof explainJob>, now: number): string {
   const { object, obstacles, error, rollout, flow } = explained;
-  const [data, risk] = [flowText(object.status, now), describeMissingInput(flow)];
+  const data = flowText(object.status, now);
+  const risk = describeMissingInput(flow);
   return [
     formatObstacles(terminal, object, obstacles, now),
     rollout ? paragraph(terminal, "Rollout", rolloutText(rollout, now)) : "",

@@ -76,7 +76,8 @@ function validNames(entries: readonly Named[], noun: string): string {
 
 function podContext(environment: Environment, directory: string) {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port, POD_NAMESPACE: namespace } = environment;
-  const [tokenFile, namespaceFile] = [join(directory, "token"), join(directory, "namespace")];
+  const tokenFile = join(directory, "token");
+  const namespaceFile = join(directory, "namespace");
   if (!host || !port || !existsSync(tokenFile)) return undefined;
   return {
     cluster: {

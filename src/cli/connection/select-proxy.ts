@@ -14,7 +14,8 @@ export function selectProxy(server: URL, proxyUrl: string | undefined, environme
   if (proxyUrl !== undefined) return parseProxy("proxy-url in the kubeconfig", proxyUrl);
   const variable = (name: string) => environment[name] || environment[name.toLowerCase()] || "";
   const [name, defaultPort] = server.protocol === "https:" ? ["HTTPS_PROXY", "443"] : ["HTTP_PROXY", "80"];
-  const [proxy, host] = [variable(name), withoutBrackets(server.hostname)];
+  const proxy = variable(name);
+  const host = withoutBrackets(server.hostname);
   const exemptions = [...loopback, ...variable("NO_PROXY").toLowerCase().split(",")];
   const isExempt = exemptions.some((entry) => exempts(entry.trim(), host, server.port || defaultPort));
   if (proxy === "" || host === "localhost" || isExempt) return undefined;

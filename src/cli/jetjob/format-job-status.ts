@@ -74,7 +74,8 @@ function summaryRows(job: JetJob, now: number): [string, string][] {
 }
 
 export function flowText(status: JetJobStatus | undefined, now: number): string | undefined {
-  const [text, items] = [summarizeFlow(status), status?.flow?.items];
+  const text = summarizeFlow(status);
+  const items = status?.flow?.items;
   return items ? `${text}, counted ${formatAge(items.countedAt, now)} ago` : text;
 }
 

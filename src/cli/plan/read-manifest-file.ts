@@ -42,7 +42,8 @@ export async function readManifest(
     .flatMap((document) => documentToObject(place, document) ?? []);
   const kinds = objects.map((object) => (isObject(object) ? object["kind"] : undefined));
   const ofKind = ({ kind }: KindNames) => objects.filter((_, index) => kinds[index] === kind);
-  const [clusters, jobs] = [ofKind(jetClusterKind), ofKind(jetJobKind)];
+  const clusters = ofKind(jetClusterKind);
+  const jobs = ofKind(jetJobKind);
   if (clusters.length === 1 || (clusters.length === 0 && jobs.length > 0)) {
     const [cluster] = clusters.map((object) => validateManifest(place, jetClusterKind, object));
     return { cluster, jobs: jobs.map((object) => validateManifest(place, jetJobKind, object)) };

@@ -18,12 +18,14 @@ const batchLimit = { rows: 500, characters: 1_000_000, millis: 200 };
 export async function printRows({ columns, rows }: Rows, { terminal, format }: RowOutput): Promise<number> {
   const formatBatch = createRowFormatter(format, columns, terminal);
   const batch: (readonly Value[])[] = [];
-  let [count, characters] = [0, 0];
+  let count = 0;
+  let characters = 0;
   let timer: NodeJS.Timeout | undefined;
   let printed = Promise.resolve();
   const flush = () => {
     clearTimeout(timer);
-    [timer, characters] = [undefined, 0];
+    timer = undefined;
+    characters = 0;
     printed = Promise.resolve(terminal.print(formatBatch(batch.splice(0))));
   };
   try {

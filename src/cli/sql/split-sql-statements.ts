@@ -96,7 +96,8 @@ export function scanSql(text: string): ScannedSql {
 
 /** Positions must be requested in ascending order, which keeps the total time linear. */
 function createLineCounter(text: string): (position: number) => number {
-  let [line, counted] = [1, 0];
+  let line = 1;
+  let counted = 0;
   return (position) => {
     for (; counted < position; counted++) if (text[counted] === "\n") line++;
     return line;

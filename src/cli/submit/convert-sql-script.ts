@@ -28,24 +28,25 @@ const queryPattern = /^(SELECT|SHOW|EXPLAIN|WITH) /;
 export function convertSqlScript(source: string, statements: readonly SqlStatement[]) {
   if (statements.length > maxStatements)
     throw new UsageError(`${source} has ${statements.length} statements, and the limit is ${maxStatements}`);
-  const [mappings, jobs, notes]: [string[], SqlJob[], string[]] = [[], [], []];
+  const mappings: string[] = [];
+  const jobs: SqlJob[] = [];
+  const notes: string[] = [];
   const heads = statements.map((statement) => matchHead(statement, createPattern));
   const createdAt = new Map(heads.map((head, index) => [head?.object, index]));
   const isJob = statements.map(
     (each, index) => heads[index]?.kind === "JOB" || matchHead(each, insertPattern) !== undefined,
   );
-  const [firstJob, lastJob] = [isJob.indexOf(true), isJob.lastIndexOf(true)];
+  const firstJob = isJob.indexOf(true);
+  const lastJob = isJob.lastIndexOf(true);
   if (firstJob < 0)
     throw new UsageError(
       `${source} has no CREATE JOB, INSERT INTO or SINK INTO at the start of a statement; ` +
         "separate statements with semicolons, and run other statements with kubectl jet sql",
     );
   for (const [index, statement] of statements.entries()) {
-    const [where, created, dropped] = [
-      `${source}, line ${statement.line}`,
-      heads[index],
-      matchHead(statement, dropPattern),
-    ];
+    const where = `${source}, line ${statement.line}`;
+    const created = heads[index];
+    const dropped = matchHead(statement, dropPattern);
     requireSingleStatement(where, statement);
     if (created?.kind === "JOB") jobs.push(convertJob(where, created.rest, mappings));
     else if (created) mappings.push(`CREATE OR REPLACE ${created.kind} ${created.rest.text}`);

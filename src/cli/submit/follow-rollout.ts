@@ -77,7 +77,8 @@ export function describeFailure(job: JetJob): string | undefined {
 }
 
 function describeProgress({ status }: JetJob): string | undefined {
-  const [rollout, blocker] = [status?.rollout, status?.blockedBy?.[0]];
+  const rollout = status?.rollout;
+  const blocker = status?.blockedBy?.[0];
   const subject = rollout
     ? `${rollout.kind === "Rollback" ? "Rolling back to revision" : "Revision"} ${rollout.revision}`
     : "Waiting";

@@ -92,7 +92,8 @@ async function sendParts(
     const left = [...parts];
     show(left);
     for (let count = 1; left.length > 0 && !canceled.signal.aborted; ) {
-      const [batch, startedAt] = [left.splice(0, count), performance.now()];
+      const batch = left.splice(0, count);
+      const startedAt = performance.now();
       await ask((engine) => reserveAndWrite(engine, id, batch));
       count = performance.now() - startedAt < batchMillis ? Math.min(2 * count, maxBatchParts) : Math.ceil(count / 2);
       show(left);

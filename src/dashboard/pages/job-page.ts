@@ -26,10 +26,13 @@ type Section<Data> = (job: LocatedJob, presenter: Presenter) => Part<Data>;
 
 export function openJobPage(context: PageContext, address: JobAddress): () => JobMessage[] {
   const readLedger = watchLedger(context, address);
-  const [live, logs, events] = [openLive(context, address), openLogs(context, address), openEvents(context, address)];
+  const live = openLive(context, address);
+  const logs = openLogs(context, address);
+  const events = openEvents(context, address);
   const isChanged = createChangeFilter();
   const parts = (): JobMessage[] => {
-    const [job, ledger] = [locateJob(context, address), readLedger()];
+    const job = locateJob(context, address);
+    const ledger = readLedger();
     if ("state" in job) return everySection(job);
     if (ledger && "state" in ledger) return everySection(ledger);
     const presenter = createPresenter(job, context.api.commands, ledger ? [ledger] : []);

@@ -26,11 +26,13 @@ export function locateJob(sources: PageSources, address: JobAddress): LocatedJob
   if (pending) return pending;
   const { namespace, name } = address;
   if (address.page === "jetJob") {
-    const [jetJob, source] = [scope.jetJobs.objects.get(namespace, name), scope.jetJobs.state];
+    const jetJob = scope.jetJobs.objects.get(namespace, name);
+    const source = scope.jetJobs.state;
     if (!jetJob) return missingObject(sources, source, { ...address, kind: "JetJob" });
     return { ...findClusterObjects(scope, { namespace, name: jetJob.spec.cluster }), jetJob, source };
   }
-  const [{ cluster, jetJobs }, source] = [findClusterObjects(scope, address), scope.clusters.state];
+  const { cluster, jetJobs } = findClusterObjects(scope, address);
+  const source = scope.clusters.state;
   if (!cluster) return missingObject(sources, source, { ...address, kind: "JetCluster" });
   const engineJob = cluster.status?.jobs?.find(({ id }) => id === address.id);
   if (engineJob) return { cluster, jetJobs, engineJob, source };

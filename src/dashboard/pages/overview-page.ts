@@ -53,7 +53,8 @@ export function openOverviewPage(sources: PageSources, currentRows: () => Rows):
       sessionMessage(sources),
       { type: "sources", clusters: pending ?? scope.clusters.state, jetJobs: scope.jetJobs.state },
     ];
-    const [previous, rows] = [sent, pending ? sent : currentRows()];
+    const previous = sent;
+    const rows = pending ? sent : currentRows();
     sent = rows;
     return [...states.filter(isChanged), ...(rows ? rowMessages(previous, rows) : [])];
   };

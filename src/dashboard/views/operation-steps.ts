@@ -61,7 +61,8 @@ export function operationView(cluster: JetCluster, operation: Operation, { mask 
 }
 
 function plannedSteps(cluster: JetCluster, operation: Operation): readonly StepName[] {
-  const [archives, persists] = [usesArchive({ cluster }), keepsStateOnMemberVolumes({ cluster })];
+  const archives = usesArchive({ cluster });
+  const persists = keepsStateOnMemberVolumes({ cluster });
   const refresh = operation.step === "RefreshingQuorum" ? (["RefreshingQuorum"] as const) : [];
   switch (operation.kind) {
     case "Form":

@@ -103,7 +103,8 @@ export async function takePreparedJob(session: ProtocolSession, submission: JarS
 
 /** Encodes a string field of a serialized object. A length of -1 means null. */
 function stringField(value: string | undefined): Buffer {
-  const [length, text] = [Buffer.alloc(4), Buffer.from(value ?? "")];
+  const length = Buffer.alloc(4);
+  const text = Buffer.from(value ?? "");
   length.writeInt32BE(value === undefined ? -1 : text.length);
   return Buffer.concat([length, text]);
 }
@@ -119,7 +120,8 @@ export async function beginPreparation(
 }
 
 export async function putText(session: ProtocolSession, map: string, name: string, text: string): Promise<void> {
-  const [key, entries] = [serializeString(name), new EntryList(0)];
+  const key = serializeString(name);
+  const entries = new EntryList(0);
   entries.add({ key, value: serializeString(text) });
   await session.request(putAll(map, partitionForKey(key, session.peer.partitionCount), entries.finish()));
 }

@@ -127,7 +127,8 @@ function groupByExpiry(
   now: number,
   expiresByDefault: boolean,
 ): EntriesByExpiry {
-  const [permanent, expiring]: [RawEntry[], ExpiringEntry[]] = [[], []];
+  const permanent: RawEntry[] = [];
+  const expiring: ExpiringEntry[] = [];
   for (const view of views) {
     if (!view || view.endsAt <= now) continue;
     const { key, value, expiry } = view;

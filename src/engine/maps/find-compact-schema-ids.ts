@@ -74,7 +74,9 @@ function* nestedValues(bytes: Buffer, at: number, { values, lists }: CompactLayo
 }
 
 function* valuesInList(bytes: Buffer, at: number): Generator<number, void, void> {
-  const [length, count, start] = [int(bytes, at), int(bytes, at + 4), at + 8];
+  const length = int(bytes, at);
+  const count = int(bytes, at + 4);
+  const start = at + 8;
   // Without this check, bytes that only look like a list could be read as a very long one.
   if (start + length + count > bytes.length) return;
   for (let index = 0; index < count; index += 1) {

@@ -189,13 +189,15 @@ function partitionKey(name: string): string {
 }
 
 function* splitIntoRequests(entries: RawEntries, requestBytes: number): Generator<readonly RawEntry[], void, void> {
-  let [request, bytes]: [RawEntry[], number] = [[], 0];
+  let request: RawEntry[] = [];
+  let bytes = 0;
   for (const entry of entries) {
     request.push(entry);
     bytes += entry.key.length + entry.value.length;
     if (bytes < requestBytes) continue;
     yield request;
-    [request, bytes] = [[], 0];
+    request = [];
+    bytes = 0;
   }
   if (request.length > 0) yield request;
 }

@@ -27,7 +27,8 @@ export function parseStructureConfigs(xml: string): StructureConfig[] {
 function parseConfigBody(body: string): Pick<StructureConfig, "settings" | "indexes"> {
   // A query cache has indexes of its own.
   const ownSettingsEnd = body.includes("<query-caches>") ? body.indexOf("<query-caches>") : body.length;
-  const [from, to] = [body.indexOf("<indexes>"), body.indexOf("</indexes>")];
+  const from = body.indexOf("<indexes>");
+  const to = body.indexOf("</indexes>");
   if (from < 0 || from > ownSettingsEnd || to < from) return { settings: parseSettings(body), indexes: [] };
   const rest = body.slice(0, from) + body.slice(to + "</indexes>".length);
   return { settings: parseSettings(rest), indexes: body.slice(from, to).split("</index>").flatMap(parseIndex) };

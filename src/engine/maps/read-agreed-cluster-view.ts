@@ -32,7 +32,8 @@ export async function readClusterView(requests: readonly SessionRequest[]): Prom
   if (!first) throw new ClusterNotWholeError("no member address was given");
   for (const [index, other] of others.entries()) {
     const difference = describeDifference(first, other);
-    const [one, two] = [requests[0]?.address.host, requests[index + 1]?.address.host];
+    const one = requests[0]?.address.host;
+    const two = requests[index + 1]?.address.host;
     if (difference) throw new ClusterNotWholeError(`members ${one} and ${two} ${difference}`);
   }
   const queried = new Set(views.map(({ uuid }) => uuid));

@@ -68,7 +68,8 @@ async function sampleAfterCollection(
     return kind === "full" ? collectWithoutAgent(session, metrics) : undefined;
   while (metrics && parseCollectedHeap(metrics.blob, label) === undefined)
     metrics = await metricsAfter(session, metrics);
-  const [sample, usedBytes] = [heapOf(metrics), metrics && parseCollectedHeap(metrics.blob, label)];
+  const sample = heapOf(metrics);
+  const usedBytes = metrics && parseCollectedHeap(metrics.blob, label);
   if (!sample || !usedBytes) return undefined;
   if (kind !== "full") return { ...sample, usedBytes };
   // The member updates its count of collections only once per second, so it is read from later metrics.

@@ -22,7 +22,8 @@ export function parseHeapMetrics(blob: Buffer): HeapSample | undefined {
   const measured = readMetricsBlob(blob, metricNames);
   const total = (prefix: string, metric: string) =>
     measured.reduce((sum, each) => (each.prefix === prefix && each.metric === metric ? sum + each.value : sum), 0);
-  const [maxBytes, usedBytes] = [total("runtime", "maxMemory"), total("runtime", "usedMemory")];
+  const maxBytes = total("runtime", "maxMemory");
+  const usedBytes = total("runtime", "usedMemory");
   if (!(maxBytes > 0 && usedBytes > 0)) return undefined;
   const maps = measured.flatMap(({ prefix, metric, subject, value }) => {
     const role = prefix === "map" ? mapRoles[metric] : undefined;

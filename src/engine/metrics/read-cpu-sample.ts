@@ -30,7 +30,8 @@ export async function readCpuSample(session: ProtocolSession): Promise<CpuSample
   if (metrics?.collectedAt === undefined) return undefined;
   const measured = readMetricsBlob(metrics.blob, metricNames);
   const read = (name: string) => measured.find(({ metric }) => metric.endsWith(name))?.value ?? 0;
-  const [cpuMillis, processors] = [read("processCpuTime") / 1e6, read("availableProcessors")];
+  const cpuMillis = read("processCpuTime") / 1e6;
+  const processors = read("availableProcessors");
   if (!(cpuMillis > 0 && processors > 0)) return undefined;
   const garbageCollectionMillis = read("minorTime") + read("majorTime");
   const pauseMillis = measured.find(({ metric }) => metric === "pauseTime")?.value;

@@ -91,7 +91,8 @@ export class MessageReader {
     if (this.#received > this.#limitBytes) throw new MalformedError(`more than ${this.#limitBytes} bytes`);
     const messages: Buffer[] = [];
     const headers = new DataView(chunk.buffer, chunk.byteOffset, chunk.length);
-    let [begin, at] = [0, 0];
+    let begin = 0;
+    let at = 0;
     for (;;) {
       if (this.#left === undefined && this.#header.length === 0) at = this.#skipCompleteFrames(headers, at);
       if (this.#left === undefined) at = this.#readHeader(chunk, at);

@@ -53,7 +53,9 @@ export function encodeMessage(message: Message<unknown>, correlation: bigint): B
 export function encodeMessages(messages: readonly Message<unknown>[], first: bigint): Buffer {
   const bytes = Buffer.allocUnsafe(messages.reduce((sum, message) => sum + encodedSize(message), 0));
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  let [at, last, correlation] = [0, 0, first];
+  let at = 0;
+  let last = 0;
+  let correlation = first;
   const begin = (flags: number, contentBytes: number) => {
     last = at;
     view.setInt32(at, headerBytes + contentBytes, true);

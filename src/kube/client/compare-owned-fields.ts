@@ -88,6 +88,7 @@ function isQuantity(path: Path): boolean {
 }
 
 function sameQuantity(a: unknown, b: unknown): boolean {
-  const [left, right] = [parseQuantity(String(a)), parseQuantity(String(b))];
+  const left = parseQuantity(String(a));
+  const right = parseQuantity(String(b));
   return left !== undefined && right !== undefined && Math.abs(left - right) <= 1e-9 * Math.abs(left);
 }

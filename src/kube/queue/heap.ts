@@ -14,7 +14,8 @@ export function createHeap<T>(before: (a: T, b: T) => boolean): Heap<T> {
   };
   const sinkFrom = (start: number) => {
     for (let at = start; ; ) {
-      const [left, right] = [2 * at + 1, 2 * at + 2];
+      const left = 2 * at + 1;
+      const right = 2 * at + 2;
       let least = at;
       if (left < items.length && isBefore(left, least)) least = left;
       if (right < items.length && isBefore(right, least)) least = right;

@@ -125,7 +125,8 @@ test("restores that one job, overwrites no entry, and serves the client again", 
   await waitForLoopRounds(client, 100);
   // The client got no response from the time the last member stopped until the restore ended, although members were
   // running for most of that time.
-  const [from, to] = [await readLoopStatistic(client, "silentFrom"), await readLoopStatistic(client, "silentTo")];
+  const from = await readLoopStatistic(client, "silentFrom");
+  const to = await readLoopStatistic(client, "silentTo");
   expect(from).toBeLessThan(stoppedAt!);
   expect(to).toBeGreaterThan(operationFinishedAt("Start", ready)!);
   await waitForProgressSince(client, progress);

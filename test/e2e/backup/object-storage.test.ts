@@ -110,7 +110,8 @@ afterAll(async () => {
 test("uploads a backup to the bucket, and keeps a valid backup on the volume when the upload is rejected", async () => {
   await before.apply(spec({ replicas: 3, backup: { keep: 2, to: { s3: bucket.s3("wrong") } } }));
   await before.ready(3);
-  const [name, namespace] = [before.name, before.namespace];
+  const name = before.name;
+  const namespace = before.namespace;
   const target = {
     namespace,
     version: newestEngine,
@@ -145,7 +146,8 @@ test("uploads a backup to the bucket, and keeps a valid backup on the volume whe
 }, 900_000);
 
 test("keeps the newest of twelve backups, an hour's worth at five-minute intervals, taken under continuous writes", async () => {
-  const [written, hour] = [[] as string[], new AbortController()];
+  const written = [] as string[];
+  const hour = new AbortController();
   const write = async () => {
     while (!hour.signal.aborted) {
       const key = `order-${written.length}`;
@@ -162,7 +164,8 @@ test("keeps the newest of twelve backups, an hour's worth at five-minute interva
       await before.kubectl("get", "jobs", "minute-0", "minute-5", "-o", "jsonpath={.items[*].status.failed}"),
     ).toBe("");
     for (let minute = 10; minute < 60; minute += 5) {
-      [confirmed, lastBegun] = [[...written], Date.now()];
+      confirmed = [...written];
+      lastBegun = Date.now();
       await backUp(`minute-${minute}`);
     }
   };

@@ -22,7 +22,9 @@ const version = testedEngines[0]!;
 const namespace = "jet-e2e-progress";
 const cluster = testedCluster(namespace, "orders");
 const jobNamed = (name: string) => testedJob(cluster, name, () => operator);
-const [exact, unguarded, quiet] = [jobNamed("exact"), jobNamed("unguarded"), jobNamed("quiet")];
+const exact = jobNamed("exact");
+const unguarded = jobNamed("unguarded");
+const quiet = jobNamed("quiet");
 const sink = "unreliable-sink";
 
 let operator: Release | undefined;

@@ -161,7 +161,8 @@ test("serves a client inside Kubernetes at the same time", async () => {
 });
 
 test("reports a change of type whose load balancers are never provisioned, and reverts it without disruption", async () => {
-  const [uids, ports] = [await podUids(), await Promise.all(memberServices.map(nodePort))];
+  const uids = await podUids();
+  const ports = await Promise.all(memberServices.map(nodePort));
   await cluster.apply(spec("LoadBalancer"));
   await expectAddressPending();
   await expectWritersProgress();

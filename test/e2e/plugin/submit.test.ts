@@ -73,7 +73,8 @@ async function fails({ result }: ReturnType<typeof start>, message: RegExp): Pro
 
 /** Overwrites the JAR, as a build does. Its ZIP comment gives each version another checksum. */
 function submit(switches: Switches, ...flags: string[]) {
-  const [file, comment] = [join(plugin.directory, "counter-1.0.jar"), Buffer.from(switches.version)];
+  const file = join(plugin.directory, "counter-1.0.jar");
+  const comment = Buffer.from(switches.version);
   writeFileSync(file, Buffer.concat([original.subarray(0, -2), Buffer.from([comment.length, 0]), comment]));
   return start("submit", cluster.name, file, ...flags, "--", ...versionedSpec(job.name, switches).jar.arguments);
 }

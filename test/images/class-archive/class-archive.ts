@@ -25,7 +25,8 @@ export async function recordLoadedClasses(
   work: string,
   javaCommand: readonly string[] = ["java"],
 ): Promise<string> {
-  const [classes, list] = [join(work, "training"), join(work, "classes.txt")];
+  const classes = join(work, "training");
+  const list = join(work, "classes.txt");
   await run(["javac", "-proc:none", "-d", classes, "-cp", jars.join(":"), trainingRun], buildTimeout);
   const java = [...javaCommand, "-XX:TieredStopAtLevel=1", `-XX:DumpLoadedClassList=${list}`];
   await run(inNetworkNamespace([...java, "-cp", [...jars, classes].join(":"), "TrainingRun"]), buildTimeout);

@@ -7,7 +7,8 @@ import type { RejectedCase } from "./rule-cases.ts";
 const pod = (spec: Json) => ({ podTemplate: { spec } });
 const engine = (more: Json) => pod({ containers: [{ name: "engine", ...more }] });
 const withMountAt = (mountPath: string) => engine({ volumeMounts: [{ name: "own", mountPath }] });
-const [atPod, atContainer] = ["spec.podTemplate.spec", "spec.podTemplate.spec.containers[]"];
+const atPod = "spec.podTemplate.spec";
+const atContainer = "spec.podTemplate.spec.containers[]";
 const sampleFor = ([schema]: (typeof ownedPodFields)[string]) =>
   ["x", true, 1, [], {}].find((value) => schema.safeParse(value).success);
 const download = { name: "driver", url: "https://example.com/driver.jar", sha256: "ab".repeat(32) };

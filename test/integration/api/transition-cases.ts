@@ -33,7 +33,8 @@ const immutablePropertyRule = (name: string) => ({
   at: "spec",
   message: `config.properties["${name}"] cannot be changed`,
 });
-const [partitions, threads] = ["hazelcast.partition.count", "hazelcast.operation.thread.count"];
+const partitions = "hazelcast.partition.count";
+const threads = "hazelcast.operation.thread.count";
 
 const bucket = (name: string) => ({ s3: { bucket: `backups-${name}` } });
 

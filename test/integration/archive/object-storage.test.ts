@@ -54,7 +54,8 @@ function runAgainstStore(command: string, ...argv: string[]) {
 }
 
 async function runUntilAborted(signal: AbortSignal, command: string, argv: readonly string[]) {
-  const [printed, errors]: [string[], string[]] = [[], []];
+  const printed: string[] = [];
+  const errors: string[] = [];
   const output: Output = { print: (text) => printed.push(text), printError: (text) => errors.push(text) };
   const access = ["--endpoint", endpointOf(argv[0]!), "--path-style", "--json"];
   const code = await runStorageCommand([command, ...access, ...argv], {
@@ -306,7 +307,8 @@ describe("archives in an S3 server", () => {
   test("share the store with a JetJob's JAR, which is fetched over HTTPS with a private CA", async () => {
     const { identity, caFile } = await createStoreIdentity(directory);
     await using front = await startTlsFront(identity, store.endpoint);
-    const [key, file] = ["jobs/größe 1+2%20?.jar", join(directory, "job.jar")];
+    const key = "jobs/größe 1+2%20?.jar";
+    const file = join(directory, "job.jar");
     await client.send(new PutObjectCommand({ Bucket: "backups", Key: key, Body: "classes" }));
     const access = { endpoint: front.url, pathStyle: true, caFile };
     const fetch = (name: string) =>

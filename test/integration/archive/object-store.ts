@@ -44,17 +44,16 @@ export async function startObjectStore(location = loopbackLocation): Promise<Obj
   const { address } = location;
   const program = join(await installedObjectStore(console.log), "weed");
   const directory = mkdtempSync(join(tmpdir(), "jet-store-"));
-  const [port, master] = [await freePort(), await freePort()];
+  const port = await freePort();
+  const master = await freePort();
   const filer = { http: await freePort(), grpc: await freePort() };
   const argv = {
     storage: [program, "-logtostderr", "server", ...(await storageArguments(address, directory, master, filer))],
     gateway: [program, "-logtostderr", "s3", ...(await gatewayArguments(address, directory, port, filer))],
   };
   const log = join(directory, "log");
-  const [storage, gateway] = [
-    managedProcess(location.within(argv.storage), log),
-    managedProcess(location.within(argv.gateway), log),
-  ];
+  const storage = managedProcess(location.within(argv.storage), log);
+  const gateway = managedProcess(location.within(argv.gateway), log);
   const endpoint = `http://${address}:${port}`;
   const store: ObjectStore = {
     endpoint,

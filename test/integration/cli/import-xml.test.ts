@@ -61,7 +61,8 @@ function engineYaml(file: string, manifest: string): string {
 
 function unexplainedDifferences(path: string, notes: string): string[] {
   const read = (file: string) => new Set(readFileSync(`${file}.settings`, "utf8").split("\n"));
-  const [before, after] = [read(path), read(`${path}.yaml`)];
+  const before = read(path);
+  const after = read(`${path}.yaml`);
   expect(before.size).toBeGreaterThan(10);
   const excused = Object.entries(fieldByKey)
     .filter(([key]) => notes.includes(` hazelcast.${key}:`))

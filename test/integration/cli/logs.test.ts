@@ -11,7 +11,8 @@ import { startCluster } from "../engine/members.ts";
 async function coloredMemberLog(): Promise<string> {
   const directory = mkdtempSync(join(tmpdir(), "jet-log-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
-  const [config, log] = [join(directory, "log4j2.properties"), join(directory, "member.log")];
+  const config = join(directory, "log4j2.properties");
+  const log = join(directory, "member.log");
   const properties = [
     "appender.file.type=File",
     "appender.file.name=FILE",

@@ -9,7 +9,8 @@ import { createMemberTunnel } from "../../../src/tunnel/member-tunnel.ts";
 import { shopJar, sqlJar } from "../archive/shop-classes.ts";
 import { clusterName, startCluster, type TestCluster } from "../engine/members.ts";
 
-const [version, partitions] = ["5.7.0", 23];
+const version = "5.7.0";
+const partitions = 23;
 const ended = new AbortController();
 let cluster: TestCluster;
 let client: OfficialClient;

@@ -68,7 +68,9 @@ async function allow(user: string, apiGroups: readonly string[]): Promise<void> 
 }
 
 function startManager(kubeconfig: string) {
-  const [registry, stream, stop] = [new Registry(), new PassThrough({ encoding: "utf8" }), new AbortController()];
+  const registry = new Registry();
+  const stream = new PassThrough({ encoding: "utf8" });
+  const stop = new AbortController();
   let log = "";
   stream.on("data", (text: string) => {
     log += text;

@@ -19,7 +19,8 @@ beforeAll(async () => {
   server = await startTestApiServer({ controllers: ["serviceaccount-controller", "serviceaccount-token-controller"] });
   const mount = join(server.directory, "pod/var/run/secrets/kubernetes.io/serviceaccount");
   mkdirSync(mount, { recursive: true });
-  [tokenFile, caFile] = [join(mount, "token"), join(mount, "ca.crt")];
+  tokenFile = join(mount, "token");
+  caFile = join(mount, "ca.crt");
   cpSync(server.caFile, caFile);
   await server.kubectl(["create", "serviceaccount", "operator"]);
   await server.kubectl(["create", "role", "reader", "--verb=list", "--resource=configmaps"]);

@@ -71,7 +71,8 @@ function mountVolumes(root: string, pod: V1PodSpec, configMaps: NonNullable<Surr
     const source = pod.volumes?.find((volume) => volume.name === name)?.configMap;
     const data = configMaps[source?.name ?? ""] ?? {};
     for (const { key, path } of source?.items ?? Object.keys(data).map((key) => ({ key, path: key }))) {
-      const [file, content] = [join(root, mountPath, path), data[key]];
+      const file = join(root, mountPath, path);
+      const content = data[key];
       mkdirSync(dirname(file), { recursive: true });
       if (content !== undefined) writeFileSync(file, content, "base64");
       else if (!source?.optional) throw new Error(`the ConfigMap ${source?.name} has no key ${key}`);
@@ -85,7 +86,8 @@ async function installEngine(root: string, version: string): Promise<string> {
     ? ["com.hazelcast.jet:hazelcast-jet", "jet-start"]
     : ["com.hazelcast:hazelcast", "hz"];
   const jar = await mavenArtifact(`${artifact}:${version}`, () => undefined);
-  const [bin, lib] = [join(root, "engine/bin"), join(root, "engine/lib")];
+  const bin = join(root, "engine/bin");
+  const lib = join(root, "engine/lib");
   for (const directory of [bin, lib]) mkdirSync(directory, { recursive: true });
   writeFileSync(join(bin, script), "", { mode: 0o755 });
   symlinkSync(jar, join(lib, basename(jar)));

@@ -58,7 +58,8 @@ describe.each(enginesToTest())("on two members of %s that compress objects and e
   });
 
   test("the engine's rejection of a submission is reported", async () => {
-    const [first, second] = [await rig.prepare(running("join")), await rig.prepare(running("join"))];
+    const first = await rig.prepare(running("join"));
+    const second = await rig.prepare(running("join"));
     const id = await rig.submit(first);
     const submission = { key: second.key, jobId: second.report.jobId!, snapshot: undefined };
     expect(await deployer.submitJar(rig.target, { ...submission, jobId: id }, signal)).toMatchObject({

@@ -34,7 +34,8 @@ async function startRepository(sequence: readonly (keyof typeof responses)[]) {
 function downloadParent(url: string): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), "jet-maven-"));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-  const [project, settings] = [join(directory, "pom.xml"), join(directory, "settings.xml")];
+  const project = join(directory, "pom.xml");
+  const settings = join(directory, "settings.xml");
   const mirror = `<mirror><id>test</id><mirrorOf>*</mirrorOf><url>${url}</url></mirror>`;
   writeFileSync(settings, `<settings><mirrors>${mirror}</mirrors></settings>`);
   writeFileSync(project, pom(`<parent>${parent}<relativePath/></parent><artifactId>child</artifactId>`));

@@ -109,7 +109,8 @@ export class ArchiveTruth {
   acceptedInsteadOf(commit: Commit): boolean {
     if (beginsAutomaticRestore(commit)) return true;
     const { before, object } = commit;
-    const [was, is] = [storedLedger(before)?.accepted, storedLedger(object)?.accepted];
+    const was = storedLedger(before)?.accepted;
+    const is = storedLedger(object)?.accepted;
     const { word } = this;
     return is !== was && is === word && word?.includes("/restore-archive") === true;
   }
@@ -241,7 +242,8 @@ export function scalesToZero({ before, object }: Commit): boolean {
  */
 export function newlyRecordedArchive(commit: Commit): Archive | undefined {
   if (!byOperator(commit) || commit.resource !== resources.statefulSets) return undefined;
-  const [before, after] = [storedLedger(commit.before), storedLedger(commit.object)];
+  const before = storedLedger(commit.before);
+  const after = storedLedger(commit.object);
   const archive = after?.archive;
   return archive && archive.nonce !== before?.archive?.nonce ? archive : undefined;
 }

@@ -89,7 +89,8 @@ export class BackupTruth {
   committed(commit: Commit): void {
     if (commit.resource === resources.pods) this.#hear(commit.object);
     if (!byOperator(commit)) return;
-    const [before, after] = [storedLedger(commit.before), storedLedger(commit.object)];
+    const before = storedLedger(commit.before);
+    const after = storedLedger(commit.object);
     if (after) this.#doubt(after, before);
     for (const { id } of after?.jobs?.waiting ?? []) this.waited.add(id);
     const { word } = this.#world.archiveTruth;

@@ -9,7 +9,8 @@ export const epochGrowsByOne: Invariant = {
   message: "each ledger write increments the epoch by exactly one",
   committed(_, commit) {
     if (!byOperator(commit) || commit.resource !== resources.statefulSets || !commit.before) return undefined;
-    const [before, after] = [storedLedger(commit.before), storedLedger(commit.object)];
+    const before = storedLedger(commit.before);
+    const after = storedLedger(commit.object);
     if (!before || !after || after.epoch === before.epoch + 1) return undefined;
     if (JSON.stringify(before) === JSON.stringify(after)) return undefined;
     return `epoch ${before.epoch} was followed by ${after.epoch}`;

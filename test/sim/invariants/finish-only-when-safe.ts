@@ -10,7 +10,8 @@ export const finishOnlyWhenComplete: Invariant = {
     "an operation that sets the size ends only in one complete, safe view of that size, or a restore or an interrupted scale-up with a majority alone",
   committed(world, commit) {
     if (!byOperator(commit) || commit.resource !== resources.statefulSets || !commit.before) return undefined;
-    const [before, after] = [storedLedger(commit.before), storedLedger(commit.object)];
+    const before = storedLedger(commit.before);
+    const after = storedLedger(commit.object);
     if (!before?.operation || !after || after.operation || specReplicas(commit.object) === 0) return undefined;
     if (!["Form", "Grow", "Shrink", "Start"].includes(before.operation.kind)) return undefined;
     // An orphaned pod that was not adopted again has no owner until the replica count includes its ordinal.

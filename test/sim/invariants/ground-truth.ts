@@ -134,8 +134,10 @@ export class GroundTruth {
 
   #statefulSetCommitted(commit: Commit): void {
     const { timeline } = this.#world;
-    const [before, after] = [specReplicas(commit.before), specReplicas(commit.object)];
-    const [was, is] = [storedLedger(commit.before)?.operation?.kind, storedLedger(commit.object)?.operation?.kind];
+    const before = specReplicas(commit.before);
+    const after = specReplicas(commit.object);
+    const was = storedLedger(commit.before)?.operation?.kind;
+    const is = storedLedger(commit.object)?.operation?.kind;
     if (is !== undefined && is !== was) this.operationSince = timeline.now;
     if (commit.author === "person" && after > before) this.#world.scaledByHand = after;
     if (!commit.author.startsWith("operator-") || after >= before || !commit.before) return;

@@ -17,7 +17,8 @@ export const inMaintenanceWindow: Invariant = {
     if (!byOperator(commit)) return undefined;
     if (commit.resource === resources.pods) return checkReplacedOutsideWindow(world, commit);
     if (commit.resource !== resources.statefulSets || !commit.before) return undefined;
-    const [before, after] = [storedLedger(commit.before)?.operation, storedLedger(commit.object)?.operation];
+    const before = storedLedger(commit.before)?.operation;
+    const after = storedLedger(commit.object)?.operation;
     const begins = after?.kind === "Roll" || (after?.kind === "Stop" && after.because === "Restart");
     if (before || !begins || !world.truth.settled()) return undefined;
     const now = world.timeline.now;

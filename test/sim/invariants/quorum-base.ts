@@ -16,7 +16,8 @@ export const quorumBaseCoversMembers: Invariant = {
   },
   committed(world, commit) {
     if (!byOperator(commit) || commit.resource !== resources.statefulSets || !commit.before) return undefined;
-    const [before, after] = [storedLedger(commit.before), storedLedger(commit.object)];
+    const before = storedLedger(commit.before);
+    const after = storedLedger(commit.object);
     if (after && after.quorumBase >= world.scaledByHand) world.scaledByHand = 0;
     if (!before || !after || after.quorumBase >= before.quorumBase) return undefined;
     const { truth } = world;

@@ -17,7 +17,8 @@ export function podsRemovedBy(world: World, commit: Commit): StoredObject[] {
     return begins && commit.before.metadata.deletionTimestamp === undefined ? [commit.object] : [];
   }
   if (commit.resource !== resources.statefulSets || storedLedger(commit.before)?.formedSize === undefined) return [];
-  const [before, after] = [specReplicas(commit.before), specReplicas(commit.object)];
+  const before = specReplicas(commit.before);
+  const after = specReplicas(commit.object);
   if (after === 0) return [];
   return world.pods.filter((pod) => podOrdinal(pod) >= after && podOrdinal(pod) < before);
 }

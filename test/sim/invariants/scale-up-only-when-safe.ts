@@ -11,7 +11,8 @@ export const scaleUpOnlyWhenComplete: Invariant = {
   committed(world, commit) {
     const { truth } = world;
     if (!byOperator(commit) || commit.resource !== resources.statefulSets || !commit.before) return undefined;
-    const [before, after] = [specReplicas(commit.before), specReplicas(commit.object)];
+    const before = specReplicas(commit.before);
+    const after = specReplicas(commit.object);
     const ledger = storedLedger(commit.before);
     if (before === 0 || after <= before || ledger?.formedSize === undefined) return undefined;
     // The cluster is stopped, stopping or starting. The operator only restores its original size after a manual scale.

@@ -13,7 +13,8 @@ export const startsWithAllMembers: Invariant = {
   message: "a cluster that was stopped losslessly starts with exactly its members and their volumes",
   committed(world, commit) {
     if (!byOperator(commit) || commit.resource !== resources.statefulSets) return undefined;
-    const [before, after] = [specReplicas(commit.before), specReplicas(commit.object)];
+    const before = specReplicas(commit.before);
+    const after = specReplicas(commit.object);
     const operation = storedLedger(commit.object)?.operation;
     const { atStop } = world.truth;
     if (before > 0 || after === 0 || !operation?.lossless || operation.kind !== "Start" || !atStop) return undefined;

@@ -13,7 +13,8 @@ export const stopOnlyWhenPassive: Invariant = {
   committed(world, commit) {
     if (!byOperator(commit) || commit.resource !== resources.statefulSets || !commit.before) return undefined;
     if (specReplicas(commit.before) === 0 || specReplicas(commit.object) > 0) return undefined;
-    const [before, after] = [storedLedger(commit.before), storedLedger(commit.object)];
+    const before = storedLedger(commit.before);
+    const after = storedLedger(commit.object);
     // The cluster never formed and clients were kept out, so there is nothing to lose.
     if (before && before.formedSize === undefined) return undefined;
     // The cluster started empty and is not complete yet.

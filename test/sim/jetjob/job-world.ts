@@ -177,7 +177,8 @@ export class JobWorld {
   }
 
   #clusterLedgerWritten({ before, object }: Commit): void {
-    const [was, is] = [storedLedger(before), storedLedger(object)];
+    const was = storedLedger(before);
+    const is = storedLedger(object);
     const holder = this.histories.get(was?.jobLock?.name ?? "");
     const begins = !(was?.operation ?? was?.changing) && (is?.operation ?? is?.changing) !== undefined;
     if (was && holder && begins) this.#check(holder, (each) => each.operationBegun?.(this, holder, was));
@@ -221,7 +222,8 @@ export class JobWorld {
     if (!job.snapshot) history?.lacksSnapshot(job, this.base.timeline.now);
     this.#deployments.set(id, deployment);
     if (job.status === "RUNNING") history?.ranAt.set(program, this.base.timeline.now);
-    const [from, to] = [this.#accounted.get(job), currentState(job)];
+    const from = this.#accounted.get(job);
+    const to = currentState(job);
     if (!from || !to || from.position === to.position) return;
     this.#accounted.set(job, to);
     history?.hasCommitted(id);

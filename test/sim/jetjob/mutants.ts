@@ -46,7 +46,8 @@ export function seeing(change: (facts: Facts) => Partial<Facts> | undefined) {
 function instead(choose: (facts: Facts, step: ReturnType<JobPlanner>) => ReturnType<JobPlanner> | undefined) {
   return (plan: JobPlanner): JobPlanner =>
     (observation) => {
-      const [facts, step] = [factsOf(observation), plan(observation)];
+      const facts = factsOf(observation);
+      const step = plan(observation);
       return (facts && choose(facts, step)) ?? step;
     };
 }

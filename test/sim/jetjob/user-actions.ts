@@ -145,7 +145,8 @@ export const resumeByHand = (name: string) =>
 export const submitByHand = (name: string): JobAction => ({
   message: `submits a job named ${name} by hand`,
   act({ base, runner, foreignJobs }) {
-    const [id, subcluster] = [runner.newJobId(), base.engine.largest];
+    const id = runner.newJobId();
+    const subcluster = base.engine.largest;
     foreignJobs.add(id);
     if (subcluster)
       runner.submit(subcluster, { id, name, program: "healthy_0", marker: undefined, initialSnapshot: undefined });

@@ -16,7 +16,9 @@ export class Bucket {
    * @param rested The jobs that their users had suspended.
    */
   fill(version: string, rested: readonly string[], at: number): StoredGeneration {
-    const [jobs, maps, volume] = [new Jobs(() => at), new Maps(), new ArchiveVolume(() => {})];
+    const jobs = new Jobs(() => at);
+    const maps = new Maps();
+    const volume = new ArchiveVolume(() => {});
     for (const id of ["protected", "mine"])
       jobs.submit({ id, protected: id === "protected", autoScaling: true, chunks: 2 }, 3);
     for (const job of jobs.all()) {

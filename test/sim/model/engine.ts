@@ -295,7 +295,8 @@ export class Engine {
   }
 
   #meet(a: Subcluster, b: Subcluster): boolean {
-    const [one, other] = [currentMaster(a), currentMaster(b)];
+    const one = currentMaster(a);
+    const other = currentMaster(b);
     const able = [a, b].every((subcluster) => subcluster.state === "ACTIVE");
     return able && one !== undefined && other !== undefined && this.network.connected(one.address, other.address);
   }

@@ -34,7 +34,8 @@ export async function copyRunning(
   const before = requireActive(currentSubcluster());
   if (clusterId !== undefined && before.clusterId !== clusterId)
     throw new ProgramAborted(`OtherCluster: the cluster is ${before.clusterId}, not ${clusterId}`);
-  const [since, topology] = [engine.timeline.now, topologyFingerprint(before)];
+  const since = engine.timeline.now;
+  const topology = topologyFingerprint(before);
   let checkedAt = since;
   const checkTopologyUnchanged = () => {
     if (topologyFingerprint(requireActive(currentSubcluster())) !== topology)

@@ -74,7 +74,8 @@ export async function apiServer(): Promise<ApiServer> {
   });
   writeFileSync(kubeconfig, kubeconfigFor(server.config.getCurrentCluster()!.server));
   const run = async (columns: number | undefined, argv: readonly string[]) => {
-    const [printed, errors]: [string[], string[]] = [[], []];
+    const printed: string[] = [];
+    const errors: string[] = [];
     const terminal = {
       columns,
       colors: columns !== undefined,

@@ -71,7 +71,8 @@ describe("unsafe departures", () => {
 
 test("detects simultaneous departures from each remaining member's cluster size, ignoring members that are leaving", () => {
   expect(findSimultaneousDepartures(allSafe, twoDepartures)).toEqual([]);
-  const [before, after] = [safeSamples(5, [1]), safeSamples(3, [2], { size: 3 })];
+  const before = safeSamples(5, [1]);
+  const after = safeSamples(3, [2], { size: 3 });
   expect(findSimultaneousDepartures([...before, ...after], [])).toHaveLength(3);
   expect(findSimultaneousDepartures([...before, ...after], [departure(2, 10, 20)])).toEqual([
     expect.stringMatching(/^orders-0 saw 5 members at .* and 3 at /),

@@ -10,7 +10,8 @@ test("releasing a large buffer empties it and all its views", () => {
 });
 
 test("a small buffer that shares pooled memory is not released", () => {
-  const [one, other] = [Buffer.from("one"), Buffer.from("other")];
+  const one = Buffer.from("one");
+  const other = Buffer.from("other");
   expect(one.buffer).toBe(other.buffer);
   releaseMemory(one);
   expect([one, other].map(String)).toEqual(["one", "other"]);

@@ -72,7 +72,8 @@ describe("a member that starts with data on its volume", () => {
 });
 
 test("new members wait until discovery settles, then the one with the lowest address forms the cluster", () => {
-  const [one, two] = [hello(first, "New"), hello(second, "New")];
+  const one = hello(first, "New");
+  const two = hello(second, "New");
   expect(decideStartup(one, [two], false)).toMatchObject({ kind: "wait" });
   expect(decideStartup(one, [two], true)).toEqual({ kind: "form" });
   expect(decideStartup(two, [one], true)).toMatchObject({ kind: "wait" });

@@ -121,7 +121,8 @@ test("the queues of readers without a partition do not hide a full queue", () =>
 });
 
 describe("what keeps a slow stage from using more members", () => {
-  const [byKey, rebalanced] = [{ routing: "partitioned", distributed: true }, { distributed: true }];
+  const byKey = { routing: "partitioned", distributed: true };
+  const rebalanced = { distributed: true };
 
   test.each([
     ["even keys", byKey, [90, 0, 0], [30, 30, 30], undefined],

@@ -11,7 +11,9 @@ test("serves waiting callers in order, and skips one that has aborted", async ()
   };
   const releaseFirst = await semaphore.acquire();
   const abort = new AbortController();
-  const [second, aborted, third] = [use("second"), use("aborted", abort.signal), use("third")];
+  const second = use("second");
+  const aborted = use("aborted", abort.signal);
+  const third = use("third");
   abort.abort(new Error("cancelled"));
   await expect(aborted).rejects.toThrow("cancelled");
   expect(served).toEqual([]);

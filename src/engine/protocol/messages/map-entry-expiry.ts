@@ -65,7 +65,8 @@ const viewOffset = { endsAt: 16, updatedAt: 48, live: 64, idle: 72 } as const;
  * exist. The request does not count as an access and does not create a proxy.
  */
 export function entryViews(name: string): (partition: number, key: Buffer) => Message<EntryView | undefined> {
-  const [fixed, map] = [[threadId], Buffer.from(name)];
+  const fixed = [threadId];
+  const map = Buffer.from(name);
   return (partition, key) => ({ type: 0x011d00, partition, fixed, fields: [map, key], readFrames: parseEntryView });
 }
 

@@ -82,7 +82,8 @@ interface RingbufferPage {
 export function ringbufferItems(target: StructureTarget, from: bigint, count: number): Message<RingbufferPage> {
   const nextAt = offset.responseFixed + 4;
   const { fields, ...routing } = addressedTo(target);
-  const [waitsForNone, noFilter] = [intField(0), null];
+  const waitsForNone = intField(0);
+  const noFilter = null;
   return {
     type: kinds.ringbuffer.content,
     ...routing,

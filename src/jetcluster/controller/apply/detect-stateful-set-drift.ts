@@ -172,7 +172,8 @@ const containerLists: readonly (keyof V1Container)[] = ["command", "args", "env"
  * defaults to these lists.
  */
 function hasExtraEntries(live: V1PodTemplateSpec, written: V1PodTemplateSpec): boolean {
-  const [found, ours] = [live.spec?.containers[0], written.spec?.containers[0]];
+  const found = live.spec?.containers[0];
+  const ours = written.spec?.containers[0];
   return (
     podLists.some((field) => countEntries(live.spec?.[field]) > countEntries(written.spec?.[field])) ||
     containerLists.some((field) => countEntries(found?.[field]) > countEntries(ours?.[field])) ||

@@ -33,7 +33,8 @@ export async function sampleMemberCpu(
   const samples = new Map<string, CpuSample>();
   const measure = async (target: MemberTarget) => {
     const answer = await client.cpu(target, signal);
-    const [before, after] = [previous?.get(target.address.host), answer.known ? answer.value : undefined];
+    const before = previous?.get(target.address.host);
+    const after = answer.known ? answer.value : undefined;
     const newest = after ?? before;
     if (newest) samples.set(target.address.host, newest);
     return (before && after && sharesBetween(before, after, request)) ?? [];

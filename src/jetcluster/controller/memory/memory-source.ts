@@ -63,7 +63,8 @@ async function checkMigrations(deps: Dependencies, state: MemoryState, { migrati
 }
 
 function observeUsage(deps: Dependencies, state: MemoryState, request: MemoryRequest): MemoryFacts {
-  const [last, now] = [state.memory, deps.now()];
+  const last = state.memory;
+  const now = deps.now();
   if (state.settledMembers?.key !== request.membersKey) {
     state.settledMembers = {
       key: request.membersKey,

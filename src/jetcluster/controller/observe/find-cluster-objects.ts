@@ -29,7 +29,8 @@ export function findClusterPods(caches: Caches, { metadata }: JetCluster) {
   const named = findNumbered(caches.pods, namespace, name);
   if (owner === undefined) return { own: named, earlier: [] };
   const others = named.filter((pod) => controllerOf(pod)?.uid !== owner);
-  const [adopted, earlier] = [others.filter(isToBeAdopted), others.filter((pod) => !isToBeAdopted(pod))];
+  const adopted = others.filter(isToBeAdopted);
+  const earlier = others.filter((pod) => !isToBeAdopted(pod));
   return { own: [...caches.pods.ownedBy(owner), ...adopted], earlier };
 }
 

@@ -134,10 +134,8 @@ async function measureStateSize(
   const size = { known: true, ...estimateStateSize(maps, cluster.spec) } as const;
   if (!others.known) return size;
   const inventory = { maps, ...others.value };
-  const [fewBackups, sqlObjects] = [
-    underReplicatedStructures(inventory, cluster.spec.backupCount),
-    sqlObjectCount(inventory),
-  ];
+  const fewBackups = underReplicatedStructures(inventory, cluster.spec.backupCount);
+  const sqlObjects = sqlObjectCount(inventory);
   return {
     ...size,
     notKept: unsavedStructures(inventory, cluster.spec, { config, line: engine?.line }),

@@ -32,7 +32,8 @@ export function withTransitionTimes(
   if (!facts.known) return facts;
   const transitions = new Map(
     facts.jobs.filter(isTransitioning).map(({ id, status }): [string, JobTransition] => {
-      const [known, entries] = [before.get(id), stored.get(id)];
+      const known = before.get(id);
+      const entries = stored.get(id);
       if (!known) return [id, { since: now, progressAt: now, stored: entries }];
       // If no member reported the snapshot's progress, assume that it is progressing.
       const isProgressing = status === "COMPLETING" && (entries === undefined || showsProgress(known.stored, entries));

@@ -39,7 +39,8 @@ export function recommendForCluster(context: ClusterContext): AutoscalingStatus 
     ledger,
     cluster: { spec, status },
   } = context;
-  const [settings, windowMillis] = [spec.autoscaling, loadWindowMillis(spec)];
+  const settings = spec.autoscaling;
+  const windowMillis = loadWindowMillis(spec);
   if (!settings || windowMillis === undefined) return undefined;
   if (ledger?.formedSize === undefined) return status?.autoscaling;
   const size = roundUpToOdd(ledger.changing?.to ?? ledger.formedSize);

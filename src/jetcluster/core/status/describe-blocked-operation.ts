@@ -46,7 +46,8 @@ function describePendingOperation(context: ClusterContext): string | undefined {
   if (ledger.stopped) return isStopRequested(context) ? undefined : "The start";
   if (ledger.formedSize === undefined) return undefined;
   if (isStopRequested(context)) return "The stop";
-  const [now, wanted] = [context.replicas, targetReplicas(context)];
+  const now = context.replicas;
+  const wanted = targetReplicas(context);
   if (now !== wanted) return scalingText(now, wanted);
   if (needsFullRestart(context)) return fullRestartText;
   return podSpecChanged(context) && statefulSet?.templateHash !== templateHash ? rollingUpdateText : undefined;

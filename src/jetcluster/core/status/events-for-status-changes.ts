@@ -74,7 +74,8 @@ function riskEvent(
 
 /** Reports each recommendation of another size, and each cause of overload that only the user can remove. */
 function recommendationEvent(before: JetClusterStatus | undefined, after: JetClusterStatus): StatusEvent | undefined {
-  const [then, now] = [before?.autoscaling, after.autoscaling];
+  const then = before?.autoscaling;
+  const now = after.autoscaling;
   if (!now || (then?.reason === now.reason && then.recommendedMembers === now.recommendedMembers)) return undefined;
   const needsUser = autoscalingAdvice(now.reason) !== undefined;
   const isChange = now.recommendedMembers !== now.members;

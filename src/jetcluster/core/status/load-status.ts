@@ -26,7 +26,8 @@ export function loadStatus({ context, cluster, keepsPreviousJobs }: Assessment):
   const { now } = context;
   const previousOf = (id: string) => before?.jobs.find((job) => job.id === id);
   const jobs = jobsToSample(jobsWithoutDryRuns(context)).map(({ id }): JobLoadStatus => {
-    const [history, previous] = [context.load?.get(id), previousOf(id)];
+    const history = context.load?.get(id);
+    const previous = previousOf(id);
     const verdict = assessJobLoad({ history, previous, windowMillis, now });
     const point = currentLoad(history, now);
     // After a restart of the operator or the job, the rate is unknown until the second sample.
@@ -58,7 +59,8 @@ function roundedMeasurements(point: LoadPoint | undefined): Measurements | undef
 
 function needsRefresh(previous: JobLoadStatus | undefined, next: JobLoadStatus): boolean {
   if (previous?.state !== next.state || previous.slowStage !== next.slowStage) return true;
-  const [before, after] = [previous.measurements, next.measurements];
+  const before = previous.measurements;
+  const after = next.measurements;
   if (!before || !after) return before !== after;
   if (silentSource(before.kafkaLag) !== silentSource(after.kafkaLag)) return true;
   const age = Math.abs(Date.parse(after.sampledAt) - Date.parse(before.sampledAt));

@@ -13,7 +13,8 @@ export function memberStatuses(assessment: Assessment): MemberStatus[] {
   // A user may have scaled the StatefulSet manually to more pods than the status can list.
   return assessment.context.pods.slice(0, statusLimit.members).map((pod) => {
     const facts = assessment.context.members.find((m) => m.podUid === pod.uid);
-    const [zone, publicAddress] = [placementInUse(pod, "zone"), placementInUse(pod, "public-address")];
+    const zone = placementInUse(pod, "zone");
+    const publicAddress = placementInUse(pod, "public-address");
     return {
       pod: pod.name,
       ...(pod.address !== undefined && { address: pod.address }),

@@ -16,7 +16,8 @@ export async function removeUnusedJars(context: EffectContext, step: JobStep): P
   // A job that the ledger has yet to recognize may need any of the jars.
   if (engine.jobs.some((job) => !hasEnded(job) && job.id !== reading.ledger.job?.id)) return;
   const needed = neededJars(jetJob, reading.ledger);
-  const [last, at] = [state.jarRemoval, deps.clock.monotonic()];
+  const last = state.jarRemoval;
+  const at = deps.clock.monotonic();
   if (last?.needed === String(needed) && at - last.at < reservationMillis) return;
   if (await remove(context, { isUnused: unusedExcept(context, needed) }))
     state.jarRemoval = { needed: String(needed), at };

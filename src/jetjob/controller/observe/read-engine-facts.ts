@@ -104,7 +104,8 @@ function engineJob(job: Job, details: RawDetails | undefined, now: number): Engi
   if (hasEnded(job)) return { ...facts, error: failure, details: undefined };
   const unreadable = { ...facts, error: undefined, details: undefined };
   if (!details?.config.known || !details.record.known) return unreadable;
-  const [config, record] = [details.config.value, details.record.value];
+  const config = details.config.value;
+  const record = details.record.value;
   // The job was resumed or canceled after the list. It must not be taken for a suspended job that has no snapshot.
   if (status === "SUSPENDED" && !record?.suspension) return unreadable;
   return {

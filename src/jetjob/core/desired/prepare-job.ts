@@ -74,7 +74,8 @@ function launcherJob(context: HelperContext, task: LauncherTask, args: string[])
 }
 
 function launcherPart(context: HelperContext): PodPart {
-  const [name, mountPath] = [`${operatorNamePrefix}launcher`, `${partsDirectory}/launcher`];
+  const name = `${operatorNamePrefix}launcher`;
+  const mountPath = `${partsDirectory}/launcher`;
   return {
     volumes: [{ name, ...launcherVolumeSource(context) }],
     mounts: [{ name, mountPath, readOnly: true }],

@@ -6,7 +6,8 @@ import { type JobStep, record, warning } from "./step/step.ts";
 /** Reports each restore that has set the job back. The job keeps its ID, so only the cluster's record shows it. */
 export function recordRestore(context: JobContext): JobStep | undefined {
   const { cluster, ledger, active, engine } = context;
-  const [{ job }, restored] = [ledger, cluster.lastRestore];
+  const { job } = ledger;
+  const restored = cluster.lastRestore;
   if (!restored || !job || active?.id !== job.id || job.restored?.at === restored.at) return undefined;
   const wasSubmittedLater = job.clusterId === engine.clusterId || active.submittedAt > Date.parse(restored.at);
   if (wasSubmittedLater) return undefined;

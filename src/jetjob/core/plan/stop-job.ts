@@ -56,10 +56,8 @@ export function endHangingJob(context: JobContext, job: EngineJob, check: "Suspe
     const { name, uid } = helper;
     return act({ kind: "DeleteHelper", name, uid, attempt: undefined }, `deleting the Job ${name} to try again`);
   }
-  const [observed, needed] = [
-    `job ${job.id} is COMPLETING, and one of its stages is blocked`,
-    "the end of the blocked job",
-  ];
+  const observed = `job ${job.id} is COMPLETING, and one of its stages is blocked`;
+  const needed = "the end of the blocked job";
   if (obstacle === undefined) return inProgress(check, `${observed}; the Job ${helper?.name} is stopping it`, needed);
   return waitFor({
     check,

@@ -23,7 +23,8 @@ export function buildJobStatus(observation: JobObservation, step: JobStep): JetJ
   const blockage = findBlockage(job);
   const blockers = listBlockers(observation, step, progressBlocker(job, blockage));
   const blockedBy = blockers.map((each) => blockedByEntry(jetJob, each, now));
-  const [[waitingFor], [blocker]] = [blockers, blockedBy];
+  const [waitingFor] = blockers;
+  const [blocker] = blockedBy;
   const inputs = { ...job, blockedBy: waitingFor?.check };
   const phase = jobPhase(inputs);
   const lastSnapshot = describeSnapshot(observation, ledger, owned, blockage);

@@ -57,7 +57,9 @@ describe("ContentChecksum", () => {
     it.add(entries);
     return String(it);
   };
-  const [a, b, c] = [entry("a", "1"), entry("b", "2"), entry("c", "3")];
+  const a = entry("a", "1");
+  const b = entry("b", "2");
+  const c = entry("c", "3");
 
   test("does not depend on the order of entries", () => {
     expect(sum(c, a, b)).toBe(sum(a, b, c));

@@ -12,7 +12,8 @@ import { freshVolume, type SavedGeneration, saveGeneration } from "../volume/vol
 const parent = temporaryDirectory();
 
 async function runArchive(...argv: string[]) {
-  const [printed, errors]: [string[], string[]] = [[], []];
+  const printed: string[] = [];
+  const errors: string[] = [];
   const output: Output = { print: (text) => printed.push(text), printError: (text) => errors.push(text) };
   const code = await runCommand(argv, output);
   return { code, printed: printed.join(""), errors: errors.join("") };
@@ -105,7 +106,8 @@ describe("archive show", () => {
     const volume = await freshVolume(parent);
     const generation = join(volume, "generation-1-00112233445566ff");
     mkdirSync(generation);
-    const [since, snapshotAt] = ["2026-11-25T07:00:00.000Z", "2026-11-25T07:00:09.000Z"];
+    const since = "2026-11-25T07:00:00.000Z";
+    const snapshotAt = "2026-11-25T07:00:09.000Z";
     const jobs = sampleManifest().jobs.map((job) => ({ ...job, snapshotAt }));
     const manifest = sampleManifest({ formatVersion: 3, live: { since }, jobs });
     writeFileSync(join(generation, "manifest.json"), encodeManifest(manifest));

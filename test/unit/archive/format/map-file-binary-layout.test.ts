@@ -51,7 +51,8 @@ describe("a map file", () => {
   });
 
   test("has identical bytes for identical entries", async () => {
-    const [first, second] = [freshPath(), freshPath()];
+    const first = freshPath();
+    const second = freshPath();
     const written = Array.from({ length: 500 }, (_, i) => entry(`key ${i}`, `value ${i}`));
     const totals = await writeMapFile(first, written, { blockBytes: 1_000 });
     expect(await writeMapFile(second, written, { blockBytes: 1_000 })).toEqual(totals);

@@ -139,7 +139,8 @@ describe("a file that this process has written or read", () => {
 
   test("can be read repeatedly while unchanged, and is rejected after it is replaced", async () => {
     const { before, after, expected } = createFilePair();
-    const [path, digests] = [join(directory, `file-${fileCount++}`), new FileDigests()];
+    const path = join(directory, `file-${fileCount++}`);
+    const digests = new FileDigests();
     writeFileSync(path, before);
     for (let times = 0; times < 3; times++) expect(await readValues(path, expected, digests)).toEqual(["value"]);
     writeFileSync(path, after);
@@ -148,7 +149,8 @@ describe("a file that this process has written or read", () => {
   });
 
   test("yields no entries from a damaged block, and also fails a check without reading", async () => {
-    const [path, digests] = [join(directory, `file-${fileCount++}`), new FileDigests()];
+    const path = join(directory, `file-${fileCount++}`);
+    const digests = new FileDigests();
     const expected = { ...header, ...(await writeMapFile(path, [entry("key", "value")], { digests })) };
     const bytes = readFileSync(path);
     // This is the last byte of the block's payload, which belongs to the value.
@@ -171,7 +173,8 @@ describe("a file that this process has written or read", () => {
   });
 
   test("is remembered when it is written, and again when it is rewritten", async () => {
-    const [path, digests] = [join(directory, `file-${fileCount++}`), new FileDigests()];
+    const path = join(directory, `file-${fileCount++}`);
+    const digests = new FileDigests();
     for (const value of ["first", "again"]) {
       const totals = await writeMapFile(path, [entry("key", value)], { digests });
       expect(await readValues(path, { ...header, ...totals }, digests)).toEqual([value]);

@@ -35,7 +35,8 @@ async function fetchJar(
 ): Promise<string> {
   const pod = mkdtempSync(join(directory, "pod-"));
   for (const [key, value] of Object.entries(secret)) writeFileSync(join(pod, key), value);
-  const [file, terminationMessagePath] = [join(pod, "job.jar"), join(pod, "termination")];
+  const file = join(pod, "job.jar");
+  const terminationMessagePath = join(pod, "termination");
   let log = "";
   const print = (text: string) => (log += text);
   const argv = ["fetch-jar", `${origin}/job.jar?signature=sesame`, `--file=${file}`, `--credentials=${pod}`, ...flags];

@@ -26,7 +26,8 @@ test("a backup takes over the lock of a killed backup", async () => {
 
 /** Starts several backups at the same moment, and returns the largest number that held the lock together. */
 async function mostHoldersAtOnce(): Promise<number> {
-  let [holders, most] = [0, 0];
+  let holders = 0;
+  let most = 0;
   const backUp = async () => {
     await using _lock = await acquireLock(directory, signal, 20);
     most = Math.max(most, ++holders);

@@ -16,7 +16,8 @@ const nothingStarted = { ready: false, requests: 0 };
  */
 async function volumeWithArchives() {
   const volume = await freshVolume(parent);
-  const [older, newest] = [await saveGeneration(volume), await saveGeneration(volume)];
+  const older = await saveGeneration(volume);
+  const newest = await saveGeneration(volume);
   const elsewhere = mkdtempSync(join(parent, "elsewhere-"));
   await claimVolume(elsewhere, { namespace: "demo", name: "other" });
   const entriesFile = ({ directory, manifest }: SavedGeneration) => join(directory, manifest.maps[0]!.files[0]!.path);

@@ -28,7 +28,8 @@ beforeEach(async () => {
 });
 
 async function runCapturingOutput(...argv: string[]) {
-  const [printed, errors]: [string[], string[]] = [[], []];
+  const printed: string[] = [];
+  const errors: string[] = [];
   const output: Output = { print: (text) => printed.push(text), printError: (text) => errors.push(text) };
   const terminationMessagePath = join(emptyDirectory(), "termination-log");
   writeFileSync(terminationMessagePath, "");

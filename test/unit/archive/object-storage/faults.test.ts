@@ -24,7 +24,8 @@ let storage: Storage;
 beforeEach(async () => {
   fake = await FakeS3.start();
   onTestFinished(() => fake[Symbol.asyncDispose]());
-  [volume, storage] = [await freshVolume(parent), await connectStorage(fake)];
+  volume = await freshVolume(parent);
+  storage = await connectStorage(fake);
   await saveGeneration(volume);
   await uploadNewest();
   await saveGeneration(volume);
@@ -66,7 +67,8 @@ test.each(rejections)(
 );
 
 test("an aborted upload keeps the previous backup, and its leftovers are removed from a full bucket after a day", async () => {
-  const [good, pod] = [fake.keys(), new AbortController()];
+  const good = fake.keys();
+  const pod = new AbortController();
   fake.fault = ({ operation, key }) => {
     if (operation !== "put" || !key.endsWith("manifest.json")) return undefined;
     pod.abort();

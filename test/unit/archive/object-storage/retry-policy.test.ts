@@ -12,7 +12,8 @@ async function exhaustRetries(errorType: ErrorType, { answered = true, retryAfte
   >;
   let token = await retries.acquireInitialRetryToken("");
   if (answered) retries.recordSuccess(token);
-  let [attempts, millis] = [1, 0];
+  let attempts = 1;
+  let millis = 0;
   try {
     for (; ; attempts++) {
       token = await retries.refreshRetryTokenForRetry(token, { errorType, retryAfterHint });

@@ -28,7 +28,8 @@ function takeOverFlags(nonce: string): string[] {
 test("a cluster in another namespace uploads to the old prefix only after its owner has missed a backup", async () => {
   const fake = await FakeS3.start();
   onTestFinished(() => fake[Symbol.asyncDispose]());
-  const [original, moved] = [await freshVolume(parent), mkdtempSync(join(parent, "moved-"))];
+  const original = await freshVolume(parent);
+  const moved = mkdtempSync(join(parent, "moved-"));
   await saveGeneration(original);
   await runCommand(fake.endpoint, "upload", "--directory", original);
   await runCommand(fake.endpoint, "download", "--directory", moved, "--owner=elsewhere/orders");

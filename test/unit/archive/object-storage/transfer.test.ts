@@ -60,7 +60,8 @@ test("uploads the manifest after all other files", async () => {
 });
 
 test("does not upload a generation twice", async () => {
-  const [storage, generation] = [await connectStorage(fake), await saveNewGeneration()];
+  const storage = await connectStorage(fake);
+  const generation = await saveNewGeneration();
   await upload(storage, owner, generation, signal);
   const sent = fake.count("put");
   await upload(storage, owner, generation, signal);
@@ -100,7 +101,8 @@ describe("retries transient errors", () => {
   const cases = operations.flatMap((operation) => faults.map((fault) => ({ operation, fault })));
 
   test.each(cases)("$operation: $fault", async ({ operation, fault }) => {
-    const [storage, generation] = [await connectStorage(fake), await saveNewGeneration()];
+    const storage = await connectStorage(fake);
+    const generation = await saveNewGeneration();
     fake.fault = failTimes(operation, fault, 2);
     await upload(storage, owner, generation, signal);
     fake.fault = failTimes(operation, fault, 2);
@@ -212,7 +214,8 @@ test("retention removes superseded generations on all pages, but never the newes
 
 test("only a cluster of the same name that was restored from the newest backup takes over a silent prefix", async () => {
   const storage = await connectStorage(fake);
-  const [older, newest] = [await saveNewGeneration(), await saveNewGeneration()];
+  const older = await saveNewGeneration();
+  const newest = await saveNewGeneration();
   for (const generation of [older, newest]) await upload(storage, owner, generation, signal);
   const moved = { ...owner, namespace: "elsewhere" };
   await takeOverPrefix(storage, moved, { nonce: older.nonce, afterSeconds: 0 }, signal);

@@ -23,7 +23,8 @@ function summaryEntry(of: string) {
 
 const jobs = "AsSnapshots";
 const exportedMapName = (name: string) => `__jet.exportedSnapshot.${name}`;
-const [runningJobName, suspendedJobName] = [`job ${runningJobId}`, `job ${suspendedJobId}`];
+const runningJobName = `job ${runningJobId}`;
+const suspendedJobName = `job ${suspendedJobId}`;
 const exportedSnapshotNames = (cluster: FakeCluster) =>
   [...cluster.map("__jet.exportedSnapshotsCache").values()].map(({ key }) => objectReader(key).textObject()).sort();
 

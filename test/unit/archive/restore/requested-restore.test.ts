@@ -47,7 +47,8 @@ describe("inventory", () => {
 
   test("fails for a bucket that does not exist", async () => {
     await using fake = await FakeS3.start();
-    let [printed, errors] = ["", ""];
+    let printed = "";
+    let errors = "";
     const output = { print: (text: string) => (printed += text), printError: (text: string) => (errors += text) };
     const argv = ["inventory", "s3://missing/demo", "--endpoint", fake.endpoint, "--path-style"];
     const code = await runStorageCommand(argv, {

@@ -11,7 +11,8 @@ const { signal } = new AbortController();
 
 /** Copies a map with five partitions and the given batch size, and returns the peak number of batches in memory. */
 async function peakBatchesInMemory(largestBatch: number): Promise<number> {
-  let [held, peak] = [0, 0];
+  let held = 0;
+  let peak = 0;
   const { maps } = new FakeCluster("old", "PASSIVE").open();
   const reader = () => ({
     largestBatch,

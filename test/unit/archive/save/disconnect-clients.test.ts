@@ -14,7 +14,8 @@ const times = { closing: 300, reconnectMillis: 50, pollMillis: 2 };
  */
 async function memberWithClient(closesAfter: number) {
   const closesAt = performance.now() + closesAfter;
-  let [clients, filters] = [1, 0];
+  let clients = 1;
+  let filters = 0;
   const filter = () => {
     filters += 1;
     if (filters % 2 === 1) clients = performance.now() < closesAt ? 1 : 0;

@@ -15,7 +15,8 @@ import { runningJobId as jobId, otherJobId, sampleEntries } from "../save-restor
 
 const chunks = 20;
 const request = { jobId, snapshot: "fraud.r2", reportKey: "uid/1", backupCount: 1 };
-const [source, target] = [`__jet.snapshot.${jobId}.0`, "__jet.exportedSnapshot.fraud.r2"];
+const source = `__jet.snapshot.${jobId}.0`;
+const target = "__jet.exportedSnapshot.fraud.r2";
 const reportKey = serializeString(request.reportKey);
 const copied = { kind: "Copied", snapshotId: 5, bytes: 100 };
 const healthy = { nodeState: "ACTIVE", clusterState: "ACTIVE", migrationQueueSize: 0, clusterSize: 1 } as const;

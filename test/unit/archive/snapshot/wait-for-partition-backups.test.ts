@@ -13,7 +13,9 @@ const health = (change: Partial<MemberHealth>): Answer<MemberHealth> =>
     clusterSize: 2,
     ...change,
   });
-const [safe, unsafe, silent] = [health({}), health({ clusterSafe: false }), unknown("NoAnswer", "timed out")];
+const safe = health({});
+const unsafe = health({ clusterSafe: false });
+const silent = unknown("NoAnswer", "timed out");
 
 /** Each member gives its responses in order. The responses that were not requested remain in the lists. */
 function wait(responses: Record<string, Answer<MemberHealth>[]>, timeoutMillis?: number) {

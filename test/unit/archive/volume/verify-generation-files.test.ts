@@ -87,7 +87,8 @@ describe("verification", () => {
 
   test.each(cases)("reports $name", async ({ damage, message: messageParts }) => {
     const volume = await freshVolume(parent);
-    const [saved, other] = [await saveGeneration(volume), await saveGeneration(volume)];
+    const saved = await saveGeneration(volume);
+    const other = await saveGeneration(volume);
     const path = filePaths(saved)[0]!;
     damage(saved, other);
     const problems = await findProblems(saved);

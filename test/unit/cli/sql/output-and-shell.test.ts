@@ -55,7 +55,8 @@ describe("rows", () => {
   });
 
   test("are read no faster than they are printed, and those before an error are printed", async () => {
-    let [read, printed] = [0, ""];
+    let read = 0;
+    let printed = "";
     const drained = Promise.withResolvers<void>();
     function* rows() {
       while (read < 2_100) yield [literal(String(++read))];
@@ -90,7 +91,8 @@ test.each([
   ["recalls an older statement for editing", ["A\r", "B;\r", "C;\r", up, up, "\x7f", " D;\r"], ["A\nB", "C", "A\nB D"]],
   ["has commands", ["\\maps\r", "\\oops\r", "\\maps my map;\r", "exit\r", "A;\r"], ["all maps", "my map"]],
 ])("the shell %s", async (_, keys, expected) => {
-  const [input, ran] = [new PassThrough(), [] as string[]];
+  const input = new PassThrough();
+  const ran = [] as string[];
   const shell = runShell({
     input,
     output: new PassThrough().resume(),

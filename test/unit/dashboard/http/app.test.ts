@@ -142,7 +142,8 @@ describe("a signed-in browser", () => {
   });
 
   test("gets the browser code, which is built from source", async () => {
-    const [script, styles] = [await browser.get("/assets/app.js"), await browser.get("/assets/app.css")];
+    const script = await browser.get("/assets/app.js");
+    const styles = await browser.get("/assets/app.css");
     expect(script.headers["content-type"]).toContain("javascript");
     expect(script.body).toContain("EventSource");
     expect([styles.status, styles.headers["content-type"]]).toEqual([200, "text/css; charset=utf-8"]);

@@ -3,7 +3,8 @@ import { expect, test } from "vitest";
 import { clusterPath, engineJobPath, jetJobPath, parsePagePath } from "../../../../src/dashboard/views/page-paths.ts";
 
 test("the path of each page leads back to it", () => {
-  const [object, id] = [{ namespace: "1-shop", name: "orders" }, "0a1b-2c3d-4e5f-0001"];
+  const object = { namespace: "1-shop", name: "orders" };
+  const id = "0a1b-2c3d-4e5f-0001";
   expect(parsePagePath(clusterPath(object))).toEqual({ page: "cluster", ...object });
   expect(parsePagePath(jetJobPath(object))).toEqual({ page: "jetJob", ...object });
   expect(parsePagePath(engineJobPath(object, id))).toEqual({ page: "engineJob", ...object, id });

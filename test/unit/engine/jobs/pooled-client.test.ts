@@ -13,7 +13,9 @@ import {
 } from "../fake-member.ts";
 
 const { signal } = new AbortController();
-const [authenticate, listen, list] = [0x000100, 0x000300, 0xfe0f00];
+const authenticate = 0x000100;
+const listen = 0x000300;
+const list = 0xfe0f00;
 const addresses = podOrLoopbackAddresses();
 const noJobs = { fields: [[]] };
 const replyEvents = (reply: Reply) => ("events" in reply ? (reply.events ?? []) : []);
@@ -24,7 +26,8 @@ test("reuses one connection until it is closed, and ignores stale events from an
     [listen]: (request) => ({ events: [1, 2].flatMap(() => replyEvents(membersReply(members)(request))) }),
     [list]: noJobs,
   });
-  const [jobs, target] = [createPooledJobsClient({ addresses }), { address: member.address, clusterName: "orders" }];
+  const jobs = createPooledJobsClient({ addresses });
+  const target = { address: member.address, clusterName: "orders" };
   expect(await jobs.list(target, signal)).toMatchObject({ value: { members } });
   members = [memberUuid, clusterId];
   expect(await jobs.list(target, signal)).toMatchObject({ value: { members } });

@@ -27,7 +27,8 @@ test.each([
   ["counts from its expiration time", { maxIdleMillis: 0, expected: 20_000 }],
   ["starts again if an idle timeout may have set the expiration time", { maxIdleMillis: 30_000, expected: 60_000 }],
 ])("when the engine reports no update time, the TTL of an entry %s", async (_, { maxIdleMillis, expected }) => {
-  const [now, key] = [1_000_000, Buffer.from("k")];
+  const now = 1_000_000;
+  const key = Buffer.from("k");
   const view = { key, value: key, expiry: { ttlMillis: 60_000, maxIdleMillis }, updatedAt: -1, endsAt: now + 20_000 };
   const member = {
     request: async (): Promise<KeyBatch> => ({ keys: [key], next: undefined }),

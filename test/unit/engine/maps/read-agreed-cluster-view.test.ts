@@ -5,7 +5,8 @@ import { intField, longField } from "../../../../src/engine/protocol/message-fie
 import { authenticationReply, type FakeMember, fakeMember, viewReply } from "../fake-member.ts";
 
 const [one, two, three] = [1, 2, 3].map((n) => `a1b2c3d4-0000-4000-8000-00000000000${n}`) as [string, string, string];
-const [active, passive] = [0, 3];
+const active = 0;
+const passive = 3;
 
 interface MemberOptions {
   readonly sees: readonly string[];

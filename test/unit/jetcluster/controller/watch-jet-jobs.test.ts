@@ -48,7 +48,8 @@ test("observes only the JetJobs of this cluster, and only if it allows them", ()
 });
 
 test("stops waiting for the first list after 30 seconds", () => {
-  const [cache, state] = [{ byIndex: () => [], reachedVersion: () => undefined }, {}];
+  const cache = { byIndex: () => [], reachedVersion: () => undefined };
+  const state = {};
   expect([5_000, 34_000, 35_000].map((elapsed) => observeJetJobs(cache, state, allowing, elapsed))).toEqual(
     [true, true, false].map((loading) => ({ known: false, loading })),
   );

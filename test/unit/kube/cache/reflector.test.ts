@@ -59,7 +59,8 @@ describe("a reflector", () => {
   });
 
   test("reuses unchanged objects on a relist, and updates the changed ones", async () => {
-    const [before, again] = [object("a", 5), object("a", 5)];
+    const before = object("a", 5);
+    const again = object("a", 5);
     const { informer, run } = await setUp(listAt(10, before, object("b", 6)), listAt(12, again, object("b", 11)));
     stop.abort();
     await run;

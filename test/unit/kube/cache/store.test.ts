@@ -44,7 +44,10 @@ describe("a store", () => {
       const { metadata } = object("a", version);
       return { metadata: { ...metadata, uid, generation }, spec: { replicas: generation }, status: { version } };
     };
-    const [first, later, edited, another] = [at("1", 1), at("2", 1), at("3", 2), at("4", 2, "b")];
+    const first = at("1", 1);
+    const later = at("2", 1);
+    const edited = at("3", 2);
+    const another = at("4", 2, "b");
     const specAfter = (next: ReturnType<typeof at>) => {
       store.put(next);
       return (store.get("ns", "a") as ReturnType<typeof at>).spec;

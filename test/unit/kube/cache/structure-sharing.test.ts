@@ -4,7 +4,8 @@ import { shareEqualParts } from "../../../../src/kube/cache/structure-sharing.ts
 
 test("shares equal subtrees between objects, but never the spec object itself", () => {
   const named = (name: string) => ({ metadata: { name, labels: { app: "jet" } }, spec: { ports: [{ port: 1 }] } });
-  const [one, other] = [named("one"), named("other")];
+  const one = named("one");
+  const other = named("other");
   shareEqualParts(one, other);
   expect(one.metadata.labels).toBe(other.metadata.labels);
   expect(one.spec.ports).toBe(other.spec.ports);

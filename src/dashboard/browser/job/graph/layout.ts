@@ -60,7 +60,8 @@ function curveThrough(points: readonly Point[], direction: Direction): string {
   const segments = points.map(({ x, y }, index) => {
     const from = points[index - 1];
     if (!from) return `M${x},${y}`;
-    const [middleX, middleY] = [(from.x + x) / 2, (from.y + y) / 2];
+    const middleX = (from.x + x) / 2;
+    const middleY = (from.y + y) / 2;
     return direction === "LR"
       ? `C${middleX},${from.y} ${middleX},${y} ${x},${y}`
       : `C${from.x},${middleY} ${x},${middleY} ${x},${y}`;

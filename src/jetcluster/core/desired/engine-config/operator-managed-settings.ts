@@ -36,7 +36,8 @@ export function isEngineMap(pattern: string): boolean {
   if (engineMapPrefixes.some((prefix) => pattern.startsWith(prefix))) return true;
   const star = pattern.indexOf("*");
   if (star < 0 || pattern.length < minOverridingPatternLength) return false;
-  const [start, end] = [pattern.slice(0, star), pattern.slice(star + 1)];
+  const start = pattern.slice(0, star);
+  const end = pattern.slice(star + 1);
   return engineMapNames.some((name) => name.startsWith(start) && name.endsWith(end));
 }
 

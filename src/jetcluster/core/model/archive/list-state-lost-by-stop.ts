@@ -178,7 +178,8 @@ export function hasUnsavedStateChanged(before: readonly UnsavedItem[], now: read
     const last = before[index];
     if (last?.kind !== kind || last.name !== name || (last.amount === undefined) !== (amount === undefined))
       return true;
-    const [was = 0, is = 0] = [last.amount, amount];
+    const was = last.amount ?? 0;
+    const is = amount ?? 0;
     return Math.abs(is - was) > Math.max(minAmountChange, Math.abs(was) / 4);
   });
 }

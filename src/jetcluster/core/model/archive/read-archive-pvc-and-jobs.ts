@@ -121,7 +121,8 @@ function containerTerminations({ metadata, status }: V1Pod) {
   const { initContainerStatuses = [], containerStatuses = [] } = status ?? {};
   const terminationOf = (container: string) =>
     [...initContainerStatuses, ...containerStatuses].find(({ name }) => name === container)?.state?.terminated;
-  const [copied, sent] = [terminationOf(archiveContainerName), terminationOf(uploadContainerName)];
+  const copied = terminationOf(archiveContainerName);
+  const sent = terminationOf(uploadContainerName);
   const hasUpload = containerStatuses.some(({ name }) => name === uploadContainerName);
   const failure = [copied, sent].find((step) => step && step.exitCode !== 0);
   const failedIn = {

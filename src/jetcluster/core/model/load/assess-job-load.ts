@@ -141,7 +141,9 @@ function lagGrowsSteadily(points: readonly LoadPoint[], minGrowth: number): bool
   const lags = points.flatMap(({ lagMillis, itemsPerSecond }) => (itemsPerSecond === 0 ? [] : (lagMillis ?? [])));
   const third = Math.floor(lags.length / 3);
   if (lags.length < points.length || third === 0) return false;
-  const [early, middle, late] = [lags.slice(0, third), lags.slice(third, -third), lags.slice(-third)];
+  const early = lags.slice(0, third);
+  const middle = lags.slice(third, -third);
+  const late = lags.slice(-third);
   const spanMillis = (points.at(-third)?.at ?? 0) - (points[0]?.at ?? 0);
   const rises = [Math.min(...middle) - Math.min(...early), Math.min(...late) - Math.min(...middle)] as const;
   return (

@@ -66,7 +66,8 @@ export function replicasInGroups(gone: readonly number[], all: readonly number[]
 
 /** Matches an address as the engine does. A mask with a part that is not a number, a range or `*` matches nothing. */
 function matchesMask(mask: string, host: string): boolean {
-  const [masks, parts] = [splitAddress(mask), splitAddress(host)];
+  const masks = splitAddress(mask);
+  const parts = splitAddress(host);
   if (!masks || masks.length !== parts?.length) return false;
   const number = parts.length === 4 ? parseDecimalPart : parseHexPart;
   return masks.every((wanted, index) => {

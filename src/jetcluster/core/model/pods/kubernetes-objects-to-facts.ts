@@ -58,7 +58,9 @@ function computePodFacts(pod: Raw<V1Pod>, ordinal: number): PodFacts {
   // A pod stays Pending if a sidecar's image is missing, even though its member has joined and holds data.
   const running =
     pod.status?.phase === "Running" || (pod.status?.phase === "Pending" && engineStartTime(pod) !== undefined);
-  const [other, place, startedAt] = [unreadyContainer(pod), readPlacement(pod), engineStartTime(pod)];
+  const other = unreadyContainer(pod);
+  const place = readPlacement(pod);
+  const startedAt = engineStartTime(pod);
   const failsBeforeEngine = pod.status?.phase === "Pending" && other?.failure !== undefined && startedAt === undefined;
   const waitsFor = running ? [] : missingPlacement(place);
   const beforeEngine = failsBeforeEngine

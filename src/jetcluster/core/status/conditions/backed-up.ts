@@ -125,7 +125,8 @@ function earlierFailure({ cluster, context }: Assessment): JetClusterStatus["las
 
 export function lastBackupFailureStatus(assessment: Assessment): Pick<JetClusterStatus, "lastBackupFailure"> {
   if (!assessment.cluster.spec.backup) return {};
-  const [current, earlier] = [currentFailure(assessment), earlierFailure(assessment)];
+  const current = currentFailure(assessment);
+  const earlier = earlierFailure(assessment);
   if (!current) return earlier ? { lastBackupFailure: earlier } : {};
   const since = earlier?.since ?? toApiTimestamp(assessment.context.now);
   return { lastBackupFailure: { since, message: truncateText(current.message, statusLimit.text) } };

@@ -48,7 +48,8 @@ function evaluateExternalAccess(context: ClusterContext): Omit<ConditionResult, 
 }
 
 function hasAddressChanged(context: ClusterContext, pod: PodFacts): boolean {
-  const [now, given] = [reachedAt(context, pod.ordinal), placementInUse(pod, "public-address")];
+  const now = reachedAt(context, pod.ordinal);
+  const given = placementInUse(pod, "public-address");
   if (!now) return false;
   return now.host === undefined ? !given?.endsWith(`:${now.port}`) : given !== formatAddress(now.host, now.port);
 }

@@ -25,7 +25,8 @@ export function withJarOf({ jarSha256: sha256, pinnedImage: image }: Revision, p
 export function warnOfOverwrittenJar({ ledger }: RolloutContext, prepared: Revision, step: EffectStep): EffectStep {
   const { stable, programs } = ledger;
   if (!stable?.jarSha256 || stable.pinnedImage || stable.jarSha256 === prepared.jarSha256) return step;
-  const [before = {}, after = {}] = [programs[stable.hash], programs[prepared.hash]];
+  const before = programs[stable.hash] ?? {};
+  const after = programs[prepared.hash] ?? {};
   const location = (program: Program) => `${program.jar?.url ?? describeSource(program)} ${program.jar?.path}`;
   if (location(before) !== location(after)) return step;
   const message =

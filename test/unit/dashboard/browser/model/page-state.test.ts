@@ -14,7 +14,9 @@ test("a loading state does not replace content, but a failure does", () => {
 });
 
 test("a delta changes, adds and removes rows, and a snapshot replaces them all", () => {
-  const [a, b, c] = [clusterRow("a"), clusterRow("b"), clusterRow("c")];
+  const a = clusterRow("a");
+  const b = clusterRow("b");
+  const c = clusterRow("c");
   const changed = { ...a, status: "Growing" };
   const after = (...messages: OverviewMessage[]) => [...messages.reduce(updateOverview, {}).rows!.values()];
   const snapshot: OverviewMessage = { type: "snapshot", rows: [a, b] };

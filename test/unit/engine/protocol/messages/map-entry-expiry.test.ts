@@ -4,7 +4,8 @@ import { encodeMessage, readIncoming, readResponse } from "../../../../../src/en
 import { type Field, longField } from "../../../../../src/engine/protocol/message-field-codec.ts";
 import { entryViews } from "../../../../../src/engine/protocol/messages/map-entry-expiry.ts";
 
-const [key, value] = [Buffer.from("key"), Buffer.from("value")];
+const key = Buffer.from("key");
+const value = Buffer.from("value");
 const request = entryViews("sessions")(1, key);
 const decodeResponse = (...fields: Field[]) =>
   readResponse(request, readIncoming(Buffer.concat(encodeMessage({ ...request, type: request.type + 1, fields }, 1n))));

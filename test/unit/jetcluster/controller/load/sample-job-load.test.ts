@@ -36,7 +36,8 @@ function createHarness(overrides: Partial<JobLoadClient> = {}) {
     closeConnection: () => calls.push("close"),
     ...overrides,
   };
-  const [onSampled, onError] = [() => calls.push("reconcile"), () => calls.push("error")];
+  const onSampled = () => calls.push("reconcile");
+  const onError = () => calls.push("error");
   const source = createLoadSource({ client, clock, now: clock.wall, onSampled, onError });
   const observe = (next: LoadRequest | undefined) => source.observe(state, next);
   return { clock, calls, state, lifetime, observe, points: () => observe(request)?.get("1")?.points ?? [] };
@@ -98,7 +99,8 @@ test("with autoscaling, records CPU use as a share of the limit, but only while 
   let isDown = false;
   const { clock, observe, state } = createHarness({
     async cpu(member): ReturnType<JobLoadClient["cpu"]> {
-      const [collectedAt, cores] = [clock.wall(), member === target ? 1 : 0.5];
+      const collectedAt = clock.wall();
+      const cores = member === target ? 1 : 0.5;
       const sample = {
         collectedAt,
         cpuMillis: cores * collectedAt,

@@ -15,7 +15,8 @@ test.each<[string, number, Case]>([
 ])("when a member leaves %s, %i members postpone the restart of jobs", async (_, notified, situation) => {
   const client = { instruct: async () => known(true), postponeRescale: vi.fn(async () => undefined) };
   const source = createTerminationSource({ client, isLeader: () => true, namespaceTerminating: async () => false });
-  const [state, observation] = [{}, observe({ size: 3, ...situation })];
+  const state = {};
+  const observation = observe({ size: 3, ...situation });
   for (const later of [0, 10_000])
     await source.observe(state, { ...observation, now: now + later }, new AbortController().signal);
   expect(client.postponeRescale).toHaveBeenCalledTimes(notified);

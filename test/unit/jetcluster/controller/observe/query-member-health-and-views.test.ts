@@ -161,7 +161,8 @@ test("keeps no pooled connection to members whose connections a save counts", as
 });
 
 test("waits only once for an unresponsive member, even if only one of the others has removed it from its view", async () => {
-  let [now, waits] = [0, 0];
+  let now = 0;
+  let waits = 0;
   const sizeAt = (host: string) => (now > 0 && host === addressAt(0) ? 2 : 3);
   const rest = {
     async health({ host }: { host: string }) {
@@ -188,7 +189,8 @@ test.each([
   ["reuses a recent response in steady state", false, "before"],
   ["does not reuse the previous poll's response during an operation", true, "after"],
 ])("%s", async (_, isOperationInProgress, expected) => {
-  let [uuid, now] = ["before", 0];
+  let uuid = "before";
+  let now = 0;
   const rest = {
     health: async () => known(health),
     view: async () => known({ members: [{ uuid, address: `[${addressAt(0)}]:5701`, local: true }] }),
@@ -197,7 +199,8 @@ test.each([
   const cluster = {};
   const options = { ...queryOptions, forceFullQuery: true, isOperationInProgress };
   await source.observe(cluster, pods, options, signal);
-  [uuid, now] = ["after", 50];
+  uuid = "after";
+  now = 50;
   expect(await source.observe(cluster, pods, options, signal)).toMatchObject([{ uuid: expected }]);
 });
 
@@ -217,7 +220,8 @@ test("reads the health only once a second until the awaited member has joined", 
     },
     view: async () => known({ members: members.slice(0, size()) }),
   } as unknown as EngineRest;
-  const [source, cluster] = [createMemberSource(rest, () => now), {}];
+  const source = createMemberSource(rest, () => now);
+  const cluster = {};
   const options = { ...queryOptions, forceFullQuery: false, isOperationInProgress: true, awaitedSize: 2 };
   for (; now <= 1_600; now += 200) await source.observe(cluster, pods, options, signal);
   expect(healthRequests).toEqual([0, 1_000, 1_400, 1_600]);

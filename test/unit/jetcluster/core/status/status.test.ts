@@ -473,7 +473,9 @@ test("reports Paused first, because earlier rejected writes are not retried whil
 });
 
 test("reports the start time of the operation and of its current step through all steps of a stop", () => {
-  const [began, next, last] = ["2026-01-01T10:00:00.000Z", "2026-01-01T10:30:00.000Z", "2026-01-01T11:00:00.000Z"];
+  const began = "2026-01-01T10:00:00.000Z";
+  const next = "2026-01-01T10:30:00.000Z";
+  const last = "2026-01-01T11:00:00.000Z";
   const quiescing = beginStop(formedLedger(3), 3, "Suspend", began);
   const operationStatus = (ledger: Ledger) =>
     statusAt({ size: 3, spec: { suspend: true, ...hotRestart }, ledger }).operation;

@@ -124,7 +124,8 @@ describe("the record of the members' pods", () => {
 
 describe("clients", () => {
   const silent = { member: { 0: "NoAnswer", 1: "NoAnswer", 2: "NoAnswer" }, jobs: "NoAnswer" };
-  const [ended, restarted] = [{ startedAt: undefined }, { startedAt: now }];
+  const ended = { startedAt: undefined };
+  const restarted = { startedAt: now };
 
   test.each<[string, Observation]>([
     ["all pods are gone", running({}, { ...silent, pods: [] })],

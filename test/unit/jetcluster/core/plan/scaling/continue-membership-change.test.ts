@@ -36,11 +36,9 @@ function inOperation(operation: Omit<OperationRecord, "startedAt">, more: Partia
  */
 function simulateSteps(scenario: Case, unscheduled: readonly number[] = []): string[] {
   const steps: string[] = [];
-  let [size, ledger, jobs] = [
-    scenario.size!,
-    scenario.ledger as Ledger,
-    scenario.jobs as Exclude<Case["jobs"], string>,
-  ];
+  let size = scenario.size!;
+  let ledger = scenario.ledger as Ledger;
+  let jobs = scenario.jobs as Exclude<Case["jobs"], string>;
   for (let i = 0; i < 30; i += 1) {
     const scheduled = Array.from({ length: size }, (_, ordinal) => ordinal).filter((o) => !unscheduled.includes(o));
     const pod = Object.fromEntries(unscheduled.filter((o) => o < size).map((o) => [o, unschedulable]));

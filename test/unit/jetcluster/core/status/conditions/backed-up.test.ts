@@ -39,14 +39,16 @@ test("does not report a long-running backup as failed", () => {
 });
 
 test("emits one warning for a failure", () => {
-  const [good, failed] = [statusIn(backupStarted(1)), statusIn(backupStarted(6))];
+  const good = statusIn(backupStarted(1));
+  const failed = statusIn(backupStarted(6));
   expect(eventsForStatusChange(good, failed)).toMatchObject([{ type: "Warning", reason: "LastBackupFailed" }]);
   expect(eventsForStatusChange(failed, failed)).toEqual([]);
 });
 
 test("keeps reporting the backup in the bucket when a newer one exists only on the volume", () => {
   const spec = { ...archiveMode, replicas: 3, backup: { to: { s3: { bucket: "backups" } } } };
-  const [location, since] = ["s3://backups/shop/orders/generation-9", "2026-01-01T11:30:00.000Z"];
+  const location = "s3://backups/shop/orders/generation-9";
+  const since = "2026-01-01T11:30:00.000Z";
   const first = ledgerAfter(backedUpCase({ spec, archive: succeededBackups({ location }) }))!;
   const ledger = ledgerAfter(backedUpCase({ spec, ledger: first, archive: succeededBackups({ since }) }))!;
   expect(statusIn({ spec, ledger })).toMatchObject({
