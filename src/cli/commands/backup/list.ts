@@ -5,12 +5,20 @@ import {
 import { formatSize } from "../../../lib/format-numbers.ts";
 import { printableText } from "../../../terminal/escape-control-characters.ts";
 import { buildCatalog, type CatalogEntry, fromOption, parsePlace } from "../../backup/backup-catalog-and-ids.ts";
-import { findCopies } from "../../backup/run-backup-listing-job.ts";
+import { type FoundCopy, findCopies } from "../../backup/run-backup-listing-job.ts";
 import { defineCommand } from "../../command-definition.ts";
 import { namespacedName, readCluster } from "../../fetch-clusters.ts";
 import { formatJson, formatTable } from "../../terminal-output-formatting.ts";
 
 const columns = ["ID", "TIME", "WHERE", "ENGINE", "JOBS", "ENTRIES", "SIZE"];
+
+const stateNotes: Record<FoundCopy["state"], string> = {
+  verified: "",
+  complete: " (unverified)",
+  // The files of a running backup look the same as those of an interrupted one.
+  interrupted: " (unfinished)",
+  unreadable: " (unreadable)",
+};
 
 export const backupList = defineCommand({
   name: "backup list",
@@ -49,11 +57,7 @@ function toJson(entry: CatalogEntry) {
 }
 
 function toRow({ shortId, copies, content }: CatalogEntry): string[] {
-  const where = copies
-    .map(({ place, state }) =>
-      state === "verified" ? place : `${place} (${state === "complete" ? "unverified" : state})`,
-    )
-    .join(", ");
+  const where = copies.map(({ place, state }) => `${place}${stateNotes[state]}`).join(", ");
   if (!content) return [shortId, "", printableText(where), "", "", "", ""];
   const { time, engineVersion, jobs, entries, storedBytes } = content;
   const cells = [

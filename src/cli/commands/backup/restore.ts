@@ -187,7 +187,8 @@ function rejectIfUnrestorable(session: Session, cluster: JetCluster): void {
   }
   const loss = findCondition(cluster, "StateLost");
   // A possible loss blocks the stop only if there is a copy to go back to.
-  const blocksStop = loss?.status === "True" || loss?.message.includes("/restore-archive");
+  const isRestoreOffered = cluster.status?.acceptances?.some(({ action }) => action === "restore-archive");
+  const blocksStop = loss?.status === "True" || (loss?.status === "Unknown" && isRestoreOffered);
   if (!blocksStop || findCondition(cluster, "Suspended")?.status === "True") return;
   const accept = (action: string) => session.plugin(`accept ${name} ${action} -n ${namespace}`);
   throw new Refused(

@@ -38,7 +38,8 @@ test("merges the volume and the bucket, newest first, and deletes its Job", asyn
     state: "unreadable",
     problem: "bad JSON",
   } as const;
-  const volume = [inventoryItem("archive", 2, "a"), inventoryItem("backup", 3), damaged];
+  const running = { kind: "backup", number: 4, nonce: "4".repeat(16), state: "interrupted" } as const;
+  const volume = [inventoryItem("archive", 2, "a"), inventoryItem("backup", 3), running, damaged];
   const result = await list(() => finishListing(api, volume, [inventoryItem("backup", 3), inventoryItem("backup", 1)]));
   const rows = result.printed
     .trimEnd()
@@ -50,6 +51,7 @@ test("merges the volume and the bucket, newest first, and deletes its Job", asyn
     ["archive-2", "volume"],
     ["backup-1", "bucket"],
     ["backup-9", "volume (unreadable)"],
+    ["backup-4", "volume (unfinished)"],
   ]);
   expect(result).toMatchObject({ code: 0, errors: naming("bad JSON") });
   expect(api.objects["jobs"]).toEqual([]);

@@ -152,7 +152,10 @@ test.each([
     "may have lost state",
     () =>
       Object.assign(install(api), {
-        status: { conditions: [condition("StateLost", "Unknown", "StatePartlyLost", "accept=uid/3/restore-archive")] },
+        status: {
+          conditions: [condition("StateLost", "Unknown", "StatePartlyLost", "Some data may be lost.")],
+          acceptances: [{ action: "restore-archive", value: "uid/3/restore-archive", explainedBy: "StateLost" }],
+        },
       }),
     "may have lost state",
   ],
