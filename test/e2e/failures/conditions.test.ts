@@ -90,10 +90,16 @@ async function waitForHealthy(): Promise<void> {
   await cluster.waitFor("all conditions to be healthy", allHealthy);
 }
 
-/** Runs the acknowledge-loss command from the condition's message, as a user would paste it. */
+/**
+ * Runs the acknowledge-loss command from the condition's message, as a user would paste it. It waits until the loss is
+ * certain, because the acknowledgment of a possible loss does not cover the partitions that turn out to be lost.
+ */
 async function acknowledgeLoss(): Promise<void> {
   const command = /kubectl (annotate [^;]*?acknowledge-loss[\d/]*)/;
-  const offersCommand = (seen: JetCluster) => command.test(condition(seen, "StateLost")?.message ?? "");
+  const offersCommand = (seen: JetCluster) => {
+    const { status, message = "" } = condition(seen, "StateLost") ?? {};
+    return status === "True" && command.test(message);
+  };
   const lossMessage =
     condition(await cluster.waitFor("the remedy in the StateLost condition", offersCommand), "StateLost")?.message ??
     "";
