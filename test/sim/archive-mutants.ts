@@ -49,6 +49,12 @@ export const archiveMutants: readonly Mutant[] = [
     workloads: ["archive: stop and start"],
   },
   {
+    name: "jobs keep their quorum when they are restored into a larger cluster",
+    caughtBy: "jobQuorumIsMajority",
+    program: { keepsQuorum: true },
+    workloads: ["archive: start with five"],
+  },
+  {
     name: "the cluster becomes PASSIVE before its jobs are suspended",
     caughtBy: "endStateIsCorrect",
     program: { takesAnyJob: true },

@@ -115,8 +115,10 @@ export const warningReasons = {
     advice: "Run `kubectl jet restart NAME`, unless the message names another cause.",
   },
   JobsUnprotected: {
-    meaning: "Some jobs lack split-brain protection and would run on both sides of a split.",
-    advice: "[Enable it](jet-jobs.md#configuration), and submit them again.",
+    meaning:
+      "Some jobs would run on both sides of a split, because they lack split-brain protection or their quorum is too low.",
+    advice:
+      "[Enable the protection](jet-jobs.md#configuration), and submit them again. To raise a quorum, run `kubectl jet restart NAME`.",
   },
   JobsVanished: {
     meaning: "A job disappeared without being canceled, usually with failed members.",

@@ -108,9 +108,9 @@ async function writeFiles(
   return { content, partitions: writer.partitions };
 }
 
-function entriesToWrite({ kind }: ArchivedMap, archived: RawEntries, { mostQuorum, renew }: LoadOptions): RawEntries {
+function entriesToWrite({ kind }: ArchivedMap, archived: RawEntries, { target, renew }: LoadOptions): RawEntries {
   if (kind === "executionRecords") {
-    return Array.from(archived, ({ key, value }) => ({ key, value: recordToRestore(value, mostQuorum) }));
+    return Array.from(archived, ({ key, value }) => ({ key, value: recordToRestore(value, target) }));
   }
   return kind === "user" && renew ? Array.from(archived, ({ key, value }) => ({ key: renew(key), value })) : archived;
 }

@@ -1,3 +1,4 @@
+import type { RestoreTarget } from "../../hazelcast/majority-arithmetic.ts";
 import type { ProgressMeter } from "../cluster/progress-meter.ts";
 import type { VerifiedGeneration } from "../volume/verified-generations.ts";
 
@@ -7,8 +8,7 @@ export interface LoadOptions {
   readonly streams: number;
   readonly signal: AbortSignal;
   readonly meter: ProgressMeter;
-  /** An upper limit for the quorum of each job, which the user has accepted. */
-  readonly mostQuorum?: number | undefined;
+  readonly target: RestoreTarget;
   /** Converts serialized user data to the form that this cluster would write. Undefined if no conversion is needed. */
   readonly renew?: ((data: Buffer) => Buffer) | undefined;
 }

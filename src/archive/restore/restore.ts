@@ -93,7 +93,8 @@ export async function restoreInto(
   const total = loaded.reduce((sum, { entries }) => sum + entries, 0);
   const renew = isPlatform(engineVersion) && !isPlatform(manifest.engine.version) ? withPlatformDates : undefined;
   const meter = new ProgressMeter("restoring", total, onProgress);
-  const options = { generation, streams, mostQuorum, renew, signal, meter };
+  const target = { members: cluster.access.members.length, mostQuorum };
+  const options = { generation, streams, target, renew, signal, meter };
   await (exported ? requireNoJobs(cluster) : requireOnlyArchivedJobs(cluster, options));
   // Register the schemas before writing any value that needs them.
   for (const schema of manifest.schemas) await cluster.maps.addSchema(schema);

@@ -1,5 +1,6 @@
 /** Decodes and edits Jet's binary serialization of job configurations, execution records and suspension causes. */
 
+import { quorumAfterRestore, type RestoreTarget } from "../../hazelcast/majority-arithmetic.ts";
 import { excerpt } from "../known-or-unknown.ts";
 import { MalformedError } from "../protocol/errors.ts";
 import { type DataReader, objectReader } from "../protocol/hazelcast-serialization.ts";
@@ -187,14 +188,14 @@ const executedOffset = -(1 + 8);
  * - It clears the `executed` flag. A master ends an already executed job without auto-scaling with a
  * TopologyChangedException, even if the job is suspended. For a job without a processing guarantee, this is permanent
  * (`finalizeJobIfAutoScalingOff`, 4.5 to 5.7).
- * - It caps the quorum of a protected job at `maxQuorum`, so that the job can run in a smaller cluster.
+ * - It adapts the quorum of a protected job to the new cluster.
  * @throws MalformedError
  */
-export function recordToRestore(data: Buffer, maxQuorum = Number.POSITIVE_INFINITY): Buffer {
+export function recordToRestore(data: Buffer, target: RestoreTarget): Buffer {
   const { quorumSize } = readExecutionRecord(data);
   const changed = Buffer.from(data);
   changed.writeUInt8(0, data.length + executedOffset);
-  if (quorumSize > maxQuorum) changed.writeInt32BE(maxQuorum, quorumOffset);
+  changed.writeInt32BE(quorumAfterRestore(quorumSize, target), quorumOffset);
   return changed;
 }
 

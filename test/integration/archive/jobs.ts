@@ -21,6 +21,8 @@ export interface JobControl {
   /** Returns the status of each job, by name. */
   statuses(): Promise<Record<string, JobStatus>>;
   reaches(name: string, status: JobStatus): Promise<void>;
+  /** Returns the number of members that the job needs to start. */
+  quorum(name: string): Promise<number | undefined>;
   /** Requests the suspension without waiting for it. */
   beginToSuspend(name: string): Promise<void>;
   suspend(name: string): Promise<void>;
@@ -49,6 +51,11 @@ export function createJobControl(cluster: TestCluster): JobControl {
     list,
     statuses,
     reaches,
+    async quorum(name) {
+      const id = await findJobId(name);
+      const details = requireKnown(await jobs.details(target(), [id], signal)).get(id);
+      return details && requireKnown(details.record)?.quorumSize;
+    },
     beginToSuspend,
     async suspend(name) {
       await beginToSuspend(name);

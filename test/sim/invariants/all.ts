@@ -6,6 +6,7 @@ import { epochGrowsByOne } from "./epochs.ts";
 import { finishOnlyWhenComplete } from "./finish-only-when-safe.ts";
 import { inMaintenanceWindow } from "./in-maintenance-window.ts";
 import type { Invariant } from "./invariant.ts";
+import { jobQuorumIsMajority } from "./job-quorum-is-majority.ts";
 import { noLossCausedByOperator } from "./no-loss-by-operator.ts";
 import { oneAtATime } from "./one-at-a-time.ts";
 import { oneMajority } from "./one-majority.ts";
@@ -38,6 +39,7 @@ export const invariants: readonly Invariant[] = [
   epochGrowsByOne,
   readyIsAccurate,
   oneMajority,
+  jobQuorumIsMajority,
   snapshotsAreComplete,
   rejectionsAreReported,
   inMaintenanceWindow,

@@ -3,6 +3,7 @@
 import { noFaults } from "../faults.ts";
 import { automaticRestoreInvariants } from "../invariants/automatic-restores.ts";
 import { finishOnlyWhenComplete } from "../invariants/finish-only-when-safe.ts";
+import { jobQuorumIsMajority } from "../invariants/job-quorum-is-majority.ts";
 import { oneMajority } from "../invariants/one-majority.ts";
 import { quorumBaseCoversMembers } from "../invariants/quorum-base.ts";
 import { readyIsAccurate } from "../invariants/ready-is-accurate.ts";
@@ -49,6 +50,7 @@ export async function runScenario(
   const moreInvariants = [
     quorumBaseCoversMembers,
     oneMajority,
+    jobQuorumIsMajority,
     finishOnlyWhenComplete,
     readyIsAccurate,
     ...automaticRestoreInvariants,

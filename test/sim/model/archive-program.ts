@@ -1,11 +1,13 @@
 import { beginRequestPath } from "../../../src/api/jetcluster/begin-restore-request.ts";
 import type { BackupTask, RestoreTask, SaveTask, Task } from "../../../src/archive/job/arguments.ts";
+import { quorumAfterRestore } from "../../../src/hazelcast/majority-arithmetic.ts";
 import { successResult } from "./archive-result.ts";
 import { type ArchiveVolume, type StoredGeneration, VolumeError } from "./archive-volume.ts";
 import type { Bucket, DownloadTask } from "./bucket.ts";
 import type { Engine } from "./engine.ts";
 import { asExportedSnapshots, haveSameMinorVersion } from "./engine-versions.ts";
 import { recordsChanged, scanJobRecords } from "./job-coordinator.ts";
+import type { Job } from "./jobs.ts";
 import { clientsMap, type Entries, executionRecordsMap, recordsMap, snapshotMapName } from "./maps.ts";
 import { isInCluster } from "./member.ts";
 import { ProgramAborted } from "./program-aborted.ts";
@@ -288,7 +290,7 @@ export class ArchiveProgram {
     if (task.jobs) return await this.#loadAsSnapshots(generation);
     if (!haveSameMinorVersion(generation.manifest?.version, this.#parts.version()))
       throw new ProgramAborted("EngineVersion: another line");
-    return await this.#loadWithJobs(generation, subcluster);
+    return await this.#loadWithJobs(task, generation, subcluster);
   }
 
   async #loadAsSnapshots(generation: StoredGeneration) {
@@ -300,7 +302,7 @@ export class ArchiveProgram {
     return { ...successResult(generation), withoutState };
   }
 
-  async #loadWithJobs(generation: StoredGeneration, subcluster: Subcluster) {
+  async #loadWithJobs(task: RestoreTask, generation: StoredGeneration, subcluster: Subcluster) {
     const { bend } = this.#parts;
     if (!bend.intoAnyCluster) this.#refuseOtherJobs(generation, subcluster);
     const records = [executionRecordsMap, recordsMap];
@@ -310,7 +312,8 @@ export class ArchiveProgram {
       await this.#load(generation, recordsMap, true);
       scanJobRecords(this.#parts.engine, this.#requireSingleView().subcluster);
     }
-    for (const map of records) await this.#load(generation, map, !bend.recordsUnseen);
+    const adapted = bend.keepsQuorum ? generation : withAdaptedQuorums(generation, task);
+    for (const map of records) await this.#load(adapted, map, !bend.recordsUnseen);
     await this.#takenOver(generation);
     await this.#load(generation, clientsMap, true);
     if (!bend.snapshotsFirst) for (const map of snapshots) await this.#load(generation, map, false);
@@ -412,6 +415,17 @@ type Records = Readonly<Record<string, { readonly snapshot: { readonly id: numbe
 
 export function executionRecordsIn({ files }: StoredGeneration): Records {
   return (files.get(executionRecordsMap)?.value ?? {}) as Records;
+}
+
+function withAdaptedQuorums(generation: StoredGeneration, { members, mostQuorum }: RestoreTask): StoredGeneration {
+  const archived = generation.files.get(executionRecordsMap);
+  if (!archived) return generation;
+  const target = { members: members.length, mostQuorum };
+  const records = Object.entries(archived.value as Readonly<Record<string, Job>>);
+  const value = Object.fromEntries(
+    records.map(([id, job]) => [id, { ...job, quorum: quorumAfterRestore(job.quorum, target) }]),
+  );
+  return { ...generation, files: new Map(generation.files).set(executionRecordsMap, { ...archived, value }) };
 }
 
 function withoutExistingJobs(map: string, entries: Entries, { jobs }: Subcluster): Entries {

@@ -34,7 +34,7 @@ describe("a restore", () => {
     await restoreCluster(cluster, archive);
     const expected = stoppedCluster();
     const records = [...expected.map("__jet.executionRecords").values()];
-    const restored = records.map(({ key, value }) => ({ key, value: recordToRestore(value) }));
+    const restored = records.map(({ key, value }) => ({ key, value: recordToRestore(value, { members: 1 }) }));
     expected.put("__jet.executionRecords", restored);
     expect(cluster.text()).toEqual(expected.text());
     expect(cluster.jobs).toEqual(suspended);

@@ -14,6 +14,7 @@ import {
 import { formatJobId, parseJobId } from "../../../../src/engine/jobs/job-id.ts";
 import { readJobMetrics } from "../../../../src/engine/metrics/parse-job-metrics.ts";
 import { MalformedError } from "../../../../src/engine/protocol/errors.ts";
+import type { RestoreTarget } from "../../../../src/hazelcast/majority-arithmetic.ts";
 
 interface RecordedJob {
   readonly id: string;
@@ -61,13 +62,16 @@ describe.each(versions)("data recorded from %s", (version) => {
   const jobs = recorded(version);
   const readRecord = (job: RecordedJob): ExecutionRecord => readExecutionRecord(bytes(job.record));
 
-  test("recordToRestore clears the executed flag, can lower the quorum, and changes nothing else", () => {
+  test("recordToRestore clears the executed flag, adapts the quorum of a protected job, and changes nothing else", () => {
     for (const job of [jobs.protected, jobs.plain, jobs.broken, jobs.stopped]) {
       const before = readRecord(job);
       expect(before.executed).toBe(true);
-      expect(readExecutionRecord(recordToRestore(bytes(job.record)))).toEqual({ ...before, executed: false });
-      const lowered = readExecutionRecord(recordToRestore(bytes(job.record), 0));
-      expect(lowered).toEqual({ ...before, executed: false, quorumSize: 0 });
+      const restored = (target: RestoreTarget) => readExecutionRecord(recordToRestore(bytes(job.record), target));
+      const withQuorum = (quorum: number) => ({ ...before, executed: false, quorumSize: before.quorumSize && quorum });
+      expect(restored({ members: 1 })).toEqual({ ...before, executed: false });
+      expect(restored({ members: 1, mostQuorum: 1 })).toEqual(withQuorum(1));
+      expect(restored({ members: 9 })).toEqual(withQuorum(5));
+      expect(restored({ members: 9, mostQuorum: 1 })).toEqual(withQuorum(5));
     }
     expect(readRecord(jobs.protected).quorumSize).toBeGreaterThan(0);
   });

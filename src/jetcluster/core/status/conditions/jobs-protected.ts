@@ -1,3 +1,5 @@
+import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
+import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
 import { nameAndId } from "../../model/jobs/job-status-queries.ts";
 import { jobsWithoutDryRuns } from "../../model/jobs/managed-jobs.ts";
 import { agentWarning } from "../agent-warning.ts";
@@ -7,8 +9,8 @@ import type { ConditionResult } from "../condition-result.ts";
 import { unlistedJobs } from "../job-list-status.ts";
 
 /**
- * False if any job lacks split-brain protection, because the engine would run it on both sides of a split. The message
- * names those jobs. It is also False if the members' agents put jobs at risk.
+ * False if the engine would run a job on both sides of a split, because it lacks split-brain protection or its quorum
+ * is too low. The message names those jobs. It is also False if the members' agents put jobs at risk.
  */
 export function jobsProtected(assessment: Assessment): ConditionResult {
   const { context, cluster, keepsPreviousJobs } = assessment;
@@ -25,20 +27,37 @@ export function jobsProtected(assessment: Assessment): ConditionResult {
     return { type, status: "Unknown", reason: "JobsUnknown", message };
   }
   const warning = agentWarning(context);
-  if (unprotected.length === 0) {
+  const risks = [withoutProtection(unprotected), withLowQuorum(assessment)].filter((risk) => risk !== undefined);
+  if (risks.length === 0) {
     if (warning) return { type, status: "False", reason: "MembersUnpatched", message: warning };
     const before = previousCondition(cluster, type);
     // A new operator process has not read the agents' reports yet.
     if (before?.reason === "MembersUnpatched" && context.memory?.pending && !context.memory.agents) return before;
     return { type, status: "True", reason: "AllProtected", message: "Every active job has split-brain protection." };
   }
-  const names = unprotected.map(nameAndId).sort().join(", ");
-  return {
-    type,
-    status: "False",
-    reason: "JobsUnprotected",
-    message:
-      `If the network splits, these jobs would run on both sides: ${names}. ` +
-      `Set splitBrainProtection in their configuration, and submit them again.${warning ? ` ${warning}` : ""}`,
-  };
+  const message = [...risks, ...(warning ? [warning] : [])].join(" ");
+  return { type, status: "False", reason: "JobsUnprotected", message };
+}
+
+const formatNames = (jobs: readonly JobFacts[]) => jobs.map(nameAndId).sort().join(", ");
+
+function withoutProtection(jobs: readonly JobFacts[]): string | undefined {
+  if (jobs.length === 0) return undefined;
+  return (
+    `If the network splits, these jobs would run on both sides: ${formatNames(jobs)}. ` +
+    "Set splitBrainProtection in their configuration, and submit them again."
+  );
+}
+
+/** Earlier releases restored jobs into a larger cluster with their old quorum. The engine raises it when a member joins. */
+function withLowQuorum({ context, cluster, ledger, live }: Assessment): string | undefined {
+  // The members that a scale-up adds count only at its end, because the engine raises the quorums a moment after each join.
+  const size = Math.min(live, ledger?.formedSize ?? 0);
+  const jobs = jobsWithoutDryRuns(context).filter(({ quorum = 0 }) => quorum > 0 && quorum < majorityOf(size));
+  if (jobs.length === 0) return undefined;
+  const { name, namespace } = cluster.metadata;
+  return (
+    `The quorum of these jobs is not a majority of the ${size} members, so both sides of a split could run them: ${formatNames(jobs)}. ` +
+    `To raise it, restart the members (kubectl jet restart ${name} -n ${namespace}).`
+  );
 }

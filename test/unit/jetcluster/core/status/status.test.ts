@@ -216,6 +216,24 @@ describe("conditions", () => {
       "an unprotected job in a split",
       { ...split, jobs: [{ id: "a", protected: false }] },
     ],
+    [
+      "JobsProtected",
+      "False JobsUnprotected",
+      "a quorum of two among five members",
+      { size: 5, jobs: [{ id: "a", protected: true, quorum: 2 }] },
+    ],
+    [
+      "JobsProtected",
+      "True AllProtected",
+      "a quorum of three among five members",
+      { size: 5, jobs: [{ id: "a", protected: true, quorum: 3 }] },
+    ],
+    [
+      "JobsProtected",
+      "True AllProtected",
+      "a quorum that a scale-up is about to raise",
+      { size: 5, ledger: { formedSize: 3 }, jobs: [{ id: "a", protected: true, quorum: 2 }] },
+    ],
     ["JobsHealthy", "Unknown JobsUnknown", "running jobs on one side of a split", { ...split, jobs: [{ id: "a" }] }],
     ["SingleView", "Unknown MembersUnknown", "a silent member that the others see", silent],
     [

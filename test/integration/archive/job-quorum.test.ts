@@ -9,9 +9,9 @@ import { sampleClasses } from "./sample-classes.ts";
 
 /**
  * Restores a split-brain-protected job from three members into one member, where the engine would never start it. If
- * the user has accepted this, the restore Job writes a job record with a lower quorum. The members in this test also
- * compress Java-serialized data, which includes job configurations, and do not accept Management Center requests from
- * any address that the test uses.
+ * the user has accepted this, the restore Job writes a job record with a lower quorum. A restore into three members raises
+ * it again. The members in this test also compress Java-serialized data, which includes job configurations, and do not
+ * accept Management Center requests from any address that the test uses.
  */
 const version = "5.7.0";
 const sections = {
@@ -41,23 +41,24 @@ afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-test("saves a protected job of a three-member cluster with its quorum", async () => {
-  const { ended, ready } = await startArchiveProgram("save", cluster, places, ["--uid=u", "--size=3", "--keep=2"]);
+async function save(size: number): Promise<void> {
+  const options = ["--uid=u", `--size=${size}`, "--keep=2"];
+  const { ended, ready } = await startArchiveProgram("save", cluster, places, options);
   await expect.poll(ready, { timeout: 60_000 }).toBe(true);
   await jobs.suspend("guarded");
   await jobs.changeState("PASSIVE");
   before = await readSampleCounts(cluster, "out");
   expect(await ended).toBe(0);
-  expect((await jobs.list()).map((job) => job.name)).toEqual(["guarded"]);
-}, 300_000);
+}
 
-test("runs the job on one member without lost or repeated updates after a restore with a lower quorum", async () => {
+/** Replaces the cluster, restores the last archive, and checks that the job continues without lost or repeated updates. */
+async function restoreInto(size: number, options: readonly string[]): Promise<void> {
   const { digest } = JSON.parse(readFileSync(places.terminationMessagePath, "utf8"));
   await cluster[Symbol.asyncDispose]();
-  cluster = await startCluster({ version, size: 1, partitions: 31, sections });
+  cluster = await startCluster({ version, size, partitions: 31, sections });
   jobs = createJobControl(cluster);
-  const restore = ["--generation=1", `--digest=${digest}`, "--most-quorum=1"];
-  const { ended } = await startArchiveProgram("restore", cluster, places, restore);
+  await jobs.safe(size);
+  const { ended } = await startArchiveProgram("restore", cluster, places, [`--digest=${digest}`, ...options]);
   expect(await ended).toBe(0);
   expect(await jobs.statuses()).toEqual({ guarded: "SUSPENDED" });
   await jobs.resume("guarded");
@@ -65,4 +66,20 @@ test("runs the job on one member without lost or repeated updates after a restor
   for (const [key, { origin, right }] of after) {
     expect({ key, origin, right }).toEqual({ key, origin: before.get(key)?.origin, right: true });
   }
+}
+
+test("saves a protected job of a three-member cluster with its quorum", async () => {
+  await save(3);
+  expect(await jobs.quorum("guarded")).toBe(2);
+}, 300_000);
+
+test("runs the job on one member after a restore with a lower quorum", async () => {
+  await restoreInto(1, ["--generation=1", "--most-quorum=1"]);
+  expect(await jobs.quorum("guarded")).toBe(1);
+}, 300_000);
+
+test("raises the quorum to a majority in a restore into three members", async () => {
+  await save(1);
+  await restoreInto(3, ["--generation=2"]);
+  expect(await jobs.quorum("guarded")).toBe(2);
 }, 300_000);
