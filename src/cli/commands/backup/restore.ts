@@ -56,7 +56,7 @@ If the command fails or is interrupted, run it again to continue.`,
     checkBackupId(id);
     const place = parsePlace(optionValues.from);
     const session = connect();
-    const cluster = await readCluster(session, word);
+    const cluster = await readAfterAcknowledgment(session, word);
     const options = optionValues["suspend-jobs"] ? ({ suspendJobs: true } as const) : {};
     const context = { session, initial: cluster, options, show: createProgressPrinter(terminal) };
     const request = await (optionValues["new-volume"] ? restoreOnNewVolume : restore)(context, id, place);
@@ -73,6 +73,18 @@ If the command fails or is interrupted, run it again to continue.`,
     return 0;
   },
 });
+
+/** The steps after a loss run this command right after `accept`, when the status may still report that loss. */
+function readAfterAcknowledgment(session: Session, name: string): Promise<JetCluster> {
+  return poll(session, async (waitedMillis) => {
+    const cluster = await readCluster(session, name);
+    const given = cluster.metadata.annotations?.[annotation.accept];
+    const offer = cluster.status?.acceptances?.find(({ value }) => value === given);
+    return offer?.action === "acknowledge-loss" && waitedMillis < acknowledgmentMillis ? undefined : cluster;
+  });
+}
+
+const acknowledgmentMillis = 30_000;
 
 interface RestoreContext {
   readonly session: Session;

@@ -167,6 +167,19 @@ test.each([
   expect(writes(api)).toEqual([]);
 });
 
+test("waits for the operator to process an acknowledgment instead of asking for it again", async () => {
+  const orders = install(api);
+  const offer = { action: "acknowledge-loss", value: "uid/3/acknowledge-loss", explainedBy: "StateLost" } as const;
+  orders.status = { ...clusterWithLostState("orders").status, acceptances: [offer] };
+  orders.metadata.annotations = { [annotation.accept]: offer.value };
+  const steps = [
+    () => setCondition(orders, "Ready"),
+    () => fulfillRequest(orders),
+    () => setCondition(orders, "Ready"),
+  ];
+  expect(await restore(steps, "backup-2")).toMatchObject({ code: 0, printed: naming("restored backup-2") });
+});
+
 test("withdraws a request that is refused while the members still run", async () => {
   const orders = install(api);
   setLedger(formedLedger(3));
