@@ -72,7 +72,7 @@ afterAll(async () => {
 /** Runs the acceptance command that the status offers for this version. Each edit needs its own acceptance. */
 async function acceptUpgrade(to: string): Promise<void> {
   const findVersionBlocker = ({ status }: JetCluster) =>
-    status?.blockedBy?.find(({ check, observed }) => check === "MinorVersionChanged" && observed.endsWith(to));
+    status?.blockedBy?.find(({ check, observed }) => check === "MinorVersionChanged" && observed.includes(to));
   const now = await cluster.waitFor(
     "the blocker that needs the user's acceptance",
     // The previous edit may have left the same blocker, whose command is no longer valid.
