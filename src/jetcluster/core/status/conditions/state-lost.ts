@@ -1,3 +1,4 @@
+import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
 import { copiesLostWith } from "../../model/loss/detect-simultaneous-member-loss.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
 import { currentBackupCount, formatFewBackups } from "../../model/membership/effective-backup-count.ts";
@@ -84,8 +85,11 @@ export function whyLossUnknown({
   const isStillSplit = cluster.status?.conditions?.some(
     ({ reason, type }) => type === "StateLost" && reason === "ViewsDiffer",
   );
-  if (copies <= (isStillSplit ? 0 : backups)) return undefined;
-  const apart = `${size - live} of ${size} members are not connected to the others, ${formatFewBackups(backups)}.`;
+  // If no side has a majority, the larger one may have failed with writes that the backups on the other sides lack.
+  const hasOnlyMinorities = views.views.length > 1 && gone.length >= majorityOf(size);
+  if (copies <= (isStillSplit || hasOnlyMinorities ? 0 : backups)) return undefined;
+  const cause = copies <= backups && hasOnlyMinorities ? "and no side has a majority" : formatFewBackups(backups);
+  const apart = `${size - live} of ${size} members are not connected to the others, ${cause}.`;
   return {
     reason: "ViewsDiffer",
     message: `${apart} Whether jobs or data are lost will be known when they are connected again.`,

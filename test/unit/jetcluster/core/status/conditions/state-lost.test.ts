@@ -27,6 +27,11 @@ describe("StateLost is Unknown", () => {
       "ViewsDiffer",
     ],
     [
+      "while no side of a split has a majority, although each has a copy of everything",
+      { size: 3, spec: { backupCount: 2 }, subclusters: [[0], [1], [2]] },
+      "ViewsDiffer",
+    ],
+    [
       "while no member of the last complete cluster responds",
       {
         size: 3,
