@@ -20,6 +20,8 @@ const selected = selectOrExit();
 const full = task === "test:full";
 const { JET_TEST_ENGINES: engines = full ? "5.7.0,5.5.0,4.5.4" : "5.7.0", CI } = process.env;
 const minute = 60_000;
+/** On two cores, the end-to-end files need more than five hours for the newest engine alone. */
+const fullSuiteMillis = 720 * minute;
 const run = { task, commit: currentCommit(), startedAt: new Date(), files: [] as FileResult[] };
 const { signal } = abortOnTerminationSignal();
 
@@ -56,7 +58,7 @@ function stageFor({ part, files }: SelectedPart): Stage {
       return { name: "unit tests", run: () => suite("unit", { files, timeoutMillis: 20 * minute }) };
     case "sim": {
       const options = full
-        ? { env: { JET_SIM_FULL: "1" }, timeoutMillis: 180 * minute }
+        ? { env: { JET_SIM_FULL: "1" }, timeoutMillis: fullSuiteMillis }
         : { timeoutMillis: 40 * minute };
       return { name: "simulation", run: () => suite("sim", { files, ...options }) };
     }
@@ -78,7 +80,13 @@ async function integration(files: readonly string[]): Promise<void> {
     ...(full && { JET_TEST_ENGINES: engines }),
   };
   // Two processes, because these tests wait more than they compute.
-  await suite("integration", { files, env, isolated: true, processes: 2, timeoutMillis: (full ? 120 : 40) * minute });
+  await suite("integration", {
+    files,
+    env,
+    isolated: true,
+    processes: 2,
+    timeoutMillis: full ? fullSuiteMillis : 40 * minute,
+  });
 }
 
 /**
@@ -92,9 +100,11 @@ async function endToEnd(all: readonly string[]): Promise<void> {
       if (files.length === 0) break;
       const env = { JET_TEST_ENGINES: engine, JET_TEST_REST_SECONDS: full ? "300" : "60" };
       // Continue with the next engine after a failure, because its result may differ.
-      await suite("e2e", { files, env, timeoutMillis: (full ? 300 : 75) * minute }).catch((error: unknown) => {
-        failures.push(error);
-      });
+      await suite("e2e", { files, env, timeoutMillis: full ? fullSuiteMillis : 75 * minute }).catch(
+        (error: unknown) => {
+          failures.push(error);
+        },
+      );
       signal.throwIfAborted();
     }
     if (failures.length > 0) throw failures[0];

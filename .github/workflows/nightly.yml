@@ -10,21 +10,22 @@ permissions:
 
 jobs:
   full:
-    name: test:full ${{ matrix.parts }} on ${{ matrix.engines }}
-    # A job may run for six hours at most, so the parts and engines run side by side.
+    name: test:full ${{ matrix.parts }}
+    # A job may run for six hours at most, so the parts run side by side.
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - { parts: check java unit sim, engines: 5.7.0 }
-          - { parts: integration, engines: "5.7.0,5.5.0,4.5.4" }
-          - { parts: e2e, engines: 5.7.0 }
-          - { parts: e2e, engines: 5.5.0 }
-          - { parts: e2e, engines: 4.5.4 }
+        parts:
+          - check java unit sim
+          - integration
+          - test/e2e/archive test/e2e/hot-restart
+          - test/e2e/backup test/e2e/chaos test/e2e/install test/e2e/rig
+          - test/e2e/failures
+          - test/e2e/jobs test/e2e/plugin
+          - test/e2e/lifecycle test/e2e/members test/e2e/network
+          - test/e2e/matrix
     runs-on: ubuntu-24.04
     timeout-minutes: 350
-    env:
-      JET_TEST_ENGINES: ${{ matrix.engines }}
     steps:
       - uses: actions/checkout@v4
         with:
