@@ -84,6 +84,14 @@ export async function restoreConfigs(maps: ClusterMaps, { configs }: RunTimeConf
  */
 export async function restoreIndexes(maps: ClusterMaps, map: string, indexes: AddedIndexes): Promise<void> {
   if (indexes.length === 0) return;
+  if ((await missingIndexes(maps, map, indexes)).length === 0) return;
+  // An earlier attempt may have restored the entries without their indexes. On Hazelcast 5.5, an index that fails on
+  // existing entries outlasts the map's removal, and then rejects every write.
+  if ((await maps.size(map)) > 0) await maps.remove(map);
+  for (const { index } of await missingIndexes(maps, map, indexes)) await maps.addIndex(map, index);
+}
+
+async function missingIndexes(maps: ClusterMaps, map: string, indexes: AddedIndexes): Promise<AddedIndexes> {
   const present = (await maps.indexes(map)).map(({ name }) => name);
-  for (const { index } of indexes) if (!present.includes(index.name)) await maps.addIndex(map, index);
+  return indexes.filter(({ index }) => !present.includes(index.name));
 }
