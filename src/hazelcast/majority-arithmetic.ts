@@ -8,6 +8,7 @@ export function majorityOf(size: number): number {
 
 /** The cluster that jobs are restored into. */
 export interface RestoreTarget {
+  /** Includes the members that are absent during the restore. */
   readonly members: number;
   /** An upper limit for the quorum of each job, which the user has accepted. */
   readonly mostQuorum?: number | undefined;

@@ -108,6 +108,8 @@ export interface RestoreTask extends Common {
   readonly digest: string;
   /** An upper limit for the quorum of each job, which the user has accepted. */
   readonly mostQuorum?: number;
+  /** The size of the cluster, if some of its members are absent. */
+  readonly size?: number;
   readonly jobs?: RestoredAs;
   readonly unrestorable: "Fail" | "Skip";
   /** With `OnRequest`, the archive is verified at once, but the members are not contacted until the operator asks. */
@@ -240,7 +242,11 @@ const jobCommands: CommandTable<Task> = {
       },
     }),
     restore: defineCommand({
-      flags: { ...restoreFlags, begin: z.literal("OnRequest").exactOptional() },
+      flags: {
+        ...restoreFlags,
+        size: integerFlag(1, 99).exactOptional(),
+        begin: z.literal("OnRequest").exactOptional(),
+      },
       toTask: (values) => ({ kind: "restore", ...withOwnerAndMembers(values) }),
     }),
     check: defineCommand({

@@ -47,7 +47,7 @@ export async function runRestoreTask(
     signal,
     onProgress: health.progress,
   };
-  const request = { cluster: access, ...options, ...lowered, ...(jobs && { jobs }) };
+  const request = { cluster: access, size: task.size, ...options, ...lowered, ...(jobs && { jobs }) };
   const restored = await restoreCluster(request, generation);
   const { manifest } = generation;
   const skipped = restored.skipped && { dropped: shortList(restored.skipped) };

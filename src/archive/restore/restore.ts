@@ -42,6 +42,8 @@ export interface RestoreRequest {
    * and for a cluster that is not split, because the quorum prevents both sides of a split from running the same job.
    */
   readonly mostQuorum?: number;
+  /** The size of the cluster, of which the quorum of protected jobs becomes a majority. By default, all members are present. */
+  readonly size?: number | undefined;
   /** How the jobs are restored. */
   readonly jobs?: RestoredAs;
   readonly mapStores: MapStores;
@@ -93,7 +95,7 @@ export async function restoreInto(
   const total = loaded.reduce((sum, { entries }) => sum + entries, 0);
   const renew = isPlatform(engineVersion) && !isPlatform(manifest.engine.version) ? withPlatformDates : undefined;
   const meter = new ProgressMeter("restoring", total, onProgress);
-  const target = { members: cluster.access.members.length, mostQuorum };
+  const target = { members: request.size ?? cluster.access.members.length, mostQuorum };
   const options = { generation, streams, target, renew, signal, meter };
   await (exported ? requireNoJobs(cluster) : requireOnlyArchivedJobs(cluster, options));
   // Register the schemas before writing any value that needs them.

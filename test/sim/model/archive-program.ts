@@ -417,10 +417,13 @@ export function executionRecordsIn({ files }: StoredGeneration): Records {
   return (files.get(executionRecordsMap)?.value ?? {}) as Records;
 }
 
-function withAdaptedQuorums(generation: StoredGeneration, { members, mostQuorum }: RestoreTask): StoredGeneration {
+function withAdaptedQuorums(
+  generation: StoredGeneration,
+  { size, members, mostQuorum }: RestoreTask,
+): StoredGeneration {
   const archived = generation.files.get(executionRecordsMap);
   if (!archived) return generation;
-  const target = { members: members.length, mostQuorum };
+  const target = { members: size ?? members.length, mostQuorum };
   const records = Object.entries(archived.value as Readonly<Record<string, Job>>);
   const value = Object.fromEntries(
     records.map(([id, job]) => [id, { ...job, quorum: quorumAfterRestore(job.quorum, target) }]),

@@ -51,7 +51,7 @@ describe("the arguments of the archive Job", () => {
     };
     const [subcommand, ...rest] = jobArguments(task);
     expect(subcommand).toBe("restore");
-    expect(parseTask("restore", rest)).toMatchObject({ kind: "restore", nonce, generation: 7, digest });
+    expect(parseTask("restore", rest)).toMatchObject({ kind: "restore", nonce, generation: 7, digest, size: 5 });
     expect(parseTask("restore", rest)).not.toHaveProperty("mostQuorum");
     const [check, ...read] = jobArguments({ ...task, kind: "check", members: [] });
     expect(check).toBe("check");

@@ -131,6 +131,13 @@ describe("a restore", () => {
     );
   });
 
+  test("raises the quorum of protected jobs to a majority that counts the absent members", async () => {
+    const cluster = new FakeCluster("new");
+    await restoreCluster(cluster, archive, { size: 7 });
+    const records = [...cluster.map("__jet.executionRecords").values()];
+    expect(records.map(({ value }) => readExecutionRecord(value).quorumSize).sort()).toEqual([0, 4]);
+  });
+
   test("lowers job quorums to the maximum that the user accepted, and changes nothing else", async () => {
     const quorums = async (maxQuorum: number | undefined) => {
       const cluster = new FakeCluster("new");

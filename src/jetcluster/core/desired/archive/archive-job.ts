@@ -170,6 +170,7 @@ function taskArguments(context: DesiredContext, task: ArchiveTask): string[] {
       ...common,
       ...archiveArguments,
       ...quorumArguments,
+      ...(task.kind === "restore" && task.size > task.members.length ? [`--size=${task.size}`] : []),
       ...skipArguments,
       ...(task.isHeld ? ["--begin=OnRequest"] : []),
       ...(task.asSnapshots ? ["--jobs=AsSnapshots"] : []),

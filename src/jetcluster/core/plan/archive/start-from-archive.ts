@@ -254,7 +254,8 @@ function withJobs(context: ClusterContext, { result }: ArchiveJobFacts, archive:
   // Sort jobs with auto-scaling first. `noJobResumedYet` checks only the first job, and a suspended job without
   // auto-scaling does not show whether it was resumed earlier.
   const listed = unfinishedJobs(context)
-    .map((job) => ({ ...job, quorum: job.quorum ?? 0 }))
+    // The restore may have raised a quorum, but the next restore starts from the one in the backup.
+    .map((job) => ({ ...job, quorum: Math.min(job.quorum ?? 0, live.quorum) }))
     .sort((a, b) => Number(b.autoScaling === true) - Number(a.autoScaling === true));
   const { rested } = result;
   const ran = rested ? listed.map(({ id }) => id).filter((id) => !rested.includes(id)) : (result.ran ?? []);

@@ -49,15 +49,15 @@ function withoutProtection(jobs: readonly JobFacts[]): string | undefined {
   );
 }
 
-/** Earlier releases restored jobs into a larger cluster with their old quorum. The engine raises it when a member joins. */
-function withLowQuorum({ context, cluster, ledger, live }: Assessment): string | undefined {
+/** Finds jobs that were submitted while members were missing, or that an earlier release restored into a larger cluster. */
+function withLowQuorum({ context, cluster, ledger }: Assessment): string | undefined {
   // The members that a scale-up adds count only at its end, because the engine raises the quorums a moment after each join.
-  const size = Math.min(live, ledger?.formedSize ?? 0);
+  const size = Math.min(context.replicas, ledger?.formedSize ?? 0);
   const jobs = jobsWithoutDryRuns(context).filter(({ quorum = 0 }) => quorum > 0 && quorum < majorityOf(size));
   if (jobs.length === 0) return undefined;
   const { name, namespace } = cluster.metadata;
   return (
     `The quorum of these jobs is not a majority of the ${size} members, so both sides of a split could run them: ${formatNames(jobs)}. ` +
-    `To raise it, restart the members (kubectl jet restart ${name} -n ${namespace}).`
+    `It rises when a member joins, so bring back any missing member, or restart the members (kubectl jet restart ${name} -n ${namespace}).`
   );
 }

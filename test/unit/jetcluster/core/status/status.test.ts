@@ -234,6 +234,19 @@ describe("conditions", () => {
       "a quorum that a scale-up is about to raise",
       { size: 5, ledger: { formedSize: 3 }, jobs: [{ id: "a", protected: true, quorum: 2 }] },
     ],
+    [
+      "JobsProtected",
+      "False JobsUnprotected",
+      "a quorum that both sides of a split meet",
+      {
+        size: 5,
+        subclusters: [
+          [0, 1, 2],
+          [3, 4],
+        ],
+        jobs: [{ id: "a", protected: true, quorum: 2 }],
+      },
+    ],
     ["JobsHealthy", "Unknown JobsUnknown", "running jobs on one side of a split", { ...split, jobs: [{ id: "a" }] }],
     ["SingleView", "Unknown MembersUnknown", "a silent member that the others see", silent],
     [

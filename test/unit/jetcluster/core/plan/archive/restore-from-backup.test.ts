@@ -55,6 +55,11 @@ test("recognizes a backup even if an earlier release without backups has rewritt
   expect(ledger).toMatchObject({ operation: { step: "Loaded", jobs: [{ id: "r" }] }, archive: { live: { jobs: 2 } } });
 });
 
+test("records the backup's own quorum although the restore has raised it, so that a smaller cluster can restore it again", () => {
+  const ledger = ledgerAfter(restored({ ...backup, live: { jobs: 2, quorum: 1 } }, { rested: [] }));
+  expect(ledger?.archive?.jobs).toMatchObject([{ quorum: 1 }, { quorum: 1 }]);
+});
+
 test("a job that was waiting after a member loss during the backup is still waiting after the restore", () => {
   const waiting = [{ id: "s", name: "s", by: "MemberLoss" as const, size: 3, snapshots: ["7@1"] }];
   const fixed = { ...jobs[1], autoScaling: false, snapshot: { id: 7, startedAt: 1, endedAt: 2 } };
