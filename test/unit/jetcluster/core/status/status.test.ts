@@ -232,7 +232,7 @@ describe("conditions", () => {
       "JobsProtected",
       "True AllProtected",
       "a quorum that a scale-up is about to raise",
-      { size: 5, ledger: { formedSize: 3 }, jobs: [{ id: "a", protected: true, quorum: 2 }] },
+      { size: 5, ledger: formedLedger(5, { formedSize: 3 }), jobs: [{ id: "a", protected: true, quorum: 2 }] },
     ],
     [
       "JobsProtected",
