@@ -96,6 +96,8 @@ describe.each(testedEngines)("an archive of %s", (version) => {
     await cluster.apply({ ...spec(5, false), losslessRestart: { mode: "Disabled" } });
     const { status } = await cluster.ready(5);
     expect(status?.jobs?.map((job) => job.status)).toEqual(["RUNNING", "RUNNING"]);
+    // With the quorum of three members, both sides of a 3 | 2 split would run the job.
+    expect(status?.jobs?.find(({ name }) => name === "guarded")?.quorum).toBe(3);
     await expectJobProgress();
   });
 
