@@ -79,5 +79,6 @@ test("removes the series with the job", async () => {
   await job.remove();
   const remaining = async () => (Object.keys(await jobMetrics()).length === 0 ? true : undefined);
   await until("the series to disappear", remaining, { timeoutMillis: 60_000 });
-  expect((await cluster.read()).status?.load).toEqual({ jobs: [] });
+  // Server-side apply removes a list together with its last item, so only the operator's next write stores the empty list.
+  await expect.poll(async () => (await cluster.read()).status?.load, { timeout: 30_000 }).toEqual({ jobs: [] });
 });
