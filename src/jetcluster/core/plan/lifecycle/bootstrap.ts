@@ -16,6 +16,7 @@ import type { ClusterContext, LedgerContext } from "../../model/cluster-context.
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { currentIdentity } from "../../model/membership/current-cluster-identity.ts";
 import { observationTime } from "../../model/observation.ts";
+import { anyPodStuck } from "../../model/pods/find-stuck-and-non-member-pods.ts";
 import { type RecoveredState, recoverState } from "../../model/reconstruct-lost-ledger.ts";
 import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { consumeExistingAcceptance, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
@@ -124,7 +125,8 @@ export function continueBootstrap(context: LedgerContext, operation: FormOperati
   if (!blocker) return finishBootstrap(context, operation);
   const wanted = desiredReplicas(context.cluster.spec);
   const { replicas } = context;
-  if (neverFormed && wanted > 0 && wanted !== operation.to) {
+  const mayResize = wanted > operation.to || (wanted < operation.to && mayDropPods(context));
+  if (neverFormed && wanted > 0 && mayResize) {
     const next = resizeBootstrap(context.ledger, wanted, observationTime(context));
     return planEffect(
       context,
@@ -133,6 +135,14 @@ export function continueBootstrap(context: LedgerContext, operation: FormOperati
     );
   }
   return waitOrBlocked(blocker);
+}
+
+/**
+ * Members with volumes record each other as soon as they connect, and after a restart they wait for all of those. Such a
+ * bootstrap therefore finishes at its size, unless a pod that cannot run prevents that.
+ */
+function mayDropPods(context: LedgerContext): boolean {
+  return !keepsStateOnMemberVolumes(context) || anyPodStuck(context);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { annotation } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { annotation, finalizer } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { currentOperation } from "../../../../../src/jetcluster/core/ledger/convert-legacy-operation.ts";
 import { reopenLedger } from "../../../../../src/jetcluster/core/ledger/rebuild-transitions.ts";
 import { openLedger, resizeBootstrap } from "../../../../../src/jetcluster/core/ledger/transitions.ts";
@@ -12,6 +12,12 @@ const at = "2026-01-01T11:00:00.000Z";
 const forming = (size: number) => openLedger({ uid: clusterUid, version: "5.7.0", size, at });
 const scalingUp = beginLegacyScaleUp(formedLedger(3), { from: 3, to: 5 }, at);
 const revertingScaleUp = revertLegacyScaleUp(scalingUp, 4, at);
+const formingWithVolumes: Case = {
+  size: 5,
+  ledger: forming(5),
+  metadata: { finalizers: [finalizer] },
+  spec: { replicas: 3, losslessRestart: { mode: "HotRestart" } },
+};
 const stamp = { uid: clusterUid, epoch: 17, clusterName: "orders", version: "5.5.0", quorumBase: 7, formedSize: 5 };
 
 /**
@@ -108,6 +114,16 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "adopts a smaller size but keeps Q until that size is observed",
       { size: 5, ledger: forming(5), pods: [0], spec: { replicas: 3 } },
+      "Scale 5→3 Form Q5",
+    ],
+    [
+      "keeps its size while members with volumes start, because they may wait for a surplus one",
+      { ...formingWithVolumes, pods: [4] },
+      "wait PodsNotReady",
+    ],
+    [
+      "adopts a smaller size if a member with a volume cannot run",
+      { ...formingWithVolumes, ...neverJoined(3, 4) },
       "Scale 5→3 Form Q5",
     ],
     [
