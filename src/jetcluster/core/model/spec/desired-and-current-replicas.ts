@@ -5,10 +5,10 @@ import { observedLedger } from "../observed-ledger.ts";
 
 /**
  * Returns the number of members that should exist now. If the StatefulSet was deleted without its pods, the orphaned
- * pods count.
+ * pod with the highest ordinal decides, because a smaller StatefulSet would remove it.
  */
 export function currentClusterSize({ statefulSet, pods }: Pick<Observation, "statefulSet" | "pods">): number {
-  return statefulSet?.replicas ?? pods.filter(({ terminating }) => !terminating).length;
+  return statefulSet?.replicas ?? Math.max(0, ...pods.filter((pod) => !pod.terminating).map((pod) => pod.ordinal + 1));
 }
 
 /**

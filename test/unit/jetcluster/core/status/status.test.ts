@@ -602,3 +602,10 @@ test("recreates a deleted StatefulSet at its former size although an orphaned po
   const status = statusAt({ ...orphans, status: statusAt({ size: 3 }) });
   expect(plan(observe({ ...orphans, status }))).toMatchObject({ effect: { kind: "CreateStatefulSet", replicas: 3 } });
 });
+
+test("recreates the StatefulSet of a predecessor at its former size while its pods terminate one after another", () => {
+  const terminating = { terminating: true };
+  const status = statusAt({ pods: [0, 1, 2], pod: { 0: terminating } });
+  const step = plan(observe({ pods: [0, 1, 2], pod: { 0: terminating, 1: terminating, 2: terminating }, status }));
+  expect(step).toMatchObject({ effect: { kind: "CreateStatefulSet", replicas: 3 } });
+});
