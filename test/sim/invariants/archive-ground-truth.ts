@@ -254,12 +254,13 @@ export function opensGate({ object }: Commit): boolean {
 
 /**
  * True if the stop proceeds without waiting for a stuck job, while all other jobs are suspended. A stuck job neither runs
- * nor suspends, because it is blocked or lacks its quorum.
+ * nor suspends, because it is blocked, hangs or lacks its quorum.
  */
 export function isSavingWithStuckJob(ledger: World["ledger"], { state, jobs, members }: Subcluster): boolean {
   const { kind, step } = ledger?.operation ?? {};
   const lacksQuorum = ({ status, quorum }: Job) => status === "NOT_RUNNING" && quorum > members.length;
-  const others = jobs.all().filter((job) => !job.blocked && !lacksQuorum(job));
+  const hangs = ({ status, endsAtStart }: Job) => status === "COMPLETING" && endsAtStart;
+  const others = jobs.all().filter((job) => !job.blocked && !hangs(job) && !lacksQuorum(job));
   const rest = others.length < jobs.all().length && others.every(({ status }) => status === "SUSPENDED");
   return state === "NO_MIGRATION" && kind === "Stop" && step === "Saving" && rest;
 }

@@ -185,7 +185,10 @@ export class Engine {
   /** The new master takes a while to process the jobs (about 6 s was observed on real engines). */
   #newMaster(subcluster: Subcluster, members: number): void {
     subcluster.emptyUntil = this.timeline.now + this.random.between(100, 400);
-    if (subcluster.jobs.masterGone().length === 0) return;
+    if (subcluster.jobs.masterGone().length > 0) this.#suspendOrphansSoon(subcluster, members);
+  }
+
+  #suspendOrphansSoon(subcluster: Subcluster, members: number): void {
     this.timeline.after(this.random.between(500, 6_000), () => subcluster.jobs.suspendOrphans(members));
   }
 
@@ -276,6 +279,7 @@ export class Engine {
       if (isClosedToNewMembers(part)) for (const uuid of [...rest, ...subcluster.missing]) part.missing.add(uuid);
       this.#dropCopies(part, rest, "split");
       part.jobs.interrupted("lost", subcluster.members.length);
+      if (part.jobs.all().some(({ orphaned }) => orphaned)) this.#suspendOrphansSoon(part, subcluster.members.length);
       this.publish(part);
       this.move(part);
     }
