@@ -8,7 +8,7 @@ import type { Archive } from "../ledger/archive-record-schema.ts";
 import type { SuspendedJob, WaitingJob } from "../ledger/job-record-schemas.ts";
 import type { ClaimRecord } from "../ledger/pvc-recovery-annotation.ts";
 import type { Observation } from "./observation.ts";
-import { desiredReplicas } from "./spec/desired-and-current-replicas.ts";
+import { desiredReplicas, sizeToKeepPods } from "./spec/desired-and-current-replicas.ts";
 
 /** What can be recovered about a cluster whose ledger is lost. */
 export interface RecoveredState {
@@ -117,7 +117,6 @@ function sizeForFreshRestore(observation: Observation): number {
  * the deletion, and the quorum base afterwards.
  */
 function lastKnownSize({ statefulSet, pods, cluster }: Observation): number {
-  const living = pods.filter((pod) => !pod.terminating).map((pod) => pod.ordinal + 1);
-  const size = Math.max(statefulSet?.replicas ?? 0, ...living);
+  const size = Math.max(statefulSet?.replicas ?? 0, sizeToKeepPods(pods));
   return statefulSet && size > 0 ? size : Math.max(size, cluster.status?.replicas || cluster.status?.quorum?.base || 0);
 }

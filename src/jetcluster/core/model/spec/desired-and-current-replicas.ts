@@ -5,10 +5,15 @@ import { observedLedger } from "../observed-ledger.ts";
 
 /**
  * Returns the number of members that should exist now. If the StatefulSet was deleted without its pods, the orphaned
- * pod with the highest ordinal decides, because a smaller StatefulSet would remove it.
+ * pods decide.
  */
 export function currentClusterSize({ statefulSet, pods }: Pick<Observation, "statefulSet" | "pods">): number {
-  return statefulSet?.replicas ?? Math.max(0, ...pods.filter((pod) => !pod.terminating).map((pod) => pod.ordinal + 1));
+  return statefulSet?.replicas ?? sizeToKeepPods(pods);
+}
+
+/** Returns the size of the smallest StatefulSet that keeps every pod that is not terminating. */
+export function sizeToKeepPods(pods: Observation["pods"]): number {
+  return Math.max(0, ...pods.filter((pod) => !pod.terminating).map((pod) => pod.ordinal + 1));
 }
 
 /**

@@ -114,7 +114,7 @@ function recreateStopped(context: ClusterContext, recovered: RecoveredState, sta
 
 /**
  * Waits for the first view (the member list that a member reports) that contains all members. Clients are blocked until
- * then, so the size can still change in both directions. Once that view exists, it is recorded first, whatever the spec
+ * then, so the size can usually change in one step. Once that view exists, it is recorded first, whatever the spec
  * says by now. From then on, members leave one at a time.
  */
 export function continueBootstrap(context: LedgerContext, operation: FormOperation): Step {
