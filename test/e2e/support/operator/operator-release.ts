@@ -7,6 +7,7 @@ import { until } from "../../../cluster/run.ts";
 import { ensureImage } from "../../../images/images.ts";
 import { waitForApi } from "../../../integration/api/served.ts";
 import { type Manifest, parseManifests } from "../../../unit/chart/manifests.ts";
+import { type EnginePod, signalMembers } from "../members/member-processes.ts";
 import { type RunningOperator, runningOperator } from "./running-operator.ts";
 
 export interface ReleaseOptions {
@@ -197,9 +198,15 @@ async function removeNamespace(name: string): Promise<void> {
 
 /** Deletes the pods with a short grace period, because the members do not need to hand over their data. */
 async function killPods(api: KubeApi, namespacePath: string): Promise<void> {
-  const { items } = (await api.request("GET", `${namespacePath}/pods`)) as { items: { metadata: { name: string } }[] };
-  for (const { metadata } of items) {
-    await succeedsUnlessMissing(api.request("DELETE", `${namespacePath}/pods/${metadata.name}?gracePeriodSeconds=1`));
+  const { items } = (await api.request("GET", `${namespacePath}/pods`)) as {
+    items: (EnginePod & { metadata: { name: string } })[];
+  };
+  for (const pod of items) {
+    const path = `${namespacePath}/pods/${pod.metadata.name}`;
+    await succeedsUnlessMissing(api.request("DELETE", `${path}?gracePeriodSeconds=1`));
+    // The kubelet keeps the grace period with which it began to stop a container. A member with a blocked job uses all
+    // of it.
+    signalMembers([pod], "SIGKILL");
   }
 }
 
