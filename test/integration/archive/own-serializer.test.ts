@@ -38,11 +38,11 @@ beforeAll(async () => {
   const { jar, classPath } = await sampleClasses(options.version);
   cluster = await startCluster({ ...options, classPath });
   await createJobControl(cluster).safe(1);
-  const settings = `name=guarded map=out protected=true rate=200 keys=${keys} snapshotMillis=500`;
+  const settings = `name=guarded map=counts protected=true rate=200 keys=${keys} snapshotMillis=500`;
   await cluster.members[0]!.command(`sample ${jar} true ${settings}`);
   await cluster.members[0]!.command("submit plain NONE false true 500 10 1");
   await eventually(
-    () => readSampleCounts(cluster, "out"),
+    () => readSampleCounts(cluster, "counts"),
     (all) => all.size === keys,
   );
 });
@@ -75,7 +75,7 @@ test("saves the jobs, and the stateful job resumes from its state", async () => 
   const { ended, ready } = await startArchiveProgram("save", cluster, places, ["--uid=u", "--size=1", "--keep=2"]);
   await expect.poll(ready, { timeout: 60_000 }).toBe(true);
   for (const name of ["guarded", "plain"]) await jobs.suspend(name);
-  const before: ReadonlyMap<string, SampleCount> = await readSampleCounts(cluster, "out");
+  const before: ReadonlyMap<string, SampleCount> = await readSampleCounts(cluster, "counts");
   await jobs.changeState("PASSIVE");
   expect(await ended, readFileSync(places.terminationMessagePath, "utf8")).toBe(0);
   const { digest } = JSON.parse(readFileSync(places.terminationMessagePath, "utf8"));
@@ -84,7 +84,7 @@ test("saves the jobs, and the stateful job resumes from its state", async () => 
   const restore = await startArchiveProgram("restore", cluster, places, ["--generation=1", `--digest=${digest}`]);
   expect(await restore.ended).toBe(0);
   await createJobControl(cluster).resume("guarded");
-  for (const [key, { origin, right }] of await waitForHigherCounts(cluster, "out", before)) {
+  for (const [key, { origin, right }] of await waitForHigherCounts(cluster, "counts", before)) {
     expect({ key, origin, right }).toEqual({ key, origin: before.get(key)?.origin, right: true });
   }
 });

@@ -34,7 +34,8 @@ describe.each(enginesToTest())("on two members of %s that compress objects and e
     await new Promise((resolve) => setTimeout(resolve, 2_500));
     expect(knownValue(await deployer.preparation(rig.target, key, signal))).toBeDefined();
     const backups = await Promise.all(rig.cluster.members.map((member) => member.command(`backups ${stagingMap}`)));
-    expect(Number(backups[0]) + Number(backups[1])).toBe(4);
+    // These are the upload's job ID, three parts and the report.
+    expect(Number(backups[0]) + Number(backups[1])).toBe(5);
     expect(await rig.command(`view ${stagingMap} ${key}`)).toMatch(/^3600 0 /);
   });
 
