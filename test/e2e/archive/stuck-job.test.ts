@@ -1,7 +1,8 @@
-import { afterAll, beforeAll, expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import type { JetCluster, JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
 import { clusterHost } from "../../cluster/cluster.ts";
 import { until } from "../../cluster/run.ts";
+import { userShell } from "../../integration/cli/user-shell.ts";
 import { archiveModeSpec, cleanCluster, nextReader, removeWithVolumes } from "../support/archive/archived-clusters.ts";
 import type { EngineClient } from "../support/clients/clients.ts";
 import { waitForProgressSince } from "../support/jobs/counting-job.ts";
@@ -21,8 +22,8 @@ const version = testedEngines[0]!;
 const labels = { "jet-e2e/client": "yes" };
 const keys = 10;
 const blockAt = 1_500;
-/** At the latest, a member with a blocked stage exits at the end of its pod's grace period, after eleven minutes. */
-const terminationMillis = 900_000;
+/** This is shorter than the pod's grace period, so that the kubelet is never what ends a member with a blocked stage. */
+const terminationMillis = 480_000;
 const address = `shop.${namespace}.svc.cluster.local:5701`;
 const target = { namespace, version, clusterName: "shop", address, labels };
 const spec = (suspend: boolean): JetClusterSpecInput => ({
@@ -72,6 +73,17 @@ async function submitBlockingJob(name: string): Promise<JobProgress> {
   );
 }
 
+/** Jet 4 waits for a blocked stage without a limit, so this runs the command that the status offers. */
+async function endHungMember(): Promise<void> {
+  if (!version.startsWith("4.")) return;
+  const offered = ({ status }: JetCluster) => status?.blockedBy?.find(({ check }) => check === "PodsLeaving")?.command;
+  const saved = await cluster.waitFor("a command", (now) => offered(now) !== undefined, terminationMillis);
+  const shell = userShell(clusterHost.kubeconfigPath);
+  onTestFinished(() => shell.end());
+  // The container may end before the command has returned.
+  await shell.run(`${offered(saved)} || true`);
+}
+
 test("stops a cluster with a job that never completes its final snapshot, and resumes both jobs", {
   timeout: 1_800_000,
 }, async () => {
@@ -82,6 +94,7 @@ test("stops a cluster with a job that never completes its final snapshot, and re
   const stuck = await submitBlockingJob("stuck");
   healthyProgress = await counted("works", 200);
   await cluster.apply(spec(true));
+  await endHungMember();
   const { status } = await cluster.waitFor(
     "stopped",
     (now) => condition(now, "Suspended")?.status === "True" && now.status?.lastOperation?.kind === "Stop",
@@ -102,7 +115,7 @@ test("stops a cluster with a job that never completes its final snapshot, and re
 test("resumes the jobs when a cluster with a stuck job is deleted and recreated", { timeout: 1_800_000 }, async () => {
   const again = await submitBlockingJob("again");
   healthyProgress = await counted("works", 200);
-  await cluster.remove(terminationMillis);
+  await Promise.all([cluster.remove(terminationMillis), endHungMember()]);
   await cluster.apply(spec(false));
   await cluster.ready(1);
   await connect();

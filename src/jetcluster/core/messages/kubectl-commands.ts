@@ -1,5 +1,6 @@
 /** Builds the kubectl commands that status messages suggest to the user. */
 
+import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { annotation, childNames, engineContainerName } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 
 interface Ref {
@@ -70,6 +71,20 @@ export function logCommand({ namespace, name }: Ref, container: string): string 
 /** The command runs one of the engine's tools in the member's container. */
 export function execCommand({ namespace, name }: Ref, command: string): string {
   return `kubectl exec -n ${namespace} ${name} -c ${engineContainerName} -- ${command}`;
+}
+
+/** The engine's images have no `jcmd` or `pkill`, and Java is not their first process. */
+export function signalJavaCommand(pod: Ref, signal: 3 | 9): string {
+  return execCommand(pod, `sh -c 'kill -${signal} $(grep -lx java /proc/[0-9]*/comm | cut -d/ -f3)'`);
+}
+
+/**
+ * Ends the member of a terminating pod. A second deletion does not, because the kubelet keeps the first grace period.
+ * @returns undefined if the container also sees the processes of other pods
+ */
+export function killMemberCommand({ metadata, spec }: JetCluster, pod: string): string | undefined {
+  if (spec.podTemplate?.spec?.["hostPID"] === true) return undefined;
+  return signalJavaCommand({ namespace: metadata.namespace, name: pod }, 9);
 }
 
 /**

@@ -1,9 +1,9 @@
 /** Finds out why a job that the engine reports as RUNNING makes no progress. The planner has nothing to do about it. */
 
 import { statusLimit } from "../../../api/common/validation-limits.ts";
-import { engineContainerName } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { minBlockedMillis } from "../../../hazelcast/blocked-jobs.ts";
 import { snapshotAllowanceMillis } from "../../../hazelcast/overdue-snapshots.ts";
+import { signalJavaCommand } from "../../../jetcluster/core/messages/kubectl-commands.ts";
 import { withoutSecrets } from "../../../lib/mask-secrets.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import { toApiTimestamp, truncateText } from "../../../lib/truncate-text-and-format-time.ts";
@@ -88,9 +88,6 @@ function stuckSince({ flow, now }: JobObservation, reported: Blockage | undefine
   return flow.stuckMillis >= maxStuckMillis ? toApiTimestamp(now - flow.stuckMillis) : undefined;
 }
 
-/** The engine's images have no `jcmd`, and Java is not their first process. */
-const threadDumpCommand = "sh -c 'kill -3 $(grep -lx java /proc/[0-9]*/comm | cut -d/ -f3)'";
-
 export function progressBlocker(inputs: ProgressInputs, blockage: Blockage | undefined): JobBlocker | undefined {
   const { observation, owned } = inputs;
   if (owned?.status !== "RUNNING" && owned?.status !== "COMPLETING") return undefined;
@@ -102,7 +99,7 @@ export function progressBlocker(inputs: ProgressInputs, blockage: Blockage | und
     "look in the log for a connector that retries, or in the system that it calls for a lock or an outage; " +
     "the job continues once that is repaired. After a change of a Secret, restart the JetJob. " +
     "A stage that loops also blocks other jobs; to see its stack in a member's log, run this for each pod: " +
-    `kubectl exec -n ${namespace} ${observation.jetJob.spec.cluster}-0 -c ${engineContainerName} -- ${threadDumpCommand}`;
+    signalJavaCommand({ namespace, name: `${observation.jetJob.spec.cluster}-0` }, 3);
   if (owned.details?.takesSnapshots === false) {
     const observed = `the stage "${stage}" has taken none of its waiting items since ${since}`;
     return { check: "StageBlocked", observed, needed: "a stage that processes its input", remedy, command };

@@ -9,7 +9,13 @@ import { maxHeapShare } from "../../../../hazelcast/heap-capacity.ts";
 import { terminationGraceSeconds } from "../../desired/member-timeouts.ts";
 import { explainTermination } from "../../messages/explain-container-termination.ts";
 import { explainStuckMigration } from "../../messages/explain-stuck-migration.ts";
-import { describeCommand, logCommand, type PodRef, retryPodCreationCommand } from "../../messages/kubectl-commands.ts";
+import {
+  describeCommand,
+  killMemberCommand,
+  logCommand,
+  type PodRef,
+  retryPodCreationCommand,
+} from "../../messages/kubectl-commands.ts";
 import { remedyCommandFor, remedyFor } from "../../messages/kubernetes-error-remedies.ts";
 import type { ClusterContext } from "../cluster-context.ts";
 import type { Observation } from "../observation.ts";
@@ -137,10 +143,13 @@ function explainFullHeap(pod: PodFacts, { memory, now, cluster }: Observation): 
   const heap = memory?.usage?.members.find(({ name }) => name === pod.name);
   if (!heap || mayBeStarting(pod, now) || heap.usedBytes < heap.heapBytes * maxHeapShare) return undefined;
   const ref = { namespace: cluster.metadata.namespace, name: pod.name, cluster: cluster.metadata.name };
+  const kill = killMemberCommand(cluster, pod.name);
+  const wayOut = pod.terminating
+    ? `wait until its grace period ends${kill ? `, or run ${kill}` : ""}`
+    : "delete its pod with --grace-period=1";
   return {
     observed: `${pod.terminating ? "terminating" : "not ready"}, and its heap was nearly full when it was last measured`,
-    remedy:
-      "if its log shows an OutOfMemoryError, it is unlikely to recover: delete its pod with --grace-period=1, which loses whatever no other member holds",
+    remedy: `if its log shows an OutOfMemoryError, it is unlikely to recover, and whatever no other member holds is lost: ${wayOut}`,
     command: logCommand(ref, engineContainerName),
   };
 }

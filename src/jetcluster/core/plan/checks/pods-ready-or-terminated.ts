@@ -164,6 +164,7 @@ function terminationOverdue(pods: readonly PreviousPod[], namespace: string): Bl
     needed: "these pods fully terminated",
     remedy:
       "check the node first. If it is Ready, look at the pod's finalizers and events and at the kubelet's log. " +
+      "If the pod was deleted twice, the kubelet keeps the first grace period. " +
       "Only if it is powered off, mark it as out of service, which removes all its pods",
     command: names[0] && nodeStatusCommand({ namespace, name: names[0] }),
   };

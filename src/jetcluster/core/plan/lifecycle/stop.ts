@@ -6,6 +6,7 @@ import {
 import { terminationGraceSeconds } from "../../desired/member-timeouts.ts";
 import type { StopOperation, StopReason } from "../../ledger/operation.ts";
 import { beginStop, finishStop } from "../../ledger/stop-transitions.ts";
+import { killMemberCommand } from "../../messages/kubectl-commands.ts";
 import { findArchiveJob } from "../../model/archive/find-archive-job.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
@@ -130,14 +131,14 @@ function awaitTermination(context: LedgerContext, operation: StopOperation): Ste
   return planEffect(context, effect, "every member has stopped");
 }
 
-/** The engine waits for the blocked stage of a stuck job, so a member without the agent runs until Kubernetes kills it. */
+/** A member of Jet 4, or one without the agent, waits for the blocked stage of a stuck job until Kubernetes kills it. */
 function slowTerminationRemedy(
-  { cluster }: ClusterContext,
+  { cluster, pods: [pod] }: ClusterContext,
   { busy = [] }: StopOperation,
-): Pick<Blocker, "remedy"> | undefined {
+): Pick<Blocker, "remedy" | "command"> | undefined {
   if (busy.length === 0) return undefined;
   const minutes = Math.ceil(terminationGraceSeconds(cluster.spec) / 60);
-  return {
-    remedy: `wait: everything is saved; a member in which a job hangs is killed after ${minutes} minutes at the latest`,
-  };
+  const remedy = `wait: everything is saved; a member in which a job hangs is killed after ${minutes} minutes at the latest`;
+  const command = pod && killMemberCommand(cluster, pod.name);
+  return command ? { remedy: `${remedy}, or at once with the command`, command } : { remedy };
 }

@@ -317,13 +317,19 @@ describe("the status", () => {
     expect(blocker?.remedy).toContain("members that no longer exist");
   });
 
-  test.each([{ ready: false }, { terminating: true }])(
-    "does not advise waiting for a member with a full heap and %o",
-    (pod) => {
-      const [blocker] = statusOf(filled(3, 0.97, { pod: { 1: pod } })).blockedBy ?? [];
-      expect(blocker?.remedy).toContain("OutOfMemoryError");
-    },
-  );
+  test.each([
+    [{ ready: false }, /OutOfMemoryError.*--grace-period=1$/],
+    [{ terminating: true }, /OutOfMemoryError.*kubectl exec .* orders-1 .*kill -9/],
+  ])("says how to end a member with a full heap and %o", (pod, advice) => {
+    const [blocker] = statusOf(filled(3, 0.97, { pod: { 1: pod } })).blockedBy ?? [];
+    expect(blocker?.remedy).toMatch(advice);
+  });
+
+  test("offers no kill command that could reach the members of other pods", () => {
+    const spec = { podTemplate: { spec: { hostPID: true } } };
+    const [blocker] = statusOf(filled(3, 0.97, { spec, pod: { 1: { terminating: true } } })).blockedBy ?? [];
+    expect(blocker?.remedy).toMatch(/OutOfMemoryError.*grace period ends$/);
+  });
 
   test("gives each member's heap to the plugin and the metrics", () => {
     const observation = filled(3, 0.42);
