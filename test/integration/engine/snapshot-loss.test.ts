@@ -111,7 +111,8 @@ const largeStateCases = engines.flatMap((version) => {
 
 describe.each(largeStateCases)("$version with one member and $megabytes MB of state", ({ version, megabytes }) => {
   test("silently loses snapshot entries, and the snapshot check reports how many", async () => {
-    const losses = await measureSnapshotLosses(version, { megabytes, intervalMillis: 6_000 }, 10, (lost) => lost > 0);
+    // The loss is a race, which ten snapshots in a row can miss on a busy machine.
+    const losses = await measureSnapshotLosses(version, { megabytes, intervalMillis: 6_000 }, 40, (lost) => lost > 0);
     expect(losses.at(-1)).toBeGreaterThan(0);
     expect(Math.min(...losses)).toBeGreaterThanOrEqual(0);
   }, 900_000);
