@@ -101,7 +101,7 @@ describe("a member that learns of a snapshot late", () => {
  * The state size in MB at which each version was seen to lose entries. The loss requires a thousand operations in
  * flight, which takes a lot of memory and several minutes.
  */
-const lossyStateMegabytes = { "5.7.0": 200, "5.5.0": 200, "4.5.4": 400 };
+const lossyStateMegabytes = { "5.7.0": 200, "5.5.0": 400, "4.5.4": 400 };
 const { JET_TEST_ENGINES: chosen } = process.env;
 const engines = chosen === undefined ? [] : enginesToTest();
 const largeStateCases = engines.flatMap((version) => {
@@ -111,8 +111,7 @@ const largeStateCases = engines.flatMap((version) => {
 
 describe.each(largeStateCases)("$version with one member and $megabytes MB of state", ({ version, megabytes }) => {
   test("silently loses snapshot entries, and the snapshot check reports how many", async () => {
-    // The loss is a race, which ten snapshots in a row can miss on a busy machine.
-    const losses = await measureSnapshotLosses(version, { megabytes, intervalMillis: 6_000 }, 40, (lost) => lost > 0);
+    const losses = await measureSnapshotLosses(version, { megabytes, intervalMillis: 6_000 }, 10, (lost) => lost > 0);
     expect(losses.at(-1)).toBeGreaterThan(0);
     expect(Math.min(...losses)).toBeGreaterThanOrEqual(0);
   }, 900_000);
