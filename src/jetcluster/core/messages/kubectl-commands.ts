@@ -73,7 +73,7 @@ export function execCommand({ namespace, name }: Ref, command: string): string {
   return `kubectl exec -n ${namespace} ${name} -c ${engineContainerName} -- ${command}`;
 }
 
-/** The engine's images have no `jcmd` or `pkill`, and Java is not their first process. */
+/** The engine's images have no `jcmd`, and Java is not their first process. */
 export function signalJavaCommand(pod: Ref, signal: 3 | 9): string {
   return execCommand(pod, `sh -c 'kill -${signal} $(grep -lx java /proc/[0-9]*/comm | cut -d/ -f3)'`);
 }

@@ -138,18 +138,20 @@ function explainLingeringProcess(
 
 const usualLeaveMillis = 60_000;
 
+export function howToEndHungMember(pod: PodFacts, cluster: Observation["cluster"]): string {
+  if (!pod.terminating) return "delete its pod with --grace-period=1";
+  const kill = killMemberCommand(cluster, pod.name);
+  return `wait until its grace period ends${kill ? `, or run ${kill}` : ""}`;
+}
+
 /** A member that has run out of heap can stay alive and unready indefinitely, and cannot shut down gracefully either. */
 function explainFullHeap(pod: PodFacts, { memory, now, cluster }: Observation): Omit<UnreadyPod, "pod"> | undefined {
   const heap = memory?.usage?.members.find(({ name }) => name === pod.name);
   if (!heap || mayBeStarting(pod, now) || heap.usedBytes < heap.heapBytes * maxHeapShare) return undefined;
   const ref = { namespace: cluster.metadata.namespace, name: pod.name, cluster: cluster.metadata.name };
-  const kill = killMemberCommand(cluster, pod.name);
-  const wayOut = pod.terminating
-    ? `wait until its grace period ends${kill ? `, or run ${kill}` : ""}`
-    : "delete its pod with --grace-period=1";
   return {
     observed: `${pod.terminating ? "terminating" : "not ready"}, and its heap was nearly full when it was last measured`,
-    remedy: `if its log shows an OutOfMemoryError, it is unlikely to recover, and whatever no other member holds is lost: ${wayOut}`,
+    remedy: `if its log shows an OutOfMemoryError, it is unlikely to recover, and whatever no other member holds is lost: ${howToEndHungMember(pod, cluster)}`,
     command: logCommand(ref, engineContainerName),
   };
 }

@@ -3,6 +3,7 @@ import { groupBy } from "../../../../lib/group-by.ts";
 import { sameJson } from "../../../../lib/same-json.ts";
 import { describeHeapNeed, moreMemoryRemedy } from "../../messages/explain-memory-shortage.ts";
 import { afterMemberLoss, fitsInHeap, heapSettings } from "../../model/memory/predict-heap-use.ts";
+import { howToEndHungMember } from "../../model/pods/explain-unready-pods.ts";
 import type { PodFacts } from "../../model/pods/pod-facts.ts";
 import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
 import { podSpecChanged } from "../../model/spec/stop-or-restart-needed.ts";
@@ -99,9 +100,11 @@ function heapsTooFull(assessment: Assessment): ConditionResult | undefined {
   const target = afterMemberLoss(usage);
   if (fitsInHeap(context, usage, target)) return undefined;
   const risk = target.absent === 0 ? "The heap is nearly full" : "The cluster may not survive the loss of a member";
-  const exhausted = context.pods.some((pod) => hasExhaustedHeap(assessment, pod))
+  const exhaustedPods = context.pods.filter((pod) => hasExhaustedHeap(assessment, pod));
+  const hung = exhaustedPods.find(({ terminating }) => terminating) ?? exhaustedPods[0];
+  const exhausted = hung
     ? " Check the members' logs for an OutOfMemoryError. A member that stays unresponsive after one " +
-      "cannot be saved: delete its pod with --grace-period=1, which loses whatever no other member holds."
+      `cannot be saved, and whatever no other member holds is lost. To end it, ${howToEndHungMember(hung, context.cluster)} and check StateLost.`
     : "";
   const evictions = offersEvictionDespiteMemory(assessment)
     ? ` Evictions are blocked. To allow them at the risk of losing data: ${acceptCommand(context, "lose-data")}`

@@ -325,6 +325,11 @@ describe("the status", () => {
     expect(blocker?.remedy).toMatch(advice);
   });
 
+  test("MemorySafe does not advise a second deletion of a terminating pod", () => {
+    const { conditions } = statusOf(filled(3, 0.99, { pod: { 1: { terminating: true } } }));
+    expect(conditions?.find(({ type }) => type === "MemorySafe")?.message).toMatch(/orders-1 .*kill -9/);
+  });
+
   test("offers no kill command that could reach the members of other pods", () => {
     const spec = { podTemplate: { spec: { hostPID: true } } };
     const [blocker] = statusOf(filled(3, 0.97, { spec, pod: { 1: { terminating: true } } })).blockedBy ?? [];
