@@ -5905,11 +5905,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
 spec:
   podSelector:
     matchLabels:
@@ -5936,11 +5936,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
 automountServiceAccountToken: false
 ---
 # Source: jet-operator/templates/rbac.yaml
@@ -5952,11 +5952,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
 rules:
   - apiGroups: [jet-operator.io]
     resources: [jetclusters]
@@ -6031,11 +6031,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -6054,11 +6054,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -6077,11 +6077,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -6100,11 +6100,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
 spec:
   type: ClusterIP
   selector:
@@ -6125,11 +6125,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
 spec:
   replicas: 1
   # The new pod waits on standby until the old one releases the Lease.
@@ -6150,8 +6150,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: jet-operator
         app.kubernetes.io/part-of: jet-operator
-        app.kubernetes.io/version: 0.3.0
-        helm.sh/chart: jet-operator-0.3.0
+        app.kubernetes.io/version: 0.4.0
+        helm.sh/chart: jet-operator-0.4.0
       annotations:
         kubectl.kubernetes.io/default-container: operator
     spec:
@@ -6167,7 +6167,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operator
-          image: registry.example.com/jet-operator:0.3.0
+          image: registry.example.com/jet-operator:0.4.0
           imagePullPolicy: IfNotPresent
           args:
             - --watch-namespaces=jet-operator
@@ -6182,7 +6182,7 @@ spec:
             - --log-level=info
             - --log-format=json
             - --workers=8
-            - --archive-image=registry.example.com/jet-operator:0.3.0
+            - --archive-image=registry.example.com/jet-operator:0.4.0
             - --archive-image-pull-policy=IfNotPresent
             - --hazelcast-image=docker.io/hazelcast/hazelcast
             - --hazelcast-enterprise-image=docker.io/hazelcast/hazelcast-enterprise

@@ -5905,11 +5905,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
 spec:
   podSelector:
     matchLabels:
@@ -5936,11 +5936,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
 automountServiceAccountToken: false
 ---
 # Source: jet-operator/templates/aggregate-roles.yaml
@@ -5952,11 +5952,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups: [jet-operator.io]
@@ -5980,11 +5980,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
@@ -6006,11 +6006,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
 rules:
   - apiGroups: [jet-operator.io]
     resources: [jetclusters]
@@ -6083,11 +6083,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -6107,11 +6107,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -6130,11 +6130,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -6153,11 +6153,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
 spec:
   type: ClusterIP
   selector:
@@ -6178,11 +6178,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
 spec:
   replicas: 1
   # The new pod waits on standby until the old one releases the Lease.
@@ -6203,8 +6203,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: jet-operator
         app.kubernetes.io/part-of: jet-operator
-        app.kubernetes.io/version: 0.3.0
-        helm.sh/chart: jet-operator-0.3.0
+        app.kubernetes.io/version: 0.4.0
+        helm.sh/chart: jet-operator-0.4.0
       annotations:
         kubectl.kubernetes.io/default-container: operator
     spec:
@@ -6220,7 +6220,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operator
-          image: registry.example.com/jet-operator:0.3.0
+          image: registry.example.com/jet-operator:0.4.0
           imagePullPolicy: IfNotPresent
           args:
             - --watch-namespaces=
@@ -6235,7 +6235,7 @@ spec:
             - --log-level=info
             - --log-format=json
             - --workers=8
-            - --archive-image=registry.example.com/jet-operator:0.3.0
+            - --archive-image=registry.example.com/jet-operator:0.4.0
             - --archive-image-pull-policy=IfNotPresent
             - --hazelcast-image=docker.io/hazelcast/hazelcast
             - --hazelcast-enterprise-image=docker.io/hazelcast/hazelcast-enterprise
@@ -6305,11 +6305,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -6340,11 +6340,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
 spec:
   # The policy sees the StatefulSets of other applications too, and must never block them.
   failurePolicy: Ignore
@@ -6386,11 +6386,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
 spec:
   policyName: jet-operator.jet-operator
   validationActions: [Deny]
@@ -6403,11 +6403,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.3.0
+    helm.sh/chart: jet-operator-0.4.0
 spec:
   policyName: statefulsets.jet-operator.jet-operator
   validationActions: [Deny]
