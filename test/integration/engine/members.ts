@@ -33,7 +33,8 @@ export function enginesToTest(): string[] {
 }
 
 export const clusterName = "orders";
-const commandTimeoutMillis = 60_000;
+/** Writing a million entries takes minutes while other tests use the processors. */
+const commandTimeoutMillis = 300_000;
 const stopMillis = 30_000;
 
 /** A real member in its own JVM. */

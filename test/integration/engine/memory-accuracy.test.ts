@@ -112,6 +112,6 @@ describe.each(enginesToTest())("when one of three %s members leaves", (version) 
       expect(actual).toBeGreaterThan(0.5);
       expect(actual).toBeLessThanOrEqual(maxHeapShare + 0.03);
     },
-    400_000,
+    600_000,
   );
 });
