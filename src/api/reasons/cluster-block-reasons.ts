@@ -252,7 +252,8 @@ export const blockReasons = {
     meaning:
       "Pods are terminating. Members hand over their partitions first, within their grace period. An automatic restore " +
       "also waits for the members of deleted pods.",
-    advice: "Read the log of the terminating pod, and check its node.",
+    advice:
+      "Read the log of the terminating pod, and check its node. You can [end a member that hangs](deleting-pods.md#ending-a-member-that-hangs).",
   },
   PodsNotReady: {
     resolution: "Transient",

@@ -17,6 +17,7 @@ import { quorumNotForgotten } from "./quorum-not-forgotten.ts";
 import { readyIsAccurate } from "./ready-is-accurate.ts";
 import { rejectionsAreReported } from "./rejections-reported.ts";
 import { resumeOnQuorum } from "./resume-on-quorum.ts";
+import { saveFailureIsCurrent } from "./save-failure-is-current.ts";
 import { scaleUpOnlyWhenComplete } from "./scale-up-only-when-safe.ts";
 import { snapshotsAreComplete } from "./snapshots-complete.ts";
 import { startsWithAllMembers } from "./start-complete.ts";
@@ -38,6 +39,7 @@ export const invariants: readonly Invariant[] = [
   writesHavePreconditions,
   epochGrowsByOne,
   readyIsAccurate,
+  saveFailureIsCurrent,
   oneMajority,
   jobQuorumIsMajority,
   snapshotsAreComplete,

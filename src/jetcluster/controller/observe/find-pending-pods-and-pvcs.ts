@@ -8,8 +8,8 @@ import { newPvcGraceMillis } from "../timing.ts";
 /** The names of a cluster's objects that are missing or not ready. Kubernetes reports the reason only in events. */
 export interface PendingObjects {
   readonly namespace: string;
-  /** The StatefulSet whose controller creates the pods. */
-  readonly statefulSet: string;
+  /** The StatefulSet whose controller creates the pods. Its UID excludes the events of a deleted one with the same name. */
+  readonly statefulSet: { readonly name: string; readonly uid?: string };
   /** Pods that should exist but do not. */
   readonly pods: readonly string[];
   /** Pods that are scheduled but have no container yet. They may be waiting for a volume that cannot be mounted. */
@@ -60,7 +60,7 @@ export function pendingObjects({
     (now - (archivePvc.createdAt ?? 0) < newPvcGraceMillis || isProvisioningRejected(cluster, archivePvc));
   return {
     namespace,
-    statefulSet: name,
+    statefulSet: { name, ...(statefulSet && { uid: statefulSet.uid }) },
     pods: expected.filter((ordinal) => !existingOrdinals.has(ordinal)).map((ordinal) => `${name}-${ordinal}`),
     ...(job && { job }),
     ended: pods.filter(wasKilledExternally).map(({ name, uid }) => ({ name, uid })),

@@ -132,7 +132,7 @@ async function listJobs(
   const before = state.jobList;
   const members = memberSetKey(request);
   const target = selectMemberTarget(request.members, request.clusterName);
-  if (!target) return { known: false, reason: "no member has joined yet" };
+  if (!target) return { known: false, reason: "no member reports that it has joined" };
   if (before?.members !== members) closeConnection(deps, state);
   const pooledList =
     pooledJobs && !state.hasJobListFailed && mayUsePersistentConnection(request, before)

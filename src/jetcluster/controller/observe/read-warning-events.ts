@@ -133,7 +133,7 @@ async function readEventFacts(
   const listIfWarned = async (involved: InvolvedObject) =>
     (await mayHaveWarning({ namespace, ...involved }, signal)) ? listAll(involved) : [];
   if (pending.pods.length > 0) {
-    const events = await listIfWarned({ kind: "StatefulSet", name: pending.statefulSet });
+    const events = await listIfWarned({ kind: "StatefulSet", ...pending.statefulSet });
     for (const pod of pending.pods) report({ object: `Pod/${pod}` }, podCreationWarning(pod, events));
   }
   for (const pod of pending.unstarted.slice(0, maxObjectsQueried)) {

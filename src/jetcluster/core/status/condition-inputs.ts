@@ -90,3 +90,10 @@ export function capitalizeSentence(text: string): string {
   if (text.startsWith("kubectl ") || !/^[a-z]+[ :,;'](?!\()/.test(text)) return text;
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
+
+/** Returns why the last save failed, until a later attempt stops the members. */
+export function lastSaveFailure({ ledger }: Assessment): string | undefined {
+  const last = ledger?.lastOperation;
+  const hasFailed = last?.kind === "Stop" && last.result === "Abandoned" && ledger?.operation?.step !== "Halting";
+  return hasFailed ? last.message : undefined;
+}

@@ -21,7 +21,7 @@ import type { ClusterContext } from "../cluster-context.ts";
 import type { Observation } from "../observation.ts";
 import { findWarningEvent } from "./find-warning-event.ts";
 import { explainContainer } from "./init-and-sidecar-status.ts";
-import type { PodFacts } from "./pod-facts.ts";
+import type { PodFacts, PreviousPod } from "./pod-facts.ts";
 import { missingPlacement, placementError } from "./pod-zone-and-public-address.ts";
 
 /** An expected pod that is not ready, with the reason. */
@@ -119,24 +119,26 @@ export function explainSlowTermination(pod: PodFacts, context: ClusterContext): 
 }
 
 /** After it has left the cluster, the engine waits without a limit for the threads of its jobs. */
-function explainLingeringProcess(
-  pod: PodFacts,
-  { cluster, now, membersByPodUid }: ClusterContext,
-): Omit<UnreadyPod, "pod"> | undefined {
-  if (pod.deletionDeadline === undefined || membersByPodUid.get(pod.uid)?.known) return undefined;
-  const deletedAt = pod.deletionDeadline - terminationGraceSeconds(cluster.spec) * 1_000;
-  if (now - deletedAt < usualLeaveMillis) return undefined;
+function explainLingeringProcess(pod: PodFacts, context: ClusterContext): Omit<UnreadyPod, "pod"> | undefined {
+  const { cluster, membersByPodUid } = context;
+  if (!isSlowToTerminate(pod, context) || membersByPodUid.get(pod.uid)?.known) return undefined;
   const ref = { namespace: cluster.metadata.namespace, name: pod.name, cluster: cluster.metadata.name };
   return {
     observed: "terminating, and its member no longer responds",
     remedy:
       'if its log says "Blocking tasklet executor did not terminate", a job is waiting for another system, such as a locked table: ' +
-      "release that job; otherwise wait until Kubernetes ends the pod after its grace period",
+      `release that job; otherwise the member must end, which loses whatever no other member holds: ${howToEndHungMember(pod, cluster)}`,
     command: logCommand(ref, engineContainerName),
   };
 }
 
 const usualLeaveMillis = 60_000;
+
+export function isSlowToTerminate({ deletionDeadline }: PreviousPod, { cluster, now }: ClusterContext): boolean {
+  if (deletionDeadline === undefined) return false;
+  const deletedAt = deletionDeadline - terminationGraceSeconds(cluster.spec) * 1_000;
+  return now - deletedAt >= usualLeaveMillis;
+}
 
 export function howToEndHungMember(pod: PodFacts, cluster: Observation["cluster"]): string {
   if (!pod.terminating) return "delete its pod with --grace-period=1";

@@ -1,13 +1,20 @@
 /** Gates on what Kubernetes reports about the pods, their nodes and their disruption budget. */
 
 import { label } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
-import { formatCount } from "../../../../lib/format-numbers.ts";
+import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { formatCount, formatDuration } from "../../../../lib/format-numbers.ts";
 import { groupBy } from "../../../../lib/group-by.ts";
 import type { Millis } from "../../../../lib/millis.ts";
-import { nodeStatusCommand, outOfServiceCommand } from "../../messages/kubectl-commands.ts";
+import { terminationGraceSeconds } from "../../desired/member-timeouts.ts";
+import { killMemberCommand, nodeStatusCommand, outOfServiceCommand } from "../../messages/kubectl-commands.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { memberOfPod } from "../../model/membership/member-of-pod.ts";
-import { explainSlowTermination, type UnreadyPod, unreadyPods } from "../../model/pods/explain-unready-pods.ts";
+import {
+  explainSlowTermination,
+  isSlowToTerminate,
+  type UnreadyPod,
+  unreadyPods,
+} from "../../model/pods/explain-unready-pods.ts";
 import { expectedPodSlots, replaceablePods } from "../../model/pods/find-stuck-and-non-member-pods.ts";
 import type { PodFacts, PreviousPod } from "../../model/pods/pod-facts.ts";
 import { needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
@@ -194,9 +201,24 @@ export const allPodsGone: Gate = (context) => {
     check: "PodsLeaving",
     observed: `${pods.map((pod) => pod.name).join(", ")} still terminating`,
     needed: "no pod of the cluster left",
-    remedy: "wait: the pods are shutting down",
+    ...shutdownRemedy(pods, context),
   };
 };
+
+/** A member can hang in its shutdown, for example in the blocked stage of a job. */
+function shutdownRemedy(pods: readonly PreviousPod[], context: ClusterContext): Pick<Blocker, "remedy" | "command"> {
+  const { cluster, ledger } = context;
+  const slow = pods.find((pod) => isSlowToTerminate(pod, context));
+  if (!slow) return { remedy: "wait: the pods are shutting down" };
+  const grace = formatDuration(terminationGraceSeconds(cluster.spec));
+  const wait = `wait: Kubernetes kills a member that hangs when its grace period of ${grace} ends`;
+  // Without an archive, a member may still be writing to its volume or to a MapStore.
+  const stop = ledger?.operation?.step === "Halting" ? ledger.operation : ledger?.stopped;
+  const isArchived = stop?.lossless === true && usesArchive(context) && ledger?.archive !== undefined;
+  const command = isArchived ? killMemberCommand(cluster, slow.name) : undefined;
+  if (!command) return { remedy: wait };
+  return { remedy: `${wait}; the next start uses the archive, so you can kill it now with the command`, command };
+}
 
 /**
  * A setting that all members must share cannot be applied by a rolling update, so it waits until the current update has

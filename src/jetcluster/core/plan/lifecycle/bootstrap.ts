@@ -58,7 +58,7 @@ export function bootstrap(context: ClusterContext): Step | undefined {
   const because = startsWithoutBackup(context) ? ", empty because the bucket has no backup yet" : "";
   const message =
     recovered && !recovered.ofPredecessor
-      ? `the StatefulSet was deleted: creating it again with the ${replicas} members it had`
+      ? `the StatefulSet was deleted: creating it again with the ${formatCount(replicas, "member")} that it had`
       : `forming a cluster of ${formatCount(replicas, "member")}${because}`;
   return planEffect(context, { kind: "CreateStatefulSet", replicas, ledger }, message);
 }
@@ -96,7 +96,7 @@ function recreateFromVolumes(context: ClusterContext, recovered: RecoveredState,
   return planEffect(
     context,
     { kind: "CreateStatefulSet", replicas: recovered.size, ledger },
-    `starting the ${recovered.size} members whose volumes exist`,
+    `starting ${formatCount(recovered.size, "member")} from the existing volumes`,
   );
 }
 
@@ -131,10 +131,12 @@ export function continueBootstrap(context: LedgerContext, operation: FormOperati
     return planEffect(
       context,
       { kind: "Scale", from: replicas, to: wanted, ledger: next },
-      `forming ${wanted} members instead of ${operation.to}`,
+      `forming ${formatCount(wanted, "member")} instead of ${operation.to}`,
     );
   }
-  return waitOrBlocked(blocker);
+  if (!neverFormed || wanted === 0 || wanted >= operation.to) return waitOrBlocked(blocker);
+  const resize = `the size ${wanted} applies when these members have formed a cluster, or when a pod has been unable to start for two minutes`;
+  return waitOrBlocked({ ...blocker, needed: `${blocker.needed}; ${resize}` });
 }
 
 /**

@@ -3,12 +3,10 @@ import {
   keepsStateWhenStopped,
   usesArchive,
 } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import { terminationGraceSeconds } from "../../desired/member-timeouts.ts";
 import type { StopOperation, StopReason } from "../../ledger/operation.ts";
 import { beginStop, finishStop } from "../../ledger/stop-transitions.ts";
-import { killMemberCommand } from "../../messages/kubectl-commands.ts";
 import { findArchiveJob } from "../../model/archive/find-archive-job.ts";
-import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import type { LedgerContext } from "../../model/cluster-context.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { observationTime } from "../../model/observation.ts";
 import { noPodRuns } from "../../model/pods/find-stuck-and-non-member-pods.ts";
@@ -27,7 +25,7 @@ import { allPodsGone, evictionsBlocked } from "../checks/pods-ready-or-terminate
 import { resumeNextWaitingJob } from "../jobs/resume-jobs-after-member-loss.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { isRefusedEdit } from "../step/is-refused-spec-edit.ts";
-import { type Blocker, type Step, waitOrBlocked } from "../step/step.ts";
+import { type Step, waitOrBlocked } from "../step/step.ts";
 import { quiesce } from "./quiesce-before-stop.ts";
 import { ensureActive, reactivate, undoLatePassive } from "./reactivate-after-aborted-stop.ts";
 import { stopLosingState } from "./stop-losing-state.ts";
@@ -118,27 +116,11 @@ function deleteFinishedSaveJob(context: LedgerContext): Step | undefined {
 
 function awaitTermination(context: LedgerContext, operation: StopOperation): Step {
   const blocker = firstBlocker(context, [allPodsGone]);
-  if (blocker)
-    return waitOrBlocked({
-      ...blocker,
-      ...(blocker.check === "PodsLeaving" && slowTerminationRemedy(context, operation)),
-    });
+  if (blocker) return waitOrBlocked(blocker);
   const dropped = operation.dropped && `dropped by the stop: ${operation.dropped.join(", ")}`;
   const message = [describeSkippedJobs(operation.busy), dropped].filter((text) => text !== undefined).join("; ");
   const next = finishStop(context.ledger, observationTime(context), message === "" ? undefined : message);
   const effect = { kind: "WriteLedger", ledger: next } as const;
   if (dropped) return planEffect(context, effect, `every member has stopped; ${dropped}`, "DataDropped");
   return planEffect(context, effect, "every member has stopped");
-}
-
-/** A member of Jet 4, or one without the agent, waits for the blocked stage of a stuck job until Kubernetes kills it. */
-function slowTerminationRemedy(
-  { cluster, pods: [pod] }: ClusterContext,
-  { busy = [] }: StopOperation,
-): Pick<Blocker, "remedy" | "command"> | undefined {
-  if (busy.length === 0) return undefined;
-  const minutes = Math.ceil(terminationGraceSeconds(cluster.spec) / 60);
-  const remedy = `wait: everything is saved; a member in which a job hangs is killed after ${minutes} minutes at the latest`;
-  const command = pod && killMemberCommand(cluster, pod.name);
-  return command ? { remedy: `${remedy}, or at once with the command`, command } : { remedy };
 }

@@ -37,7 +37,7 @@ export function jobsHealthy(assessment: Assessment): ConditionResult {
   if (!context.jobs?.known) {
     const before = assessment.keepsPreviousJobs ? previousCondition(assessment.cluster, type) : undefined;
     if (before) return before;
-    const reason = context.jobs?.reason ?? "no member has joined yet";
+    const reason = context.jobs?.reason ?? "no member reports that it has joined";
     const unknown = `The jobs are not known yet: ${reason}.`;
     if (gone) return { type, status: "False", reason: "JobsVanished", message: `${gone} ${unknown}` };
     return { type, status: "Unknown", reason: "JobsUnknown", message: unknown };

@@ -11,7 +11,7 @@ import { findWarningEvent } from "../../model/pods/find-warning-event.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
 import { archiveImageKnown, noForeignArchive } from "../../plan/checks/archive/archive-volume-usable.ts";
 import { previousCondition } from "../carry-over-previous-status.ts";
-import type { Assessment } from "../condition-inputs.ts";
+import { type Assessment, lastSaveFailure } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 import { lossAtStop } from "./all-state-kept.ts";
 import { lastBackupFailureStatus } from "./backed-up.ts";
@@ -57,8 +57,8 @@ export function archiveReady(assessment: Assessment): ConditionResult {
 }
 
 function lastSaveFailed(assessment: Assessment): ConditionResult | undefined {
-  const last = assessment.ledger?.lastOperation;
-  if (last?.kind !== "Stop" || last.result !== "Abandoned" || last.message === undefined) return undefined;
+  const failure = lastSaveFailure(assessment);
+  if (failure === undefined) return undefined;
   const isStopPending = isStopRequested(assessment.context) || needsFullRestart(assessment.context);
   const next = isStopPending ? "The operator tries again every minute." : "The next stop tries again.";
   const again = assessment.step.kind === "blocked" ? "The next attempt is blocked: see the condition Stalled." : next;
@@ -66,7 +66,7 @@ function lastSaveFailed(assessment: Assessment): ConditionResult | undefined {
     type,
     status: "False",
     reason: "SaveFailed",
-    message: `The last save failed, so no member was stopped: ${last.message}. ${again}`,
+    message: `The last save failed, so no member was stopped: ${failure}. ${again}`,
   };
 }
 

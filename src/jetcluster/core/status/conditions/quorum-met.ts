@@ -26,7 +26,11 @@ export function quorumMet(assessment: Assessment): ConditionResult {
       ? `${connected}; ${needed} ${needed === 1 ? "is" : "are"} needed (more than half).`
       : `${connected}; ${neededBy} needs ${needed}, which is more than a majority of ${majorityOf(base)}. ${quorumRemedy(assessment, assessment.quorum)}`;
   if (assessment.live >= needed) return { type, status: "True", reason: "Quorum", message };
-  if (assessment.views.unknown.length > 0) return { type, status: "Unknown", reason: "MembersUnknown", message };
+  const silent = assessment.views.unknown.join(", ");
+  if (silent !== "") {
+    const uncounted = `Members that do not answer may be connected too: ${silent}.`;
+    return { type, status: "Unknown", reason: "MembersUnknown", message: `${message} ${uncounted}` };
+  }
   const effect = neededBy === undefined ? "Jobs with split-brain protection do not run." : "It is unavailable now.";
   return { type, status: "False", reason: "QuorumLost", message: `${message} ${effect} ${checkPods}` };
 }

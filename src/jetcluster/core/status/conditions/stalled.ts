@@ -2,7 +2,7 @@ import { findCondition, waitDeadlineMillis } from "../../../../api/common/condit
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { isArchiveBeingChecked } from "../../model/archive/find-archive-job.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
-import { type Assessment, explainCheckWithOperation } from "../condition-inputs.ts";
+import { type Assessment, explainCheckWithOperation, lastSaveFailure } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 
 /**
@@ -32,15 +32,12 @@ export function stalled(assessment: Assessment): ConditionResult {
  * Reports a failed save or restore until an attempt succeeds. Each attempt is a separate, short wait, so it would never
  * reach the deadline.
  */
-function previousAttemptFailure({
-  context,
-  ledger,
-  cluster,
-}: Assessment): Pick<ConditionResult, "reason" | "message"> | undefined {
-  const last = ledger?.lastOperation;
+function previousAttemptFailure(assessment: Assessment): Pick<ConditionResult, "reason" | "message"> | undefined {
+  const { context, ledger, cluster } = assessment;
+  const failure = lastSaveFailure(assessment);
   const isStopPending = usesArchive(context) && (isStopRequested(context) || needsFullRestart(context));
-  if (isStopPending && last?.kind === "Stop" && last.result === "Abandoned" && last.message !== undefined) {
-    return { reason: "SaveFailed", message: `The last stop failed and is being retried: ${last.message}.` };
+  if (isStopPending && failure !== undefined) {
+    return { reason: "SaveFailed", message: `The last stop failed and is being retried: ${failure}.` };
   }
   const previous = findCondition(cluster, "Stalled");
   const tried = ledger?.operation?.step === "Loading" || isArchiveBeingChecked(context);

@@ -65,7 +65,9 @@ export function whyLossUnknown({
   if (live === 0) {
     return {
       reason: "MembersUnknown",
-      message: "No member answers, so it is not known whether jobs and data are lost.",
+      message:
+        "No member answers, so it is not known whether jobs and data are lost. " +
+        "One member that hangs can delay the answers of the others until they remove it.",
     };
   }
   const { formedSize, members: before = [] } = ledger;

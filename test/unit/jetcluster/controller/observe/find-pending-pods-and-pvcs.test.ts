@@ -83,7 +83,7 @@ test.each<[string, Case, object]>([
 ])("lists as pending: %s", (_, scenario, expected) => {
   expect(pendingObjects(observe(scenario))).toEqual({
     namespace: "shop",
-    statefulSet: "orders",
+    statefulSet: { name: "orders", uid: expect.any(String) },
     ...nothingPending,
     ...expected,
   });

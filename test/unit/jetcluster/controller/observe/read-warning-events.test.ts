@@ -12,7 +12,7 @@ import { observe } from "../../core/observation-fixture.ts";
 
 const nothingPending: PendingObjects = {
   namespace: "shop",
-  statefulSet: "orders",
+  statefulSet: { name: "orders", uid: "current" },
   blockedForMillis: 0,
   pods: [],
   unstarted: [],
@@ -72,7 +72,7 @@ test("explains a missing pod with the StatefulSet's events, and reads them at mo
       { object: "Pod/orders-2", message: `FailedCreate: ${quota}` },
     ]);
   }
-  expect(requests).toEqual(["involvedObject.kind=StatefulSet,involvedObject.name=orders"]);
+  expect(requests).toEqual(["involvedObject.kind=StatefulSet,involvedObject.name=orders,involvedObject.uid=current"]);
   await at(30, { pods: ["orders-2"] });
   expect(requests).toHaveLength(2);
 });

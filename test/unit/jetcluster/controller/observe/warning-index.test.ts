@@ -29,7 +29,14 @@ function createHarness(metadata: object = {}) {
   const states = emptyStates();
   const warningEvents = async (seconds: number, name: string, more: Partial<PendingObjects> = {}) => {
     now = seconds * 1_000;
-    const pending = { namespace: "shop", statefulSet: name, pods: [`${name}-0`], unstarted: [], ended: [], claims: [] };
+    const pending = {
+      namespace: "shop",
+      statefulSet: { name },
+      pods: [`${name}-0`],
+      unstarted: [],
+      ended: [],
+      claims: [],
+    };
     return (
       await source.observe(
         states.get(name),

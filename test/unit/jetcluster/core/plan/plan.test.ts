@@ -430,6 +430,12 @@ describe("a recovered ledger", () => {
   });
 });
 
+test("a bootstrap with volumes says when a smaller size applies", () => {
+  expect(plan(observe({ ...formingWithVolumes, pods: [4] }))).toMatchObject({
+    for: { needed: expect.stringContaining("the size 3 applies when") },
+  });
+});
+
 describe("the preconditions of an effect", () => {
   test("name the observed state that the decision depends on", () => {
     const step = plan(observe({ size: 3, spec: { replicas: 5 }, metadata: { generation: 6 } }));

@@ -272,14 +272,6 @@ test("warns immediately if a stop begins with a job that cannot start", () => {
   expect(step).toMatchObject({ warning: "JobLeftBehind", message: expect.stringContaining("blocked (b)") });
 });
 
-test("reports how long a member with a stuck job takes to terminate, and how to end it sooner", () => {
-  const { ledger } = next(stopping(saving, done));
-  const ending = { size: 0, pods: [1], archive: { claim, work: undefined } };
-  expect(plan(observe(stopping(ledger, ending)))).toMatchObject({
-    for: { check: "PodsLeaving", remedy: naming(/\b11\b/), command: naming(/orders-1 .*kill -9/) },
-  });
-});
-
 test("a deletion that times out while such a member terminates reports that the state was saved", () => {
   const { ledger } = next(stopping(saving, done));
   const archive = { claim: { ...claim, stamp: toClaimRecord(ledger, "orders") }, work: undefined };

@@ -301,7 +301,7 @@ describe("the status", () => {
     const seen = filled(3, 0.1, { pod: { 1: { terminating: true } } });
     const pods = seen.pods.map((pod) => (pod.terminating ? { ...pod, deletionDeadline: seen.now + 500_000 } : pod));
     const members = seen.members.filter(({ pod }) => pod !== "orders-1");
-    expect(statusOf({ ...seen, pods, members }).blockedBy?.[0]?.remedy).toContain("Blocking tasklet");
+    expect(statusOf({ ...seen, pods, members }).blockedBy?.[0]?.remedy).toMatch(/Blocking tasklet.*orders-1 .*kill -9/);
   });
 
   test("advises a full single member a size that survives the loss of a member", () => {

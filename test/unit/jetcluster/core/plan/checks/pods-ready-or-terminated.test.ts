@@ -1,0 +1,42 @@
+import { describe, expect, test } from "vitest";
+import { enterHalting, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
+import { allPodsGone } from "../../../../../../src/jetcluster/core/plan/checks/pods-ready-or-terminated.ts";
+import { naming } from "../../../../../naming.ts";
+import { archiveMode, savedArchive } from "../../archive-fixture.ts";
+import { type Case, formedLedger, now, observe } from "../../observation-fixture.ts";
+
+const at = new Date(now).toISOString();
+const stop = { size: 3, because: "Suspend", lossless: true } as const;
+const halting = enterHalting(formedLedger(3), { ...stop, archive: savedArchive }, at);
+
+const deletedAgo = (seconds: number) => ({ terminating: true, deletionDeadline: now + (660 - seconds) * 1_000 });
+const blocker = (scenario: Case) =>
+  allPodsGone(
+    clusterContext(observe({ size: 0, spec: archiveMode, pods: [1], pod: { 1: deletedAgo(61) }, ...scenario })),
+  );
+
+describe("the wait for a member that does not end", () => {
+  test.each<[string, Case]>([
+    ["a stop", { ledger: halting }],
+    ["a recreated cluster", { ledger: finishStop(halting, at), pods: [], earlierPods: { 1: deletedAgo(61) } }],
+  ])("offers to kill it after a minute in %s with an archive", (_, scenario) => {
+    expect(blocker(scenario)).toMatchObject({ remedy: naming("11 min"), command: naming(/orders-1 .*kill -9/) });
+  });
+
+  test.each<[string, Case]>([
+    ["in the first minute", { ledger: halting, pod: { 1: deletedAgo(59) } }],
+    ["without a stop", { ledger: formedLedger(3, { archive: savedArchive }) }],
+    [
+      "if the stop saved nothing",
+      { ledger: enterHalting(formedLedger(3, { archive: savedArchive }), { ...stop, lossless: false }, at) },
+    ],
+    [
+      "if it writes to its own volume",
+      { ledger: enterHalting(formedLedger(3), stop, at), spec: { losslessRestart: { mode: "HotRestart" } } },
+    ],
+  ])("does not offer that %s", (_, scenario) => {
+    const { check, command } = blocker(scenario) ?? {};
+    expect({ check, command }).toEqual({ check: "PodsLeaving", command: undefined });
+  });
+});
