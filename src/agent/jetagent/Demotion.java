@@ -73,6 +73,8 @@ final class Demotion implements Callable<Void> {
         Thread.sleep(2_000);
         if (isSafe()) {
             awaitStart(activeJobs(), 10);
+            // A job is RUNNING before its members have started it. On Jet 4, a final snapshot at that moment may never end.
+            Thread.sleep(isJet4() ? 2_000 : 0);
         }
         return null;
     }

@@ -6,6 +6,7 @@ import {
 } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { maxHeapShare } from "../../../../hazelcast/heap-capacity.ts";
+import { knownJobs } from "../../../../hazelcast/job-status.ts";
 import { terminationGraceSeconds } from "../../desired/member-timeouts.ts";
 import { explainTermination } from "../../messages/explain-container-termination.ts";
 import { explainStuckMigration } from "../../messages/explain-stuck-migration.ts";
@@ -18,7 +19,9 @@ import {
 } from "../../messages/kubectl-commands.ts";
 import { remedyCommandFor, remedyFor } from "../../messages/kubernetes-error-remedies.ts";
 import type { ClusterContext } from "../cluster-context.ts";
+import { nameAndId } from "../jobs/job-status-queries.ts";
 import type { Observation } from "../observation.ts";
+import { runningEngine } from "../observed-ledger.ts";
 import { findWarningEvent } from "./find-warning-event.ts";
 import { explainContainer } from "./init-and-sidecar-status.ts";
 import type { PodFacts, PreviousPod } from "./pod-facts.ts";
@@ -115,7 +118,22 @@ export function explainSlowTermination(pod: PodFacts, context: ClusterContext): 
     };
     return { ...stuck, observed: `terminating; ${stuck.observed}`, command: logCommand(ref, engineContainerName) };
   }
-  return explainFullHeap(pod, context) ?? explainLingeringProcess(pod, context);
+  return explainFullHeap(pod, context) ?? explainLingeringProcess(pod, context) ?? explainFinalSnapshot(pod, context);
+}
+
+/** A leaving member of Jet 4 waits without a limit for the final snapshots of all jobs, and no job restarts until then. */
+function explainFinalSnapshot(pod: PodFacts, context: ClusterContext): Omit<UnreadyPod, "pod"> | undefined {
+  if (runningEngine(context).line !== "jet" || !isSlowToTerminate(pod, context)) return undefined;
+  const job = knownJobs(context.jobs).find(
+    (each) => each.status === "COMPLETING" && each.snapshotsOverdueSince !== undefined,
+  );
+  if (!job) return undefined;
+  return {
+    observed: `terminating, and all jobs wait for the final snapshot of the job ${nameAndId(job)}`,
+    remedy:
+      "unblock that job, or let it restart from its last snapshot by ending the member, " +
+      `which loses whatever no other member holds: ${howToEndHungMember(pod, context.cluster)}`,
+  };
 }
 
 /** After it has left the cluster, the engine waits without a limit for the threads of its jobs. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { enterHalting, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
-import { allPodsGone } from "../../../../../../src/jetcluster/core/plan/checks/pods-ready-or-terminated.ts";
+import { allPodsGone, podsReady } from "../../../../../../src/jetcluster/core/plan/checks/pods-ready-or-terminated.ts";
 import { naming } from "../../../../../naming.ts";
 import { archiveMode, savedArchive } from "../../archive-fixture.ts";
 import { type Case, formedLedger, now, observe } from "../../observation-fixture.ts";
@@ -39,4 +39,15 @@ describe("the wait for a member that does not end", () => {
     const { check, command } = blocker(scenario) ?? {};
     expect({ check, command }).toEqual({ check: "PodsLeaving", command: undefined });
   });
+});
+
+test.each([
+  ["4.5.4", now - 90_000, true],
+  ["4.5.4", undefined, false],
+  ["5.7.0", now - 90_000, false],
+])("a leaving member of %s, with snapshots overdue since %s, waits for a job: %s", (version, since, waits) => {
+  const jobs = [{ id: "a", name: "sums", status: "COMPLETING" as const, snapshotsOverdueSince: since }];
+  const scenario: Case = { size: 3, version, ledger: formedLedger(3, { version }), pod: { 1: deletedAgo(90) }, jobs };
+  const { observed, remedy } = podsReady(clusterContext(observe(scenario))) ?? {};
+  expect([observed?.includes("sums"), remedy?.includes("kill -9")]).toEqual([waits, waits]);
 });
