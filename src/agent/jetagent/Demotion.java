@@ -73,7 +73,7 @@ final class Demotion implements Callable<Void> {
         Thread.sleep(2_000);
         if (isSafe()) {
             awaitStart(activeJobs(), 10);
-            // A job is RUNNING before its members have started it. On Jet 4, a final snapshot at that moment may never end.
+            // A job is RUNNING before its members have started it. On Jet 4, a final snapshot can hang at that moment.
             Thread.sleep(isJet4() ? 2_000 : 0);
         }
         return null;
