@@ -51,4 +51,5 @@ export interface AgentReport {
   /** Undefined if the member has no agent, or that of operator 0.3.0. */
   readonly version: number | undefined;
   readonly snapshotsPatched: boolean;
+  readonly jobClassesPatched: boolean;
 }

@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Runs in each member. It installs {@link SnapshotWriterPatch}, and handles SIGTERM so that jobs pause only briefly when the
+ * Runs in each member. It patches the engine, and handles SIGTERM so that jobs pause only briefly when the
  * member leaves. Whatever fails in the handler, the JVM then exits as it would without the agent, and Hazelcast's own
  * shutdown hook migrates the remaining data.
  *
@@ -34,6 +34,11 @@ public final class Agent {
 
     /** The argument is the number of seconds that the handover of its data may take, and half of the longest wait for a save. */
     public static void premain(String argument, Instrumentation instrumentation) {
+        try {
+            JobClassesPatch.install(instrumentation);
+        } catch (ReflectiveOperationException | RuntimeException | LinkageError unsupported) {
+            System.out.println("Jobs can lose state whose classes are not Serializable, because of " + unsupported);
+        }
         try {
             SnapshotWriterPatch.install(instrumentation);
         } catch (ReflectiveOperationException | RuntimeException | LinkageError unsupported) {

@@ -11,7 +11,7 @@ import com.hazelcast.internal.metrics.ProbeUnit;
 final class AgentMetrics implements DynamicMetricsProvider {
     static final String PREFIX = "jetOperator";
     /** The agent of operator 0.3.0 counts as version 1, and publishes no metrics. Version 3 collects garbage on request. */
-    private static final long VERSION = 3;
+    private static final long VERSION = 4;
 
     private static final AgentMetrics INSTANCE = new AgentMetrics();
 
@@ -31,5 +31,7 @@ final class AgentMetrics implements DynamicMetricsProvider {
         context.collect(own.copy(), "agentVersion", ProbeLevel.MANDATORY, ProbeUnit.ENUM, VERSION);
         long patched = SnapshotWriterPatch.isInstalled() ? 1 : 0;
         context.collect(own.copy(), "snapshotsPatched", ProbeLevel.MANDATORY, ProbeUnit.BOOLEAN, patched);
+        long separated = JobClassesPatch.isInstalled() ? 1 : 0;
+        context.collect(own.copy(), "jobClassesPatched", ProbeLevel.MANDATORY, ProbeUnit.BOOLEAN, separated);
     }
 }

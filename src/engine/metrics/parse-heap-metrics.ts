@@ -10,7 +10,7 @@ const mapRoles: Readonly<Record<string, "Owner" | "Backup">> = {
 const metricNames = [
   ...["maxMemory", "usedMemory", "majorCount", "memoryCost", "ownedEntryCount", "backupEntryCount"],
   ...["minorCount", "unknownCount", "replicatedBytes", "migrationUnitBytes", "outOfMemoryErrorAge"],
-  ...["agentVersion", "snapshotsPatched", "uptime", "uncountedBytes"],
+  ...["agentVersion", "snapshotsPatched", "jobClassesPatched", "uptime", "uncountedBytes"],
   ...Object.keys(mapRoles),
 ];
 
@@ -65,7 +65,8 @@ const maxStartMillis = 300_000;
 function agentReport(measured: Measurements, uptimeMillis: number): HeapSample["agent"] {
   const version = fromAgent(measured, "agentVersion")[0]?.value;
   if (version === undefined && uptimeMillis < maxStartMillis) return undefined;
-  return { version, snapshotsPatched: fromAgent(measured, "snapshotsPatched")[0]?.value === 1 };
+  const isSet = (name: string) => fromAgent(measured, name)[0]?.value === 1;
+  return { version, snapshotsPatched: isSet("snapshotsPatched"), jobClassesPatched: isSet("jobClassesPatched") };
 }
 
 function migrationUnits(measured: Measurements): HeapSample["units"] {

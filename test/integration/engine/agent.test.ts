@@ -24,7 +24,11 @@ test.each(enginesToTest())("a job that reads a replicated map survives a gracefu
       () => master!.command("jobs"),
       (jobs) => /RUNNING;|FAILED/.test(jobs) && !jobs.includes("NOT_RUNNING"),
     );
-  expect(await reportOf(master!)).toEqual({ version: 3, snapshotsPatched: true });
+  expect(await reportOf(master!)).toEqual({
+    version: 4,
+    snapshotsPatched: true,
+    jobClassesPatched: version !== "4.5.4",
+  });
   await master!.command("replicatedLookup");
   await settledJob();
   process.kill(leaving!.pid, "SIGTERM");
@@ -35,11 +39,12 @@ test.each(enginesToTest())("a job that reads a replicated map survives a gracefu
   expect(await settledJob()).toContain("RUNNING");
 });
 
-test("the options for failed DNS lookups and for the snapshot patch take effect", async () => {
+test("the options for failed DNS lookups and for the patches take effect", async () => {
   const javaOptions = [
     ...(await fastStartOptions("5.7.0")),
     "-Dsun.net.inetaddr.negative.ttl=1",
     "-Djetoperator.patchSnapshots=false",
+    "-Djetoperator.patchJobClasses=false",
   ];
   await using cluster = await startCluster({
     version: "5.7.0",
@@ -47,7 +52,11 @@ test("the options for failed DNS lookups and for the snapshot patch take effect"
     javaOptions: [...javaOptions, "--add-exports=java.base/sun.net=ALL-UNNAMED"],
   });
   expect(await cluster.members[0]!.command("negativeDnsSeconds")).toBe("1");
-  expect(await reportOf(cluster.members[0]!)).toEqual({ version: 3, snapshotsPatched: false });
+  expect(await reportOf(cluster.members[0]!)).toEqual({
+    version: 4,
+    snapshotsPatched: false,
+    jobClassesPatched: false,
+  });
 });
 
 test("an announced leave postpones the restart of jobs for one join only", async () => {

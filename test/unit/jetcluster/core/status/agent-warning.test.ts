@@ -8,9 +8,9 @@ import { statusOf } from "../jet-job-fixture.ts";
 import { type Case, now, observe } from "../observation-fixture.ts";
 import { summarizeStep } from "../plan/summarize-step.ts";
 
-const patched = { version: 2, snapshotsPatched: true };
-const unpatched = { version: 2, snapshotsPatched: false };
-const absent = { version: undefined, snapshotsPatched: false };
+const patched = { version: 2, snapshotsPatched: true, jobClassesPatched: false };
+const unpatched = { version: 2, snapshotsPatched: false, jobClassesPatched: false };
+const absent = { version: undefined, snapshotsPatched: false, jobClassesPatched: false };
 
 /** All members but the first have the patch. */
 function withFirstAgent(first: AgentReport | undefined, scenario: Case) {
