@@ -115,7 +115,7 @@ public final class Agent {
                 Runtime.getRuntime()
                         .addShutdownHook(
                                 new ShutdownWatcher(leavesRunningCluster(member) ? ShutdownWatcher.LINGER_MILLIS : 0));
-                if (leavesRunningCluster(member)) {
+                if (leavesRunningCluster(member) && !Termination.isUrgent()) {
                     within(limitSeconds, new Demotion(member));
                 } else {
                     skipJobShutdownIfPassive(member);

@@ -1,13 +1,17 @@
 package jetagent;
 
 import com.hazelcast.cluster.Member;
-import com.hazelcast.cluster.MembershipEvent;
-import com.hazelcast.cluster.MembershipListener;
+import com.hazelcast.core.DistributedObject;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
+import com.hazelcast.map.IMap;
+import com.hazelcast.map.LocalMapStats;
 import com.hazelcast.spi.impl.AllowedDuringPassiveState;
 import com.hazelcast.spi.impl.NodeEngine;
 import com.hazelcast.spi.impl.operationservice.Operation;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -15,54 +19,78 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Finds out whether this member is the only one to leave. It then needs no operator, which may be down, and which does
- * not see a SIGTERM that comes without the deletion of the pod.
+ * Finds out whether other members stay and can take this one's data. It then needs no operator, which may be down, and
+ * which does not see a SIGTERM that comes without the deletion of the pod.
  */
-final class OtherMembers implements MembershipListener {
-    private static final long RECENT_MILLIS = 60_000;
+final class OtherMembers {
+    private static final long ANSWER_MILLIS = 1_000;
+    /** The estimate is a lower bound, so a handover beyond this share would exhaust the heaps. */
+    private static final double FULL_HEAP_SHARE = 0.8;
 
     private final HazelcastInstance member;
-    private volatile Long removedAt;
+    private final Set<Member> signaled = new HashSet<>();
 
     OtherMembers(HazelcastInstance member) {
         this.member = member;
-        member.getCluster().addMembershipListener(this);
     }
 
-    boolean areStaying() {
-        Long lastRemoval = removedAt;
-        if (lastRemoval != null && Termination.millis() - lastRemoval < RECENT_MILLIS) {
-            return false;
+    /** The number of members that {@link #countStaying} has found to have SIGTERM, including those that have left since. */
+    int countSignaled() {
+        return signaled.size();
+    }
+
+    int countStaying() throws InterruptedException {
+        long deadline = Termination.millis() + ANSWER_MILLIS;
+        int staying = 0;
+        for (Map.Entry<Member, Future<Boolean>> asked : askForSigterm().entrySet()) {
+            try {
+                if (asked.getValue().get(Math.max(1, deadline - Termination.millis()), TimeUnit.MILLISECONDS)) {
+                    signaled.add(asked.getKey());
+                } else {
+                    staying++;
+                }
+            } catch (ExecutionException olderAgent) {
+                staying += member.getCluster().getMembers().contains(asked.getKey()) ? 1 : 0;
+            } catch (TimeoutException silent) {
+                // A member that does not answer can take no data.
+            }
         }
-        Set<Member> members = member.getCluster().getMembers();
-        return members.size() > 1 && members.stream().allMatch(each -> each.localMember() || isStaying(each));
+        return staying;
     }
 
-    boolean isAnyStaying() {
-        return member.getCluster().getMembers().stream().anyMatch(each -> !each.localMember() && isStaying(each));
-    }
-
-    private boolean isStaying(Member other) {
+    private Map<Member, Future<Boolean>> askForSigterm() {
         NodeEngine engine = ((HazelcastInstanceProxy) member).getOriginal().node.nodeEngine;
-        Future<Boolean> answer =
-                engine.getOperationService().invokeOnTarget(null, new HasSigterm(), other.getAddress());
+        Map<Member, Future<Boolean>> answers = new HashMap<>();
+        for (Member other : member.getCluster().getMembers()) {
+            if (!other.localMember() && !other.isLiteMember() && !signaled.contains(other)) {
+                answers.put(
+                        other, engine.getOperationService().invokeOnTarget(null, new HasSigterm(), other.getAddress()));
+            }
+        }
+        return answers;
+    }
+
+    /** In doubt, the data counts as fitting, because the plain engine would hand it over too. */
+    boolean mayFitOn(int staying) {
         try {
-            return !answer.get(1, TimeUnit.SECONDS);
-        } catch (ExecutionException olderAgent) {
-            return member.getCluster().getMembers().contains(other);
-        } catch (InterruptedException | TimeoutException noAnswer) {
-            return false;
+            return Agent.within(1, () -> mapBytesOnEach(staying))
+                    < FULL_HEAP_SHARE * Runtime.getRuntime().maxMemory();
+        } catch (Exception unknown) {
+            return true;
         }
     }
 
-    @Override
-    public void memberAdded(MembershipEvent event) {
-        removedAt = null;
-    }
-
-    @Override
-    public void memberRemoved(MembershipEvent event) {
-        removedAt = Termination.millis();
+    /** A member holds at most one copy of an entry. */
+    private long mapBytesOnEach(int staying) {
+        long bytes = 0;
+        for (DistributedObject object : member.getDistributedObjects()) {
+            if (object instanceof IMap) {
+                LocalMapStats local = ((IMap<?, ?>) object).getLocalMapStats();
+                long owned = local.getOwnedEntryMemoryCost();
+                bytes += Math.min(owned, (owned + local.getBackupEntryMemoryCost()) / staying);
+            }
+        }
+        return bytes * member.getCluster().getMembers().size();
     }
 
     /** Members of different operator versions exchange this class by its name, so the name must not change. */

@@ -39,6 +39,10 @@ final class Termination implements ClientListener {
     private final OtherMembers others;
     private Instruction instruction;
     private long instructedAt;
+    /** How long after this member's signal the latest other member got its own. */
+    private long latestSignalMillis;
+
+    private boolean leavesInUnplannedGroup;
 
     private Termination(HazelcastInstance member) {
         this.member = member;
@@ -66,13 +70,18 @@ final class Termination implements ClientListener {
         }
     }
 
+    /** Whether an early kill is possible and would lose data, so that no time may be spent on shortening the jobs' pause. */
+    static boolean isUrgent() {
+        return instance != null && instance.leavesInUnplannedGroup;
+    }
+
     private void await(long limitMillis) throws Exception {
         long signaledAt = millis();
         boolean isAnnounced = false;
         while (millis() - signaledAt < limitMillis
                 && member.getLifecycleService().isRunning()
                 && !mayLeave(millis() - signaledAt)) {
-            if (!isAnnounced && millis() - signaledAt > OBJECTION_MILLIS) {
+            if (!isAnnounced && millis() - signaledAt - latestSignalMillis > OBJECTION_MILLIS) {
                 isAnnounced = true;
                 System.out.println("This member has received SIGTERM, and waits for the operator to save the cluster.");
             }
@@ -87,7 +96,7 @@ final class Termination implements ClientListener {
 
     /** The operator has not finished its stop, and a member that leaves a quiesced cluster takes its data with it. */
     private void reactivateForHandover() throws Exception {
-        if (member.getCluster().getClusterState() == ClusterState.ACTIVE || !others.isAnyStaying()) {
+        if (member.getCluster().getClusterState() == ClusterState.ACTIVE || others.countStaying() == 0) {
             return;
         }
         Agent.within(20, () -> {
@@ -103,7 +112,7 @@ final class Termination implements ClientListener {
         });
     }
 
-    private boolean mayLeave(long waitedMillis) {
+    private boolean mayLeave(long waitedMillis) throws InterruptedException {
         boolean isActive = member.getCluster().getClusterState() == ClusterState.ACTIVE;
         synchronized (this) {
             long age = millis() - instructedAt;
@@ -116,7 +125,28 @@ final class Termination implements ClientListener {
                 return instruction == Instruction.LEAVE || waitedMillis >= SIMULTANEOUS_MILLIS;
             }
         }
-        return waitedMillis >= OPERATOR_MILLIS || (waitedMillis >= OBJECTION_MILLIS && isActive && others.areStaying());
+        return waitedMillis >= OPERATOR_MILLIS || (isActive && canHandOverUninstructed(waitedMillis));
+    }
+
+    /**
+     * A node that shuts down deletes no pod and may kill this member within 15 seconds, so it must not wait long. Each
+     * further signal restarts the wait, because it may come from a command that deletes all pods in turn.
+     */
+    private boolean canHandOverUninstructed(long waitedMillis) throws InterruptedException {
+        int signaledBefore = others.countSignaled();
+        int staying = others.countStaying();
+        if (others.countSignaled() > signaledBefore) {
+            latestSignalMillis = waitedMillis;
+        }
+        if (waitedMillis - latestSignalMillis < OBJECTION_MILLIS || staying == 0 || !others.mayFitOn(staying)) {
+            return false;
+        }
+        synchronized (this) {
+            // The operator may have objected during these calls.
+            boolean isFree = instruction != Instruction.HOLD;
+            leavesInUnplannedGroup = isFree && others.countSignaled() > 0;
+            return isFree;
+        }
     }
 
     @Override

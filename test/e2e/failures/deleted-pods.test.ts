@@ -1,5 +1,7 @@
 /** Deletes member pods while a client writes and an exactly-once job runs. Each test continues with the previous one's cluster. */
 
+import process from "node:process";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
 import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
 import type { History } from "../../chaos/history.ts";
@@ -22,6 +24,7 @@ import { deleteMemberPods } from "../support/members/delete-member-pods.ts";
 import { newestEngine } from "../support/members/engines.ts";
 import type { TestedCluster } from "../support/members/jet-clusters.ts";
 import { condition } from "../support/members/jet-clusters.ts";
+import { engineProcesses, signalMembers } from "../support/members/member-processes.ts";
 import { operatorFor, printState } from "../support/operator/operator-for.ts";
 import type { Release } from "../support/operator/operator-release.ts";
 
@@ -62,6 +65,12 @@ async function expectNothingLost(replicas: number): Promise<void> {
 async function logOfDeletion(remove: () => Promise<unknown>): Promise<string> {
   const [log] = await Promise.all([cluster.kubectl("logs", "--follow", "orders-0"), remove()]);
   return log;
+}
+
+async function scaleOperator(replicas: number): Promise<void> {
+  const kubectl = (...args: string[]) => clusterHost.kubectl(["-n", operator.namespace, ...args]);
+  await kubectl("scale", "deployment", "--all", `--replicas=${replicas}`);
+  if (replicas === 0) await kubectl("wait", "pod", "--all", "--for=delete", "--timeout=60s");
 }
 
 beforeAll(async () => {
@@ -111,6 +120,26 @@ test("the last majority is saved when its pods are deleted four seconds apart", 
   } finally {
     await admitPod();
   }
+  await expectNothingLost(3);
+});
+
+test.each([
+  { state: "a running", operators: 1 },
+  { state: "no", operators: 0 },
+])("two of three members on a node that shuts down lose nothing with $state operator", async ({ operators }) => {
+  await scaleOperator(operators);
+  const pods = (await cluster.pods()).filter(({ metadata }) => /^orders-[01]$/.test(metadata.name));
+  for (const pid of engineProcesses(pods)!) process.kill(pid, "SIGTERM");
+  await sleep(15_000);
+  for (const pod of pods) signalMembers([pod], "SIGKILL");
+  await scaleOperator(1);
+  await operator.leads();
+  await expectNothingLost(3);
+});
+
+test("all pods are saved when the operator's is deleted with them", async () => {
+  await clusterHost.kubectl(["delete", "pod", "-n", operator.namespace, await operator.pod(), "--wait=false"]);
+  expect(await logOfDeletion(() => deleteMemberPods(cluster))).toContain(waitMessage);
   await expectNothingLost(3);
 });
 

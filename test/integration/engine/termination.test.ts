@@ -9,7 +9,7 @@ import { known } from "../../../src/engine/known-or-unknown.ts";
 import { createEngineRest } from "../../../src/engine/rest/client.ts";
 import type { TerminationInstruction } from "../../../src/jetcluster/core/plan/lifecycle/decide-on-deleted-pods.ts";
 import type { TestCluster, TestMember } from "./members.ts";
-import { clusterName, enginesToTest, startCluster } from "./members.ts";
+import { clusterName, enginesToTest, fastStartOptions, startCluster } from "./members.ts";
 
 const addresses = podOrLoopbackAddresses();
 const client = createTerminationClient(addresses);
@@ -36,7 +36,7 @@ describe.each(enginesToTest())("on %s", (version) => {
 
   beforeAll(async () => {
     const javaOptions = ["-XX:TieredStopAtLevel=1", "-Djetoperator.hold=true"];
-    cluster = await startCluster({ version, size: 3, partitions: 7, javaOptions });
+    cluster = await startCluster({ version, size: 3, partitions: 21, javaOptions });
     members = cluster.members;
     await sleep(1_000);
     return () => cluster[Symbol.asyncDispose]();
@@ -52,11 +52,13 @@ describe.each(enginesToTest())("on %s", (version) => {
     await sleep(1_000);
   });
 
-  test("members that get the signal together wait until they are released", async () => {
+  test("members whose data does not fit on the one that stays wait until they are released", async () => {
+    await members[0]!.command("fill stock 8800 20000");
     const both = members.filter(isRunning).slice(1);
     for (const { pid } of both) process.kill(pid, "SIGTERM");
     await sleep(settleMillis);
     for (const member of both) expect(await instruct(member, "hold")).toEqual(known(true));
+    await members[0]!.command("clear stock");
     for (const member of both) await instruct(member, "leave");
     for (const member of both) await exitOf(member);
   });
@@ -74,10 +76,32 @@ describe.each(enginesToTest())("on %s", (version) => {
     expect(await rest.health(address, signal)).toMatchObject({ value: { clusterState: "ACTIVE" } });
   });
 
-  test("the last member leaves without an operator", async () => {
+  test("members that all get the signal in turn wait for the operator, and finally leave without it", async () => {
+    await cluster.add("127.0.1.2");
+    await cluster.add("127.0.1.3");
     const rest = members.filter(isRunning);
-    for (const { pid } of rest) process.kill(pid, "SIGTERM");
+    for (const { pid } of rest) {
+      await sleep(2_000);
+      process.kill(pid, "SIGTERM");
+    }
+    await sleep(2 * settleMillis);
+    expect(members.filter(isRunning)).toEqual(rest);
     for (const member of rest) await exitOf(member);
     expect(members.filter(isRunning)).toEqual([]);
   });
+});
+
+test.each(enginesToTest())("two of three members on a node that shuts down lose nothing on %s", async (version) => {
+  const options = ["-Djetoperator.hold=true", "-Dhazelcast.shutdownhook.policy=GRACEFUL"];
+  const javaOptions = [...(await fastStartOptions(version)), ...options];
+  await using cluster = await startCluster({ version, size: 3, javaOptions });
+  const [master, second, survivor] = cluster.members as [TestMember, TestMember, TestMember];
+  await survivor.command("fill stock 3000 100");
+  await survivor.command("submit counter EXACTLY_ONCE false true 1000 10 10");
+  await expect.poll(() => survivor.command("jobs"), { timeout: 60_000 }).toMatch(/\bRUNNING/);
+  for (const { pid } of [master, second]) process.kill(pid, "SIGTERM");
+  await sleep(15_000);
+  await Promise.all([master.kill(), second.kill()]);
+  expect(await survivor.command("size stock")).toBe("3000");
+  await expect.poll(() => survivor.command("jobs"), { timeout: 60_000 }).toMatch(/\bRUNNING/);
 });

@@ -23,8 +23,9 @@ function mayLeave(member: Member, now: number): boolean {
   if (instruction?.kind === "hold") return waited >= 600_000 || (isActive && age > 120_000);
   if (instruction && age < 30_000) return instruction.kind === "leave" || waited >= 1_000;
   const others = subcluster?.members.filter((other) => other !== member) ?? [];
-  const areOthersStaying = others.length > 0 && others.every((other) => other.signaledAt === undefined);
-  return waited >= 30_000 || (waited >= 3_000 && isActive && areOthersStaying);
+  const isAnyStaying = others.some((other) => other.signaledAt === undefined);
+  const latestSignalAt = Math.max(signaledAt, ...others.map((other) => other.signaledAt ?? 0));
+  return waited >= 30_000 || (now - latestSignalAt >= 3_000 && isActive && isAnyStaying);
 }
 
 export function createSimTermination(engine: Engine, faults: RestFaults): TerminationClient {
