@@ -42,7 +42,8 @@ interface Commands {
   destroy: [{ row: string }, null];
   fillTables: [object, null];
   prepareJob: [Job, null];
-  submitJob: [Job, null];
+  submitJob: [Job & { readonly jar: string }, null];
+  suspendAndResume: [Job, null];
   jobStatus: [Job, string];
   checkJob: [Job, Finding[]];
 }

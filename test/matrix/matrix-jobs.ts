@@ -5,8 +5,10 @@ import { until } from "../cluster/run.ts";
 import { type JobSpec, testedJob } from "../e2e/support/jobs/jet-jobs.ts";
 import type { EngineVersion } from "../e2e/support/members/engines.ts";
 import type { TestedCluster } from "../e2e/support/members/jet-clusters.ts";
+import { buildJars } from "./build-jars.ts";
 import { programJar } from "./cluster-spec.ts";
 import type { JavaClient, Row } from "./java-client.ts";
+import { clientJarWithOwnClasses, ownClassImage } from "./own-class-jars.ts";
 
 /** A client submits with the engine's default settings. A streaming JetJob is exactly-once. */
 export const submissions = ["client", "jetjob"] as const;
@@ -21,6 +23,9 @@ export interface MatrixJob {
   readonly rows: string;
   readonly submission: Submission;
   readonly isBatch: boolean;
+  readonly hasOwnClasses: boolean;
+  /** The exported snapshot from which a client starts it. */
+  readonly snapshot?: string | undefined;
   readonly select: string | undefined;
 }
 
@@ -40,7 +45,8 @@ export function jobsFor(rows: readonly Row[], ways: readonly Submission[]): Matr
       name: `${submission}-${job}`,
       rows: carried.map(({ name }) => name).join(","),
       submission,
-      isBatch: job === "batch",
+      isBatch: job?.endsWith("batch") === true,
+      hasOwnClasses: job?.startsWith("own-classes") === true,
       select: carried[0]?.select,
     })),
   );
@@ -50,8 +56,10 @@ export function jobsFor(rows: readonly Row[], ways: readonly Submission[]): Matr
 export async function ensureStarted(job: MatrixJob, { cluster, client, version }: JobTarget): Promise<void> {
   if (!["null", "FAILED", "COMPLETED"].includes(await client.call("jobStatus", job))) return;
   await client.call("prepareJob", job);
-  if (job.submission === "client") await client.call("submitJob", job);
-  else {
+  if (job.submission === "client") {
+    const jar = job.hasOwnClasses ? await clientJarWithOwnClasses(version) : (await buildJars(version)).program;
+    await client.call("submitJob", { ...job, jar });
+  } else {
     const jetJob = testedJob(cluster, job.name, () => undefined);
     await jetJob.remove();
     await jetJob.apply(jetJobSpec(job, version));
@@ -65,14 +73,14 @@ export async function ensureStarted(job: MatrixJob, { cluster, client, version }
   await until(`the job ${job.name} to run`, isRunning, { timeoutMillis: deployMillis, everyMillis: 1_000 });
 }
 
-export function jetJobSpec({ name, rows, isBatch, select }: MatrixJob, version: EngineVersion): JobSpec {
+export function jetJobSpec({ name, rows, isBatch, hasOwnClasses, select }: MatrixJob, version: EngineVersion): JobSpec {
   if (select !== undefined) {
     // The generator begins at 0 after each restart, so a window that kept its state would drop the input as late.
     const config = select.includes("TUMBLE") ? ({ processingGuarantee: "None" } as const) : {};
     return { sql: { statement: `SINK INTO "${name}" ${select}` }, config };
   }
   return {
-    jar: { configMap: programJar(version), arguments: [name, rows] },
+    jar: { ...(hasOwnClasses ? ownClassImage : { configMap: programJar(version) }), arguments: [name, rows] },
     ...(!isBatch && { config: { processingGuarantee: "ExactlyOnce" } }),
   };
 }

@@ -9,6 +9,7 @@ import { importEngineImage, newestEngine } from "../e2e/support/members/engines.
 import { condition, startMillis, type TestedCluster } from "../e2e/support/members/jet-clusters.ts";
 import { runPlugin } from "../e2e/support/operator/plugin-from-source.ts";
 import type { Passage } from "./cells.ts";
+import type { SmallRows } from "./small-rows.ts";
 
 /** The operator has refused an operation for lack of memory, and the request has been withdrawn. */
 export class Refusal extends Error {}
@@ -17,11 +18,13 @@ export interface Operation {
   readonly name: string;
   readonly passage: Passage;
   /** @throws Refusal */
-  run(cluster: TestedCluster): Promise<unknown>;
+  run(cluster: TestedCluster, rows?: SmallRows): Promise<unknown>;
 }
 
 /** In the order in which they run. The upgrade is last, because it applies only to older engines and replaces them. */
 export const operations: readonly Operation[] = [
+  { name: "job-suspension", passage: "Live", run: async (_, rows) => await rows?.suspendAndResume() },
+  { name: "job-upgrade", passage: "Live", run: async (_, rows) => await rows?.upgradeJetJobs() },
   { name: "eviction", passage: "Live", run: evict },
   { name: "rolling-update", passage: "Live", run: roll },
   { name: "scale-up", passage: "Live", run: (cluster) => scale(cluster, 5) },

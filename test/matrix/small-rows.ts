@@ -16,6 +16,8 @@ import {
   type Submission,
   submissions,
 } from "./matrix-jobs.ts";
+import { publishOwnClasses } from "./own-class-jars.ts";
+import { suspendAndResume, upgradeJetJobs } from "./restart-jobs.ts";
 
 export interface RowSelection {
   /** Matches a row's name, the name of its job, or `data` if it has none. */
@@ -52,6 +54,7 @@ export class SmallRows implements Disposable {
     );
     if (rows.length === 0)
       throw new Error(`no row matches ${pattern}; accepted are the names of rows and jobs, and data`);
+    if (jobsFor(rows, ways).some(({ hasOwnClasses }) => hasOwnClasses)) await publishOwnClasses(version);
     return new SmallRows(
       { cluster, client, version },
       version === "4.5.4" ? rows.map(isolateIncompatible) : rows,
@@ -84,13 +87,23 @@ export class SmallRows implements Disposable {
     return (await this.#check()).map((finding) => judge(finding, passage, named));
   }
 
+  suspendAndResume(): Promise<void> {
+    return suspendAndResume(this.#jobs, this.#target);
+  }
+
+  upgradeJetJobs(): Promise<void> {
+    return upgradeJetJobs(this.#jobs, this.#target);
+  }
+
   /** Does what a user must after an engine upgrade: rebuilds the programs, and submits the jobs that the status lists. */
   async followUpgrade(version: EngineVersion, warning: string): Promise<void> {
     const { cluster, client, version: previous } = this.#target;
     client[Symbol.dispose]();
     this.#target = { cluster, client: await startJavaClient(version), version };
     const { jobsToSubmit = [] } = (await cluster.read()).status ?? {};
-    const listed = this.#jobs.filter((job) => jobsToSubmit.some(({ name }) => name === job.name));
+    const listed = this.#jobs.flatMap((job) =>
+      jobsToSubmit.filter(({ name }) => name === job.name).map(({ snapshot }) => ({ ...job, snapshot })),
+    );
     await this.#startJobs(listed.filter(({ submission }) => submission === "client"));
     if (previous === "4.5.4") await publishJars(cluster, version);
     const follow = async (job: MatrixJob) => {

@@ -45,6 +45,16 @@ test("fails a backup that reads a large replicated map in one request", async ()
   expect(failure).toEqual(naming("OutOfMemoryError"));
 });
 
+test("fails the suspension of a job whose keys are not Serializable, and of no other", async () => {
+  const cluster = await emptyNamespace(setup.version);
+  using rows = await SmallRows.prepare(cluster, setup.version, { rows: /\/key-/, submissions: ["client"] });
+  await cluster.apply(matrixSpec(setup, "small"));
+  await cluster.ready(3);
+  expect(failures(await rows.start())).toEqual([]);
+  const failed = failures(await rows.across("Live", () => rows.suspendAndResume()));
+  expect(failed.map((failure) => /key-(\w+)/.exec(failure)?.[1]).sort()).toEqual(["KOTLIN", "PLAIN", "RECORD"]);
+});
+
 describe("with a job that reads a replicated map", () => {
   let cluster: TestedCluster;
   let rows: SmallRows;

@@ -47,7 +47,9 @@ async function runOperations(setup: Setup, row: string, megabytes: number, fille
   // Scaling comes last. After a refused scale-down, the size would no longer be near the limit.
   const order = ({ name }: Operation) => Number(name.startsWith("scale-"));
   // Without jobs, the two restores are the same.
-  const operations = operationsFor(setup.version).filter(({ name }) => name !== "suspended-restore");
+  const operations = operationsFor(setup.version).filter(
+    ({ name }) => name !== "suspended-restore" && !name.startsWith("job-"),
+  );
   for (const operation of operations.toSorted((a, b) => order(a) - order(b))) {
     const column = `${operation.name} with ${megabytes} MB in ${row}`;
     const failed = await runColumn(setup, column, async () => {

@@ -36,7 +36,7 @@ describe.each(setups(testedEngines))("all small rows on $version with $collector
 
   test.for(operationsFor(setup.version))("pass $name", { timeout: columnMillis }, async ({ name, passage, run }) => {
     const operate = async () => {
-      const warning = await run(cluster);
+      const warning = await run(cluster, rows);
       if (name === "engine-upgrade") await rows.followUpgrade(newestEngine, String(warning));
     };
     expect(await runColumn(setup, name, () => rows.across(passage, operate))).toEqual([]);

@@ -34,7 +34,7 @@ final class Engine {
         client.newJob(pipeline, config);
     }
 
-    static void submitFromLauncher(Pipeline pipeline) {
-        Jet.bootstrappedInstance().newJob(pipeline);
+    static void submitFromLauncher(Pipeline pipeline, JobConfig config) {
+        Jet.bootstrappedInstance().newJob(pipeline, config);
     }
 }

@@ -28,8 +28,8 @@ final class BatchRow extends Row {
     final Supplier<BatchSource<?>> source;
     final UnaryOperator<BatchStage<Long>> stage;
 
-    private BatchRow(String name, int count, Supplier<BatchSource<?>> source, UnaryOperator<BatchStage<Long>> stage) {
-        super(name, "batch");
+    private BatchRow(String name, String job, int count, Supplier<BatchSource<?>> source, UnaryOperator<BatchStage<Long>> stage) {
+        super(name, job);
         this.count = count;
         this.source = source;
         this.stage = stage;
@@ -37,7 +37,7 @@ final class BatchRow extends Row {
 
     static List<Row> all() {
         return List.of(
-                new BatchRow("Sources.map", MAP_COUNT, () -> Sources.map(INPUT), in -> in),
+                new BatchRow("Sources.map", "batch", MAP_COUNT, () -> Sources.map(INPUT), in -> in),
                 source("Sources.cache", () -> Sources.cache(INPUT)),
                 source("Sources.list", () -> Sources.list(INPUT)),
                 source("TestSources.items", () -> TestSources.items(numbers(COUNT))),
@@ -64,12 +64,16 @@ final class BatchRow extends Row {
         return AggregateOperations.summingLong(n -> n);
     }
 
+    static Row ofOwnClasses(String name, UnaryOperator<BatchStage<Long>> stage) {
+        return new BatchRow(name, OWN_CLASSES + "-batch", COUNT / 4, () -> TestSources.items(numbers(COUNT / 4)), stage);
+    }
+
     private static Row source(String name, Supplier<BatchSource<?>> source) {
-        return new BatchRow(name, COUNT, source, in -> in);
+        return new BatchRow(name, "batch", COUNT, source, in -> in);
     }
 
     private static Row stage(String name, UnaryOperator<BatchStage<Long>> stage) {
-        return new BatchRow(name, COUNT, BatchRow::built, stage);
+        return new BatchRow(name, "batch", COUNT, BatchRow::built, stage);
     }
 
     private static BatchSource<Long> built() {

@@ -59,7 +59,7 @@ public final class Main {
         }
     }
 
-    private static void execute(String command, JsonObject request) {
+    private static void execute(String command, JsonObject request) throws Exception {
         switch (command) {
             case "connect":
                 client = Engine.connect(config(request));
@@ -80,7 +80,10 @@ public final class Main {
                 prepare(job(request));
                 break;
             case "submitJob":
-                job(request).submit();
+                job(request).submit(request.get("jar").asString(), request.getString("snapshot", null));
+                break;
+            case "suspendAndResume":
+                job(request).suspendAndResume();
                 break;
             default:
                 throw new IllegalArgumentException("no command " + command);

@@ -2,6 +2,7 @@ package matrix;
 
 import com.hazelcast.jet.Job;
 import com.hazelcast.jet.config.JobConfig;
+import com.hazelcast.jet.config.ProcessingGuarantee;
 import com.hazelcast.jet.core.JobStatus;
 import com.hazelcast.jet.pipeline.Pipeline;
 
@@ -25,7 +26,8 @@ public abstract class MatrixJob<R extends Row> {
     }
 
     public static void main(String[] args) {
-        Engine.submitFromLauncher(((OfPipeline<?>) of(args[0], Rows.named(args[1]))).pipeline());
+        OfPipeline<?> job = (OfPipeline<?>) of(args[0], Rows.named(args[1]));
+        Engine.submitFromLauncher(job.pipeline(), job.config());
     }
 
     static MatrixJob<?> of(String name, List<Row> rows) {
@@ -39,8 +41,16 @@ public abstract class MatrixJob<R extends Row> {
     void prepare() {
     }
 
-    /** Submits the job with the engine's default settings, except for its name. */
-    abstract void submit();
+    /** @param snapshot null to start without state */
+    abstract void submit(String jar, String snapshot);
+
+    final void suspendAndResume() throws Exception {
+        await("start", () -> status() == JobStatus.RUNNING);
+        Engine.job(name).suspend();
+        await("suspension", () -> status() == JobStatus.SUSPENDED);
+        Engine.job(name).resume();
+        await("restart", () -> status() == JobStatus.RUNNING);
+    }
 
     /** @throws Exception if the job as a whole does not work */
     abstract Map<Row, Finding> check() throws Exception;
@@ -73,8 +83,18 @@ public abstract class MatrixJob<R extends Row> {
         abstract Pipeline pipeline();
 
         @Override
-        final void submit() {
-            Engine.submit(pipeline(), new JobConfig().setName(name).addJar(MatrixJob.class.getProtectionDomain().getCodeSource().getLocation()));
+        final void submit(String jar, String snapshot) {
+            Engine.submit(pipeline(), config().setName(name).addJar(jar).setInitialSnapshotName(snapshot));
+        }
+
+        /** The engine's default settings, except that the job's own classes are tested in snapshots however it is submitted. */
+        private JobConfig config() {
+            JobConfig config = new JobConfig();
+            String job = rows.get(0).job;
+            if (job.startsWith(Row.OWN_CLASSES)) {
+                config.getSerializerConfigs().put("matrix.OwnClasses$Registered", "matrix.OwnClasses$Serializer");
+            }
+            return job.equals(Row.OWN_CLASSES) ? config.setProcessingGuarantee(ProcessingGuarantee.EXACTLY_ONCE) : config;
         }
     }
 }

@@ -3,6 +3,9 @@ package matrix;
 /** A feature of the engine. Its name is one that {@link EngineApi} lists, optionally followed by a slash and a variant. */
 abstract class Row {
 
+    /** The job of the rows that need the JARs of own-class-jars.ts. Their batch job has this name as a prefix. */
+    static final String OWN_CLASSES = "own-classes";
+
     final String name;
     /** Rows with the same job share a pipeline, which keeps the number of jobs small. Null for data. */
     final String job;

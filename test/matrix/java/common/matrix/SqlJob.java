@@ -28,7 +28,7 @@ final class SqlJob extends MatrixJob<SqlJob.Query> {
     }
 
     @Override
-    void submit() {
+    void submit(String jar, String snapshot) {
         execute(String.format("CREATE JOB \"%s\" AS SINK INTO \"%1$s\" %s", name, rows.get(0).select));
     }
 

@@ -79,7 +79,7 @@ final class StatefulRows {
     }
 
     /** Gives the highest number and the count. */
-    private static AggregateOperation1<Long, ?, Entry<Long, Long>> tally() {
+    static AggregateOperation1<Long, ?, Entry<Long, Long>> tally() {
         return AggregateOperations.allOf(AggregateOperations.maxBy(ComparatorEx.<Long>naturalOrder()), counting(), (last, count) -> entry(last, count));
     }
 

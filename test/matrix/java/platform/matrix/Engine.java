@@ -31,7 +31,7 @@ final class Engine {
         Main.client().getJet().newJob(pipeline, config);
     }
 
-    static void submitFromLauncher(Pipeline pipeline) {
-        Hazelcast.bootstrappedInstance().getJet().newJob(pipeline);
+    static void submitFromLauncher(Pipeline pipeline, JobConfig config) {
+        Hazelcast.bootstrappedInstance().getJet().newJob(pipeline, config);
     }
 }

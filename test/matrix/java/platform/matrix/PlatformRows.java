@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Map.Entry;
+import java.util.stream.Stream;
 
 /** The rows that Jet 4.5 does not have. */
 final class PlatformRows {
@@ -17,6 +18,10 @@ final class PlatformRows {
     }
 
     static List<Row> all() {
+        return Stream.concat(features().stream(), OwnClassRows.all().stream()).toList();
+    }
+
+    private static List<Row> features() {
         return List.of(
                 StreamRow.mapSink("Sinks.mapBuilder",
                         name -> Sinks.<Entry<Long, Long>, Long, Long>mapBuilder(name).toKeyFn(Entry::getKey).toValueFn(Entry::getValue).build()),

@@ -1,0 +1,3 @@
+package matrix
+
+data class KotlinData(val amount: Long)
