@@ -166,8 +166,9 @@ export const jobBlockReasons = {
   },
   StagesAmbiguous: {
     resolution: "NeedsUser",
-    meaning: "An added stage has the same generated name as one with state, which could go to the wrong stage.",
-    advice: "Name the added stage with `setName`.",
+    meaning:
+      "Stateful stages have the same generated name, so state could go to the wrong one. Adding one is refused, and a first deployment gets a warning.",
+    advice: "[Name the stages](jet-jobs.md#naming-stages) with `setName`.",
   },
   StateLost: {
     resolution: "NeedsUser",

@@ -13,6 +13,7 @@ import { trackFailures } from "../../runtime/report-no-progress.ts";
 import { planJob } from "../core/plan/plan.ts";
 import type { EffectStep, JobStep } from "../core/plan/step/step.ts";
 import { connectorWarning } from "../core/status/connector-warnings.ts";
+import { programWarnings } from "../core/status/program-warnings.ts";
 import { execute } from "./apply/execute.ts";
 import { publishStamp } from "./apply/publish-stamp.ts";
 import { publishStatus } from "./apply/publish-status.ts";
@@ -182,6 +183,7 @@ async function executeAndRecord(context: EffectContext, { effect, message, event
   await execute(context, effect);
   context.state.lastEffectAt = context.deps.now();
   context.log.effectExecuted(effect.kind, message);
+  for (const each of programWarnings(effect)) events.record({ involved: jetJob, ...each, action: effect.kind });
   if (event) events.record({ involved: jetJob, ...event, action: effect.kind, message });
   const warning = connectorWarning(context.observation, effect);
   if (warning) events.record({ involved: jetJob, ...warning, action: effect.kind });

@@ -56,12 +56,14 @@ public final class StateShape {
         for (Object stage : ((Map<?, ?>) field(pipeline, "adjacencyMap")).keySet()) {
             JsonObject shape = new JsonObject();
             addIfKnown(shape, "topics", () -> topics(stage));
-            if (stage.getClass().getSimpleName().matches("Window.*|.*Stateful.*")) {
+            boolean isStateful = stage.getClass().getSimpleName().matches("Window.*|.*Stateful.*");
+            if (isStateful) {
                 addIfKnown(shape, "window", () -> Json.value(window(field(stage, "wDef"))));
                 addIfKnown(shape, "key", () -> Json.value(keyClass(field(stage, "keyFns", "keyFn"))));
                 addIfKnown(shape, "state", () -> Json.value(stateClass(newState(field(stage, "aggrOp", "createFn")))));
+                addIfKnown(shape, "aggregates", () -> aggregates(field(stage, "aggrOp", "statefulMapFn")));
             }
-            if (!shape.isEmpty()) stages.add(((Transform) stage).name(), shape);
+            if (isStateful || !shape.isEmpty()) stages.add(((Transform) stage).name(), shape);
         }
         return stages;
     }
@@ -94,13 +96,23 @@ public final class StateShape {
                     .map(method -> nameIfFinal(method.getReturnType()))
                     .orElse(null);
         }
-        Method writeReplace = function.getClass().getDeclaredMethod("writeReplace");
-        writeReplace.setAccessible(true);
-        SerializedLambda lambda = (SerializedLambda) writeReplace.invoke(function);
+        SerializedLambda lambda = serialized(function);
         if (lambda.getImplMethodName().contains("adaptKeyFn")) return keyClass(lambda.getCapturedArg(0));
         String name =
                 lambda.getInstantiatedMethodType().replaceAll(".*\\)L|;$", "").replace('/', '.');
         return nameIfFinal(Class.forName(name, false, function.getClass().getClassLoader()));
+    }
+
+    static SerializedLambda serialized(Object lambda) throws ReflectiveOperationException {
+        Method writeReplace = lambda.getClass().getDeclaredMethod("writeReplace");
+        writeReplace.setAccessible(true);
+        return (SerializedLambda) writeReplace.invoke(lambda);
+    }
+
+    private static JsonValue aggregates(Object source) throws ReflectiveOperationException {
+        List<String> names = BuiltInAggregates.of(source);
+        boolean isUnknown = names.size() == 1 && names.contains(BuiltInAggregates.OTHER);
+        return isUnknown ? Json.NULL : Json.array(names.toArray(new String[0]));
     }
 
     private static String nameIfFinal(Class<?> type) {
@@ -118,6 +130,7 @@ public final class StateShape {
     private static String stateClass(Object state) {
         Class<?> type = state.getClass();
         // An aggregation that combines several others has an array or a tuple of their states.
+        if (type.getName().startsWith("com.hazelcast.jet.datamodel.Tuple")) return type.getName();
         if (state instanceof Object[] || type.getName().startsWith("com.hazelcast.jet.datamodel.")) return null;
         List<Class<?>> supertypes = new ArrayList<>(Arrays.asList(type.getInterfaces()));
         supertypes.add(type.getSuperclass());

@@ -6,7 +6,8 @@ import com.hazelcast.core.*;
 import com.hazelcast.function.*;
 import com.hazelcast.internal.json.JsonObject;
 import com.hazelcast.jet.*;
-import com.hazelcast.jet.aggregate.AggregateOperation1;
+import com.hazelcast.jet.accumulator.LongAccumulator;
+import com.hazelcast.jet.aggregate.*;
 import com.hazelcast.jet.config.*;
 import com.hazelcast.jet.core.JobStatus;
 import com.hazelcast.jet.impl.*;
@@ -55,6 +56,8 @@ public class Edits {
         try {
             editWindows();
             editStatefulStages();
+            editAggregates();
+            swapStages();
             print("an added topic", reading("a:9092", "orders"), reading("a:9092", "orders", "refunds"), "not run");
             print("another broker", reading("a:9092", "orders"), reading("b:9092", "orders"), "not run");
             print("another topic", reading("a:9092", "orders"), reading("a:9092", "refunds"), "not run");
@@ -82,7 +85,9 @@ public class Edits {
         force("another key type in a window", old, windows(number -> (int) (number % 4), tumbling(60), counting()));
         force("another accumulator", old, windows(key, tumbling(60), averagingLong(number -> number)));
         force("another meaning of the key", old, windows(number -> number % 2, tumbling(60), counting()));
-        force("another meaning of the accumulator", old, windows(key, tumbling(60), summingLong(number -> number)));
+        Stages sum = windows(key, tumbling(60), summingLong(number -> number));
+        force("a sum instead of a count", old, sum);
+        force("a sum of another value", sum, windows(key, tumbling(60), summingLong(number -> 2 * number)));
     }
 
     static void editStatefulStages() throws Exception {
@@ -97,6 +102,53 @@ public class Edits {
                 "another type within a key",
                 stateful(number -> Util.entry(number % 4, "a"), Total::new, total -> ++total.value),
                 stateful(number -> Util.entry((int) (number % 4), "a"), Total::new, total -> ++total.value));
+    }
+
+    static void editAggregates() throws Exception {
+        AggregateOperation1<Long, ?, Long> count = counting();
+        AggregateOperation1<Long, ?, Long> sum = summingLong(number -> number);
+        AggregateOperation1<Long, ?, Long> own = AggregateOperation.withCreate(LongAccumulator::new)
+                .<Long>andAccumulate((total, number) -> total.add(1))
+                .andExportFinish(LongAccumulator::get);
+        ComparatorEx<Long> order = ComparatorEx.comparingLong(number -> number);
+        force("a filter within a count", rolling(count), rolling(filtering(number -> number >= 0, count)));
+        force("a count of the program's own", rolling(count), rolling(own));
+        force("a part of the program's own", rolling(allOf(count, sum)), rolling(allOf(own, sum)));
+        force("a minimum as a reversed maximum", rolling(minBy(order)), rolling(maxBy(ComparatorEx.<Long>reverseOrder())));
+        force("a rolling sum instead of a count", rolling(count), rolling(sum));
+        force("a minimum instead of a maximum", rolling(maxBy(order)), rolling(minBy(order)));
+        force("a second part", rolling(own), rolling(allOf(own, sum)));
+        force("a third part", rolling(allOf(count, sum)), rolling(allOf(count, sum, maxBy(order))));
+        force("exchanged parts", rolling(allOf(count, sum)), rolling(allOf(sum, count)));
+        force("another part in a builder", rolling(built(List.of(own, sum))), rolling(built(List.of(own, sum, count))));
+        force("a sum within groups", rolling(groupingBy(number -> 0, count)), rolling(groupingBy(number -> 0, sum)));
+    }
+
+    static void swapStages() throws Exception {
+        Stages old = numbers -> multiples(numbers, 1).merge(multiples(numbers, 7));
+        force("swapped unnamed stages", old, numbers -> multiples(numbers, 7).merge(multiples(numbers, 1)));
+        force("swapped stages with their generated names", old, numbers -> multiples(numbers, 7)
+                .setName("map-stateful-keyed-2")
+                .merge(multiples(numbers, 1).setName("map-stateful-keyed")));
+    }
+
+    static StreamStage<Map.Entry<String, String>> multiples(StreamStage<Long> numbers, int factor) {
+        return numbers.groupingKey(number -> number % 4)
+                .mapStateful(Total::new, (total, key, number) -> Util.entry(factor + " at " + number, "" + (total.value += factor)));
+    }
+
+    static AggregateOperation1<Long, ?, ?> built(List<AggregateOperation1<Long, ?, Long>> parts) {
+        AllOfAggregationBuilder<Long> builder = allOfBuilder();
+        parts.forEach(builder::add);
+        return builder.build();
+    }
+
+    /** A rolling result does not say which number it belongs to, so a second stage counts the results. */
+    static Stages rolling(AggregateOperation1<Long, ?, ?> operation) {
+        return numbers -> numbers.groupingKey(number -> 0)
+                .rollingAggregate(operation)
+                .setName("count")
+                .mapStateful(Total::new, (position, result) -> Util.entry("" + position.value++, "" + result));
     }
 
     static <K> Stages windows(FunctionEx<Long, K> key, WindowDefinition window, AggregateOperation1<? super Long, ?, ?> operation) {

@@ -138,7 +138,7 @@ function shapeIsKept(context: RolloutContext, { shape = {} }: Preparation): JobB
   return {
     check: "StateWouldBeDropped",
     observed: `the state does not fit the new revision: ${changes.slice(0, 5).join("; ")}`,
-    needed: "the same windows, key types, state classes and topics in each stage that keeps its name",
+    needed: "the same windows, key types, state classes, aggregates and topics in each stage that keeps its name",
     remedy:
       "undo the change; or, to drop only that state, rename the stage or mapping and allow the loss in spec.upgrade.dropStateOf; " +
       "to keep it anyway, start from a named snapshot; the command starts this revision without any state",

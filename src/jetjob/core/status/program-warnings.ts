@@ -1,0 +1,23 @@
+/** Warns about what the preparation has found in a program that runs now, but can give wrong results later. */
+
+import { numberedStages } from "../../../hazelcast/state-shape.ts";
+import { type JobEffect, type JobEvent, warning } from "../plan/step/step.ts";
+
+type ProgramWarning = JobEvent & { readonly message: string };
+type SubmitEffect = Extract<JobEffect, { kind: "Submit" }>;
+
+/** Returns the events to record in addition to the step's own, once its effect has been executed. */
+export function programWarnings(effect: JobEffect): ProgramWarning[] {
+  return effect.kind === "Submit" ? unnamedStages(effect) : [];
+}
+
+/** Stages that already have state are not reported again, because they look the same after the remedy. */
+function unnamedStages({ preparation, submission, ledger }: SubmitEffect): ProgramWarning[] {
+  const known = submission.snapshot === undefined ? [] : (ledger.stable?.vertices ?? []);
+  const names = numberedStages(preparation.shape ?? {}).filter((name) => !known.includes(name));
+  if (names.length === 0 || preparation.guarantee === "NONE") return [];
+  const message =
+    "several stateful stages have no name of their own, so they would exchange their state if an upgrade changed their order; " +
+    `name each with setName, and to keep their state, use the names that they have now in the program's order: "${names.join('", "')}"`;
+  return [{ ...warning("StagesAmbiguous"), message }];
+}
