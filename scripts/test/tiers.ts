@@ -38,6 +38,8 @@ export const fullOnlyFiles = [
   ]),
   ...paths("integration", ["engine/partition-markers", "engine/compression", "engine/joining", "engine/passive-crash"]),
   ...paths("integration", ["engine/refused-passive", "engine/serialization-change", "desired/slow-join"]),
+  // archive/event-journals has the ordinary cases.
+  ...paths("integration", ["archive/event-journal-limits"]),
   // Each of these has a shorter case before a merge, in the file that its comment names.
   ...paths("e2e", [
     "archive/helper-pods", // desired/helper-pods

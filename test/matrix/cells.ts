@@ -11,17 +11,19 @@ export interface Cell {
   readonly detail: string;
 }
 
-/** Whether an operation keeps the cluster running, or takes its state through an archive. */
-export type Passage = "Live" | "Archive";
+/** Whether an operation keeps the cluster running, takes its state through an archive, or sets it back to a backup. */
+export type Passage = "Live" | "Archive" | "Backup";
 
 /**
  * A loss passes only if `status.notKept` named it. That list is about archives, so in a running cluster it excuses only
- * the jobs without snapshots, which the engine itself restarts whenever the members change.
+ * the jobs without snapshots, which the engine itself restarts whenever the members change. A restore of a backup
+ * discards the later writes on purpose.
  */
 export function judge({ row, outcome, item, detail }: Finding, passage: Passage, named: ReadonlySet<string>): Cell {
   if (outcome === "Exact") return { row, verdict: "Exact", detail };
   if (outcome === "Wrong") return { row, verdict: "Failed", detail };
-  const isExcused = named.has(item) && (passage === "Archive" || item.startsWith("job/"));
+  const isAfterBackup = passage === "Backup" && item === "acknowledged writes";
+  const isExcused = isAfterBackup || (named.has(item) && (passage !== "Live" || item.startsWith("job/")));
   return { row, verdict: isExcused ? "LossNamed" : "Failed", detail: `${item}: ${detail}` };
 }
 

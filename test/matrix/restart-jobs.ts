@@ -25,7 +25,7 @@ export async function upgradeJetJobs(jobs: readonly MatrixJob[], target: JobTarg
   await Promise.all(jobs.filter((job) => isStreamingPipeline(job) && job.submission === "jetjob").map(upgrade));
 }
 
-export function isStreamingPipeline({ isBatch, select }: MatrixJob): boolean {
+function isStreamingPipeline({ isBatch, select }: MatrixJob): boolean {
   return !isBatch && select === undefined;
 }
 

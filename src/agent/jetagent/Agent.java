@@ -67,6 +67,7 @@ public final class Agent {
             Termination.register(member);
             Node node = ((HazelcastInstanceProxy) member).getOriginal().node;
             AgentMetrics.register(node);
+            JournalOverflows.register(node.nodeEngine);
             RescaleDelay.register(node.nodeEngine);
         } catch (InterruptedException | RuntimeException | LinkageError failure) {
             System.out.println("The agent cannot report to the operator, because of " + failure);

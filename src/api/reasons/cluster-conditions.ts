@@ -105,6 +105,10 @@ export const warningReasons = {
     meaning: "A job is not running, was suspended after an error, or has overdue snapshots.",
     advice: "Run `kubectl jet jobs NAME`. See [JobsNotRunning](#jobsnotrunning).",
   },
+  JournalOverflowed: {
+    meaning: "In the last hour, a job found that events had left a journal before it read them.",
+    advice: "Repair its results, and [enlarge the journal](connectors.md#event-journals).",
+  },
   JobsToSubmit: {
     meaning: "After an engine upgrade, jobs are waiting to be resubmitted.",
     advice: "Run the commands in `status.jobsToSubmit`. For jobs that you no longer need, accept `acknowledge-loss`.",

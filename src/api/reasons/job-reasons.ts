@@ -245,6 +245,10 @@ export const jobEventReasons = {
     meaning: "The SQL job reads from a Kafka mapping that can skip records whenever the job restarts.",
     advice: "Set [`auto.offset.reset`](connectors.md#kafka-offsets) to `earliest` in the mapping.",
   },
+  JournalOverflowed: {
+    meaning: "The job found that events had left a journal before it read them.",
+    advice: "Repair its results, and [enlarge the journal](connectors.md#event-journals).",
+  },
   JobRestored: {
     meaning: "A restore set the job back to an earlier copy. It is upgraded if the spec differs.",
     advice:

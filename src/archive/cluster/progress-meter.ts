@@ -53,7 +53,7 @@ export class ProgressMeter {
     this.#onProgress({
       step: this.#step,
       entries: this.#entries,
-      entriesTotal: this.#entriesTotal,
+      entriesTotal: Math.max(this.#entriesTotal, this.#entries),
       bytes: this.#bytes,
       bytesPerSecond: millis === 0 ? 0 : Math.round((1_000 * this.#bytes) / millis),
       millisLeft: this.#entries === 0 ? undefined : Math.round((millis * entriesLeft) / this.#entries),

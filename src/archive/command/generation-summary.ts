@@ -1,4 +1,5 @@
-import { archivedCollections, type Manifest } from "../format/manifest.ts";
+import { isArchivedJournal } from "../format/journal-encoding.ts";
+import { archivedCollections, type Manifest, totalStoredBytes } from "../format/manifest.ts";
 import type { GenerationContent, GenerationName } from "../volume/generation-directories.ts";
 
 /** A summary of a generation (one archive or backup), used for table rows and JSON output. */
@@ -36,8 +37,10 @@ export function summarizeGeneration({
 
 function manifestTotals(manifest: Manifest): NonNullable<GenerationSummary["content"]> {
   const { createdAt, engine, cluster, jobs, maps } = manifest;
-  const files = archivedCollections(manifest).flatMap((each) => each.files);
-  const sum = (field: "entries" | "bytes" | "storedBytes") => files.reduce((all, file) => all + file[field], 0);
+  const files = archivedCollections(manifest)
+    .filter((each) => !isArchivedJournal(each))
+    .flatMap((each) => each.files);
+  const sum = (field: "entries" | "bytes") => files.reduce((all, file) => all + file[field], 0);
   return {
     createdAt,
     engineVersion: engine.version,
@@ -47,6 +50,6 @@ function manifestTotals(manifest: Manifest): NonNullable<GenerationSummary["cont
     maps: maps.length,
     entries: sum("entries"),
     bytes: sum("bytes"),
-    storedBytes: sum("storedBytes"),
+    storedBytes: totalStoredBytes(manifest),
   };
 }

@@ -83,6 +83,8 @@ export interface SaveTask extends ArchivingTask {
    */
   readonly unwritten: "Fail" | "Drop";
   readonly storeTimeoutMillis: number;
+  /** For a save with a deadline, the time in ISO 8601 after which event journals are left out. */
+  readonly journalsUntil?: string | undefined;
 }
 
 /** The arguments for backing up a running cluster. */
@@ -216,6 +218,7 @@ const jobCommands: CommandTable<Task> = {
         busy: listFlag,
         clients: z.enum(["Gone", "Any"]).default("Gone"),
         unwritten: z.enum(["Fail", "Drop"]).default("Fail"),
+        "journals-until": z.iso.datetime().optional(),
         "store-patience-millis": integerFlag(1, 3_600_000).default(defaultDrainTimeoutMillis),
       },
       toTask: ({ storePatienceMillis: storeTimeoutMillis, ...values }) => ({

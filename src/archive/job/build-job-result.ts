@@ -1,4 +1,5 @@
 import { sqlCatalog } from "../../hazelcast/sql-catalog-compatibility.ts";
+import { isArchivedJournal } from "../format/journal-encoding.ts";
 import { archivedCollections, type Manifest, totalStoredBytes } from "../format/manifest.ts";
 import type { ArchiveName } from "../volume/verified-generations.ts";
 
@@ -59,12 +60,14 @@ export function buildJobResult(
   startedAt: number,
 ): ArchiveJobResult {
   const catalog = archivedCollections(manifest).find(({ name }) => name === sqlCatalog);
+  // The operator takes the totals as a lower bound of the heap, in which events share their values with the maps.
+  const data = { ...manifest, maps: manifest.maps.filter((map) => !isArchivedJournal(map)) };
   return {
     ...{ generation: number, nonce, digest },
     clusterId: manifest.cluster.id,
     version: manifest.engine.version,
-    entries: manifestTotal(manifest, "entries"),
-    bytes: manifestTotal(manifest, "bytes"),
+    entries: manifestTotal(data, "entries"),
+    bytes: manifestTotal(data, "bytes"),
     jobs: manifest.jobs.length,
     ...(manifest.live && { jobsLeftOut: manifest.notArchived.filter(({ kind }) => kind === "job").length }),
     savedAt: manifest.createdAt,

@@ -39,17 +39,30 @@ export async function runSaveTask(given: SaveTask, options: TaskContext): Promis
   await using files = startWorkerThread();
   const { unwritten, ...before } = await prepareAndWaitForStop(task, options);
   const { busy, clients, snapshots } = task;
+  const journalMillis = () => timeForJournals(task, Date.now());
   const dropped = unwritten.map((map) => `unwritten entries/${map}`);
   const saved = await copyAndVerify(task, options, {
     ...{ files, older },
     async copy(request, generation) {
-      const manifest = await copyCluster({ ...request, ...before, busy, clients, snapshots }, generation);
+      const manifest = await copyCluster(
+        { ...request, ...before, busy, clients, snapshots, journalMillis },
+        generation,
+      );
       const lost = manifest.notArchived.filter(({ reason }) => reason !== excludedByUser);
       dropped.push(...lost.map(({ kind, name }) => `${kind}/${clientFacingName(name)}`));
       return manifest;
     },
   });
   return dropped.length > 0 ? { ...saved, dropped: shortList(dropped) } : saved;
+}
+
+/** Small journals are always worth their time. The maximum protects a stop that gets a deadline after it has begun. */
+const journalTime = { minMillis: 3_000, maxMillis: 120_000 };
+
+export function timeForJournals({ journalsUntil }: Pick<SaveTask, "journalsUntil">, now: number): number {
+  const { minMillis, maxMillis } = journalTime;
+  const left = journalsUntil === undefined ? maxMillis : Date.parse(journalsUntil) - now;
+  return Math.max(minMillis, Math.min(maxMillis, left));
 }
 
 interface CopyStep {

@@ -21,6 +21,7 @@ import type { VerifiedGeneration } from "../volume/verified-generations.ts";
 import { requireNoJobs, requireOnlyArchivedJobs, waitForRestoredJobs } from "./check-target-cluster-jobs.ts";
 import { requireAllRestored, tryToRestore, type Unrestorable } from "./detect-unrestorable-data.ts";
 import { loadSnapshots, snapshotsToExport, summarizeExportedSnapshots } from "./jobs-as-exported-snapshots.ts";
+import { loadJournals } from "./load-event-journals.ts";
 import { loadMap } from "./load-map.ts";
 import { loadStructure } from "./load-non-map-structure.ts";
 import type { LoadOptions } from "./load-options.ts";
@@ -110,6 +111,7 @@ export async function restoreInto(
   // The user's data comes first because it is large, and no job needs to be checked while it is written.
   const { failed, withoutIndexes } = await loadUserData(cluster, data, options);
   if (request.unrestorable !== "Skip") requireAllRestored(failed);
+  const lostJournals = await loadJournals(cluster.maps, options);
   await loadEngineMaps(cluster, data, options);
   if (exported) {
     await loadSnapshots(cluster.maps, exported, options);
@@ -120,6 +122,7 @@ export async function restoreInto(
   const skipped = [
     ...failed.map(({ kind, name }) => `${kind}/${name}`),
     ...withoutIndexes.map((name) => `indexes/${name}`),
+    ...lostJournals,
     ...(data.lacksCatalog ? [skippedCatalogName] : []),
   ];
   return { ...(exported && summarizeExportedSnapshots(exported, manifest)), ...(skipped.length > 0 && { skipped }) };

@@ -11,6 +11,7 @@ import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 import {
   type ContentSelection,
   executionRecordsMap,
+  type OmittedItem,
   recordsMap,
   type SelectedMap,
   selectContents,
@@ -18,6 +19,7 @@ import {
 import { type ArchivedMap, type ArchivedStructure, type Manifest, versionedFields } from "../format/manifest.ts";
 import type { Generation } from "../volume/generation-directories.ts";
 import type { FileProcessor } from "../worker/file-processor-interface.ts";
+import { type CopiedJournals, copyJournals } from "./copy-event-journals.ts";
 import type { SizedMap } from "./copy-maps.ts";
 import { checkStructureSizes, nonEmptyStructures, type SizedStructure } from "./copy-non-map-structures.ts";
 import { disconnectClients, requireNoClients } from "./disconnect-clients.ts";
@@ -71,6 +73,8 @@ export interface SaveRequest extends CopyRequest {
   readonly snapshots: "Whole" | "Any";
   /** The map indexes, as listed before the cluster became PASSIVE. */
   readonly indexes?: AddedIndexes;
+  /** Returns the time that is left for event journals, which are copied last. By default it is unlimited. */
+  readonly journalMillis?: () => number;
 }
 
 /**
@@ -97,7 +101,11 @@ export async function copyFrom(cluster: OpenCluster, request: SaveRequest, gener
   const chosen = withoutUnfinishedSnapshots(all, jobs);
   const sizes = await withMapSizes(maps, chosen);
   const filled = await nonEmptyStructures(maps.structures, structures);
-  const copied = await copySelected(maps, { maps: sizes, structures: filled.chosen }, { request, generation, dryRuns });
+  const copied = await copySelected(
+    maps,
+    { maps: sizes, structures: filled.chosen, leftOut },
+    { request, generation, dryRuns },
+  );
   checkClusterUnchanged(before, await requireQuiesced(maps, request));
   // A stuck job may write to maps and all other structures. It repeats those writes when it resumes from its snapshot.
   const writableKinds = acceptsWrites ? ["user", "results"] : [];
@@ -120,10 +128,11 @@ export async function copyFrom(cluster: OpenCluster, request: SaveRequest, gener
     ...manifestHeader(before, request, generation),
     jobs: jobs.map(({ archived }) => archived),
     schemas: copied.schemas,
-    maps: copied.maps.filter(({ entries, kind }) => entries > 0 || kind === "user"),
+    maps: [...copied.maps.filter(({ entries, kind }) => entries > 0 || kind === "user"), ...copied.journals.archived],
     notArchived: [
       ...leftOut,
       ...filled.leftOut,
+      ...copied.journals.leftOut,
       ...added.leftOut,
       ...stuckJobNotes(jobs),
       ...damaged,
@@ -189,12 +198,17 @@ interface Copied extends CopiedMaps {
   readonly maps: readonly ArchivedMap[];
   readonly counted: readonly CountedMap[];
   readonly structures: readonly ArchivedStructure[];
+  readonly journals: CopiedJournals;
   readonly schemas: Manifest["schemas"];
 }
 
 async function copySelected(
   maps: ClusterMaps,
-  chosen: { readonly maps: readonly SizedMap[]; readonly structures: readonly SizedStructure[] },
+  chosen: {
+    readonly maps: readonly SizedMap[];
+    readonly structures: readonly SizedStructure[];
+    readonly leftOut: readonly OmittedItem[];
+  },
   { request, generation, dryRuns }: { request: SaveRequest; generation: Generation; dryRuns: ReadonlySet<JobId> },
 ): Promise<Copied> {
   const total = [...chosen.maps, ...chosen.structures].reduce((sum, { size }) => sum + size, 0);
@@ -215,6 +229,7 @@ async function copySelected(
     },
   });
   const structures = await copier.structures(chosen.structures);
+  const journals = await copyJournals(maps, chosen, { copier, limitMillis: request.journalMillis?.() });
   meter.end();
   const archived = copied.map((copy) => copy.archived);
   const counted = copied.map(({ archived: { name, kind, entries }, expiring, expired }) => {
@@ -224,6 +239,7 @@ async function copySelected(
   return {
     maps: archived,
     counted,
+    journals,
     structures: [...structures, ...copied.map(({ expiring }) => expiring)].filter(({ entries }) => entries > 0),
     schemas: copier.schemas,
     entries: (map) => byName.get(map)?.entries ?? 0,

@@ -23,6 +23,7 @@ import {
 } from "../cluster/select-archive-contents.ts";
 import { type ArchivedMap, type ArchivedStructure, type Manifest, versionedFields } from "../format/manifest.ts";
 import type { Generation } from "../volume/generation-directories.ts";
+import { copyJournals } from "./copy-event-journals.ts";
 import { copyLiveExportedSnapshots } from "./copy-live-exported-snapshots.ts";
 import { copyLiveMaps } from "./copy-live-maps.ts";
 import { nonEmptyStructures } from "./copy-non-map-structures.ts";
@@ -101,6 +102,8 @@ async function copyAll(
   const jobs = await copyJobs(maps, listed, { copier, signal, snapshots: needed, ...(times && { times }) });
   const others = await copyDataAndResults(maps, jobs.copied, { copier, choice, signal, ...throttle });
   const records = await copyRecords(maps, jobs, { copier, ended: others.ended });
+  // Journals follow their maps, so that a restored job gets the event of every restored entry.
+  const journals = await copyJournals(maps, others, { copier });
   meter.end();
   const snapshots = jobs.copied.flatMap(({ snapshot }) => snapshot ?? []);
   const mapsOfEndedJobs = jobMapNames(jobs.copied.filter((job) => !records.jobs.includes(job)));
@@ -115,9 +118,10 @@ async function copyAll(
     ...manifestHeader(before, request, generation),
     jobs: records.jobs.map(({ archived }) => archived),
     schemas: copier.schemas,
-    maps: copied.filter(isKept),
+    maps: [...copied.filter(isKept), ...journals.archived],
     notArchived: [
       ...others.leftOut,
+      ...journals.leftOut,
       ...added.leftOut,
       ...jobs.leftOut.values(),
       ...(await withoutDryRuns(cluster, records.leftOut)),

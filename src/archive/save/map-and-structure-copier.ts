@@ -93,10 +93,15 @@ export class Copier {
    * Writes entries from memory as the contents of the given map.
    * @throws the same errors as `copyStream`
    */
-  async entries({ name, kind }: SelectedMap, entries: readonly RawEntry[]): Promise<ArchivedMap> {
+  entries(map: SelectedMap, entries: readonly RawEntry[]): Promise<ArchivedMap> {
+    return this.batches(map, singleBatch(entries));
+  }
+
+  /** Like `entries`, for more than fits into memory. The entries keep their order. */
+  async batches({ name, kind }: SelectedMap, batches: AsyncIterable<OwnedEntries>): Promise<ArchivedMap> {
     const path = `${String(this.#numbers(1)).padStart(4, "0")}-0.entries`;
-    const options = { ...this.#options, onEntries: () => Promise.resolve() };
-    const file = await copyStream(singleBatch(entries), { name, path }, options);
+    const options = { ...this.#options, onEntries: (_: string, entries: RawEntries) => this.#schemas.add(entries) };
+    const file = await copyStream(batches, { name, path }, options);
     return withTotals(name, kind, [file]);
   }
 

@@ -27,8 +27,9 @@ import {
   readExecutionRecord,
   readJobConfig,
 } from "./job-config-and-record-codec.ts";
-import { type JobId, parseJobId } from "./job-id.ts";
+import { formatJobId, type JobId, parseJobId } from "./job-id.ts";
 import { type JobList, type JobsAndMembers, listJobs, listJobsAndMembers } from "./list-jobs.ts";
+import { fetchLostEvents } from "./lost-journal-events.ts";
 
 export type { Job, JobList, JobStatus } from "./list-jobs.ts";
 
@@ -54,6 +55,8 @@ export interface JobDetails {
    * lost.
    */
   readonly record: Answer<ExecutionRecord | undefined>;
+  /** The events that left a journal before the job read them. Absent if none were reported in the last hour. */
+  readonly lostEvents?: number;
 }
 
 interface ClusterMetadata {
@@ -263,11 +266,12 @@ async function readDetails(session: ProtocolSession, ids: readonly JobId[]): Pro
 }
 
 async function readJobDetails(session: ProtocolSession, id: bigint): Promise<JobDetails> {
-  const [config, record] = await Promise.all([
+  const [config, record, lost] = await Promise.all([
     toAnswer(async () => readJobConfig(await session.request(jobConfig(id, isPlatform(session.peer.serverVersion))))),
     toAnswer(() => fetchExecutionRecord(session, id)),
+    toAnswer(() => fetchLostEvents(session, formatJobId(id))),
   ]);
-  return { config, record };
+  return { config, record, ...(lost.known && lost.value !== undefined && { lostEvents: lost.value }) };
 }
 
 /**

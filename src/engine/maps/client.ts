@@ -11,6 +11,7 @@ import type { Message } from "../protocol/message.ts";
 import { addConfig, addIndex, mapIndexes } from "../protocol/messages/add-config-and-indexes.ts";
 import { clusterMetadata, joinJob, mapGet, ping } from "../protocol/messages/cluster-and-jobs.ts";
 import { type CompactSchema, fetchSchema, sendSchema } from "../protocol/messages/compact-schemas.ts";
+import { type JournalPart, writeJournal } from "../protocol/messages/event-journals.ts";
 import {
   createProxy,
   type DistributedObject,
@@ -28,6 +29,7 @@ import type { ClusterState } from "../rest/client.ts";
 import { isPlatform } from "../server-version.ts";
 import { type CopyLimits, defaultCopyLimits } from "./copy-limits.ts";
 import { type DirtyEntries, dirtyEntries } from "./count-write-behind-entries.ts";
+import { readJournal } from "./event-journals.ts";
 import { type ExpiryOptions, type MapExpiry, mapExpiry } from "./expiring-entries.ts";
 import { findExpiringMapConfigs } from "./find-store-and-expiry-configs.ts";
 import { type ClusterStructures, clusterStructures } from "./non-map-structures.ts";
@@ -87,6 +89,9 @@ export interface ClusterMaps {
   expiresOrEvicts(name: string): Promise<boolean>;
   reader(name: string): MapReader;
   writer(name: string): MapWriter;
+  readJournal(name: string): AsyncIterable<JournalPart>;
+  /** Needs the agent in the members. Resolves to false if the map or cache has no event journal. */
+  writeJournal(owner: DistributedObject, part: JournalPart): Promise<boolean>;
   expiry(name: string, options?: ExpiryOptions): MapExpiry;
   /**
    * Returns, for each map configuration, whether it expires entries. Names may be patterns. Empty if the members do not
@@ -201,6 +206,8 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
       channels.any.request(mapExpiresOrEvicts(name)).catch((error) => isNotTrusted(error) || Promise.reject(error)),
     reader: (name) => createMapReader(target(name), batchBytes),
     writer: (name) => createMapWriter(target(name), cluster.limits),
+    readJournal: (name) => readJournal(target(name), batchBytes),
+    writeJournal: (owner, part) => channels.of(part.partition).request(writeJournal(owner, part)),
     expiry: (name, options) => mapExpiry({ ...target(name), now, batchBytes, ...options }),
     expiringMaps: async () => findExpiringMapConfigs(parseStructureConfigs(await cachedMemberConfig())),
     configs: async () => parseStructureConfigs(await channels.any.request(memberConfig).catch(ifNotTrusted(""))),

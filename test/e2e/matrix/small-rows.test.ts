@@ -38,6 +38,8 @@ describe.each(setups(testedEngines))("all small rows on $version with $collector
     const operate = async () => {
       const warning = await run(cluster, rows);
       if (name === "engine-upgrade") await rows.followUpgrade(newestEngine, String(warning));
+      // A position that a restore has left wrong may show only at the next restart.
+      if (passage !== "Live") await rows.suspendAndResume();
     };
     expect(await runColumn(setup, name, () => rows.across(passage, operate))).toEqual([]);
   });

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ArchiveRefusedError } from "../../../src/archive/cluster/refused-error.ts";
-import { restoreCluster } from "../../../src/archive/restore/restore.ts";
+import { type Restored, restoreCluster } from "../../../src/archive/restore/restore.ts";
 import { copyCluster, type SaveRequest } from "../../../src/archive/save/copy-quiesced-cluster.ts";
 import { completeGeneration, createGeneration } from "../../../src/archive/volume/generation-directories.ts";
 import type { VerifiedGeneration } from "../../../src/archive/volume/verified-generations.ts";
@@ -75,9 +75,9 @@ export async function restoreAll(
   members: readonly MemberAddress[],
   archive: VerifiedGeneration,
   { limits, signal = new AbortController().signal }: RestoreOptions = {},
-): Promise<void> {
+): Promise<Restored> {
   const request = { cluster: clusterAccess(members, limits), streams: 4, mapStores: {}, signal, onProgress: () => {} };
-  await restoreCluster(request, archive);
+  return await restoreCluster(request, archive);
 }
 
 /**
@@ -87,7 +87,7 @@ export async function restoreAll(
 export async function restoreAfterMemberLoss(
   members: readonly MemberAddress[],
   archive: VerifiedGeneration,
-): Promise<void> {
+): Promise<Restored> {
   const deadline = performance.now() + 120_000;
   for (;;) {
     try {

@@ -13,6 +13,7 @@ import type {
   RawEntry,
 } from "../../../src/engine/maps/client.ts";
 import type { MemberHeap } from "../../../src/engine/maps/read-member-heaps.ts";
+import { EngineError } from "../../../src/engine/protocol/errors.ts";
 import { partitionForKey, readLong, serializeLong } from "../../../src/engine/protocol/hazelcast-serialization.ts";
 import { structureServiceName } from "../../../src/engine/protocol/messages/non-map-structures.ts";
 import type { StructureConfig } from "../../../src/hazelcast/data-structure-config.ts";
@@ -225,6 +226,10 @@ export class FakeCluster {
           this.putExpiring(name, entries);
         },
       }),
+      readJournal: () => {
+        throw new EngineError("UnsupportedOperationException", "the map has no event journal");
+      },
+      writeJournal: async () => false,
       expiringMaps: async () => ({}),
       createProxy: async (name) => {
         called();

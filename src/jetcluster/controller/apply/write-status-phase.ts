@@ -1,5 +1,6 @@
 /** The phase of a reconcile that writes the status and emits the events for its changes. */
 
+import { beginsToReportLostEvents } from "../../../api/common/lost-events-message.ts";
 import { jetClusterResource } from "../../../api/jetcluster/group-version-resource.ts";
 import type { JetCluster, JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { statusFieldManager } from "../../../api/jetcluster/labels-annotations-and-names.ts";
@@ -30,21 +31,19 @@ export async function publishStatus(
   reconcile.state.expectations.expect(written);
   for (const change of eventsForStatusChange(cluster.status, status))
     deps.events.record({ involved: cluster, ...change });
-  recordIncompleteSnapshotEvent(deps, cluster, status);
+  recordJobLossEvents(deps, cluster, status);
   return written.status;
 }
 
 /**
- * Emits a Warning event when a snapshot becomes incomplete. The missing entries are lost permanently when the job next
- * restarts, so the events must keep a record of it.
+ * Emits a Warning event when a snapshot becomes incomplete or a journal overflows. Such a loss outlasts its
+ * condition, so the events must keep a record of it.
  */
-function recordIncompleteSnapshotEvent(
-  { events }: ReconcilerDependencies,
-  cluster: JetCluster,
-  status: JetClusterStatus,
-): void {
+function recordJobLossEvents({ events }: ReconcilerDependencies, cluster: JetCluster, status: JetClusterStatus): void {
   const findJobsHealthy = (of?: JetClusterStatus) => of?.conditions?.find(({ type }) => type === "JobsHealthy");
   const now = findJobsHealthy(status);
+  if (now && beginsToReportLostEvents(findJobsHealthy(cluster.status)?.message, now.message))
+    events.record({ involved: cluster, type: "Warning", reason: "JournalOverflowed", message: now.message });
   if (now?.reason !== "SnapshotIncomplete" || findJobsHealthy(cluster.status)?.reason === now.reason) return;
   events.record({ involved: cluster, type: "Warning", reason: now.reason, message: now.message });
 }

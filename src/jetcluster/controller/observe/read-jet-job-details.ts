@@ -116,6 +116,7 @@ function buildJobFacts(
     submittedAt: job.submittedAt,
     recordedAt: record?.timestamp,
     snapshotsOverdueSince: snapshotsOverdueSince(job, config, record, now),
+    lostEvents: details?.lostEvents,
     lastActive: undefined,
     completeness: completeness ?? { kind: "Small", chunks: 0 },
   };

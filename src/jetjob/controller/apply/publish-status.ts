@@ -1,3 +1,5 @@
+import { findCondition } from "../../../api/common/condition-and-blocker-entries.ts";
+import { beginsToReportLostEvents } from "../../../api/common/lost-events-message.ts";
 import { statusFieldManager } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
 import { jetJobResource } from "../../../api/jetjob/labels-annotations-and-names.ts";
@@ -49,6 +51,7 @@ export async function publishStatus(context: EffectContext, step: JobStep, publi
   endStatusDelay(state);
   rememberPatch(state, jetJob, written);
   recordStalledEvent(context, status);
+  recordOverflowEvent(context, status);
   const message = jetJob.status?.flow?.state === "NoInput" ? undefined : describeMissingInput(status.flow);
   if (message) deps.events.record({ involved: jetJob, type: "Warning", reason: "NoInput", message });
 }
@@ -60,6 +63,12 @@ export function isShortLived(observation: JobObservation, step: JobStep): boolea
   if (step.kind !== "wait") return step.kind === "effect";
   const { check } = step.for;
   return check === "ClusterUnavailable" || (isReplacingJob(observation) && replacementWaits.includes(check));
+}
+
+function recordOverflowEvent({ deps, observation: { jetJob } }: EffectContext, status: JetJobStatus): void {
+  const message = findCondition({ status }, "Ready")?.message ?? "";
+  if (!beginsToReportLostEvents(findCondition(jetJob, "Ready")?.message, message)) return;
+  deps.events.record({ involved: jetJob, type: "Warning", reason: "JournalOverflowed", message });
 }
 
 /** The step that recorded such a failure or rollback has already emitted an event. */

@@ -122,6 +122,8 @@ export interface JobDetails {
   readonly hasUnfinishedSnapshot?: boolean;
   /** Set if the job executes, but its snapshots are overdue. It has completed none since this time. */
   readonly snapshotsOverdueSince?: Millis | undefined;
+  /** The events that left a journal before the job read them. Absent if none were reported in the last hour. */
+  readonly lostEvents?: number | undefined;
 }
 
 interface JobSnapshot {

@@ -58,6 +58,8 @@ export interface ArchiveTask {
   readonly declared?: DeclaredNames;
   /** For a save: drop the entries that write-behind MapStores cannot write. */
   readonly dropsUnwritten?: true;
+  /** For a save with a deadline: the time after which event journals are left out. */
+  readonly journalsUntil?: string;
   /** For a restore: the pod starts before the members have joined, and waits for the effect `BeginRestore`. */
   readonly isHeld?: true;
   /** For a restore: skip the data structures that the members reject. */
@@ -190,5 +192,6 @@ function taskArguments(context: DesiredContext, task: ArchiveTask): string[] {
     ...(task.snapshots === undefined ? [] : [`--snapshots=${task.snapshots}`]),
     ...(task.declared ? [`--declared=${JSON.stringify(task.declared)}`] : []),
     ...(task.dropsUnwritten ? ["--unwritten=Drop"] : []),
+    ...(task.journalsUntil === undefined ? [] : [`--journals-until=${task.journalsUntil}`]),
   ];
 }

@@ -14,7 +14,9 @@ export function configFacts({ "hazelcast.yaml": values }: ParsedEngineConfig): C
   if (!values) return undefined;
   const leaves = [...values.values()];
   const protection = strictestProtection(leaves);
+  const partitionCount = Number(valueAt(leaves, "properties", "hazelcast.partition.count"));
   return {
+    ...(partitionCount > 0 && { partitionCount }),
     declared: declaredStructureNames(leaves),
     loadsClientClasses: String(valueAt(leaves, "user-code-deployment", "enabled")) === "true",
     ...(protection && { protection }),

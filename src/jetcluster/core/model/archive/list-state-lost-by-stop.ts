@@ -14,10 +14,11 @@ import {
   type StructureConfig,
 } from "../../../../hazelcast/data-structure-config.ts";
 import { sqlCatalog } from "../../../../hazelcast/sql-catalog-compatibility.ts";
+import type { ClusterContext } from "../cluster-context.ts";
 import { unfinishedJobs } from "../jobs/job-status-queries.ts";
 import type { Observation } from "../observation.ts";
 import type { ConfigFacts } from "../spec/config-facts.ts";
-import type { Engine } from "../spec/engine-capabilities.ts";
+import { type Engine, isKnownToAgent } from "../spec/engine-capabilities.ts";
 import { type MapStats, mapsWithStore } from "./classify-maps-for-archive.ts";
 import type { UnsavedItem } from "./state-size-types.ts";
 
@@ -141,11 +142,15 @@ export function jobsPossiblyWithoutSnapshots(observation: Observation): UnsavedI
     .sort(byKindAndName);
 }
 
-/**
- * Lists the event journals. A restore fills a new journal in a different order, but a job that reads it resumes from
- * its position in the old one.
- */
-export function unsavedJournals(spec: JetClusterSpec): UnsavedItem[] {
+const defaultPartitionCount = 271;
+
+/** Lists the event journals if the next members could not take them back, which needs the agent and the same partitions. */
+export function unsavedJournals({ cluster: { spec }, engine, config }: ClusterContext): UnsavedItem[] {
+  const counts = [config?.running, config?.desired].flatMap((facts) =>
+    facts ? [facts.partitionCount ?? defaultPartitionCount] : [],
+  );
+  const isTurnedOff = spec.jvm.options?.includes("-Djetoperator.journals=false");
+  if (isKnownToAgent(engine) && !isTurnedOff && new Set(counts).size <= 1) return [];
   return Object.entries(userMapConfigs(spec)).flatMap(([name, { "event-journal": journal }]) =>
     isObject(journal) && String(journal["enabled"]) !== "false" ? [{ kind: "event journal", name }] : [],
   );

@@ -6,6 +6,8 @@ export interface ConfigFacts {
   readonly declared: DeclaredNames;
   /** User code deployment is enabled, so the members may use classes that they lose when they stop. */
   readonly loadsClientClasses: boolean;
+  /** Absent for the engine's default. */
+  readonly partitionCount?: number;
   /** The split-brain protection of data structures that needs the most members. */
   readonly protection?: StructureProtection;
 }

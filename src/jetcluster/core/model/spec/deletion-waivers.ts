@@ -7,7 +7,7 @@
  */
 
 import type { ClusterContext } from "../cluster-context.ts";
-import { heldPods, isGraceSpent } from "../pods/held-pods.ts";
+import { deletionTime, heldPods, isGraceSpent } from "../pods/held-pods.ts";
 
 export interface StopPolicy {
   /** The reason that the ledger records for a requested stop. */
@@ -59,6 +59,14 @@ export function stopPolicy(context: ClusterContext): StopPolicy {
     retriesForNewerState: keepsEverything,
     allowsRestore: staysAfterStop,
   };
+}
+
+/** Returns when half of the time until the nearest deadline is spent, in ISO 8601, or undefined without a deadline. */
+export function halfwayToDeadline(context: ClusterContext): string | undefined {
+  const { cluster, deletionSeenAt } = context;
+  const times = heldPods(context).map((pod) => deletionTime(pod) + (pod.graceMillis ?? 0) / 2);
+  if (deletionSeenAt !== undefined) times.push(deletionSeenAt + (cluster.spec.deletion.timeoutSeconds * 1_000) / 2);
+  return times.length > 0 ? new Date(Math.min(...times)).toISOString() : undefined;
 }
 
 /** The timeout starts when the operator first sees the deletion. */

@@ -12,7 +12,7 @@ import { unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { observationTime } from "../../model/observation.ts";
 import { heldPods } from "../../model/pods/held-pods.ts";
-import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
+import { halfwayToDeadline, stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { archiveVolumeExists } from "../checks/archive/archive-volume-usable.ts";
 import {
   checkLossDuringStop,
@@ -162,14 +162,19 @@ export function startSaveJob(context: LedgerContext, operation: StopOperation): 
  * Returns the save Job's checks that the stop policy waives, because otherwise nothing would be saved. Each waiver is
  * requested only if it is needed.
  */
-function saveJobWaivers(context: ClusterContext, { busy }: StopOperation): Pick<ArchiveTask, "clients" | "snapshots"> {
+function saveJobWaivers(
+  context: ClusterContext,
+  { busy }: StopOperation,
+): Pick<ArchiveTask, "clients" | "snapshots" | "journalsUntil"> {
   const { requiresClientsGone, requiresCompleteSnapshots } = stopPolicy(context);
   const { lastOperation } = context.ledger ?? {};
   const isLossReported = hasLoss(context, "Partial", "DamagedSnapshots");
   // Earlier releases stored the refusal reason only at the beginning of the message.
   const refusal = lastOperation?.refusal ?? readRefusal(lastOperation?.message).refusal;
   const damaged = isLossReported || refusal === "SnapshotIncomplete";
+  const journalsUntil = halfwayToDeadline(context);
   return {
+    ...(journalsUntil !== undefined && { journalsUntil }),
     ...(!requiresClientsGone && busy?.length && { clients: "Any" as const }),
     ...(!requiresCompleteSnapshots && damaged && { snapshots: "Any" as const }),
   };

@@ -96,7 +96,7 @@ export function lossAtStop({ context, cluster }: Assessment): StopLoss {
     const structures = stateSize?.known ? stateSize.notKept : undefined;
     const previousStructures = before.filter(({ kind }) => kind !== "job" && kind !== "event journal");
     all.push(
-      ...unsavedJournals(spec),
+      ...unsavedJournals(context),
       ...(structures ? [...structures, ...incompatibleCatalog(context)] : previousStructures),
     );
     if (!structures && !wasLossKnown(status)) unknown = unknownContentsMessage(stateSize);

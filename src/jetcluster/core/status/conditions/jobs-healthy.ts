@@ -1,3 +1,4 @@
+import { describeLostEvents } from "../../../../api/common/lost-events-message.ts";
 import { withoutSecrets } from "../../../../lib/mask-secrets.ts";
 import { type ClusterContext, hasLedger } from "../../model/cluster-context.ts";
 import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
@@ -45,14 +46,20 @@ export function jobsHealthy(assessment: Assessment): ConditionResult {
   const unhealthy = jobProblems(context);
   const losing = describeIncompleteSnapshots(context);
   const waiting = describeWaitingJobs(assessment);
-  const message = [gone, losing, ...unhealthy.map(sentence), ...waiting].filter((text) => text !== undefined).join(" ");
+  const overflows = jobsWithoutDryRuns(context).flatMap((job) =>
+    job.lostEvents ? [describeLostEvents(`job ${nameAndId(job)}`, job.lostEvents)] : [],
+  );
+  const message = [gone, losing, ...unhealthy.map(sentence), ...waiting, ...overflows]
+    .filter((text) => text !== undefined)
+    .join(" ");
   if (gone) return { type, status: "False", reason: "JobsVanished", message };
   if (losing) return { type, status: "False", reason: "SnapshotIncomplete", message };
   if (unhealthy.some((each) => each.damaged)) return { type, status: "False", reason: "SnapshotDamaged", message };
   if (unhealthy.length > 0) return { type, status: "False", reason: "JobsNotRunning", message };
   if (waiting.length > 0) return { type, status: "False", reason: "JobsWaiting", message };
   const again = describeJobsToSubmit(assessment);
-  if (again) return { type, status: "False", reason: "JobsToSubmit", message: again };
+  if (again) return { type, status: "False", reason: "JobsToSubmit", message: [again, ...overflows].join(" ") };
+  if (overflows.length > 0) return { type, status: "False", reason: "JournalOverflowed", message };
   return healthyUnlessInDoubt(assessment);
 }
 

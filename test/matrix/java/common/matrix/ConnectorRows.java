@@ -34,6 +34,7 @@ final class ConnectorRows {
                 sink("Sinks.reliableTopic", "ringbuffer", Sinks::reliableTopic, name -> Ringbuffers.readAll(Ringbuffers.ofTopic(Main.client(), name))),
                 sink("Sinks.observable", "ringbuffer", Sinks::observable, ConnectorRows::readObservable),
                 StreamRow.mapJournal("Sources.mapJournal", name -> Sources.mapJournal(name, START_FROM_OLDEST)),
+                WrittenJournalJob.ROW,
                 StreamRow.cacheJournal("Sources.cacheJournal", name -> Sources.cacheJournal(name, START_FROM_OLDEST)));
     }
 

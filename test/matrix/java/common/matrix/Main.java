@@ -13,6 +13,7 @@ import java.util.Scanner;
 public final class Main {
 
     private static volatile HazelcastInstance client;
+    private static volatile JsonObject connection;
 
     private Main() {
     }
@@ -62,7 +63,8 @@ public final class Main {
     private static void execute(String command, JsonObject request) throws Exception {
         switch (command) {
             case "connect":
-                client = Engine.connect(config(request));
+                connection = request;
+                client = Engine.connect(newClientConfig());
                 break;
             case "disconnect":
                 client.shutdown();
@@ -95,9 +97,9 @@ public final class Main {
         job.prepare();
     }
 
-    private static ClientConfig config(JsonObject request) {
-        ClientConfig config = new ClientConfig().setClusterName(request.get("clusterName").asString());
-        config.getNetworkConfig().addAddress(request.get("address").asString()).getAutoDetectionConfig().setEnabled(false);
+    static ClientConfig newClientConfig() {
+        ClientConfig config = new ClientConfig().setClusterName(connection.get("clusterName").asString());
+        config.getNetworkConfig().addAddress(connection.get("address").asString()).getAutoDetectionConfig().setEnabled(false);
         config.getConnectionStrategyConfig().getConnectionRetryConfig().setClusterConnectTimeoutMillis(120_000).setMaxBackoffMillis(1_000);
         return config;
     }

@@ -34,6 +34,9 @@ public abstract class MatrixJob<R extends Row> {
         if (rows.get(0) instanceof StreamRow) {
             return new StreamJob(name, rows);
         }
+        if (rows.get(0) == WrittenJournalJob.ROW) {
+            return new WrittenJournalJob(name, rows);
+        }
         return rows.get(0) instanceof BatchRow ? new BatchJob(name, rows) : new SqlJob(name, rows);
     }
 

@@ -52,9 +52,7 @@ final class StreamRow extends Row {
     }
 
     static StreamRow mapJournal(String name, Function<String, StreamSource<?>> source) {
-        StreamRow row = journal(name, "map-journal", Sinks::map, source);
-        row.lostItem = output -> "event journal/journal.*";
-        return row;
+        return journal(name, "map-journal", Sinks::map, source);
     }
 
     static StreamRow cacheJournal(String name, Function<String, StreamSource<?>> source) {

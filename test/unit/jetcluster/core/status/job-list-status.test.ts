@@ -83,6 +83,12 @@ describe("JobsHealthy", () => {
     expect(jobsHealthy({ jobs: [suspended] })).toMatch(/^True JobsRunning/);
   });
 
+  test("names a job that has lost events of a journal, also beside another problem", () => {
+    const reader = { id: "r", name: "reader", lostEvents: 131 };
+    expect(jobsHealthy({ jobs: [reader] })).toEqual(naming(/^False JournalOverflowed: /, "reader (r)", "131"));
+    expect(jobsHealthy({ jobs: [reader, { ...suspended, suspension: "boom" }] })).toEqual(naming("boom", "131"));
+  });
+
   test("distinguishes a damaged snapshot from other failures, and quotes the engine's message", () => {
     const damaged = "JetException: State for job 'fixed' is corrupted: it should have 13 entries, but has 12";
     const jobs = (suspension: string) => ({ jobs: [{ ...suspended, suspension }] });

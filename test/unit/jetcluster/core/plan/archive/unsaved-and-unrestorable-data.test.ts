@@ -178,3 +178,18 @@ describe("an upgrade with SQL objects", () => {
     ]);
   });
 });
+
+test("a save with a deadline may copy event journals for the first half of its time", () => {
+  const stopping: Case = { ...running, spec: { ...archiveMode, suspend: true, deletion: { timeoutSeconds: 600 } } };
+  const seen = observe({ ...stopping, ledger: ledgerAfter(stopping)! });
+  const until = (millis: number) => ({ effect: { task: { journalsUntil: new Date(now + millis).toISOString() } } });
+  expect(plan(seen)).not.toHaveProperty("effect.task.journalsUntil");
+  expect(plan({ ...seen, deletionSeenAt: now })).toMatchObject(until(300_000));
+  const pods = seen.pods.map((pod) => ({
+    ...pod,
+    terminating: true,
+    deletionDeadline: now + 110_000,
+    graceMillis: 120_000,
+  }));
+  expect(plan({ ...seen, pods, heldPods: pods.map(({ uid }) => uid) })).toMatchObject(until(50_000));
+});

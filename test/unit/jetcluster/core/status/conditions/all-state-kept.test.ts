@@ -55,6 +55,15 @@ describe("AllStateKept", () => {
     expect(status.conditions?.find(({ type }) => type === "LosslessReady")?.message).toContain("AllStateKept");
   });
 
+  test("names an event journal only if the partition count changes or the agent does not know the engine", () => {
+    const spec = { ...archiveMode, config: { hazelcast: { map: { a: { "event-journal": { enabled: true } } } } } };
+    const running = { declared: {}, loadsClientClasses: false };
+    const named = (more: Case) => notKeptNames(statusAt({ ...whole, stateSize: holding(), jobs: [], spec, ...more }));
+    expect(named({ config: { running, desired: { ...running, partitionCount: 271 } } })).toEqual([]);
+    expect(named({ config: { running, desired: { ...running, partitionCount: 31 } } })).toEqual(["event journal/a"]);
+    expect(named({ version: "5.8.0" })).toEqual(["event journal/a"]);
+  });
+
   test("does not claim that a map's store has its content, and names the field that archives the map", () => {
     const { conditions } = statusAt({ ...whole, stateSize: holding({ kind: "map", name: "prices", amount: 100 }) });
     const message = conditions?.find(({ type }) => type === "AllStateKept")?.message;
@@ -88,12 +97,16 @@ describe("AllStateKept", () => {
       [],
     ],
     [
-      "the spec has event journals",
+      "the spec has event journals and turns their restore off",
       {
         ...whole,
         stateSize: holding(),
         jobs: [],
-        spec: { ...archiveMode, config: { hazelcast: { map: { a: { "event-journal": { enabled: true } }, b: {} } } } },
+        spec: {
+          ...archiveMode,
+          jvm: { options: ["-Djetoperator.journals=false"] },
+          config: { hazelcast: { map: { a: { "event-journal": { enabled: true } }, b: {} } } },
+        },
       },
       "False StateNotKept",
       ["event journal/a"],

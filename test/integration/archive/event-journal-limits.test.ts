@@ -1,0 +1,89 @@
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { VerifiedGeneration } from "../../../src/archive/volume/verified-generations.ts";
+import { type ClusterOptions, enginesToTest, startCluster } from "../engine/members.ts";
+import { archiveVolumes, memberAddresses, restoreAll, saveAll } from "./archives.ts";
+import { cacheApi } from "./holdings.ts";
+import { createJobControl } from "./jobs.ts";
+import { eventsPerPartition, journalJob, partitions, polling, suspendedReader, withJournal } from "./journal-jobs.ts";
+
+const volumes = archiveVolumes();
+afterAll(() => volumes[Symbol.dispose]());
+
+describe.each(enginesToTest())("archived event journals on %s", (version) => {
+  const start = async (options: Partial<ClusterOptions> = {}) => {
+    const structures = { maps: { "in*": withJournal }, sections: { cache: { cache: withJournal } } };
+    return await startCluster({
+      version,
+      size: 1,
+      partitions,
+      classPath: [await cacheApi()],
+      ...structures,
+      ...options,
+    });
+  };
+  let complete: VerifiedGeneration;
+  let hurried: VerifiedGeneration;
+  let savedHeapShare: number;
+
+  beforeAll(async () => {
+    // The members that are saved may have any earlier agent.
+    await using cluster = await start({ agent: false });
+    await (await suspendedReader(cluster, "in")).write(300, 500);
+    await suspendedReader(cluster, "cache", 1_000);
+    for (const bytes of [100_000, 100_001]) await cluster.members[0]!.command(`fill in-large 200 ${bytes}`);
+    savedHeapShare = Number(await cluster.members[0]!.command("liveHeapShare"));
+    const control = createJobControl(cluster);
+    const recordedJobs = (await control.list()).filter(({ status }) => status === "SUSPENDED");
+    await control.changeState("PASSIVE");
+    complete = await saveAll(memberAddresses(cluster), volumes.next(), { recordedJobs });
+    hurried = await saveAll(memberAddresses(cluster), volumes.next(), { recordedJobs, journalMillis: () => 0 });
+  });
+
+  test("reach the partition backups, need no more heap than before, and can be restored twice", async () => {
+    await using cluster = await start({ size: 2 });
+    await restoreAll(memberAddresses(cluster), complete);
+    expect(await restoreAll(memberAddresses(cluster), complete)).toEqual({});
+    // A separate copy of either the old or the new values would take a tenth of the heap.
+    expect(Number(await cluster.members[1]!.command("liveHeapShare"))).toBeLessThan(savedHeapShare + 0.07);
+    await cluster.members[0]!.kill();
+    const control = createJobControl(cluster);
+    await control.safe(1);
+    await control.reaches("in", "SUSPENDED");
+    const job = journalJob(cluster, "in");
+    await job.resume();
+    await job.expectCountedOnce(500);
+  });
+
+  test("are left out by a save without time, after which jobs miss no new event of a map or a cache", async () => {
+    expect(hurried.manifest.notArchived).toContainEqual(expect.objectContaining({ kind: "event journal", name: "in" }));
+    await using cluster = await start();
+    await restoreAll(memberAddresses(cluster), hurried);
+    const [map, cache] = [journalJob(cluster, "in"), journalJob(cluster, "cache")];
+    await cache.write(500, 550, 1_000);
+    await cache.resume();
+    await cache.expectCountedOnce(350);
+    await map.write(500, 1_000, 1);
+    await map.resume();
+    await map.expectCountedOnce(300 + eventsPerPartition);
+    await expect.poll(map.lostEvents, polling).toBe(500 - eventsPerPartition);
+    expect(await cache.lostEvents()).toBeUndefined();
+  });
+
+  test("are reported as lost with another partition count, after which the job misses no new event", async () => {
+    await using cluster = await start({ partitions: 11 });
+    expect((await restoreAll(memberAddresses(cluster), complete)).skipped).toContain("event journal/in");
+    const job = journalJob(cluster, "in");
+    await job.write(500, 550);
+    await job.resume();
+    await job.expectCountedOnce(350);
+  });
+
+  test.for([{ agent: false }, { javaOptions: ["-XX:TieredStopAtLevel=1", "-Djetoperator.journals=false"] }])(
+    "are reported as lost, and do not hold up the restore, with %j",
+    async (options) => {
+      await using cluster = await start(options);
+      expect((await restoreAll(memberAddresses(cluster), complete)).skipped).toContain("event journal/in");
+      expect(await cluster.members[0]!.command("size in")).toBe("30");
+    },
+  );
+});
