@@ -38,6 +38,8 @@ export interface JobFlow {
   /** The items that have left the sources, and that have reached the sinks, since the execution started. */
   readonly itemsIn: number;
   readonly itemsOut: number;
+  /** Absent unless a source counts the records that it skips. */
+  readonly skippedRecords?: number | undefined;
   readonly kafkaLag?: SourceLag[] | undefined;
   readonly stages: readonly Stage[];
   /** The stage that holds the job up, if anything does. Items also wait briefly in a healthy job. */
@@ -56,6 +58,7 @@ export function nextJobFlow(graph: JobGraph, previous: JobFlow | undefined, samp
     return { ...stage, stuckMillis: isUnchanged && hasWaitingItems(earlier) ? earlier.stuckMillis + elapsed : 0 };
   });
   const itemsIn = sum(stages, ({ inputs, emitted }) => (inputs === 0 ? emitted : 0));
+  const skipped = sample.processors.flatMap(({ skippedRecords }) => skippedRecords ?? []);
   const waitingAt =
     findLastStuckStage(graph, stages) ??
     stages.findLast(hasWaitingItems) ??
@@ -67,6 +70,7 @@ export function nextJobFlow(graph: JobGraph, previous: JobFlow | undefined, samp
     quietMillis: before?.itemsIn === itemsIn ? before.quietMillis + elapsed : 0,
     itemsIn,
     itemsOut: sum(stages, ({ outputs, received }) => (outputs === 0 ? received : 0)),
+    skippedRecords: skipped.length > 0 ? sum(skipped, (count) => count) : undefined,
     kafkaLag: kafkaLags(sample.processors),
     stages,
     waitingAt: waitingAt?.name,

@@ -23,6 +23,8 @@ export interface ProcessorSample {
   readonly queueSize: number;
   readonly queueCapacity: number;
   readonly lag: WatermarkLag;
+  /** The records that `SkipBadRecords` has dropped since the execution started. */
+  readonly skippedRecords?: number;
   /** The records that the source has yet to fetch in this processor's member. Only one processor of each member has it. */
   readonly kafkaLag?: number | "NoAnswer" | "NotMeasured";
 }

@@ -11,6 +11,7 @@ import com.hazelcast.jet.Util;
 import com.hazelcast.jet.core.Processor;
 import com.hazelcast.jet.impl.execution.ExecutionContext;
 import com.hazelcast.jet.impl.execution.ProcessorTasklet;
+import com.hazelcast.jet.impl.processor.ProcessorWrapper;
 import com.hazelcast.spi.impl.NodeEngineImpl;
 import java.util.Collection;
 import java.util.HashMap;
@@ -46,8 +47,9 @@ final class KafkaLagMetrics implements DynamicMetricsProvider {
             return;
         }
         try {
+            EngineVersion.requireTested();
             findExecutions();
-        } catch (ReflectiveOperationException | LinkageError failure) {
+        } catch (ReflectiveOperationException | UnsupportedOperationException | LinkageError failure) {
             isUnsupported = true;
             System.out.println("The lag of Kafka sources is not measured, because of " + failure);
         }
@@ -72,6 +74,8 @@ final class KafkaLagMetrics implements DynamicMetricsProvider {
         Map<String, KafkaSourceLag> byVertex = new HashMap<>();
         for (Object tasklet : (List<?>) field(execution, "tasklets")) {
             Object processor = tasklet instanceof ProcessorTasklet ? field(tasklet, "processor") : tasklet;
+            // A stage such as peek() wraps the source's processor.
+            while (processor instanceof ProcessorWrapper) processor = field(processor, "wrapped");
             // The job's JAR may contain the connector, even under another package name.
             if (processor.getClass().getName().endsWith(".StreamKafkaP")
                     && field(processor, "kafkaConsumerFn", null) != null) {

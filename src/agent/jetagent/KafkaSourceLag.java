@@ -26,14 +26,13 @@ final class KafkaSourceLag extends Thread {
     private static final Long NOT_MEASURED = -2L;
 
     private static final long INTERVAL_MILLIS = 5_000;
-    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     final Processor.Context context;
 
     private final ExecutionContext execution;
     private final List<Object> processors = new ArrayList<>();
     private volatile Long records = NOT_MEASURED;
-    private boolean hasAnswered;
 
     KafkaSourceLag(ExecutionContext execution, Processor.Context context) {
         super("jet-operator-kafka-lag");
@@ -56,6 +55,7 @@ final class KafkaSourceLag extends Thread {
     public void run() {
         try {
             // A job that ends or fails at once needs no second consumer, and neither does a member without partitions.
+            // Such a member's consumers cache no topic, so they find a new partition within seconds.
             // The first processor always gets a partition, unless it has never reached the brokers.
             do {
                 if (!isRunningAfterPause()) return;
@@ -87,23 +87,19 @@ final class KafkaSourceLag extends Thread {
     }
 
     private Long measure(Object consumer) throws ReflectiveOperationException {
+        Map<Object, Long> positions;
         Map<?, ?> ends;
         try {
-            if (positions().isEmpty()) {
-                // The topic may not exist yet. A list of all topics can be long, so one answer is enough.
-                if (!hasAnswered)
-                    consumer.getClass().getMethod("listTopics", Duration.class).invoke(consumer, TIMEOUT);
-                hasAnswered = true;
-                return null;
-            }
-            ends = (Map<?, ?>) consumer.getClass()
-                    .getMethod("endOffsets", Collection.class, Duration.class)
-                    .invoke(consumer, positions().keySet(), TIMEOUT);
+            positions = NewKafkaPartitions.startOffsets(consumer, processors);
+            positions.putAll(positions());
+            // The topic may not exist yet.
+            if (positions.isEmpty()) return null;
+            ends = offsets(consumer, "endOffsets", positions.keySet());
         } catch (InvocationTargetException failure) {
             return NO_ANSWER;
         }
         // The positions are read again, so that the records which arrived during the request do not count as lag.
-        Map<Object, Long> positions = positions();
+        positions.putAll(positions());
         long lag = 0;
         for (Map.Entry<?, ?> end : ends.entrySet()) {
             Long position = positions.get(end.getKey());
@@ -119,8 +115,7 @@ final class KafkaSourceLag extends Thread {
         for (Object processor : processors) {
             Object consumer = field(processor, "consumer");
             if (consumer == null) continue;
-            // Kafka 3.7 has moved the state into a delegate.
-            Object state = field(field(consumer, "delegate", consumer), "subscriptions");
+            Object state = consumerField(consumer, "subscriptions");
             for (Object partition : (Collection<?>)
                     state.getClass().getMethod("assignedPartitions").invoke(state)) {
                 Object position = state.getClass()
@@ -130,6 +125,19 @@ final class KafkaSourceLag extends Thread {
             }
         }
         return positions;
+    }
+
+    @SuppressWarnings("unchecked")
+    static Map<Object, Long> offsets(Object consumer, String method, Collection<?> partitions)
+            throws ReflectiveOperationException {
+        return (Map<Object, Long>) consumer.getClass()
+                .getMethod(method, Collection.class, Duration.class)
+                .invoke(consumer, partitions, TIMEOUT);
+    }
+
+    /** Kafka 3.7 has moved a consumer's state into a delegate. */
+    static Object consumerField(Object consumer, String name) throws ReflectiveOperationException {
+        return field(field(consumer, "delegate", consumer), name);
     }
 
     static Object field(Object owner, String name, Object ifAbsent) throws ReflectiveOperationException {

@@ -1,8 +1,8 @@
 package jetagent;
 
-import com.hazelcast.internal.json.Json;
-import com.hazelcast.internal.json.ParseException;
-import java.nio.charset.StandardCharsets;
+import com.hazelcast.jet.core.metrics.Metrics;
+import com.hazelcast.jet.json.JsonUtil;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,13 +11,18 @@ import org.apache.kafka.clients.consumer.ConsumerInterceptor;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerInterceptor;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
  * Drops the records that fail an SQL job before any WHERE clause sees them. Users name this class in the option
  * {@code interceptor.classes} of a mapping, so its name must not change. Nothing else loads it, because members need not have Kafka.
+ *
+ * <p>A mapping passes its options to its producers too, so this is also a producer's interceptor that changes nothing.
  */
-public final class SkipBadRecords implements ConsumerInterceptor<Object, Object> {
+public final class SkipBadRecords implements ConsumerInterceptor<Object, Object>, ProducerInterceptor<Object, Object> {
     private long skipped;
 
     @Override
@@ -33,24 +38,40 @@ public final class SkipBadRecords implements ConsumerInterceptor<Object, Object>
                 }
             }
         }
+        publishCount();
         return new ConsumerRecords<>(kept);
     }
 
-    /** The format json-flat reads its values as bytes. */
+    private void publishCount() {
+        try {
+            Metrics.metric("jetOperatorSkippedRecords").set(skipped);
+        } catch (RuntimeException outsideProcessor) {
+            // Only a processor's thread has metrics. Kafka would deliver the bad records if this method threw.
+        }
+    }
+
+    /** The format json-flat reads its values as bytes, and parses them with this same call. */
     private static boolean isReadable(Object value) {
         if (!(value instanceof byte[])) {
             return value != null;
         }
         try {
-            return Json.parse(new String((byte[]) value, StandardCharsets.UTF_8))
-                    .isObject();
-        } catch (ParseException malformed) {
+            return JsonUtil.mapFrom(value) != null;
+        } catch (IOException | RuntimeException | StackOverflowError malformed) {
             return false;
         }
     }
 
     @Override
     public void onCommit(Map<TopicPartition, OffsetAndMetadata> offsets) {}
+
+    @Override
+    public ProducerRecord<Object, Object> onSend(ProducerRecord<Object, Object> record) {
+        return record;
+    }
+
+    @Override
+    public void onAcknowledgement(RecordMetadata metadata, Exception failure) {}
 
     @Override
     public void configure(Map<String, ?> settings) {}

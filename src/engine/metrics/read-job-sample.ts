@@ -9,6 +9,9 @@ import { isPlatform } from "../server-version.ts";
 import type { Measurement } from "./decode-metrics-blob.ts";
 import { readJobMetrics } from "./parse-job-metrics.ts";
 
+/** The agent's `SkipBadRecords` publishes this as a job's own code would. */
+const skippedRecords = "jetOperatorSkippedRecords";
+
 const metricNames = [
   "emittedCount",
   "receivedCount",
@@ -17,6 +20,7 @@ const metricNames = [
   "queuesCapacity",
   "lastForwardedWm",
   "lastForwardedWmLatency",
+  skippedRecords,
   "kafkaLag",
 ] as const;
 
@@ -35,7 +39,8 @@ export function parseJobSample(data: Buffer, serverVersion: string): JobSample |
     collectedAt,
     // A job's own code can publish metrics with any name. The engine tags those with `user`.
     measurements: measurements.filter(
-      ({ tags, value }) => tags.has("proc") && !tags.has("user") && Number.isFinite(value),
+      ({ metric, tags, value }) =>
+        tags.has("proc") && (!tags.has("user") || metric === skippedRecords) && Number.isFinite(value),
     ),
   }));
   const executionId = members.flatMap(({ measurements }) => measurements)[0]?.tags.get("exec");
@@ -71,6 +76,7 @@ function processorSample(measurements: readonly Measurement[], collectedAt: numb
     queueSize: sum("queuesSize"),
     queueCapacity: sum("queuesCapacity"),
     lag: worstLag(lags),
+    ...(named(skippedRecords).length > 0 && { skippedRecords: sum(skippedRecords) }),
     ...(named("kafkaLag").length > 0 && { kafkaLag: readKafkaLag(sum("kafkaLag")) }),
   };
 }

@@ -16,7 +16,9 @@ export interface LiveJobFacts {
   readonly lastSnapshotAt?: number | undefined;
   /** The interval of the running job. A jar may set it in its own `JobConfig`, where the spec does not show it. */
   readonly snapshotIntervalMillis?: number | undefined;
-  readonly flow?: { readonly itemsIn: number; readonly itemsOut: number } | undefined;
+  readonly flow?:
+    | { readonly itemsIn: number; readonly itemsOut: number; readonly skippedRecords?: number | undefined }
+    | undefined;
 }
 
 export interface JobMetrics {
@@ -96,6 +98,11 @@ const definitions: readonly GaugeDefinition<JobFacts>[] = [
     help: "Items that have reached the sinks since the job last started. Absent if it is not known.",
     samples: (job) => singleSample(job.itemsOut),
   },
+  {
+    name: "skipped_records",
+    help: "Kafka records that SkipBadRecords has dropped since the job last started. Absent until it has checked a record.",
+    samples: (job) => singleSample(job.skippedRecords),
+  },
 ];
 
 /**
@@ -124,6 +131,7 @@ function jobFacts({ metadata, spec }: JetJob, status: JetJobStatus, live: LiveJo
     flowState: status.flow?.state,
     itemsIn: live.flow?.itemsIn,
     itemsOut: live.flow?.itemsOut,
+    skippedRecords: live.flow?.skippedRecords,
     lastSnapshot,
     lastSnapshotAt: live.lastSnapshotAt ?? (lastSnapshot && Date.parse(lastSnapshot.completedAt)),
     snapshotIntervalSeconds: seconds(live.snapshotIntervalMillis) ?? spec.config?.snapshotIntervalSeconds,

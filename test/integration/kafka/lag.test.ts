@@ -61,9 +61,27 @@ test("a replay ends without lag, and a frozen broker gives no value", { timeout:
   await rig.cancel(id);
 });
 
+test("new partitions count once as lag of a job that has not found them, and an idle job reads them", {
+  timeout: 400_000,
+}, async () => {
+  await rig.command("kafka create growing 3");
+  for (const partition of [0, 1, 2]) await rig.command(`kafka append growing ${partition} 1 AA==`);
+  // Each processor of the first job stays in its first record. Neither job would look for partitions within the test.
+  const stuck = await rig.command("kafka read growing 3600000 0");
+  const idle = await rig.command("kafka read growing 0 0 metadata.max.age.ms=3600000");
+  await expectNoLag(stuck);
+  await expectNoLag(idle);
+  await rig.command("kafka grow growing 5");
+  for (const partition of [3, 4]) await rig.command(`kafka append growing ${partition} 2500 AA==`);
+  await expect.poll(async () => totalLag((await measure(stuck)).lags), polling).toBe(5_000);
+  await expect.poll(() => measure(idle), polling).toEqual({ lags: [{ source: "input", records: 0 }], emitted: 5_003 });
+  await rig.cancel(idle);
+});
+
 test.each([
   ["a slow source", "200 0"],
   ["back-pressure", "0 200"],
+  ["peek() after the source", "200 0 peek="],
   ["SASL", `200 0 ${login}`],
 ])("the lag is right with %s", async (_, settings) => {
   const id = await rig.command(`kafka read orders ${settings}`);

@@ -27,6 +27,7 @@ export async function kafkaJobsClassPath(): Promise<string[]> {
   const libraries = [
     await kafkaConnector(),
     await sqlJar("5.7.0"),
+    await mavenArtifact("com.fasterxml.jackson.core:jackson-annotations:2.21", console.log),
     join(await brokerLibraries(), "slf4j-api-1.7.36.jar"),
   ];
   const classes = await cachedPath("kafka-jobs", contentKey([], [source]), "", async (target) => {

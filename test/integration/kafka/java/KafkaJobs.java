@@ -20,6 +20,12 @@ public class KafkaJobs {
                 }
             case "write":
                 return write(command[1], Integer.parseInt(command[2]), command[3].equals("null") ? null : command[3], command.length > 4);
+            case "grow":
+                try (Admin admin = Admin.create(settings())) {
+                    return admin.createPartitions(Map.of(command[1], NewPartitions.increaseTo(Integer.parseInt(command[2])))).all().get();
+                }
+            case "append":
+                return append(command[1], Integer.parseInt(command[2]), Integer.parseInt(command[3]), command[4].split(",", -1));
             case "cancel":
                 Hazelcast.getAllHazelcastInstances().iterator().next().getJet().getJobs().stream()
                         .filter(job -> !job.getStatus().isTerminal())
@@ -54,7 +60,22 @@ public class KafkaJobs {
         return count;
     }
 
-    /** The source and the sink take this long for each record. The setting "snapshot" gives the job a guarantee, and may name its initial state. */
+    /** Writes each of the Base64 values to one partition, this many times. */
+    private static Object append(String topic, int partition, int times, String[] values) {
+        // The first batch for a new partition can be refused, and later ones must not overtake it.
+        Properties settings = settings("max.in.flight.requests.per.connection=1");
+        try (Producer<Integer, byte[]> producer = new KafkaProducer<>(settings, new IntegerSerializer(), new ByteArraySerializer())) {
+            for (int key = 0; key < times * values.length; key++) {
+                producer.send(new ProducerRecord<>(topic, partition, key, Base64.getDecoder().decode(values[key % values.length])));
+            }
+        }
+        return "appended";
+    }
+
+    /**
+     * The source and the sink take this long for each record. The setting "snapshot" gives the job a guarantee, and may name its initial state.
+     * The setting "peek" adds that stage.
+     */
     private static String read(String topic, long sourceMillis, long sinkMillis, String... more) {
         Properties settings = settings(more);
         String snapshot = (String) settings.remove("snapshot");
@@ -62,11 +83,12 @@ public class KafkaJobs {
         settings.put("key.deserializer", IntegerDeserializer.class.getName());
         settings.put("value.deserializer", StringDeserializer.class.getName());
         Pipeline pipeline = Pipeline.create();
-        pipeline.readFrom(KafkaSources.kafka(settings, record -> pause(sourceMillis), topic))
+        StreamStage<Long> input = pipeline.readFrom(KafkaSources.kafka(settings, record -> pause(sourceMillis), topic))
                 .withoutTimestamps()
                 .setName("input")
-                .setLocalParallelism(1)
-                .writeTo(SinkBuilder.sinkBuilder("output", context -> 0).receiveFn((state, item) -> pause(sinkMillis)).build());
+                .setLocalParallelism(1);
+        if (settings.remove("peek") != null) input = input.peek(item -> false, Object::toString);
+        input.writeTo(SinkBuilder.sinkBuilder("output", context -> 0).receiveFn((state, item) -> pause(sinkMillis)).build());
         // The class gives the job a class loader of its own.
         JobConfig config = new JobConfig().addClass(KafkaJobs.class);
         if (snapshot != null) {

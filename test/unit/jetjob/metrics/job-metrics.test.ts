@@ -51,6 +51,12 @@ test("exports the status of a stable job", async () => {
   ]);
 });
 
+test("exports the number of skipped records", async () => {
+  const { record, scrape } = setUp();
+  record(stable, { flow: { itemsIn: 4, itemsOut: 4, skippedRecords: 6 } });
+  expect(await scrape()).toContain("jetjob_skipped_records{} 6");
+});
+
 test("prefers what the engine reports to the status and the spec", async () => {
   const { record, scrape } = setUp();
   record(stable, { lastSnapshotAt: 5_500, snapshotIntervalMillis: 60_000 });
