@@ -242,8 +242,9 @@ export const jobEventReasons = {
       "The job has processed all its input. It does not run again until you restart it, or its program or `spec.startFrom` changes.",
   },
   InputMayBeSkipped: {
-    meaning: "The SQL job reads from a Kafka mapping that can skip records whenever the job restarts.",
-    advice: "Set [`auto.offset.reset`](connectors.md#kafka-offsets) to `earliest` in the mapping.",
+    meaning: "The job has a Kafka source that can skip records whenever the job restarts.",
+    advice:
+      "Set [`auto.offset.reset`](connectors.md#kafka-offsets) to `earliest` in the source's mapping, properties or data connection.",
   },
   JournalOverflowed: {
     meaning: "The job found that events had left a journal before it read them.",

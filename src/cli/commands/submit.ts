@@ -1,6 +1,7 @@
 import { stringify } from "yaml";
 import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
+import { describeSkippedInput } from "../../jetjob/core/status/connector-warnings.ts";
 import { printableText } from "../../terminal/escape-control-characters.ts";
 import { parseClusterName, parseDurationFlag } from "../arguments.ts";
 import { defineCommand, type Invocation } from "../command-definition.ts";
@@ -55,6 +56,8 @@ Exits with code 1 if the revision is refused or rolled back.`,
     const { submissions, notes } = await readSubmissions({ cluster, path, name, mainClass, args }, terminal);
     for (const note of notes) terminal.printError(`${printableText(note)}\n`);
     if (optionValues["dry-run"]) {
+      for (const message of submissions.flatMap(({ spec }) => describeSkippedInput(spec) ?? []))
+        terminal.printError(`Warning: InputMayBeSkipped: ${printableText(message)}\n`);
       const { namespace } = optionValues as { readonly namespace?: string };
       await terminal.print(
         formatObjects(

@@ -22,6 +22,8 @@ export const preparationReport = z.object({
   shape: stateShapeSchema.optional(),
   /** Set if a job that starts without state takes a snapshot before it processes anything. */
   initialSnapshot: z.literal(true).optional(),
+  /** The Kafka sources of a JAR that begin at the end of a partition for which they have no offset. */
+  skippingSources: z.array(z.string()).optional(),
   jarSha256: z.string().optional(),
   /** The line at which `main` was ended because it waits for the job. */
   mainEndedAt: z.string().optional(),

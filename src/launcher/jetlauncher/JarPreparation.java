@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import jetlauncher.program.JarResources;
 import jetlauncher.program.StateShape;
@@ -52,12 +53,16 @@ final class JarPreparation {
                             + " bytes, and the limit is 4 MiB. Load large data in the job, for example from a map or from the jar.");
         }
         boolean hasXaSink = hasXaSink(job.definition, pipeline, config);
-        Report report = new Report(
-                vertices(job.definition), config.getProcessingGuarantee(), config.getSnapshotIntervalMillis());
+        DAG dag = plan(job.definition);
+        List<String> vertices = new ArrayList<>();
+        dag.forEach(vertex -> vertices.add(vertex.getName()));
+        Report report = new Report(vertices, config.getProcessingGuarantee(), config.getSnapshotIntervalMillis());
         if (job.awaitedAt != null) report.with("mainEndedAt", job.awaitedAt);
         report.with("shape", StateShape.of(job.definition));
         if (EngineInternals.snapshotsBeforeProcessing(config)) report.withFlag("initialSnapshot");
         if (hasXaSink) report.withFlag("xaSink");
+        Set<String> skippingSources = KafkaOffsetReset.skippingSources(dag, jet);
+        if (!skippingSources.isEmpty()) report.with("skippingSources", skippingSources);
         UploadCheck.requireRoom(config, options);
         Staging staging = new Staging(jet, options);
         staging.announceUpload(Util.idToString(job.id));
@@ -123,12 +128,9 @@ final class JarPreparation {
     }
 
     /** Call it after the pipeline is serialized, because planning changes the pipeline. */
-    private static List<String> vertices(Object definition) {
+    private static DAG plan(Object definition) {
         try {
-            DAG dag = definition instanceof DAG ? (DAG) definition : ((PipelineImpl) definition).toDag();
-            List<String> names = new ArrayList<>();
-            dag.forEach(vertex -> names.add(vertex.getName()));
-            return names;
+            return definition instanceof DAG ? (DAG) definition : ((PipelineImpl) definition).toDag();
         } catch (RuntimeException e) {
             throw Failure.from("The pipeline is invalid", e);
         }

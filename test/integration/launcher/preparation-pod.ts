@@ -27,6 +27,8 @@ export interface Surroundings {
   readonly secrets?: Readonly<Record<string, string>>;
   /** The files of the jar's image, as local paths by their path in the image. */
   readonly imageFiles?: Readonly<Record<string, string>>;
+  /** Further JARs of the engine's image, as local paths. */
+  readonly libraries?: readonly string[];
   readonly javaOptions?: string;
 }
 
@@ -51,7 +53,7 @@ export async function runPreparationPod(
     writeFileSync(join(root, "hosts"), hosts.join(""));
     // The image has no locale, so the JVM cannot decode non-ASCII arguments.
     const imageEnv = {
-      PATH: `${await installEngine(root, context.cluster.engine.version)}:${process.env["PATH"]}`,
+      PATH: `${await installEngine(root, context.cluster.engine.version, surroundings)}:${process.env["PATH"]}`,
       JAVA_TOOL_OPTIONS: `-Djava.io.tmpdir=${root} -Djdk.net.hosts.file=${join(root, "hosts")} ${surroundings.javaOptions ?? ""}`,
     };
     for (const container of pod.initContainers ?? []) {
@@ -81,7 +83,7 @@ function mountVolumes(root: string, pod: V1PodSpec, configMaps: NonNullable<Surr
 }
 
 /** Lays out the engine as its image does, and returns the directory of the start script. */
-async function installEngine(root: string, version: string): Promise<string> {
+async function installEngine(root: string, version: string, { libraries = [] }: Surroundings): Promise<string> {
   const [artifact, script] = version.startsWith("4.")
     ? ["com.hazelcast.jet:hazelcast-jet", "jet-start"]
     : ["com.hazelcast:hazelcast", "hz"];
@@ -90,7 +92,7 @@ async function installEngine(root: string, version: string): Promise<string> {
   const lib = join(root, "engine/lib");
   for (const directory of [bin, lib]) mkdirSync(directory, { recursive: true });
   writeFileSync(join(bin, script), "", { mode: 0o755 });
-  symlinkSync(jar, join(lib, basename(jar)));
+  for (const each of [jar, ...libraries]) symlinkSync(each, join(lib, basename(each)));
   return bin;
 }
 

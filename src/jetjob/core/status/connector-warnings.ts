@@ -1,8 +1,9 @@
 /** Warns about what a step can cause in a job's sources and sinks, which the operator can neither see nor repair. */
 
 import { mappingsThatSkipRecords } from "../../../hazelcast/kafka-offset-reset.ts";
+import { withoutSecrets } from "../../../lib/mask-secrets.ts";
 import { type JobContext, jobContext } from "../model/job-context.ts";
-import type { JobObservation } from "../model/observation.ts";
+import type { JobObservation, Preparation } from "../model/observation.ts";
 import type { Program } from "../model/program.ts";
 import { type JobEffect, type JobEvent, warning } from "../plan/step/step.ts";
 
@@ -10,10 +11,10 @@ type ConnectorWarning = JobEvent & { readonly message: string };
 
 /** Returns the event to record in addition to the step's own, once its effect has been executed. */
 export function connectorWarning(observation: JobObservation, effect: JobEffect): ConnectorWarning | undefined {
-  if (effect.kind === "CreateHelper" && effect.task.task === "prepare") {
-    const message = describeSkippedInput(effect.task.program);
-    return message === undefined ? undefined : { ...warning("InputMayBeSkipped"), message };
-  }
+  if (effect.kind === "CreateHelper" && effect.task.task === "prepare")
+    return inputWarning(describeSkippedInput(effect.task.program));
+  // The sources of a JAR are known only after its preparation.
+  if (effect.kind === "Submit") return inputWarning(describeSkippingSources(effect.preparation));
   const { ledger } = observation;
   const context = ledger.kind === "ledger" ? jobContext(observation, ledger.ledger) : undefined;
   const job = context?.ledger.job;
@@ -25,15 +26,25 @@ export function connectorWarning(observation: JobObservation, effect: JobEffect)
   return { ...warning("TransactionsMayRemain"), message };
 }
 
+function inputWarning(message: string | undefined): ConnectorWarning | undefined {
+  return message === undefined ? undefined : { ...warning("InputMayBeSkipped"), message };
+}
+
+const skippedInputRisk =
+  "records that arrive during an upgrade, a restart or a stop are skipped in Kafka partitions from which the job has never read";
+
 /** A job without a guarantee saves no offsets at all, so the remedy would make it read everything again. */
-export function describeSkippedInput({ sql, config }: Program): string | undefined {
+export function describeSkippedInput({ sql, config }: Pick<Program, "sql" | "config">): string | undefined {
   if (!sql || config?.processingGuarantee === "None") return undefined;
   const names = mappingsThatSkipRecords(sql.statement, sql.mappings ?? []);
   if (names.length === 0) return undefined;
-  return (
-    "records that arrive during an upgrade, a restart or a stop are skipped in Kafka partitions from which the job has never read; " +
-    `set 'auto.offset.reset' = 'earliest' in spec.sql.mappings for ${names.join(", ")}`
-  );
+  return `${skippedInputRisk}; set 'auto.offset.reset' = 'earliest' in spec.sql.mappings for ${names.join(", ")}`;
+}
+
+function describeSkippingSources({ skippingSources = [], guarantee }: Preparation): string | undefined {
+  if (skippingSources.length === 0 || guarantee === "NONE") return undefined;
+  const names = skippingSources.map((name) => `"${withoutSecrets(name)}"`).join(", ");
+  return `${skippedInputRisk}; set auto.offset.reset to earliest in the properties or the data connection of ${names}`;
 }
 
 /** A failure alone does not count, because the job is resumed and then resolves its own transactions. */

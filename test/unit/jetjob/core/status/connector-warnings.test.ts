@@ -65,3 +65,12 @@ describe("a Kafka mapping with the default offset reset", () => {
     expect(warnings(created, { spec: { jar: undefined, sql, config: { processingGuarantee: "None" } } })).toEqual([]);
   });
 });
+
+test("a JAR's Kafka source that skips records is reported once, unless the job has no guarantee", () => {
+  const first = run(created).find(({ engine }) => engine.known && engine.preparation !== undefined)!;
+  const skippingSources = ["sales"];
+  expect(warnings(first, { preparation: { skippingSources } })).toEqual([
+    { type: "Warning", reason: "InputMayBeSkipped", message: expect.stringMatching(/auto.offset.reset .* "sales"$/) },
+  ]);
+  expect(warnings(first, { preparation: { skippingSources, guarantee: "NONE" } })).toEqual([]);
+});

@@ -1,0 +1,66 @@
+/** Compares the sources that the launcher reports with those that really miss a record while their job is suspended. */
+
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { run } from "../../cluster/run.ts";
+import { cachedPath } from "../../images/image-cache.ts";
+import { contentKey } from "../../images/image-writer.ts";
+import { engineClassPath } from "../engine/members.ts";
+import { engineJobs, jar, signal } from "../launcher/deployments.ts";
+import { frugalJavaOptions, startKafkaRig } from "./kafka-rig.ts";
+import { kafkaConnector } from "./local-kafka.ts";
+
+const { rig, stop } = await startKafkaRig({ size: 1, javaOptions: frugalJavaOptions });
+const connections = { connection_unset: [], connection_earliest: ["'auto.offset.reset'='earliest'"] };
+const sources = ["unset", "latest", "earliest", "projected", ...Object.keys(connections)].sort();
+
+afterAll(stop);
+
+function programJar(): Promise<string> {
+  const source = join(import.meta.dirname, "java/OffsetResets.java");
+  return cachedPath("offset-resets", contentKey([], [source]), ".jar", async (target, work) => {
+    const classes = join(work, "classes");
+    const classPath = `${await engineClassPath("5.7.0")}:${await kafkaConnector()}`;
+    await run(["javac", "-proc:none", "-cp", classPath, "-d", classes, source]);
+    await run(["jar", "--create", "--file", target, "--main-class", "OffsetResets", "-C", classes, "."]);
+  });
+}
+
+async function sourcesWithout(value: string): Promise<string[]> {
+  const names: string[] = [];
+  for (const name of sources) if (!(await rig.command(`show ${name}`)).includes(value)) names.push(name);
+  return names;
+}
+
+test("the preparation of a JAR names exactly the sources that skip records", { timeout: 600_000 }, async () => {
+  await rig.command("kafka create quiet 1");
+  for (const [name, own] of Object.entries(connections)) {
+    const options = [
+      "'bootstrap.servers'='localhost:9092'",
+      "'key.deserializer'='org.apache.kafka.common.serialization.IntegerDeserializer'",
+      "'value.deserializer'='org.apache.kafka.common.serialization.StringDeserializer'",
+      ...own,
+    ];
+    await rig.command(`sql CREATE DATA CONNECTION ${name} TYPE Kafka NOT SHARED OPTIONS (${options})`);
+  }
+  const prepared = await rig.prepare({
+    spec: {
+      jar: { ...jar, arguments: Object.keys(connections) },
+      config: { processingGuarantee: "ExactlyOnce", snapshotIntervalSeconds: 1 },
+    },
+    imageFiles: { [jar.path]: await programJar() },
+    libraries: [await kafkaConnector()],
+  });
+  const id = await rig.submit(prepared);
+  await rig.lastSnapshot(id);
+  await engineJobs.suspend(rig.target, id, signal);
+  await rig.waitFor(id, "SUSPENDED");
+  await rig.command("kafka write quiet 1 during");
+  await engineJobs.resume(rig.target, id, signal);
+  const writeAgain = () => rig.command("kafka write quiet 1 after").then(() => sourcesWithout("after"));
+  await expect.poll(writeAgain, { timeout: 120_000, interval: 1_000 }).toEqual([]);
+
+  const skipping = await sourcesWithout("during");
+  expect(skipping).toEqual(["connection_unset", "latest", "unset"]);
+  expect(prepared.report.skippingSources).toEqual(skipping);
+});
