@@ -4021,6 +4021,9 @@ spec:
                       safe:
                         type: boolean
                         description: Whether the member reports that all partition backups are in place and no partition is migrating.
+                      lacksJobClassesPatch:
+                        type: boolean
+                        description: Set if the member lacks the operator's patch for job state whose classes are not Serializable.
                 views:
                   type: array
                   description: The different member lists (views) that members report. Set only when members disagree, as in a split brain.

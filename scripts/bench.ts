@@ -2,6 +2,7 @@ import process from "node:process";
 import { benchArchive } from "./bench/archive.ts";
 import { benchAutoscaling } from "./bench/autoscaling/autoscaling.ts";
 import { benchBackup } from "./bench/backup.ts";
+import { benchCompact } from "./bench/compact/compact.ts";
 import { benchDowntime } from "./bench/downtime/downtime.ts";
 import { benchJobUpgrade } from "./bench/job-upgrade/job-upgrade.ts";
 import { benchKafkaLag } from "./bench/kafka-lag.ts";
@@ -15,6 +16,7 @@ import { abortOnTerminationSignal, StageFailed } from "./stages.ts";
  * - `npm run bench -- archive [--directory=…] [--rounds=…] [--archives=…]`
  * - `npm run bench -- autoscaling`
  * - `npm run bench -- backup [--directory=…] [--rounds=…] [--megabytes=…] [--bytes-per-second=…]`
+ * - `npm run bench -- compact [--rounds=…]`
  * - `npm run bench -- downtime [--rounds=…] [--operations=…] [--workloads=…] [--sides=…] [--json=FILE] [--logs=DIRECTORY]`
  * - `npm run bench -- job-upgrade [--megabytes=…] [--rounds=…] [--members=…] [--json=FILE]`
  * - `npm run bench -- kafka-lag [--rounds=…]`
@@ -27,6 +29,7 @@ const benchmarks: Readonly<Record<string, typeof benchArchive>> = {
   archive: benchArchive,
   autoscaling: benchAutoscaling,
   backup: benchBackup,
+  compact: benchCompact,
   downtime: benchDowntime,
   "job-upgrade": benchJobUpgrade,
   "kafka-lag": benchKafkaLag,

@@ -5,6 +5,7 @@ import { canInstallPackages } from "../../test/cluster/packages.ts";
 import { oldestKubernetes } from "../../test/cluster/paths.ts";
 import { ensurePackages } from "../../test/cluster/prerequisites.ts";
 import { prometheusImage } from "../../test/cluster/prometheus-package.ts";
+import { recordsJobJar } from "../../test/e2e/support/jobs/records-job.ts";
 import { knownEngines, newestEngine } from "../../test/e2e/support/members/engines.ts";
 import { ensureImage, type ImageName } from "../../test/images/images.ts";
 import { sampleJobJar } from "../../test/images/sample-job.ts";
@@ -50,6 +51,7 @@ export async function prepareAllTests(progress: Progress): Promise<void> {
     // Tests read the configuration schemas from the jars of all engines, regardless of which engines run.
     ...knownEngines.map((version) => engineClassPath(version)),
     fastStartOptions(newestEngine),
+    recordsJobJar(),
     cacheApi(),
     installedAzurite(),
     brokerLibraries(),

@@ -50,6 +50,7 @@ export const fullOnlyFiles = [
     "failures/dead-node", // failures/absent-pod
     "hot-restart/volumes", // hot-restart/stop-and-start
     "install/publish-release", // install/dockerfile
+    "jobs/kafka-records", // kafka/records
     "lifecycle/manual-changes", // lifecycle/create-to-delete and desired/children
     "lifecycle/refused-by-kubernetes", // plugin/why
     "lifecycle/without-archive", // plugin/why

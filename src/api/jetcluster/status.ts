@@ -36,6 +36,10 @@ const member = z.object({
     .boolean()
     .describe("Whether the member reports that all partition backups are in place and no partition is migrating.")
     .exactOptional(),
+  lacksJobClassesPatch: z
+    .boolean()
+    .describe("Set if the member lacks the operator's patch for job state whose classes are not Serializable.")
+    .exactOptional(),
 });
 
 const view = z.object({

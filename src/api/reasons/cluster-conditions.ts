@@ -115,8 +115,9 @@ export const warningReasons = {
   },
   MembersUnpatched: {
     meaning:
-      "Members lack [the snapshot patch](#snapshotincomplete), or run [the agent of operator 0.3.0](scaling.md#members-from-operator-030).",
-    advice: "Run `kubectl jet restart NAME`, unless the message names another cause.",
+      "Members lack the patch for [snapshots](#snapshotincomplete) or for [job classes](building-jobs.md#classes-of-keys-and-state), " +
+ "or run [the agent of operator 0.3.0](scaling.md#members-from-operator-030).",
+    advice: "Follow the message, which says whether a rolling update is safe.",
   },
   JobsUnprotected: {
     meaning:

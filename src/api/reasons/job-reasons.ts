@@ -250,6 +250,10 @@ export const jobEventReasons = {
     meaning: "The job found that events had left a journal before it read them.",
     advice: "Repair its results, and [enlarge the journal](connectors.md#event-journals).",
   },
+  MembersUnpatched: {
+    meaning: "The job's keys or state are not `Serializable`, and members lack the patch that keeps such state through a restart.",
+    advice: "See [Classes of keys and state](building-jobs.md#classes-of-keys-and-state).",
+  },
   JobRestored: {
     meaning: "A restore set the job back to an earlier copy. It is upgraded if the spec differs.",
     advice:

@@ -24,6 +24,8 @@ export const preparationReport = z.object({
   initialSnapshot: z.literal(true).optional(),
   /** The Kafka sources of a JAR that begin at the end of a partition for which they have no offset. */
   skippingSources: z.array(z.string()).optional(),
+  /** The JAR's classes in stateful stages that have no serializer but the Compact one. */
+  compactClasses: z.array(z.string()).optional(),
   jarSha256: z.string().optional(),
   /** The line at which `main` was ended because it waits for the job. */
   mainEndedAt: z.string().optional(),

@@ -183,7 +183,8 @@ async function executeAndRecord(context: EffectContext, { effect, message, event
   await execute(context, effect);
   context.state.lastEffectAt = context.deps.now();
   context.log.effectExecuted(effect.kind, message);
-  for (const each of programWarnings(effect)) events.record({ involved: jetJob, ...each, action: effect.kind });
+  for (const each of programWarnings(context.observation, effect))
+    events.record({ involved: jetJob, ...each, action: effect.kind });
   if (event) events.record({ involved: jetJob, ...event, action: effect.kind, message });
   const warning = connectorWarning(context.observation, effect);
   if (warning) events.record({ involved: jetJob, ...warning, action: effect.kind });

@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import jetlauncher.program.CompactClasses;
 import jetlauncher.program.JarResources;
 import jetlauncher.program.StateShape;
 
@@ -53,10 +54,12 @@ final class JarPreparation {
                             + " bytes, and the limit is 4 MiB. Load large data in the job, for example from a map or from the jar.");
         }
         boolean hasXaSink = hasXaSink(job.definition, pipeline, config);
+        Set<String> compactClasses = CompactClasses.of(job.definition, config, jar.classLoader);
         DAG dag = plan(job.definition);
         List<String> vertices = new ArrayList<>();
         dag.forEach(vertex -> vertices.add(vertex.getName()));
         Report report = new Report(vertices, config.getProcessingGuarantee(), config.getSnapshotIntervalMillis());
+        if (!compactClasses.isEmpty()) report.with("compactClasses", compactClasses);
         if (job.awaitedAt != null) report.with("mainEndedAt", job.awaitedAt);
         report.with("shape", StateShape.of(job.definition));
         if (EngineInternals.snapshotsBeforeProcessing(config)) report.withFlag("initialSnapshot");

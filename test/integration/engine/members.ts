@@ -137,7 +137,7 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
 }
 
 /** Returns the JVM option that loads the agent. */
-function writeAgent(directory: string): string {
+export function writeAgent(directory: string): string {
   const jar = join(directory, "agent.jar");
   writeFileSync(jar, agentFiles["agent.jar"], "base64");
   return `-javaagent:${jar}=30`;

@@ -1,6 +1,7 @@
 import { keepsStateOnMemberVolumes } from "../../../api/jetcluster/spec/lossless-restart.ts";
 import { restartCommand } from "../messages/kubectl-commands.ts";
 import type { ClusterContext } from "../model/cluster-context.ts";
+import { lacksJobClassesPatch } from "../model/jobs/job-classes-patch.ts";
 import { jobsWithoutDryRuns } from "../model/jobs/managed-jobs.ts";
 import { agentOf } from "../model/jobs/snapshot-patch.ts";
 import { evictionMayFailJobs, mayLeaveAsLiteMember } from "../model/membership/outdated-agent.ts";
@@ -19,11 +20,43 @@ export function agentWarning(context: ClusterContext): string | undefined {
       `Restart the cluster, which suspends its jobs until all members are replaced: ${restart}`
     );
   }
+  if (jobs.every(({ keepsState }) => keepsState === false)) return undefined;
+  return unpatchedSnapshots(context) ?? unpatchedJobClasses(context);
+}
+
+/** A rolling update would restart the jobs on the very members that lack the patch. */
+function loadCurrentAgent({ cluster: { metadata } }: ClusterContext): string {
+  const target = `${metadata.name} -n ${metadata.namespace}`;
+  return (
+    `To load the current agent, stop and start the cluster: kubectl jet stop ${target} --wait && kubectl jet start ${target}. ` +
+    `If the classes of all keys and state are Serializable, a rolling update is enough: ${restartCommand(metadata)}`
+  );
+}
+
+const enablePatch = (property: string) =>
+  `Use an image of Hazelcast 5.7 or earlier, without -Djetoperator.${property}=false. The start of the member's log names any other cause.`;
+
+const firstAgentForJobClasses = 4;
+
+function unpatchedJobClasses(context: ClusterContext): string | undefined {
+  const unpatched = context.pods.filter((pod) => lacksJobClassesPatch(context, pod));
+  if (unpatched.length === 0) return undefined;
+  const remedy = unpatched.some((pod) => (agentOf(context, pod)?.version ?? 0) < firstAgentForJobClasses)
+    ? loadCurrentAgent(context)
+    : `${enablePatch("patchJobClasses")} Make that change while the cluster is stopped, because a rolling update restarts the jobs.`;
+  const names = unpatched.map(({ name }) => name).join(", ");
+  return (
+    "A job whose keys or state are not Serializable, such as plain records, can lose its state when it restarts, " +
+    `because these members lack the operator's patch for job classes: ${names}. ${remedy}`
+  );
+}
+
+function unpatchedSnapshots(context: ClusterContext): string | undefined {
   const unpatched = context.pods.filter((pod) => agentOf(context, pod)?.snapshotsPatched === false);
-  if (unpatched.length === 0 || jobs.every(({ keepsState }) => keepsState === false)) return undefined;
+  if (unpatched.length === 0) return undefined;
   const remedy = unpatched.some((pod) => agentOf(context, pod)?.version === undefined)
-    ? `Restart the cluster to load the current agent: ${restart}`
-    : "Use an image of Hazelcast 5.7 or earlier, without -Djetoperator.patchSnapshots=false. The start of the member's log names any other cause.";
+    ? loadCurrentAgent(context)
+    : enablePatch("patchSnapshots");
   const names = unpatched.map(({ name }) => name).join(", ");
   return `Job snapshots can lose entries, because these members do not report the operator's snapshot patch: ${names}. ${remedy}`;
 }

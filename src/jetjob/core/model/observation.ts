@@ -53,6 +53,8 @@ export interface ClusterFacts extends ClusterForJobs {
   readonly olderJetJobs: number;
   /** The IDs of the jobs with large state whose snapshots are not known to be complete. */
   readonly doubtfulSnapshots: Readonly<Record<string, "Incomplete" | "Unchecked">>;
+  /** It comes from the status, so only messages may use it. */
+  readonly lacksJobClassesPatch?: boolean;
   /** Absent if the members' heap use is unknown. */
   readonly memory?:
     | { readonly members: readonly MemberHeap[]; readonly backupCount: number; readonly heapPercent: number }
@@ -139,6 +141,7 @@ export interface Preparation {
   readonly vertices: readonly string[];
   readonly guarantee: "NONE" | "AT_LEAST_ONCE" | "EXACTLY_ONCE";
   readonly snapshotIntervalMillis: Millis;
+  readonly compactClasses?: readonly string[] | undefined;
   readonly xaSink?: true | undefined;
   readonly jarSha256?: string | undefined;
   readonly mainEndedAt?: string | undefined;

@@ -1,14 +1,25 @@
 /** Warns about what the preparation has found in a program that runs now, but can give wrong results later. */
 
 import { numberedStages } from "../../../hazelcast/state-shape.ts";
+import type { JobObservation } from "../model/observation.ts";
 import { type JobEffect, type JobEvent, warning } from "../plan/step/step.ts";
 
 type ProgramWarning = JobEvent & { readonly message: string };
 type SubmitEffect = Extract<JobEffect, { kind: "Submit" }>;
 
 /** Returns the events to record in addition to the step's own, once its effect has been executed. */
-export function programWarnings(effect: JobEffect): ProgramWarning[] {
-  return effect.kind === "Submit" ? unnamedStages(effect) : [];
+export function programWarnings({ cluster }: JobObservation, effect: JobEffect): ProgramWarning[] {
+  if (effect.kind !== "Submit") return [];
+  return [...unnamedStages(effect), ...(cluster?.lacksJobClassesPatch ? unprotectedClasses(effect) : [])];
+}
+
+function unprotectedClasses({ preparation: { compactClasses = [] } }: SubmitEffect): ProgramWarning[] {
+  if (compactClasses.length === 0) return [];
+  const message =
+    "a restart can reset this job's state or make it fail, because members lack the operator's patch for classes that are not Serializable; " +
+    "load the patch as the JetCluster's JobsProtected condition says or, in HotRestart mode, " +
+    `add these classes to its spec.classPath: ${compactClasses.join(", ")}`;
+  return [{ ...warning("MembersUnpatched"), message }];
 }
 
 /** Stages that already have state are not reported again, because they look the same after the remedy. */

@@ -56,7 +56,7 @@ public final class StateShape {
         for (Object stage : ((Map<?, ?>) field(pipeline, "adjacencyMap")).keySet()) {
             JsonObject shape = new JsonObject();
             addIfKnown(shape, "topics", () -> topics(stage));
-            boolean isStateful = stage.getClass().getSimpleName().matches("Window.*|.*Stateful.*");
+            boolean isStateful = isStateful(stage);
             if (isStateful) {
                 addIfKnown(shape, "window", () -> Json.value(window(field(stage, "wDef"))));
                 addIfKnown(shape, "key", () -> Json.value(keyClass(field(stage, "keyFns", "keyFn"))));
@@ -66,6 +66,10 @@ public final class StateShape {
             if (isStateful || !shape.isEmpty()) stages.add(((Transform) stage).name(), shape);
         }
         return stages;
+    }
+
+    static boolean isStateful(Object stage) {
+        return stage.getClass().getSimpleName().matches("Window.*|.*Stateful.*");
     }
 
     private static void addIfKnown(JsonObject shape, String aspect, Callable<JsonValue> read) {

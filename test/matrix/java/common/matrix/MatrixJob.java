@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 /** A job that carries some rows. As the program of a JetJob, it takes the job's name and the comma-separated rows. */
 public abstract class MatrixJob<R extends Row> {
 
-    /** The time allowed for a job to restart and produce results on a busy machine. */
-    private static final int PROGRESS_SECONDS = 120;
+    /** The time allowed for a job to restart, load its classes and produce results on a busy machine. */
+    private static final int PROGRESS_SECONDS = 240;
 
     final String name;
     final List<R> rows;

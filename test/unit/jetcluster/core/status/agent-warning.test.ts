@@ -8,7 +8,7 @@ import { statusOf } from "../jet-job-fixture.ts";
 import { type Case, now, observe } from "../observation-fixture.ts";
 import { summarizeStep } from "../plan/summarize-step.ts";
 
-const patched = { version: 2, snapshotsPatched: true, jobClassesPatched: false };
+const patched = { version: 4, snapshotsPatched: true, jobClassesPatched: true };
 const unpatched = { version: 2, snapshotsPatched: false, jobClassesPatched: false };
 const absent = { version: undefined, snapshotsPatched: false, jobClassesPatched: false };
 
@@ -27,6 +27,9 @@ test.each([
   [undefined, true, undefined],
   [unpatched, false, undefined],
   [unpatched, true, expect.stringMatching(/: orders-0\. .*5\.7/)],
+  [{ ...patched, version: 3, jobClassesPatched: false }, true, expect.stringMatching(/: orders-0\. .*jet stop.*jet start/)],
+  [{ ...patched, jobClassesPatched: false }, true, expect.stringMatching(/: orders-0\. .*patchJobClasses/)],
+  [{ ...patched, jobClassesPatched: false }, false, undefined],
   [absent, true, expect.stringMatching(/: orders-0\. .*restart-at/)],
 ])("the warning for the agent %j and a job with state: %s", (agent, keepsState, expected) => {
   expect(agentWarning(clusterContext(withFirstAgent(agent, { jobs: [{ keepsState }] })))).toEqual(expected);
