@@ -24,11 +24,17 @@ export async function benchCompact(argv: readonly string[], signal: AbortSignal)
   } finally {
     rmSync(directory, { recursive: true });
   }
-  if (!patched.every((output) => output.includes("classes of jobs apart"))) throw new Error("the patch is not installed");
+  if (!patched.every((output) => output.includes("classes of jobs apart")))
+    throw new Error("the patch is not installed");
   console.table(
     ["Key", "Payment", "Total"].map((name) => {
       const [before, after] = [medianNanos(plain, name), medianNanos(patched, name)];
-      return { class: name, "ns plain": before.toFixed(1), "ns patched": after.toFixed(1), ratio: (after / before).toFixed(2) };
+      return {
+        class: name,
+        "ns plain": before.toFixed(1),
+        "ns patched": after.toFixed(1),
+        ratio: (after / before).toFixed(2),
+      };
     }),
   );
 }

@@ -24,6 +24,8 @@ final class HeapMetrics implements DynamicMetricsProvider {
     /** The registry holds its providers weakly. */
     private static HeapMetrics instance;
 
+    private static volatile long uncountedBytes;
+
     private final List<PartitionSizer> sizers = new ArrayList<>();
     private final NodeEngineImpl engine;
     private int errors;
@@ -39,6 +41,11 @@ final class HeapMetrics implements DynamicMetricsProvider {
     static void register(NodeEngineImpl engine) {
         instance = new HeapMetrics(engine);
         engine.getMetricsRegistry().registerDynamicMetricsProvider(instance);
+    }
+
+    /** The newest size of this member's partitions and their backups, without what the statistics of maps count. */
+    static long uncountedBytes() {
+        return uncountedBytes;
     }
 
     @Override
@@ -83,6 +90,7 @@ final class HeapMetrics implements DynamicMetricsProvider {
         long replicated = all.stream().mapToLong(sizes -> sizes.replicatedBytes).sum();
         context.collect(own.copy(), "replicatedBytes", ProbeLevel.MANDATORY, ProbeUnit.BYTES, replicated);
         long uncounted = all.stream().mapToLong(sizes -> sizes.uncountedBytes).sum();
+        uncountedBytes = uncounted;
         context.collect(own.copy(), "uncountedBytes", ProbeLevel.MANDATORY, ProbeUnit.BYTES, uncounted);
         all.removeIf(sizes -> sizes.unitBytes < Runtime.getRuntime().maxMemory() / 100);
         all.sort((a, b) -> Long.compare(b.unitBytes, a.unitBytes));

@@ -73,16 +73,16 @@ final class OtherMembers {
     /** In doubt, the data counts as fitting, because the plain engine would hand it over too. */
     boolean mayFitOn(int staying) {
         try {
-            return Agent.within(1, () -> mapBytesOnEach(staying))
+            return Agent.within(1, () -> bytesOnEach(staying))
                     < FULL_HEAP_SHARE * Runtime.getRuntime().maxMemory();
         } catch (Exception unknown) {
             return true;
         }
     }
 
-    /** A member holds at most one copy of an entry. */
-    private long mapBytesOnEach(int staying) {
-        long bytes = 0;
+    /** A member holds at most one copy of an entry. Data without statistics is assumed to have two. */
+    private long bytesOnEach(int staying) {
+        long bytes = HeapMetrics.uncountedBytes() / Math.max(2, staying);
         for (DistributedObject object : member.getDistributedObjects()) {
             if (object instanceof IMap) {
                 LocalMapStats local = ((IMap<?, ?>) object).getLocalMapStats();

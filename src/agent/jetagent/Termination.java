@@ -138,7 +138,11 @@ final class Termination implements ClientListener {
         if (others.countSignaled() > signaledBefore) {
             latestSignalMillis = waitedMillis;
         }
-        if (waitedMillis - latestSignalMillis < OBJECTION_MILLIS || staying == 0 || !others.mayFitOn(staying)) {
+        if (waitedMillis - latestSignalMillis < OBJECTION_MILLIS || staying == 0) {
+            return false;
+        }
+        // The others get the data of a single member in any case, from its backups if it is killed.
+        if (others.countSignaled() > 0 && !others.mayFitOn(staying)) {
             return false;
         }
         synchronized (this) {

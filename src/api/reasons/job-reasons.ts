@@ -251,7 +251,8 @@ export const jobEventReasons = {
     advice: "Repair its results, and [enlarge the journal](connectors.md#event-journals).",
   },
   MembersUnpatched: {
-    meaning: "The job's keys or state are not `Serializable`, and members lack the patch that keeps such state through a restart.",
+    meaning:
+      "The job's keys or state are not `Serializable`, and members lack the patch that keeps such state through a restart.",
     advice: "See [Classes of keys and state](building-jobs.md#classes-of-keys-and-state).",
   },
   JobRestored: {

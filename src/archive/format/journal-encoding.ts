@@ -25,6 +25,10 @@ export function isArchivedJournal({ name }: Pick<ArchivedMap, "name">): boolean 
   return name.startsWith(namePrefix);
 }
 
+export function journaledMap({ name }: Pick<ArchivedMap, "name">): string {
+  return name.slice(namePrefix.length);
+}
+
 export function encodeJournalPart({ partition, firstSequence, events, replaces }: JournalPart): RawEntry[] {
   return (events.length > 0 ? events : [Buffer.alloc(0)]).map((value, index) => {
     const key = Buffer.alloc(13);

@@ -69,6 +69,8 @@ export interface ArchivingTask extends Common {
   readonly declared?: DeclaredNames;
   /** What to do if a Jet job has no complete snapshot: `Whole` fails, and `Any` still saves the remaining jobs. */
   readonly snapshots: "Whole" | "Any";
+  /** The time for all event journals, if it is less than usual. */
+  readonly journalMillis?: number;
 }
 
 export interface SaveTask extends ArchivingTask {
@@ -177,6 +179,7 @@ const archivingFlags = {
   exclude: listFlag,
   declared: parsedFlag(parseDeclaredNames, "must be JSON that lists configuration names by section").exactOptional(),
   snapshots: z.enum(["Whole", "Any"]).default("Whole"),
+  "journal-millis": integerFlag(1, 120_000).exactOptional(),
 };
 
 const restoreFlags = {

@@ -6,6 +6,7 @@ import { startWorkerThread } from "../worker/worker-thread.ts";
 import type { BackupTask } from "./arguments.ts";
 import { acquireLock } from "./backup-lock.ts";
 import type { ArchiveJobResult } from "./build-job-result.ts";
+import { dropOversizedJournals, timeForJournals } from "./journal-limits.ts";
 import { prepareVolume, removeExpiredBackups, requireSpaceForStop } from "./prune-and-check-free-space.ts";
 import { copyAndVerify, type TaskContext } from "./save-task.ts";
 
@@ -17,6 +18,7 @@ import { copyAndVerify, type TaskContext } from "./save-task.ts";
  */
 export async function runBackupTask(task: BackupTask, options: TaskContext): Promise<ArchiveJobResult> {
   const { directory: volume, owner, bytesPerSecond, clusterId, snapshots } = task;
+  const journalMillis = () => timeForJournals(task, Date.now());
   const backupTask = {
     ...task,
     directory: await openBackups(volume, owner),
@@ -29,7 +31,11 @@ export async function runBackupTask(task: BackupTask, options: TaskContext): Pro
   const saved = await copyAndVerify(backupTask, options, {
     ...{ files, older },
     async copy(request, generation) {
-      const manifest = await copyRunningCluster({ ...request, bytesPerSecond, clusterId, snapshots }, generation);
+      const copied = await copyRunningCluster(
+        { ...request, bytesPerSecond, clusterId, snapshots, journalMillis },
+        generation,
+      );
+      const manifest = await dropOversizedJournals(copied, generation.directory, task.keep);
       await requireSpaceForStop(volume, totalStoredBytes(manifest));
       return manifest;
     },

@@ -17,6 +17,7 @@ import type { ArchivingTask, SaveTask } from "./arguments.ts";
 import { type ArchiveJobResult, buildJobResult, manifestTotal, shortList } from "./build-job-result.ts";
 import { streamCounts } from "./concurrency-limits.ts";
 import type { JobHealthServer } from "./health-server.ts";
+import { dropOversizedJournals, timeForJournals } from "./journal-limits.ts";
 import { prepareVolume } from "./prune-and-check-free-space.ts";
 import { recordJobs, waitUntilQuiesced } from "./record-jobs-until-quiesced.ts";
 
@@ -44,25 +45,14 @@ export async function runSaveTask(given: SaveTask, options: TaskContext): Promis
   const saved = await copyAndVerify(task, options, {
     ...{ files, older },
     async copy(request, generation) {
-      const manifest = await copyCluster(
-        { ...request, ...before, busy, clients, snapshots, journalMillis },
-        generation,
-      );
+      const copied = await copyCluster({ ...request, ...before, busy, clients, snapshots, journalMillis }, generation);
+      const manifest = await dropOversizedJournals(copied, generation.directory, task.keep);
       const lost = manifest.notArchived.filter(({ reason }) => reason !== excludedByUser);
       dropped.push(...lost.map(({ kind, name }) => `${kind}/${clientFacingName(name)}`));
       return manifest;
     },
   });
   return dropped.length > 0 ? { ...saved, dropped: shortList(dropped) } : saved;
-}
-
-/** Small journals are always worth their time. The maximum protects a stop that gets a deadline after it has begun. */
-const journalTime = { minMillis: 3_000, maxMillis: 120_000 };
-
-export function timeForJournals({ journalsUntil }: Pick<SaveTask, "journalsUntil">, now: number): number {
-  const { minMillis, maxMillis } = journalTime;
-  const left = journalsUntil === undefined ? maxMillis : Date.parse(journalsUntil) - now;
-  return Math.max(minMillis, Math.min(maxMillis, left));
 }
 
 interface CopyStep {

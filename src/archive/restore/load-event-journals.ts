@@ -24,26 +24,30 @@ export async function loadJournals(maps: ClusterMaps, options: LoadOptions): Pro
   const leftOut = (wanted: string) =>
     manifest.notArchived.filter(({ kind }) => kind === wanted).map(({ name }) => name);
   const restored = manifest.maps.filter(({ kind }) => kind === "user").map(({ name }) => name);
-  const lost = manifest.live ? leftOut(journalKind) : [];
+  const lost = new Set(manifest.live ? leftOut(journalKind) : []);
   // A position belongs to a partition, and another count assigns the keys differently.
   const hasSamePartitions = manifest.cluster.partitionCount === maps.partitionCount;
   for (const name of await mayHaveJournal(maps, [...restored, ...leftOut("map")])) {
     const map = { service: mapService, name };
     const archived = manifest.maps.find((each) => each.name === archivedJournal(name).name);
     if (archived && hasSamePartitions && (await isAccepted(maps, () => load(maps, map, archived, options)))) continue;
-    if (archived && archived.entries > 0) lost.push(name);
-    await isAccepted(maps, () => restartEmpty(maps, map, options));
+    if (archived && archived.entries > 0) lost.add(name);
+    await isAccepted(maps, async () => {
+      const hasJournal = await restartEmpty(maps, map, options);
+      // The backups of earlier operators have no journals, and do not say so.
+      if (hasJournal && !archived && manifest.live && restored.includes(name)) lost.add(name);
+    });
   }
   for (const name of leftOut("cache")) {
     await isAccepted(maps, () => restartEmpty(maps, { service: "hz:impl:cacheService", name }, options));
   }
-  return lost.map((name) => `${journalKind}/${name}`);
+  return [...lost].map((name) => `${journalKind}/${name}`);
 }
 
 const attempts = 3;
 
 /** Members may lack the agent or have turned this part of it off, which must not keep the cluster from starting. */
-async function isAccepted(maps: ClusterMaps, write: () => Promise<void>): Promise<boolean> {
+async function isAccepted(maps: ClusterMaps, write: () => Promise<unknown>): Promise<boolean> {
   for (let attempt = 0; attempt < attempts; attempt++) {
     try {
       await write();
@@ -76,13 +80,15 @@ async function load(maps: ClusterMaps, map: DistributedObject, archived: Archive
  * Lets an empty journal begin beyond every position that a job can have saved. The engine moves a position that is too
  * low to the oldest event, which skips nothing. It moves one that is too high to the end, at every restart of the job.
  * The agent's `JournalOverflows` class recognizes the multiple of 2^30, and does not count the jump as a loss.
+ * @returns whether the structure has a journal
  */
 async function restartEmpty(maps: ClusterMaps, owner: DistributedObject, { streams, signal }: LoadOptions) {
   const empty = { firstSequence: BigInt(Math.floor(Date.now() / 1_000)) << 30n, events: [], replaces: true };
   const hasJournal = await maps.writeJournal(owner, { ...empty, partition: 0 });
-  if (!hasJournal) return;
+  if (!hasJournal) return false;
   const others = Array.from({ length: maps.partitionCount - 1 }, (_, index) => async () => {
     await maps.writeJournal(owner, { ...empty, partition: index + 1 });
   });
   await inParallel(others, streams, signal);
+  return true;
 }

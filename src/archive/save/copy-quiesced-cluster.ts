@@ -54,6 +54,8 @@ export interface CopyRequest {
   readonly streams: number;
   readonly signal: AbortSignal;
   readonly onProgress: OnProgress;
+  /** Returns the time that is left for event journals, which are copied last. By default it is unlimited. */
+  readonly journalMillis?: () => number;
 }
 
 export interface SaveRequest extends CopyRequest {
@@ -73,8 +75,6 @@ export interface SaveRequest extends CopyRequest {
   readonly snapshots: "Whole" | "Any";
   /** The map indexes, as listed before the cluster became PASSIVE. */
   readonly indexes?: AddedIndexes;
-  /** Returns the time that is left for event journals, which are copied last. By default it is unlimited. */
-  readonly journalMillis?: () => number;
 }
 
 /**

@@ -141,14 +141,31 @@ export async function openClusterMaps(options: ClusterMapsOptions): Promise<Clus
   const cluster: Cluster = { ...options, limits, signal };
   const close = () => closing.abort();
   try {
-    const { owners } = await readView(cluster);
-    const channels = await Promise.all(
-      cluster.members.map((address) => openChannel({ address, clusterName: cluster.clusterName, limits, signal })),
-    );
-    return clusterMaps(cluster, routeChannels(channels, owners), close);
+    return clusterMaps(cluster, await openChannels(cluster), close);
   } catch (error) {
     close();
     throw error;
+  }
+}
+
+async function openChannels(cluster: Cluster): Promise<Channels> {
+  const { members, clusterName, limits, signal } = cluster;
+  const { owners } = await readView(cluster);
+  return routeChannels(
+    await Promise.all(members.map((address) => openChannel({ address, clusterName, limits, signal }))),
+    owners,
+  );
+}
+
+/** An event has an old and a new value, so it can exceed the limit of a response, which closes the connection. */
+async function* readJournalApart(cluster: Cluster, name: string): ReturnType<typeof readJournal> {
+  const closing = new AbortController();
+  try {
+    const channels = await openChannels({ ...cluster, signal: AbortSignal.any([cluster.signal, closing.signal]) });
+    const { partitionCount } = channels.any.peer;
+    yield* readJournal({ name, partitionCount, channelFor: channels.of }, cluster.limits.batchBytes);
+  } finally {
+    closing.abort();
   }
 }
 
@@ -206,7 +223,7 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
       channels.any.request(mapExpiresOrEvicts(name)).catch((error) => isNotTrusted(error) || Promise.reject(error)),
     reader: (name) => createMapReader(target(name), batchBytes),
     writer: (name) => createMapWriter(target(name), cluster.limits),
-    readJournal: (name) => readJournal(target(name), batchBytes),
+    readJournal: (name) => readJournalApart(cluster, name),
     writeJournal: (owner, part) => channels.of(part.partition).request(writeJournal(owner, part)),
     expiry: (name, options) => mapExpiry({ ...target(name), now, batchBytes, ...options }),
     expiringMaps: async () => findExpiringMapConfigs(parseStructureConfigs(await cachedMemberConfig())),

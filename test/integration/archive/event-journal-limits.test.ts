@@ -1,5 +1,8 @@
+import { cpSync, readdirSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { dropOversizedJournals } from "../../../src/archive/job/journal-limits.ts";
 import type { VerifiedGeneration } from "../../../src/archive/volume/verified-generations.ts";
+import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import { type ClusterOptions, enginesToTest, startCluster } from "../engine/members.ts";
 import { archiveVolumes, memberAddresses, restoreAll, saveAll } from "./archives.ts";
 import { cacheApi } from "./holdings.ts";
@@ -23,6 +26,7 @@ describe.each(enginesToTest())("archived event journals on %s", (version) => {
   };
   let complete: VerifiedGeneration;
   let hurried: VerifiedGeneration;
+  let limited: VerifiedGeneration;
   let savedHeapShare: number;
 
   beforeAll(async () => {
@@ -37,6 +41,28 @@ describe.each(enginesToTest())("archived event journals on %s", (version) => {
     await control.changeState("PASSIVE");
     complete = await saveAll(memberAddresses(cluster), volumes.next(), { recordedJobs });
     hurried = await saveAll(memberAddresses(cluster), volumes.next(), { recordedJobs, journalMillis: () => 0 });
+    const access = {
+      clusterName: cluster.name,
+      members: memberAddresses(cluster),
+      addresses: podOrLoopbackAddresses(),
+    };
+    const limits = { valueBytes: 150_000 };
+    limited = await saveAll(access.members, volumes.next(), { recordedJobs, cluster: { ...access, limits } });
+  });
+
+  const omittedJournals = ({ notArchived }: VerifiedGeneration["manifest"]) =>
+    notArchived.filter(({ kind }) => kind === "event journal").map(({ name }) => name);
+
+  test("do not fail the save if an event's two values together exceed the limit", () => {
+    expect(omittedJournals(limited.manifest)).toEqual(["in-large"]);
+  });
+
+  test("are left out, largest first, only if the copies to be kept would fill the volume", async () => {
+    const directory = volumes.next();
+    cpSync(complete.directory, directory, { recursive: true });
+    expect(await dropOversizedJournals(complete.manifest, directory, 2)).toEqual(complete.manifest);
+    expect(omittedJournals(await dropOversizedJournals(complete.manifest, directory, 1e9))).toEqual(["in-large"]);
+    expect(readdirSync(directory)).toHaveLength(readdirSync(complete.directory).length - 1);
   });
 
   test("reach the partition backups, need no more heap than before, and can be restored twice", async () => {

@@ -13,7 +13,9 @@ import { brokerLibraries, kafkaJobsClassPath } from "./local-kafka.ts";
 const { rig, stop } = await startKafkaRig({ size: 2 });
 const java = ["java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", `${await brokerLibraries()}/*`];
 const program = [join(import.meta.dirname, "../../images/kafka/Traffic.java"), "localhost:9092", "payments", "totals"];
-const traffic = spawn("setpriv", ["--pdeathsig=KILL", ...java, ...program, "2", `${accounts.length}`], { stdio: "ignore" });
+const traffic = spawn("setpriv", ["--pdeathsig=KILL", ...java, ...program, "2", `${accounts.length}`], {
+  stdio: "ignore",
+});
 
 afterAll(async () => {
   traffic.kill("SIGKILL");
@@ -33,7 +35,11 @@ test("a job with records as its keys and state has exact results after two upgra
   const libraries = (await kafkaJobsClassPath()).filter((path) => path.endsWith(".jar"));
   let snapshot: string | undefined;
   for (const revision of [1, 2, 3]) {
-    const prepared = await rig.prepare({ spec: recordsJobSpec(`v${revision}`, "localhost:9092"), configMaps, libraries });
+    const prepared = await rig.prepare({
+      spec: recordsJobSpec(`v${revision}`, "localhost:9092"),
+      configMaps,
+      libraries,
+    });
     expect(prepared.report.compactClasses).toEqual(["totals.RecordsJob$Account", "totals.RecordsJob$Payment"]);
     await expect.poll(async () => (await sendUntil(3 * revision)).ok, polling).toBe(true);
     const id = await rig.submit(prepared, snapshot);

@@ -14,7 +14,7 @@ import type { RestoreRequest } from "../../model/archive/restore-request-annotat
 import type { DesiredContext } from "../desired-state-inputs.ts";
 import { childMetadata } from "../labels-annotations-and-owner.ts";
 import { podAdmission, podAdmissionHash } from "../pod/shared-scheduling-and-security.ts";
-import { type ArchiveStep, archiveDirectory, archivePod, backupDirectory } from "./archive-pod.ts";
+import { type ArchiveStep, archiveDirectory, archivePod, backupDirectory, journalArguments } from "./archive-pod.ts";
 import { imageCheckPod } from "./image-check-pod.ts";
 import { downloadStep, pinArguments } from "./pin-and-download-requested-backup.ts";
 import { storageArguments } from "./storage-arguments-and-mounts.ts";
@@ -192,6 +192,7 @@ function taskArguments(context: DesiredContext, task: ArchiveTask): string[] {
     ...(task.snapshots === undefined ? [] : [`--snapshots=${task.snapshots}`]),
     ...(task.declared ? [`--declared=${JSON.stringify(task.declared)}`] : []),
     ...(task.dropsUnwritten ? ["--unwritten=Drop"] : []),
+    ...journalArguments(context),
     ...(task.journalsUntil === undefined ? [] : [`--journals-until=${task.journalsUntil}`]),
   ];
 }

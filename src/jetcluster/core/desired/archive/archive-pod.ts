@@ -195,3 +195,9 @@ function container(context: DesiredContext, step: ArchiveStep): V1Container {
     ],
   };
 }
+
+/** Event journals get a quarter of a short deadline, instead of the program's two minutes. */
+export function journalArguments({ cluster }: DesiredContext): string[] {
+  const millis = cluster.spec.losslessRestart.archive.deadlineSeconds * 250;
+  return millis < 120_000 ? [`--journal-millis=${millis}`] : [];
+}

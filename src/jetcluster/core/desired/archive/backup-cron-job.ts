@@ -14,7 +14,7 @@ import type { BackupSource, DesiredContext } from "../desired-state-inputs.ts";
 import { discoveryDnsName } from "../engine-config/member-discovery-config.ts";
 import { childMetadata } from "../labels-annotations-and-owner.ts";
 import { podAdmission } from "../pod/shared-scheduling-and-security.ts";
-import { type ArchiveStep, archiveDirectory, archivePod, backupDirectory } from "./archive-pod.ts";
+import { type ArchiveStep, archiveDirectory, archivePod, backupDirectory, journalArguments } from "./archive-pod.ts";
 import { pinArguments } from "./pin-and-download-requested-backup.ts";
 import { storageArguments } from "./storage-arguments-and-mounts.ts";
 
@@ -138,5 +138,6 @@ function backupArguments(context: DesiredContext, source: BackupSource): string[
     ...spec.losslessRestart.archive.maps.exclude.map((name) => `--exclude=${name}`),
     ...(spec.losslessRestart.archive.maps.include ?? []).map((name) => `--include=${name}`),
     ...(source.declared ? [`--declared=${JSON.stringify(source.declared)}`] : []),
+    ...journalArguments(context),
   ];
 }

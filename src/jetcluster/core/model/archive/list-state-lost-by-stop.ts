@@ -2,7 +2,7 @@
 
 import { structures } from "../../../../api/jetcluster/archivable-data-structures.ts";
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
-import { hasMapStore, type MapStores } from "../../../../api/jetcluster/maps/detect-map-stores.ts";
+import { hasMapStore, type MapStores, mapStoresFromSpec } from "../../../../api/jetcluster/maps/detect-map-stores.ts";
 import { matchesAnyPattern } from "../../../../api/jetcluster/maps/match-name-patterns.ts";
 import { isObject, userMapConfigs } from "../../../../api/jetcluster/maps/read-map-configs.ts";
 import {
@@ -150,9 +150,13 @@ export function unsavedJournals({ cluster: { spec }, engine, config }: ClusterCo
     facts ? [facts.partitionCount ?? defaultPartitionCount] : [],
   );
   const isTurnedOff = spec.jvm.options?.includes("-Djetoperator.journals=false");
-  if (isKnownToAgent(engine) && !isTurnedOff && new Set(counts).size <= 1) return [];
+  const areRestored = isKnownToAgent(engine) && !isTurnedOff && new Set(counts).size <= 1;
+  // Loading a map from its store adds an event for each entry, which can displace the restored ones.
+  const stores = mapStoresFromSpec(spec);
   return Object.entries(userMapConfigs(spec)).flatMap(([name, { "event-journal": journal }]) =>
-    isObject(journal) && String(journal["enabled"]) !== "false" ? [{ kind: "event journal", name }] : [],
+    isObject(journal) && String(journal["enabled"]) !== "false" && (!areRestored || stores[name])
+      ? [{ kind: "event journal", name }]
+      : [],
   );
 }
 

@@ -329,7 +329,9 @@ function finishRestore(context: LedgerContext, { to, dropped: skipped }: StartOp
   const blocker = majorityAlone(context);
   if (blocker) return waitOrBlocked(blocker);
   const present = connectedMemberCount(context);
-  const notRestored = skipped && `not restored, but still in ${archiveName(archive)}: ${skipped.join(", ")}`;
+  // A backup may never have had the journal.
+  const place = skipped?.some((item) => item.startsWith("event journal/")) ? " from" : ", but still in";
+  const notRestored = skipped && `not restored${place} ${archiveName(archive)}: ${skipped.join(", ")}`;
   const notSaved = archive.dropped && `dropped by the stop: ${archive.dropped.join(", ")}`;
   const missing = [notRestored, notSaved].filter((text) => text !== undefined).join("; ");
   const next = finishOperation(context.ledger, to, observationTime(context), missing === "" ? undefined : missing);

@@ -27,7 +27,11 @@ test.each([
   [undefined, true, undefined],
   [unpatched, false, undefined],
   [unpatched, true, expect.stringMatching(/: orders-0\. .*5\.7/)],
-  [{ ...patched, version: 3, jobClassesPatched: false }, true, expect.stringMatching(/: orders-0\. .*jet stop.*jet start/)],
+  [
+    { ...patched, version: 3, jobClassesPatched: false },
+    true,
+    expect.stringMatching(/: orders-0\. .*jet stop.*jet start/),
+  ],
   [{ ...patched, jobClassesPatched: false }, true, expect.stringMatching(/: orders-0\. .*patchJobClasses/)],
   [{ ...patched, jobClassesPatched: false }, false, undefined],
   [absent, true, expect.stringMatching(/: orders-0\. .*restart-at/)],

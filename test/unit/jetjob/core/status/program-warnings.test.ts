@@ -16,11 +16,14 @@ test.each([
   [["shop.Key"], true, [{ reason: "MembersUnpatched", message: expect.stringMatching(/JobsProtected.*shop\.Key/) }]],
   [["shop.Key"], false, []],
   [[], true, []],
-])("the warnings for the classes %j, if members lack the patch: %s", (compactClasses, lacksJobClassesPatch, expected) => {
-  const prepared = run(created).find(({ engine }) => engine.known && engine.preparation !== undefined)!;
-  const edits = { preparation: { compactClasses }, cluster: { lacksJobClassesPatch } };
-  expect(warnings(edit(prepared, edits))).toMatchObject(expected);
-});
+])(
+  "the warnings for the classes %j, if members lack the patch: %s",
+  (compactClasses, lacksJobClassesPatch, expected) => {
+    const prepared = run(created).find(({ engine }) => engine.known && engine.preparation !== undefined)!;
+    const edits = { preparation: { compactClasses }, cluster: { lacksJobClassesPatch } };
+    expect(warnings(edit(prepared, edits))).toMatchObject(expected);
+  },
+);
 
 describe("stateful stages without names", () => {
   const unnamed = ["map-stateful-keyed", "map-stateful-keyed-2"];

@@ -55,13 +55,15 @@ describe("AllStateKept", () => {
     expect(status.conditions?.find(({ type }) => type === "LosslessReady")?.message).toContain("AllStateKept");
   });
 
-  test("names an event journal only if the partition count changes or the agent does not know the engine", () => {
+  test("names an event journal only if the partition count changes, the engine is unknown or the map has a store", () => {
     const spec = { ...archiveMode, config: { hazelcast: { map: { a: { "event-journal": { enabled: true } } } } } };
     const running = { declared: {}, loadsClientClasses: false };
     const named = (more: Case) => notKeptNames(statusAt({ ...whole, stateSize: holding(), jobs: [], spec, ...more }));
     expect(named({ config: { running, desired: { ...running, partitionCount: 271 } } })).toEqual([]);
     expect(named({ config: { running, desired: { ...running, partitionCount: 31 } } })).toEqual(["event journal/a"]);
     expect(named({ version: "5.8.0" })).toEqual(["event journal/a"]);
+    const a = { ...spec.config.hazelcast.map.a, "map-store": { "class-name": "shop.Store" } };
+    expect(named({ spec: { ...archiveMode, config: { hazelcast: { map: { a } } } } })).toContain("event journal/a");
   });
 
   test("does not claim that a map's store has its content, and names the field that archives the map", () => {

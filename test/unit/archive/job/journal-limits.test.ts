@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { timeForJournals } from "../../../../src/archive/job/save-task.ts";
+import { timeForJournals } from "../../../../src/archive/job/journal-limits.ts";
 
 test.for([
   [undefined, 120_000],

@@ -1,0 +1,51 @@
+/** A journal can be far larger than its map. These limits keep it from failing a copy that would succeed without it. */
+
+import { rm, statfs } from "node:fs/promises";
+import { join } from "node:path";
+import { requiredFreeBytes } from "../../api/jetcluster/required-archive-free-space.ts";
+import { isArchivedJournal, journaledMap, journalKind } from "../format/journal-encoding.ts";
+import { type Manifest, totalStoredBytes } from "../format/manifest.ts";
+import type { SaveTask } from "./arguments.ts";
+
+/** This protects a stop that gets a deadline after it has begun. */
+const maxMillis = 120_000;
+/** Small journals are always worth their time and their space. */
+const minMillis = 3_000;
+const negligibleShare = 0.05;
+const negligibleBytes = 1024 * 1024;
+
+export function timeForJournals(
+  { journalsUntil, journalMillis = maxMillis }: Pick<SaveTask, "journalsUntil" | "journalMillis">,
+  now: number,
+): number {
+  const left = journalsUntil === undefined ? journalMillis : Date.parse(journalsUntil) - now;
+  return Math.max(minMillis, Math.min(journalMillis, left));
+}
+
+/**
+ * Removes the largest journals from a new copy until later copies of its size still find room. Archives and backups
+ * share the volume, so each kind counts on half of it.
+ */
+export async function dropOversizedJournals(copied: Manifest, directory: string, keep: number): Promise<Manifest> {
+  const bytesOf = (maps: Manifest["maps"]) =>
+    maps.flatMap(({ files }) => files).reduce((sum, file) => sum + file.storedBytes, 0);
+  const journals = copied.maps.filter(isArchivedJournal);
+  const [largest] = journals.toSorted((a, b) => bytesOf([b]) - bytesOf([a]));
+  const total = totalStoredBytes(copied);
+  if (!largest || bytesOf(journals) <= Math.max(negligibleBytes, negligibleShare * total)) return copied;
+  const { blocks, bavail, bsize } = await statfs(directory);
+  const needed = requiredFreeBytes(total);
+  if (needed <= bavail * bsize && 2 * keep * total + needed <= blocks * bsize) return copied;
+  for (const { path } of largest.files) await rm(join(directory, path));
+  const omitted = {
+    kind: journalKind,
+    name: journaledMap(largest),
+    reason: "it would leave the volume no room for later copies",
+  };
+  const maps = copied.maps.filter((map) => map !== largest);
+  return await dropOversizedJournals(
+    { ...copied, maps, notArchived: [...copied.notArchived, omitted] },
+    directory,
+    keep,
+  );
+}
