@@ -41,7 +41,8 @@ export const eventReasons = {
   DeleteClaim: { meaning: "The operator deleted the PVC of a removed member, as the retention policy asks." },
   DataDropped: {
     meaning: "Warning: a stop did not save, or a start did not restore, the data that the message lists.",
-    advice: "Write that data again. To silence a loss that you expect, use [`mayLose`](#statenotkept).",
+    advice:
+      "Write that data again, and restart Java clients that use a cache or a PN counter. To silence a loss that you expect, use [`mayLose`](#statenotkept).",
   },
   JobLeftBehind: {
     meaning: "Warning: an operation gave up waiting for a job, and kept its last periodic snapshot.",

@@ -13,6 +13,7 @@ import {
   withSkipped,
 } from "../../ledger/start-transitions.ts";
 import { finishOperation } from "../../ledger/transitions.ts";
+import { describeDroppedData } from "../../messages/describe-dropped-data.ts";
 import { formatProgress } from "../../model/archive/archive-job-progress.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { archivedJobs } from "../../model/archive/build-archive-record.ts";
@@ -332,7 +333,7 @@ function finishRestore(context: LedgerContext, { to, dropped: skipped }: StartOp
   // A backup may never have had the journal.
   const place = skipped?.some((item) => item.startsWith("event journal/")) ? " from" : ", but still in";
   const notRestored = skipped && `not restored${place} ${archiveName(archive)}: ${skipped.join(", ")}`;
-  const notSaved = archive.dropped && `dropped by the stop: ${archive.dropped.join(", ")}`;
+  const notSaved = archive.dropped && describeDroppedData(archive.dropped);
   const missing = [notRestored, notSaved].filter((text) => text !== undefined).join("; ");
   const next = finishOperation(context.ledger, to, observationTime(context), missing === "" ? undefined : missing);
   const effect = { kind: "WriteLedger", ledger: next } as const;

@@ -110,8 +110,10 @@ test("reports the data that a stop dropped in its result and in a warning, unles
   const known = { notKept: [{ kind: "CP lock", name: "leader" }] };
   const halting = ledgerAfter({ ...savingCase, spec, status: known, archive: { claim, work } })!;
   const step = plan(observe({ ...running, spec, size: 0, ledger: halting }));
-  const message = "dropped by the stop: CP lock/leader, PN counter/visits";
-  expect(step).toMatchObject({ effect: { ledger: { lastOperation: { kind: "Stop", message } } } });
+  const message = expect.stringMatching(
+    /dropped by the stop: CP lock\/leader, PN counter\/visits; .*restart the Java clients/,
+  );
+  expect(step).toMatchObject({ message, effect: { ledger: { lastOperation: { kind: "Stop", message } } } });
   expect(step.kind === "effect" && eventForEffect(step, halting)).toMatchObject({
     type: "Warning",
     reason: "DataDropped",
