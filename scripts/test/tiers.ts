@@ -34,6 +34,7 @@ export const fullOnlyFiles = [
     "engine/consensus",
     "engine/plain-engine-limits",
     "engine/partition-groups",
+    "engine/surviving-clients",
     "archive/own-serializer",
   ]),
   ...paths("integration", ["engine/partition-markers", "engine/compression", "engine/joining", "engine/passive-crash"]),
@@ -69,6 +70,7 @@ export const fullOnlyFiles = [
     "engine/termination", // lifecycle/main-story
     "engine/suspension", // lifecycle/create-to-delete
     "kube/controller", // controller/second-controller
+    "launcher/class-mistakes", // the unit test class-remedies
     "launcher/edits", // jobs/rollouts
     "launcher/deploy", // jobs/rollouts
   ]),
@@ -127,6 +129,7 @@ export const fullOnlyFiles = [
     "jobs/postgres",
     "jobs/recovery",
     "jobs/retained-state",
+    "jobs/upgrade-advice",
     "lifecycle/maintenance-window",
     "members/own-pod-mistakes",
     "members/public-images",

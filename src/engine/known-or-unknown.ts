@@ -46,16 +46,16 @@ const excerptLimit = 200;
  * through this function before it is used in a reason.
  */
 export function excerpt(text: string): string {
-  return excerptWithout(/[^\x21-\x7e]+/g, text);
+  return excerptWithout(/[^\x21-\x7e]+/g, text, excerptLimit);
 }
 
-function excerptWithout(unwanted: RegExp, text: string): string {
-  const printable = text.slice(0, 4 * excerptLimit).replace(unwanted, " ");
+function excerptWithout(unwanted: RegExp, text: string, limit: number): string {
+  const printable = text.slice(0, 4 * limit).replace(unwanted, " ");
   const trimmed = withoutSecrets(printable).trim();
-  return trimmed.length > excerptLimit ? `${trimmed.slice(0, excerptLimit - 3).toWellFormed()}...` : trimmed;
+  return trimmed.length > limit ? `${trimmed.slice(0, limit - 3).toWellFormed()}...` : trimmed;
 }
 
 /** Like `excerpt`, for the user's own text, such as a job's error. */
-export function excerptInAnyScript(text: string): string {
-  return excerptWithout(/[\p{C}\p{Z}]+/gu, text);
+export function excerptInAnyScript(text: string, limit = excerptLimit): string {
+  return excerptWithout(/[\p{C}\p{Z}]+/gu, text, limit);
 }

@@ -54,3 +54,13 @@ export function numberedStages(shape: StateShape): string[] {
     return names.length > 1 ? names : [];
   });
 }
+
+/** A session is saved with its own start and end, so its state is still valid with another gap. */
+export function withoutSessionGaps(shape: StateShape): StateShape {
+  return Object.fromEntries(
+    Object.entries(shape).map(([name, stage]) => [
+      name,
+      { ...stage, window: stage.window?.replace(/ with a gap .*/, "") },
+    ]),
+  );
+}

@@ -10,7 +10,7 @@ import { objectTitle, readCluster } from "../fetch-clusters.ts";
 import { requireClusterAccepts } from "../submit/check-cluster.ts";
 import { followRollout } from "../submit/follow-rollout.ts";
 import { manifestOf, readSubmissions, type Submission } from "../submit/read-submissions.ts";
-import { countWarnings, describeState, newWarnings } from "../submit/summarize-rollout.ts";
+import { countWarnings, describeState, describeUntestedUpgrade, newWarnings } from "../submit/summarize-rollout.ts";
 import { uploadJar } from "../submit/upload-jar.ts";
 import { checkWrite, writeJetJob } from "../submit/write-jet-job.ts";
 import { formatJson } from "../terminal-output-formatting.ts";
@@ -104,7 +104,8 @@ async function deploy(
     for (const warning of await newWarnings(session, name, warnings))
       terminal.printError(`${printableText(warning)}\n`);
     const result = await rollout;
-    for (const line of [findCondition(result, "Ready")?.message, describeState(written.job, result)])
+    const summary = [describeUntestedUpgrade(written.job, result), describeState(written.job, result)];
+    for (const line of [findCondition(result, "Ready")?.message, ...summary])
       if (line !== undefined) await report(`${printableText(line)}\n`);
     jobs.push(result);
   }

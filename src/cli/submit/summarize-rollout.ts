@@ -21,6 +21,13 @@ export function describeState(before: JetJob, { status }: JetJob): string | unde
     : `State: partly dropped. That of ${droppedState} is gone, and the rest is from the snapshot ${startedFrom}.`;
 }
 
+/** A job on a quiet source completes its first snapshot without having run the new code. */
+export function describeUntestedUpgrade(before: JetJob, { status }: JetJob): string | undefined {
+  const isUpgraded = before.status?.revision !== undefined && status?.revision !== before.status.revision;
+  if (!isUpgraded || status?.phase !== "Stable" || status.flow?.lastInputRevision === status.revision) return undefined;
+  return `Input: revision ${status.revision} has not been seen to process any yet. If it fails on its first input, kubectl jet why shows how to roll back.`;
+}
+
 /** Counts the JetJob's warnings by their text. Counts are compared instead of times, because this machine's clock may differ. */
 export async function countWarnings({ client, namespace }: Session, name: string): Promise<Map<string, number>> {
   const fieldSelector = `involvedObject.kind=JetJob,involvedObject.name=${name},type=Warning`;

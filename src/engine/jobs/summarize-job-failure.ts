@@ -8,6 +8,8 @@ const platformClass = /^(?:javax?|jdk|sun|com\.sun|com\.hazelcast(?!\.(?:jet\.)?
 /** The engine's wrapper names the job, the vertex and the processor. */
 const taskletWrapper = /^.{0,300}?Exception in ProcessorTasklet\{[^/\n]{0,300}\/(.{1,500}?)#\d+\}: /;
 const maxWrappers = 2;
+/** The field or number that the user needs can come after several long class names. */
+const maxRootLength = 400;
 
 /**
  * Returns the innermost exception with its place in the job's code and its stage. The exceptions that wrap it follow,
@@ -26,7 +28,7 @@ export function summarizeJobFailure(stackTrace: string): string {
     .map((heading) => heading.replace(taskletWrapper, ""))
     .filter((message, at, all) => ![message, message.replace(/^[\w$.]+: /, "")].includes(all[at - 1] ?? "\n"))
     .slice(0, 1 + maxWrappers)
-    .map(excerptInAnyScript);
+    .map((message, at) => excerptInAnyScript(message, at === 0 ? maxRootLength : undefined));
   return [place ? `${root} (${excerptInAnyScript(place)})` : root, ...wrappers].join("; wrapped in ");
 }
 

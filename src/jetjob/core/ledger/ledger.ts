@@ -185,6 +185,10 @@ export const ledgerSchema = z.object({
     .optional(),
   /** The last verified revision, to which a failed one is rolled back. */
   stable: revisionSchema.optional(),
+  /** The stable revision before the one numbered `by`, with the merge patch that returns the spec to it. */
+  replaced: z
+    .object({ number: z.int(), hash: z.string(), by: z.int(), patch: z.record(z.string(), z.unknown()).optional() })
+    .optional(),
   rollout: rolloutSchema.optional(),
   /** The helper that was started during an engine upgrade, with the hash of its program and cluster. */
   heldPreparation: z.object({ attempt: z.int(), inputs: z.string() }).optional(),

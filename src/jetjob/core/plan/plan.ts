@@ -18,6 +18,7 @@ import { continueRollout } from "./rollout/continue-rollout.ts";
 import { startHeldPreparation } from "./rollout/held-preparation.ts";
 import { releaseLock } from "./rollout/lock.ts";
 import { recordAppliedStartFrom } from "./rollout/verify.ts";
+import { classRemedy } from "./step/class-remedies.ts";
 import { jobLogsCommand } from "./step/kubectl-commands.ts";
 import { act, done, type JobBlocker, type JobStep, waitFor } from "./step/step.ts";
 import { awaitLateVerification, recordLateVerification, suspendOrResume } from "./suspend-and-resume.ts";
@@ -133,12 +134,12 @@ function reportWithoutCluster(context: JobContext): JobStep | undefined {
 function reportRollback({ jetJob, ledger }: JobContext): JobStep | undefined {
   const { rejected, job } = ledger;
   if (!rejected || jetJob.spec.suspend || !requestedRevision(jetJob, ledger).isRejected) return undefined;
+  const correction = (jetJob.spec.jar && classRemedy(rejected.message)) || "correct the program or the spec";
   return waitFor({
     check: "RolledBack",
     observed: `revision ${rejected.revision} was rolled back to revision ${job?.revision.number}: ${rejected.message}`,
     needed: "a revision that completes its first snapshot",
-    remedy:
-      "correct the program or the spec, or set the spec back; the same spec is tried again only after kubectl jet restart",
+    remedy: `${correction}; or set the spec back; the same spec is tried again only after kubectl jet restart`,
     command: jobLogsCommand(jetJob),
   });
 }

@@ -9,7 +9,9 @@ import type { EngineJob } from "../model/observation.ts";
 import { heldByCluster } from "./checks/cluster-available.ts";
 import { awaitTransition } from "./checks/job-in-transition.ts";
 import { snapshotsComplete, snapshotUndamaged } from "./checks/snapshots-complete.ts";
+import { lateRollback } from "./rollout/late-rollback.ts";
 import { awaitProof, hasProvenItself, verified } from "./rollout/verify.ts";
+import { classRemedy } from "./step/class-remedies.ts";
 import { jobLogsCommand } from "./step/kubectl-commands.ts";
 import { act, inProgress, type JobStep, normal, record, waitFor, warning } from "./step/step.ts";
 import { suspendJob } from "./stop-job.ts";
@@ -63,21 +65,20 @@ function recordFailure(context: JobContext, job: OwnedJob, message: string): Job
   return record(context, change, `job ${job.id} failed: ${message}`, warning("JobFailed"));
 }
 
-function awaitBackOff(
-  { now, jetJob, engine, cluster }: JobContext,
-  { error }: EngineJob,
-  { failure }: OwnedJob,
-): JobStep | undefined {
+function awaitBackOff(context: JobContext, { error }: EngineJob, { failure }: OwnedJob): JobStep | undefined {
+  const { now, jetJob, engine, cluster } = context;
   if (error === undefined || !failure) return undefined;
   const at = Date.parse(failure.at) + exponentialDelay(firstRestartMillis, failure.count - 1, maxRestartMillis);
   if (now >= at) return undefined;
   const resumeAt = Math.max(at, engine.stableSince + cluster.settleMillis);
+  const rollback = lateRollback(context);
+  const remedies = [failureRemedy(jetJob, error), ...(rollback ? [rollback.remedy] : [])];
   return waitFor({
     check: "JobFailed",
     observed: `the job failed: ${error}`,
     needed: "a running job",
-    remedy: `${failureRemedy(jetJob, error)}; the operator resumes the job at ${toApiTimestamp(resumeAt)}`,
-    command: jobLogsCommand(jetJob),
+    remedy: `${remedies.join("; ")}; the operator resumes the job at ${toApiTimestamp(resumeAt)}`,
+    command: rollback?.command ?? jobLogsCommand(jetJob),
   });
 }
 
@@ -90,7 +91,7 @@ function failureRemedy({ spec }: JobContext["jetJob"], error: string): string {
   return /\bINSERT\s+INTO\b/i.test(spec.sql?.statement ?? "") && error.includes("Duplicate key")
     ? "use SINK INTO, which overwrites entries, or remove the existing entries: " +
         "INSERT INTO fails on every key that the map already has, including those that an earlier attempt wrote"
-    : "remove the cause, or change the spec";
+    : (spec.jar && classRemedy(error)) || "remove the cause, or change the spec";
 }
 
 /** All members are connected at this point. They must also have been so for a while, as for any other job. */

@@ -24,6 +24,8 @@ export async function installPlugin() {
   return {
     directory,
     nodeVersion: (await run(["node", "--version"], shell)).trim(),
+    /** Runs a line as the user's shell would. */
+    runLine: (line: string) => run(["sh", "-c", line], { ...shell, timeoutMillis: 360_000 }),
     /** Starts `kubectl jet` in `directory`. */
     start(...argv: readonly string[]) {
       const child = spawn("kubectl", ["jet", ...argv], { ...shell, stdio: ["ignore", "pipe", "pipe"] });

@@ -260,6 +260,19 @@ describe("the rollout", () => {
     expect(printed + errors).toContain(text);
   });
 
+  test.each([
+    [1, true],
+    [2, false],
+  ])("says whether an upgrade is untested if revision %i had the last input", async (lastInputRevision, isUntested) => {
+    existing(
+      { jar: { image: "a" } },
+      { ...ready, revision: 1 },
+      { ...ready, phase: "Stable", revision: 2, flow: { lastInputRevision } },
+    );
+    const { code, printed } = await submit("totals.sql", sink);
+    expect([code, printed.includes("Input: revision 2")]).toEqual([0, isUntested]);
+  });
+
   test("takes a script that recreates the job from its own snapshot for an ordinary upgrade", async () => {
     const job = existing({ jar: { image: "a" }, upgrade: { mode: "KeepState" } });
     const script = `DROP JOB totals WITH SNAPSHOT s; CREATE JOB totals OPTIONS ('initialSnapshotName' = 's') AS ${sink}`;

@@ -15,7 +15,7 @@ test("keeps the innermost of many long causes", () => {
   const causes = Array.from({ length: 50 }, (_, at) => `Caused by: Error${at}: ${"word ".repeat(100)}\n${frames}`);
   const shown = summarizeJobFailure(`JetException\n${frames}${causes.join("")}`);
   expect(shown.match(/Error\d+/g)).toEqual(["Error49", "Error48", "Error47"]);
-  expect(shown.length).toBeLessThan(700);
+  expect(shown.length).toBeLessThan(900);
 });
 
 test("does not repeat a cause that the first line already has", () => {

@@ -27,6 +27,22 @@ describe("a JAR", () => {
     expect(statusOf(settle(held, { spec: { startFrom: { empty: true, token: "1" } } })).blockedBy).toBeUndefined();
   });
 
+  test("is offered a named snapshot only if nothing but a session's gap changes", () => {
+    const sessions = deploy(created, {}, withWindow("a session with a gap of 100 ms"));
+    const commandFor = (window: string) => statusOf(deploy(sessions, next, withWindow(window))).blockedBy?.[0]?.command;
+    expect(commandFor("a session with a gap of 500 ms")).toMatch(
+      /jet stop .* jet snapshot .*"snapshot":"fraud.before-2"/,
+    );
+    expect(commandFor("500 ms")).toContain('"empty":true');
+  });
+
+  test("with another aggregate is held back, unless the old one was not recorded", () => {
+    const withAggregate = (name: string) => ({ preparation: { shape: { count: { aggregates: [name] } } } });
+    const counting = deploy(running, next, withAggregate("counting"));
+    const held = deploy(counting, { jar: { image: "example/fraud:3" } }, withAggregate("summingLong"));
+    expect(refusalOf(held)).toContain("from counting to summingLong");
+  });
+
   test("is upgraded if either shape is unknown", () => {
     expect(statusOf(deploy(running, next)).revision).toBe(2);
     expect(statusOf(deploy(deploy(created, {}), next, withWindow("25000 ms"))).revision).toBe(2);

@@ -4,12 +4,12 @@
  */
 
 import { changedDefinitions, changedTopics } from "../../../../hazelcast/compare-sql-inputs.ts";
-import { incompatibleChanges } from "../../../../hazelcast/state-shape.ts";
+import { incompatibleChanges, withoutSessionGaps } from "../../../../hazelcast/state-shape.ts";
 import type { Revision } from "../../ledger/ledger.ts";
 import { type RolloutContext, returnsToStableRevision, snapshotToCheck } from "../../model/job-context.ts";
 import type { Preparation } from "../../model/observation.ts";
 import { acceptanceValue, isAccepted } from "../../model/requested-revision.ts";
-import { offerAcceptance, patchJobCommand } from "../step/kubectl-commands.ts";
+import { forceUpgradeCommand, offerAcceptance, patchJobCommand } from "../step/kubectl-commands.ts";
 import type { JobBlocker } from "../step/step.ts";
 import { snapshotsComplete, snapshotUndamaged, startSnapshotComplete } from "./snapshots-complete.ts";
 
@@ -130,18 +130,27 @@ function shapeIsKept(context: RolloutContext, { shape = {} }: Preparation): JobB
   const { ledger, active, rollout } = context;
   const hasFailedEmpty = active?.status === "SUSPENDED" && snapshotToCheck(ledger, active) === undefined;
   if (!hasState(context) || hasFailedEmpty || rollout.kind === "Resubmit") return undefined;
-  const changes = [
-    ...incompatibleChanges(previousRevision(context)?.shape ?? {}, shape),
-    ...compareSql(context, changedTopics),
-  ];
+  const before = previousRevision(context)?.shape ?? {};
+  const changes = [...incompatibleChanges(before, shape), ...compareSql(context, changedTopics)];
   if (changes.length === 0) return undefined;
-  return {
+  const refusal = {
     check: "StateWouldBeDropped",
     observed: `the state does not fit the new revision: ${changes.slice(0, 5).join("; ")}`,
     needed: "the same windows, key types, state classes, aggregates and topics in each stage that keeps its name",
+  } as const;
+  const changesOnlyGaps =
+    context.jetJob.spec.jar && incompatibleChanges(withoutSessionGaps(before), withoutSessionGaps(shape)).length === 0;
+  if (changesOnlyGaps && active) {
+    const remedy =
+      "undo the change, or keep the state by starting from a named snapshot of the suspended job, as the command does; " +
+      "the new gap then applies only to new events";
+    return { ...refusal, remedy, command: forceUpgradeCommand(context.jetJob, rollout.revision.number) };
+  }
+  return {
+    ...refusal,
     remedy:
       "undo the change; or, to drop only that state, rename the stage or mapping and allow the loss in spec.upgrade.dropStateOf; " +
-      "to keep it anyway, start from a named snapshot; the command starts this revision without any state",
+      "to keep it anyway, suspend the job and start from a named snapshot; the command starts this revision without any state",
     command: startEmptyCommand(context),
   };
 }

@@ -11,6 +11,7 @@ import { heldByCluster } from "../checks/cluster-available.ts";
 import { awaitTransition } from "../checks/job-in-transition.ts";
 import { droppedStages, stateFitsRevision } from "../checks/state-fits-revision.ts";
 import { uploadFits, uploadLimit } from "../checks/upload-fits.ts";
+import { libraryRemedy } from "../step/class-remedies.ts";
 import { jobLogsCommand } from "../step/kubectl-commands.ts";
 import {
   act,
@@ -158,7 +159,10 @@ function describeFailure(context: RolloutContext, failure: RolloutFailure, retry
   const { needed, remedy } = failureTexts[reason];
   // The pod of a failed copy is deleted at once, so it has no log. The message has its error.
   const command = reason === "CopyFailed" ? undefined : jobLogsCommand(context.jetJob);
-  const action = (reason === "PreparationFailed" && pinnedJarRemedy(context)) || remedy;
+  const action =
+    (reason === "PreparationFailed" && pinnedJarRemedy(context)) ||
+    (context.jetJob.spec.jar && libraryRemedy(message)) ||
+    remedy;
   return { check: reason, observed: message, needed, remedy: `${action}; ${retry}`, command };
 }
 

@@ -10,6 +10,7 @@ import { availableMillisSince, type JobContext, type RolloutContext } from "../.
 import type { EngineJob } from "../../model/observation.ts";
 import { heldByCluster } from "../checks/cluster-available.ts";
 import { act, inProgress, type JobStep, normal, record, warning } from "../step/step.ts";
+import { replacedRevision } from "./late-rollback.ts";
 import { backToPreparing, newFailure, rollBack, withoutUnfinishedCopy } from "./transitions.ts";
 
 /** A job without a processing guarantee is stable after it has run for this long. */
@@ -58,8 +59,9 @@ function hasSnapshotOfWork({ ledger: { job } }: JobContext, engineJob: EngineJob
   return snapshot !== undefined && !isInitial;
 }
 
-export function verified({ ledger: { job } }: JobContext): Partial<JobLedger> {
-  return job ? { job: { ...job, verified: true }, stable: job.revision } : {};
+export function verified({ ledger }: JobContext): Partial<JobLedger> {
+  const { job } = ledger;
+  return job ? { job: { ...job, verified: true }, stable: job.revision, replaced: replacedRevision(ledger) } : {};
 }
 
 /** Ends the rollout with its job in place, which uses up the `startFrom` that it applied. */

@@ -2,6 +2,7 @@
 
 import { annotation } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../../../../api/jetjob/jet-job.ts";
+import { namedSnapshot } from "../../../../api/jetjob/snapshot-request.ts";
 import { withAcceptance } from "../../model/requested-revision.ts";
 import type { JobBlocker } from "./step.ts";
 
@@ -9,6 +10,18 @@ import type { JobBlocker } from "./step.ts";
 export function patchJobCommand({ metadata: { namespace, name } }: JetJob, spec: object): string {
   const patch = JSON.stringify({ spec }).replaceAll("'", String.raw`'\''`);
   return `kubectl patch jetjob -n ${namespace} ${name} --type=merge --patch='${patch}'`;
+}
+
+/** A start from a named snapshot is not compared with the old revision. The suspension keeps output from being repeated. */
+export function forceUpgradeCommand(jetJob: JetJob, revision: number): string {
+  const { namespace, name } = jetJob.metadata;
+  const label = `before-${revision}`;
+  const startFrom = { snapshot: namedSnapshot(name, label), empty: null, token: label };
+  return [
+    `kubectl jet stop -n ${namespace} jetjob/${name} --wait`,
+    `kubectl jet snapshot -n ${namespace} jetjob/${name} ${label}`,
+    patchJobCommand(jetJob, { suspend: false, startFrom }),
+  ].join(" && ");
 }
 
 export function jobLogsCommand({ metadata: { namespace, name } }: JetJob): string {

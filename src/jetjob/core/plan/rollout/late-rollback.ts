@@ -1,0 +1,81 @@
+/**
+ * Offers to roll back a revision that became stable while its source was quiet, and then failed on its first input.
+ * The user decides, because item counts are only sampled: the revision may have committed output that nobody has seen.
+ */
+
+import { snapshotCopyName } from "../../../../api/jetjob/labels-annotations-and-names.ts";
+import { isPlainObject } from "../../../../lib/hash.ts";
+import { withoutSecrets } from "../../../../lib/mask-secrets.ts";
+import { sameJson } from "../../../../lib/same-json.ts";
+import type { JobLedger } from "../../ledger/ledger.ts";
+import type { JobContext } from "../../model/job-context.ts";
+import { describeSource, type Program, uploadPrefix } from "../../model/program.ts";
+import { requestedRevision } from "../../model/requested-revision.ts";
+import { patchJobCommand } from "../step/kubectl-commands.ts";
+import type { JobBlocker } from "../step/step.ts";
+
+/** A longer patch would not fit into the status as a command. */
+const maxPatchLength = 2_000;
+
+/** Describes the stable revision when the ledger's job takes its place, because its program is dropped then. */
+export function replacedRevision({ job, stable, programs, replaced }: JobLedger): JobLedger["replaced"] {
+  if (!job || !stable || job.revision.number <= stable.number) return replaced;
+  const { hash, number, jarSha256 } = job.revision;
+  const [before, after] = [programs[stable.hash], programs[hash]];
+  // Neither a restart nor a return to the previous program is offered to be undone.
+  if (!before || !after || hash === stable.hash || hash === replaced?.hash) return undefined;
+  const patch = mergePatch(specOf(after), specOf(before));
+  const isOverwritten = describeSource(before) === describeSource(after) && jarSha256 !== stable.jarSha256;
+  return {
+    number: stable.number,
+    hash: stable.hash,
+    by: number,
+    ...(!isOverwritten && isPrintable(patch) && { patch }),
+  };
+}
+
+function specOf({ jar, sql, config, env, files }: Program) {
+  return { jar, sql, config, pod: { env, files } };
+}
+
+function mergePatch(from: Record<string, unknown>, to: Record<string, unknown>): Record<string, unknown> {
+  const changed = Object.keys({ ...from, ...to }).filter((key) => !sameJson(from[key], to[key]));
+  return Object.fromEntries(
+    changed.map((key) => {
+      const [old, next] = [from[key], to[key]];
+      return [key, isPlainObject(old) && isPlainObject(next) ? mergePatch(old, next) : (next ?? null)];
+    }),
+  );
+}
+
+/** The status is shown in more places than the spec, so it gets no variable's value and nothing that resembles a login. */
+function isPrintable(patch: object): boolean {
+  const text = JSON.stringify(patch);
+  const mayHaveLogin = withoutSecrets(text) !== text || /"value":|passw|secret|token|"url":"[^"]*\?/i.test(text);
+  return text.length <= maxPatchLength && !mayHaveLogin;
+}
+
+export function lateRollback({ jetJob, ledger }: JobContext): Pick<JobBlocker, "remedy" | "command"> | undefined {
+  const { replaced, job, copies = [], history = [] } = ledger;
+  const lastReader = jetJob.status?.flow?.lastInputRevision;
+  if (!replaced || replaced.by !== job?.revision.number || (lastReader ?? 0) >= replaced.by) return undefined;
+  if (requestedRevision(jetJob, ledger).differs) return undefined;
+  const copy = copies.find(
+    ({ name, discarded }) => !discarded && name === snapshotCopyName(jetJob.metadata.name, replaced.by),
+  );
+  // If no input was ever counted, the metrics may be missing, and a start from the copy could repeat hours of output.
+  const snapshot = lastReader === undefined ? undefined : copy?.name;
+  const cause = `revision ${replaced.by} was not seen to process any input`;
+  const state = snapshot
+    ? ` with spec.startFrom set to the snapshot ${snapshot}, which repeats any output since the upgrade`
+    : "";
+  // An uploaded JAR is deleted together with the copy.
+  const source = history.find(({ revision }) => revision.number === replaced.number)?.source;
+  if (!replaced.patch || (!copy && source?.startsWith(uploadPrefix)))
+    return { remedy: `${cause}; to roll back, deploy the program of revision ${replaced.number} again${state}` };
+  const startFrom = snapshot && { snapshot, empty: null, token: `undo-revision-${replaced.by}` };
+  return {
+    remedy: `${cause}; the command rolls back to revision ${replaced.number}${state}`,
+    command: patchJobCommand(jetJob, { ...replaced.patch, startFrom }),
+  };
+}

@@ -1,0 +1,125 @@
+/** Makes real jobs fail because of their classes, and follows the advice that the operator gives for each error. */
+
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { run } from "../../cluster/run.ts";
+import { blockerOf, failed } from "../../unit/jetjob/core/job-fixture.ts";
+import { settle } from "../../unit/jetjob/core/run-planner.ts";
+import { stable, verifying } from "../../unit/jetjob/core/situations.ts";
+import { eventually } from "../engine/eventually.ts";
+import { engineClassPath, enginesToTest } from "../engine/members.ts";
+import { Deployments, deployer, engineJobs, jar, knownValue, signal } from "./deployments.ts";
+
+const source = readFileSync(join(import.meta.dirname, "java/Mistakes.java"), "utf8");
+const directory = mkdtempSync(join(tmpdir(), "jet-mistakes-"));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+describe.each(enginesToTest())("on %s", (version) => {
+  const lookups = version.startsWith("4.") ? ["lookup"] : ["lookup", "compact-lookup"];
+  // As in a pod, lookups complete in the common pool, whose threads do not inherit the job's class loader.
+  const javaOptions = [
+    "-XX:TieredStopAtLevel=1",
+    "-XX:+UseSerialGC",
+    "-Djava.util.concurrent.ForkJoinPool.common.parallelism=2",
+  ];
+  // The current agent lends that loader to lookups, so they fail only on members without its patch.
+  const member = { version, size: 1, partitions: 7, javaOptions, agent: false };
+  let rig: Deployments;
+  let original: string;
+  let serializable: string;
+
+  /** Returns a jar with all classes of the text, or only with the given nested ones. */
+  async function build(text: string, nested?: readonly string[]): Promise<string> {
+    const work = mkdtempSync(join(directory, "build-"));
+    writeFileSync(join(work, "Mistakes.java"), text);
+    await run([
+      "javac",
+      "--release",
+      "8",
+      "-proc:none",
+      "-cp",
+      await engineClassPath(version),
+      "-d",
+      work,
+      join(work, "Mistakes.java"),
+    ]);
+    const files = nested?.map((name) => `mistakes/Mistakes$${name}.class`) ?? ["mistakes"];
+    await run(["jar", "--create", "--file", `${work}.jar`, ...files.flatMap((file) => ["-C", work, file])]);
+    return `${work}.jar`;
+  }
+
+  /** Runs the job until it fails or has taken several snapshots. It exports the last one under the mistake's name. */
+  async function attempt(on: Deployments, file: string, mistake: string, snapshot?: string) {
+    const spec = { jar: { ...jar, mainClass: "mistakes.Mistakes", arguments: [mistake] } };
+    const { key, report } = await on.prepare({ spec, imageFiles: { [jar.path]: file } });
+    const jobId = report.jobId!;
+    knownValue(await deployer.submitJar(on.target, { key, jobId, snapshot }, signal));
+    const { record } = await eventually(
+      () => on.details(jobId),
+      (job) => job.record?.suspension !== undefined || (job.record?.snapshot?.id ?? 0) > 3,
+    );
+    const error = record?.suspension?.by === "Engine" ? record.suspension.cause : undefined;
+    if (error === undefined) {
+      knownValue(await engineJobs.suspend(on.target, jobId, signal));
+      await on.waitFor(jobId, "SUSPENDED");
+      await on.command(`export __jet.snapshot.${jobId}.${(await on.lastSnapshot(jobId)).dataMapIndex} ${mistake}`);
+    }
+    await on.cancel(jobId);
+    return error;
+  }
+
+  /** Returns the remedies of a running job that fails with this error, and of an upgrade that is rolled back. */
+  const remedies = (error: string | undefined) =>
+    [stable, verifying].map((situation) => blockerOf(settle(situation, { job: failed(error!) })).remedy);
+  const bothName = (text: string) => [expect.stringContaining(text), expect.stringContaining(text)];
+
+  beforeAll(async () => {
+    original = await build(source);
+    serializable = await build(source.replace("class Visit", "class Visit implements Serializable"));
+    const oldLibrary = await build(source.replaceAll("newMethod", "oldMethod"), ["Library"]);
+    rig = await Deployments.start({ ...member, classPath: [oldLibrary] });
+    return () => rig[Symbol.asyncDispose]();
+  }, 300_000);
+
+  test("a lookup works once the members have the class of the map's values", async () => {
+    for (const lookup of lookups) {
+      const error = await attempt(rig, original, lookup);
+      expect(remedies(error)).toEqual(bothName("spec.classPath"));
+    }
+    const classPath = [await build(source, ["Rate", "PlainRate"])];
+    await using withClasses = await Deployments.start({ ...member, classPath, network: "127.0.2" });
+    for (const lookup of lookups) {
+      expect(await attempt(withClasses, original, lookup)).toBeUndefined();
+      expect(await withClasses.command(`show ${lookup}`)).toBe("[last=7]");
+    }
+  }, 300_000);
+
+  test("a library that the members also have works once it is relocated", async () => {
+    expect(remedies(await attempt(rig, original, "library"))).toEqual(bothName("relocate"));
+    expect(
+      await attempt(rig, await build(source.replaceAll("Library", "RelocatedLibrary")), "library"),
+    ).toBeUndefined();
+    expect(await rig.command("show library")).toBe("[last=7]");
+  });
+
+  test("a changed class keeps its state with the declaration that the remedy prints", async () => {
+    const withField = (more: string) => build(source.replace("long total;", `long total; long added; ${more}`));
+    expect(await attempt(rig, original, "before")).toBeUndefined();
+    const [, remedy = ""] = remedies(await attempt(rig, await withField(""), "after", "before"));
+    const [declaration = ""] = /private static .*?;/.exec(remedy) ?? [];
+    expect(await attempt(rig, await withField(declaration), "after", "before")).toBeUndefined();
+    expect(await rig.command("show after")).toBe("[last=exact]");
+  });
+
+  test.each(["key", "state", "field", "item"])(
+    "an unserializable %s works once its class is Serializable",
+    async (mistake) => {
+      expect(remedies(await attempt(rig, original, mistake))).toEqual(
+        bothName("let mistakes.Mistakes$Visit implement java.io.Serializable"),
+      );
+      expect(await attempt(rig, serializable, mistake)).toBeUndefined();
+    },
+  );
+});

@@ -1,0 +1,46 @@
+import { readFileSync } from "node:fs";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { classRemedy } from "../../../../../../src/jetjob/core/plan/step/class-remedies.ts";
+import { blockerOf, failed } from "../../job-fixture.ts";
+import { settle } from "../../run-planner.ts";
+import { preparing, stable, verifying } from "../../situations.ts";
+
+/** Hazelcast 5.7.0 reported these for the jobs of `class-mistakes.test.ts`, which also follows the advice. */
+const errors = JSON.parse(readFileSync(new URL("../../../../../fixtures/class-errors.json", import.meta.url), "utf8"));
+
+test.each<[string, RegExp]>([
+  ["lookup", /Mistakes\$Rate .*spec\.classPath/],
+  ["compact-lookup", /Mistakes\$PlainRate .*spec\.classPath/],
+  ["library", /relocate/],
+  ["changed", /serialVersionUID = 8354846405823376716L;" in mistakes\.Mistakes\$Count/],
+  ...["key", "state", "field", "item"].map((use): [string, RegExp] => [
+    use,
+    /Mistakes\$Visit implement java\.io\.Serializable/,
+  ]),
+])("the error %s has its remedy after a failure and after a rollback", (name, remedy) => {
+  for (const situation of [stable, verifying])
+    expect(blockerOf(settle(situation, { job: failed(errors[name]) })).remedy).toMatch(remedy);
+});
+
+test("a conflicting library is also explained if it fails main", () => {
+  expect(blockerOf(settle(preparing, { helperFailure: errors.library })).remedy).toContain("relocate");
+});
+
+test("an ordinary failed cast gets no advice about classes", () => {
+  expect(
+    classRemedy("java.lang.ClassCastException: class a.Order cannot be cast to class a.OrderLine (at A.java:1)"),
+  ).toBeUndefined();
+});
+
+test("a truncated error never yields a wrong serialVersionUID", () => {
+  const property = fc.property(
+    fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n),
+    fc.integer({ min: 100, max: 160 }),
+    (id, length) => {
+      const remedy = classRemedy(errors.changed.replace("8354846405823376716", id).slice(0, length));
+      return remedy === undefined || remedy.includes(`= ${id}L;`);
+    },
+  );
+  fc.assert(property, { seed: 1 });
+});
