@@ -51,7 +51,7 @@ test("the only harmful edits that pass are those in the manual", () => {
     "another type within a key",
     "swapped unnamed stages",
   ]);
-  expect(harmful).toHaveLength(20);
+  expect(harmful).toHaveLength(21);
 });
 
 const find = (name: string) => edits.find(({ edit }) => edit === name)!;

@@ -38,7 +38,7 @@ final class BuiltInAggregates {
     private static void addFunction(List<String> names, Object function) throws ReflectiveOperationException {
         String origin = origin(function);
         String method = origin.substring(origin.indexOf('.') + 1);
-        if (method.matches("adaptAccumulateFn|adaptStatefulMapFn")) {
+        if (method.matches("adaptAccumulateFn|adaptStatefulMapFn|attachGlobalMapStateful")) {
             names.addAll(of(captured(function, Object.class)));
         } else if (method.matches("rollingAggregate|mapping|filtering|flatMapping")) {
             names.addAll(of(captured(function, BiConsumer.class)));

@@ -116,6 +116,7 @@ public class Edits {
         force("a part of the program's own", rolling(allOf(count, sum)), rolling(allOf(own, sum)));
         force("a minimum as a reversed maximum", rolling(minBy(order)), rolling(maxBy(ComparatorEx.<Long>reverseOrder())));
         force("a rolling sum instead of a count", rolling(count), rolling(sum));
+        force("a sum instead of a count without a key", unkeyed(count), unkeyed(sum));
         force("a minimum instead of a maximum", rolling(maxBy(order)), rolling(minBy(order)));
         force("a second part", rolling(own), rolling(allOf(own, sum)));
         force("a third part", rolling(allOf(count, sum)), rolling(allOf(count, sum, maxBy(order))));
@@ -143,11 +144,17 @@ public class Edits {
         return builder.build();
     }
 
-    /** A rolling result does not say which number it belongs to, so a second stage counts the results. */
     static Stages rolling(AggregateOperation1<Long, ?, ?> operation) {
-        return numbers -> numbers.groupingKey(number -> 0)
-                .rollingAggregate(operation)
-                .setName("count")
+        return numbers -> numbered(numbers.groupingKey(number -> 0).rollingAggregate(operation));
+    }
+
+    static Stages unkeyed(AggregateOperation1<Long, ?, ?> operation) {
+        return numbers -> numbered(numbers.rollingAggregate(operation));
+    }
+
+    /** A rolling result does not say which number it belongs to, so a second stage counts the results. */
+    static StreamStage<Map.Entry<String, String>> numbered(StreamStage<?> results) {
+        return results.setName("count")
                 .mapStateful(Total::new, (position, result) -> Util.entry("" + position.value++, "" + result));
     }
 
