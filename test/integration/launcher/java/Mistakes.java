@@ -50,11 +50,11 @@ public final class Mistakes {
     }
 
     public static class Rate implements Serializable {
-        int value = 7;
+        public int value = 7;
     }
 
     public static class PlainRate {
-        int value = 7;
+        public int value = 7;
     }
 
     public static class Library {

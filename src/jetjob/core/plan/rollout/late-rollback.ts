@@ -5,7 +5,7 @@
 
 import { snapshotCopyName } from "../../../../api/jetjob/labels-annotations-and-names.ts";
 import { isPlainObject } from "../../../../lib/hash.ts";
-import { withoutSecrets } from "../../../../lib/mask-secrets.ts";
+import { isSecretName, withoutSecrets } from "../../../../lib/mask-secrets.ts";
 import { sameJson } from "../../../../lib/same-json.ts";
 import type { JobLedger } from "../../ledger/ledger.ts";
 import type { JobContext } from "../../model/job-context.ts";
@@ -48,10 +48,13 @@ function mergePatch(from: Record<string, unknown>, to: Record<string, unknown>):
   );
 }
 
-/** The status is shown in more places than the spec, so it gets no variable's value and nothing that resembles a login. */
+/** The status is shown in more places than the spec, so it gets no variable's value, no mapping and nothing that resembles a login. */
 function isPrintable(patch: object): boolean {
-  const text = JSON.stringify(patch);
-  const mayHaveLogin = withoutSecrets(text) !== text || /"value":|passw|secret|token|"url":"[^"]*\?/i.test(text);
+  // A checksum would be taken for a key.
+  const text = JSON.stringify(patch).replace(/(?<=sha256(":"|:))[\da-f]{64}/gi, "");
+  const flags = text.match(/(?<=")-[-\w.]+/g) ?? [];
+  const mayHaveLogin =
+    flags.some(isSecretName) || withoutSecrets(text) !== text || /"value":|"mappings":\[|"url":"[^"]*\?/i.test(text);
   return text.length <= maxPatchLength && !mayHaveLogin;
 }
 

@@ -47,7 +47,7 @@ function missingClassRemedy(error: string): string | undefined {
   if (name === undefined) return undefined;
   if (/NoClassDefFoundError|"__snapshot_/.test(error)) return `add the class ${name} to the JAR`;
   return (
-    `add a JAR with only ${name} and the classes that it needs to spec.classPath of the JetCluster, ` +
+    `make ${name} and what the job uses of it public, and add a JAR with only that class and those that it needs to spec.classPath of the JetCluster, ` +
     "because the members may not use the job's JAR for work outside the job's threads, such as an entry processor or a lookup with mapUsingIMap"
   );
 }

@@ -24,6 +24,11 @@ test("the patch removes what the revision has added", () => {
   expect(patchOf(fail(upgrade({}, added)))).toEqual({ jar: jar(1), sql: null, config: null, pod: { env: null } });
 });
 
+test("the patch has the checksum of an uploaded JAR", () => {
+  const uploaded = (digits: string) => ({ jar: { upload: "fraud.jar", sha256: digits.repeat(16) } });
+  expect(patchOf(fail(upgrade(uploaded("9eb0"), uploaded("f4e2"))))).toEqual({ jar: { sha256: "9eb0".repeat(16) } });
+});
+
 test("the current state is kept if the copy has expired, or if input may have gone uncounted", () => {
   expect(patchOf(fail(settle(upgraded, aDay), 1))).toEqual({ jar: { image: jar(1).image } });
   expect(patchOf(fail(upgraded))).toEqual({ jar: { image: jar(1).image } });
@@ -44,6 +49,10 @@ test.each([
 test.each([
   ["has a variable's value", { pod: { env: [{ name: "LOGIN", value: "hunter2" }] } }],
   ["has a password", { jar: { ...jar(1), arguments: ["--password", "hunter2"] } }],
+  [
+    "has other mappings",
+    { jar: undefined, sql: { ...sql("a").sql, mappings: ["CREATE OR REPLACE MAPPING a TYPE IMap"] } },
+  ],
   ["is too long", sql("a".repeat(3_000))],
   ["was uploaded and has expired", { jar: { upload: "fraud.jar", sha256: "b".repeat(64) } }],
 ])("the steps are given in words if the old program %s", (_, old) => {
