@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Prints the nanoseconds of one read for each class. Run from source, its classes have a loader of their own, as a job's do. */
 public class CompactReads {
-    private static final int READS = 20_000;
+    private static final int READS = 2_000;
     private static final long NANOS = 6_000_000_000L;
     private static volatile Object last;
 

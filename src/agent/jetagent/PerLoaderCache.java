@@ -17,6 +17,7 @@ import java.util.function.Function;
  */
 public final class PerLoaderCache<K, V> extends AbstractMap<K, V> {
     private static final ClassLoader MEMBER_LOADER = PerLoaderCache.class.getClassLoader();
+    private static final int HIT_SLOTS = 1_024;
 
     private final ConcurrentHashMap<K, V> shared = new ConcurrentHashMap<>();
     /** The values refer to their class, so a map with weak keys would never release it. */
@@ -24,8 +25,37 @@ public final class PerLoaderCache<K, V> extends AbstractMap<K, V> {
     /** The engine also caches each of these values by its class, which keeps it alive for as long as the class. */
     private final Map<ClassLoader, Map<K, WeakReference<V>>> namesByLoader = new ConcurrentReferenceHashMap<>();
 
+    /**
+     * Answers repeated lookups as fast as the engine's own map. A garbage collection may drop any slot. A slot needs no
+     * invalidation, because the engine replaces a value only with an equivalent one.
+     */
+    private final WeakReference<?>[] hits = new WeakReference<?>[HIT_SLOTS];
+
     @Override
+    @SuppressWarnings("unchecked")
     public V get(Object key) {
+        ClassLoader loader = null;
+        int hash;
+        if (key instanceof String) {
+            loader = Thread.currentThread().getContextClassLoader();
+            hash = key.hashCode() ^ System.identityHashCode(loader);
+        } else {
+            hash = System.identityHashCode(key);
+        }
+        int slot = hash & (HIT_SLOTS - 1);
+        WeakReference<?> reference = hits[slot];
+        Hit hit = reference == null ? null : (Hit) reference.get();
+        if (hit != null && hit.key == key && hit.loader == loader) {
+            return (V) hit.value;
+        }
+        V value = find(key);
+        if (hit == null && value != null) {
+            hits[slot] = new WeakReference<>(new Hit(key, loader, value));
+        }
+        return value;
+    }
+
+    private V find(Object key) {
         if (isJobClass(key)) {
             return byJobClass.get((Class<?>) key).get();
         }
@@ -86,6 +116,18 @@ public final class PerLoaderCache<K, V> extends AbstractMap<K, V> {
         ClassLoader loader = Thread.currentThread().getContextClassLoader();
         return namesByLoader.computeIfAbsent(
                 loader == null ? MEMBER_LOADER : loader, first -> new ConcurrentHashMap<>());
+    }
+
+    private static final class Hit {
+        final Object key;
+        final ClassLoader loader;
+        final Object value;
+
+        Hit(Object key, ClassLoader loader, Object value) {
+            this.key = key;
+            this.loader = loader;
+            this.value = value;
+        }
     }
 
     private static final class Slots<V> extends ClassValue<AtomicReference<V>> {
