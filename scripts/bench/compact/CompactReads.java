@@ -5,12 +5,11 @@ import com.hazelcast.internal.serialization.impl.compact.Schema;
 import com.hazelcast.internal.serialization.impl.compact.SchemaService;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToDoubleFunction;
 
-/** Prints the nanoseconds of one read for each class. Run from source, its classes have a loader of their own, as a job's do. */
-public class CompactReads {
+/** Returns the nanoseconds of one read of the named class, as the average of a batch. */
+public class CompactReads implements ToDoubleFunction<String> {
     private static final int READS = 2_000;
-    private static final long NANOS = 6_000_000_000L;
-    private static volatile Object last;
 
     record Key(String account) {}
 
@@ -21,31 +20,19 @@ public class CompactReads {
         long sum;
     }
 
-    public static void main(String[] args) {
-        Thread.currentThread().setContextClassLoader(CompactReads.class.getClassLoader());
-        SerializationService service = new DefaultSerializationServiceBuilder().setSchemaService(new Schemas()).build();
-        Object[] samples = {new Key("a-1042"), new Payment("a-1042", "EUR", 25, 1, true), new Total()};
-        long[] fastest = {Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE};
-        // The fastest batch excludes both the warm-up and the work of other processes.
-        for (long start = System.nanoTime(); System.nanoTime() - start < NANOS; ) {
-            for (int index = 0; index < samples.length; index++) {
-                fastest[index] = Math.min(fastest[index], time(service, service.toData(samples[index])));
-                samples[index].getClass().cast(last);
-            }
-        }
-        for (int index = 0; index < samples.length; index++) {
-            System.out.println(samples[index].getClass().getSimpleName() + "=" + fastest[index] / (double) READS);
-        }
-    }
+    private final SerializationService service = new DefaultSerializationServiceBuilder().setSchemaService(new Schemas()).build();
+    private final Map<String, Object> samples = Map.of("Key", new Key("a-1042"), "Payment", new Payment("a-1042", "EUR", 25, 1, true), "Total", new Total());
 
-    private static long time(SerializationService service, Data data) {
-        Object read = null;
+    @Override
+    public double applyAsDouble(String name) {
+        Thread.currentThread().setContextClassLoader(getClass().getClassLoader());
+        Data data = service.toData(samples.get(name));
+        Class<?> expected = samples.get(name).getClass();
         long start = System.nanoTime();
         for (int count = 0; count < READS; count++) {
-            read = service.toObject(data);
+            expected.cast(service.toObject(data));
         }
-        last = read;
-        return System.nanoTime() - start;
+        return (System.nanoTime() - start) / (double) READS;
     }
 
     private static final class Schemas implements SchemaService {
