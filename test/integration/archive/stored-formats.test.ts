@@ -4,6 +4,7 @@ import { listGenerations } from "../../../src/archive/volume/generation-director
 import { enginesToTest, startCluster } from "../engine/members.ts";
 import { memberAddresses, restoreAll } from "./archives.ts";
 import { createJobControl } from "./jobs.ts";
+import { journalJob, partitions, withJournal } from "./journal-jobs.ts";
 
 test.each(enginesToTest())(
   "a %s archive written by commit f63df2d is restored with its job suspended",
@@ -28,4 +29,14 @@ test("an archive in manifest format 4 is restored with its run-time configuratio
   expect(await member.command("right plain 10")).toBe("100");
   expect(await member.command("indexes plain")).toBe("[plain_bitmap___key]");
   expect(await member.command("configured ringbuffer events Capacity=50000")).toBe("Capacity=50000");
+}, 300_000);
+
+test("an archive with an event journal is restored with all 100 events of its 30 entries", async () => {
+  const [found] = await listGenerations(join(import.meta.dirname, "../../fixtures/archives-with-journals/5.7.0"));
+  if (found?.content.kind !== "complete") throw new Error("no archive");
+  await using cluster = await startCluster({ version: "5.7.0", size: 1, partitions, maps: { in: withJournal } });
+  expect(await restoreAll(memberAddresses(cluster), { ...found, manifest: found.content.manifest })).toEqual({});
+  const job = journalJob(cluster, "in");
+  await job.submit();
+  await job.expectCountedOnce(100);
 }, 300_000);
