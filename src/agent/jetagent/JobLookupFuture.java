@@ -1,9 +1,12 @@
 package jetagent;
 
+import com.hazelcast.internal.serialization.Data;
 import com.hazelcast.internal.serialization.InternalSerializationService;
 import com.hazelcast.internal.serialization.SerializationService;
 import com.hazelcast.jet.impl.deployment.JetClassLoader;
 import com.hazelcast.spi.impl.DelegatingCompletableFuture;
+import com.hazelcast.spi.impl.operationexecutor.OperationHostileThread;
+import com.hazelcast.spi.impl.operationexecutor.impl.OperationThread;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -20,6 +23,21 @@ public final class JobLookupFuture<V> extends DelegatingCompletableFuture<V> {
         super(withLoaderOfCaller(service), future);
     }
 
+    /** Hazelcast 5.3 to 5.5 deserialize the result on the thread that delivers it, and keep that object for {@code get}. */
+    @Override
+    protected void completeSuper(Object value, Throwable failure) {
+        if (value instanceof Data && serializationService instanceof Proxy && !mayLoadClasses(Thread.currentThread())) {
+            defaultExecutor().execute(() -> super.completeSuper(value, failure));
+        } else {
+            super.completeSuper(value, failure);
+        }
+    }
+
+    /** A job's classes come from a map, so a thread that serves or delivers map operations would wait for itself. */
+    private static boolean mayLoadClasses(Thread thread) {
+        return !(thread instanceof OperationThread || thread instanceof OperationHostileThread);
+    }
+
     private static SerializationService withLoaderOfCaller(SerializationService service) {
         ClassLoader caller = Thread.currentThread().getContextClassLoader();
         if (!belongsToJob(caller)) {
@@ -28,7 +46,7 @@ public final class JobLookupFuture<V> extends DelegatingCompletableFuture<V> {
         InvocationHandler handler = (proxy, method, arguments) -> {
             Thread thread = Thread.currentThread();
             ClassLoader own = thread.getContextClassLoader();
-            boolean isBorrowed = trySetLoader(thread, caller);
+            boolean isBorrowed = mayLoadClasses(thread) && trySetLoader(thread, caller);
             try {
                 return method.invoke(service, arguments);
             } catch (InvocationTargetException failure) {

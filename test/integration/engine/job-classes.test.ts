@@ -32,6 +32,7 @@ describe.each(versions)("on %s", (version) => {
   test("keys, state and map values stay exact, and fifty restarts leak no class loader", async () => {
     // Java's own serialization caches hold classes softly.
     await using cluster = await start("-XX:SoftRefLRUPolicyMSPerMB=0");
+    expect(await results(cluster, "lookup=10")).toEqual(["exact"]);
     expect(await results(cluster, "key=4", "batch=3", "state=51")).toEqual(["exact", "exact", "exact"]);
     const liveLoaders = async () => {
       const histogram = await run(["jcmd", String(cluster.members[0]!.pid), "GC.class_histogram"]);

@@ -10,19 +10,26 @@ import com.hazelcast.jet.config.JobConfig;
 import com.hazelcast.jet.config.ProcessingGuarantee;
 import com.hazelcast.jet.core.JobStatus;
 import com.hazelcast.jet.pipeline.Pipeline;
+import com.hazelcast.jet.pipeline.ServiceFactories;
 import com.hazelcast.jet.pipeline.Sinks;
 import com.hazelcast.jet.pipeline.SourceBuilder;
 import com.hazelcast.jet.pipeline.Sources;
 import com.hazelcast.jet.pipeline.StreamStage;
+import com.hazelcast.jet.pipeline.test.TestSources;
 import com.hazelcast.map.IMap;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map.Entry;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** A client whose jobs bring their own classes. Its arguments are an address and {@code scenario=runs}, and it prints one result for each scenario. */
 public final class OwnClasses {
     record Key(String account) {}
+
+    record Rate(int percent) {}
 
     record Price(long cents) {}
 
@@ -58,6 +65,7 @@ public final class OwnClasses {
             case "key" -> stream(runs, in -> in.groupingKey(n -> new Key("a")).rollingAggregate(counting()).map(Entry::getValue));
             case "state" -> stream(runs, in -> in.groupingKey(n -> new Key("a")).mapStateful(() -> new Count(0), (count, key, n) -> ++count.value));
             case "batch" -> batch(runs);
+            case "lookup" -> lookUpUnloadedClass(runs);
             default -> throw new IllegalArgumentException(scenario);
         };
     }
@@ -107,6 +115,22 @@ public final class OwnClasses {
             }
         }
         return true;
+    }
+
+    /** An operation thread delivers the result, and must not be the one that loads its class. */
+    private static boolean lookUpUnloadedClass(int runs) {
+        client.getMap("rates").set(1, new Rate(1));
+        Pipeline pipeline = Pipeline.create();
+        pipeline.readFrom(TestSources.items(1))
+                .mapUsingService(ServiceFactories.iMapService("rates").toNonCooperative(), (rates, key) -> {
+                    var lookups = Stream.generate(() -> rates.getAsync(key).toCompletableFuture()).limit(20).toList();
+                    return lookups.stream().allMatch(lookup -> lookup.join() instanceof Record);
+                })
+                .writeTo(Sinks.list("found"));
+        for (int run = 0; run < runs; run++) {
+            client.getJet().newJob(pipeline, jobConfig()).join();
+        }
+        return List.copyOf(client.getList("found")).equals(Collections.nCopies(runs, true));
     }
 
     private static JobConfig jobConfig() {
