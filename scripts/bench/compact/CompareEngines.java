@@ -10,7 +10,7 @@ import java.util.function.ToDoubleFunction;
  * load of the machine. The arguments are the directory of its classes and the names of its samples.
  */
 public class CompareEngines {
-    private static final int BATCHES = 3_000;
+    private static final int BATCHES = 1_600;
 
     public static void main(String[] args) throws Exception {
         URL[] engine = {Hazelcast.class.getProtectionDomain().getCodeSource().getLocation()};

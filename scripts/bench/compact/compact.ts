@@ -17,22 +17,35 @@ export async function benchCompact(argv: readonly string[], signal: AbortSignal)
   const engine = ["-cp", await engineClassPath("5.7.0")];
   const directory = mkdtempSync(join(tmpdir(), "jet-compact-"));
   const outputs: string[] = [];
+  const controls: string[] = [];
   try {
     await run(["javac", "-proc:none", ...engine, "-d", directory, join(import.meta.dirname, "CompactReads.java")]);
     const program = [join(import.meta.dirname, "CompareEngines.java"), directory, ...samples];
-    while (outputs.length < rounds && !signal.aborted)
-      outputs.push(await run([java, writeAgent(directory), ...engine, ...program], { timeoutMillis: 300_000 }));
+    const measure = (...options: string[]) =>
+      run([java, ...options, ...engine, ...program], { timeoutMillis: 300_000 });
+    while (outputs.length < rounds && !signal.aborted) {
+      outputs.push(await measure(writeAgent(directory)));
+      // With two plain engines, any difference comes from the benchmark itself.
+      controls.push(await measure());
+    }
   } finally {
     rmSync(directory, { recursive: true });
   }
-  if (!outputs.every((output) => output.includes("classes of jobs apart"))) throw new Error("the patch is not installed");
-  console.table(samples.map((name) => summarize(outputs, name)));
+  if (!outputs.every((output) => output.includes("classes of jobs apart")))
+    throw new Error("the patch is not installed");
+  console.table(
+    samples.map((name) => ({
+      class: name,
+      "with the agent": summarize(outputs, name),
+      control: summarize(controls, name),
+    })),
+  );
 }
 
-function summarize(outputs: readonly string[], name: string) {
+function summarize(outputs: readonly string[], name: string): string {
   const ratios = outputs
     .map((output) => Number(new RegExp(`^${name}=(.*)$`, "m").exec(output)?.[1]))
     .sort((a, b) => a - b)
     .map((ratio) => ratio.toFixed(2));
-  return { class: name, median: ratios[ratios.length >> 1], rounds: ratios.join(" ") };
+  return `${ratios[ratios.length >> 1]} (${ratios[0]} to ${ratios.at(-1)})`;
 }

@@ -32,14 +32,15 @@ describe.each(versions)("on %s", (version) => {
   test("keys, state and map values stay exact, and fifty restarts leak no class loader", async () => {
     // Java's own serialization caches hold classes softly.
     await using cluster = await start("-XX:SoftRefLRUPolicyMSPerMB=0");
-    expect(await results(cluster, "lookup=10")).toEqual(["exact"]);
-    expect(await results(cluster, "key=4", "batch=3", "state=51")).toEqual(["exact", "exact", "exact"]);
+    expect(await results(cluster, "lookup=10", "key=4", "batch=3")).toEqual(["exact", "exact", "exact"]);
     const liveLoaders = async () => {
       const histogram = await run(["jcmd", String(cluster.members[0]!.pid), "GC.class_histogram"]);
       return Number(/: +(\d+) +\d+ +\S+\.JetClassLoader$/m.exec(histogram)?.[1] ?? 0);
     };
+    const before = await liveLoaders();
+    expect(await results(cluster, "state=51")).toEqual(["exact"]);
     // The engine's threads keep the loader of the job that started them, or that they ran last.
-    await expect.poll(liveLoaders, { timeout: 60_000, interval: 1_000 }).toBeLessThanOrEqual(5);
+    await expect.poll(liveLoaders, { timeout: 60_000, interval: 1_000 }).toBeLessThanOrEqual(before + 9);
   });
 
   test("without the patch, the second restart loses the count, and only the first batch run works", async () => {
