@@ -46,8 +46,8 @@ const argument = new RegExp(
 
 const minKeyLength = 24;
 const longRun = new RegExp(String.raw`[\w+/=-]{${minKeyLength},}`, "g");
-/** Image digests and container IDs look random, but are public and help with debugging. */
-const beforeIdentifier = /(?:sha256|containerd|cri-o|docker):$/;
+/** Image digests, JARs' checksums and container IDs look random, but are public and help with debugging. */
+const beforeIdentifier = /(?:sha256|containerd|cri-o|docker):$|"sha256":"$/;
 /** The engine logs these IDs whenever it starts a job. */
 const jetIdentifier = /^(?:job|execution)Id=[0-9a-f]{4}(?:-[0-9a-f]{4}){3}$/;
 

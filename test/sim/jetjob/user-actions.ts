@@ -64,6 +64,16 @@ export const revert = (name: string): JobAction => ({
   act: (world) => editJob(world, name, ({ sql }) => programSpec("healthy_1", sql ? "sql" : "jar")),
 });
 
+export const rollBackAsPrinted = (name: string): JobAction => ({
+  message: `rolls ${name} back with the command in its status`,
+  pause: [0, 0],
+  act(world) {
+    const patch = /--patch='(.*)'/.exec(world.jetJob(name)?.status?.blockedBy?.[0]?.command ?? "")?.[1];
+    if (patch === undefined) throw new Error(`the status of ${name} offers no rollback`);
+    editJob(world, name, ({ jar }) => ({ jar: { ...jar, ...JSON.parse(patch).spec.jar } }));
+  },
+});
+
 export const suspend = (name: string): JobAction => ({
   message: `sets spec.suspend of ${name}`,
   act: (world) => editJob(world, name, () => ({ suspend: true })),

@@ -19,6 +19,7 @@ import {
   recreateJetJob,
   resumeByHand,
   revert,
+  rollBackAsPrinted,
   startFrom,
   submitByHand,
   suspend,
@@ -78,6 +79,10 @@ export const jobWorkloads: readonly JobWorkload[] = [
     upgrade("a", "incompatible"),
   ]),
   story("failure after the first snapshot", "Ready", [upgrade("a", "flaky")]),
+  story("rollback after the first snapshot", "Ready", [
+    upgrade("a", "flaky"),
+    whenBlockedBy("a", "JobFailed", rollBackAsPrinted("a")),
+  ]),
   story("refused upgrade", "StateWouldBeDropped", [upgrade("a", "renamed")]),
   story("state dropped on purpose", "Ready", [upgrade("a", "renamed", { dropStateOf: ["count"] })]),
   story("failing preparations", "Ready", [

@@ -40,6 +40,7 @@ const kept = [
   "Execution plan for jobId=1081-528a-2c80-0001, jobName='payments', executionId=1081-5228-4e03-0001 initialized",
   "restored generation-12-9f3a0c1d2e4b5a67",
   `image engine@sha256:${"0f3a".repeat(16)}`,
+  `--patch='{"spec":{"jar":{"sha256":"${"0f3a".repeat(16)}"}}}'`,
   "option -XX:G1MixedGCLiveThresholdPercent=85",
   "no class com.hazelcast.logging.Log4j2LoggerFactoryConfiguration",
 ];
