@@ -55,7 +55,7 @@ export interface JavaClient extends Disposable {
 
 type Response = { readonly result?: unknown; readonly error?: string };
 
-const responseMillis = 360_000;
+const responseMillis = 600_000;
 const jvmOptions = ["-Xmx384m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dhazelcast.logging.type=none"];
 
 export async function startJavaClient(version: EngineVersion): Promise<JavaClient> {

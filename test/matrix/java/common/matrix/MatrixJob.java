@@ -16,6 +16,8 @@ public abstract class MatrixJob<R extends Row> {
 
     /** The time allowed for a job to restart, load its classes and produce results on a busy machine. */
     private static final int PROGRESS_SECONDS = 240;
+    /** A job that loads hundreds of classes after a restart holds up the threads of all jobs. */
+    static final int RESULT_SECONDS = 150;
 
     final String name;
     final List<R> rows;

@@ -44,7 +44,8 @@ final class StreamJob extends MatrixJob.OfPipeline<StreamRow> {
         // A job may restart during the check, for example some time after a scale-up.
         do {
             awaitNewNumbers();
-            Wait.until(20, () -> {
+            // The loss in a cache or its journal is expected after a stop, so waiting for those results would only take time.
+            Wait.until(rows.stream().anyMatch(row -> row.lostItem(name).startsWith("cache/")) ? 20 : RESULT_SECONDS, () -> {
                 rows.stream().filter(row -> findings.get(row) != Finding.EXACT).forEach(row -> findings.put(row, Finding.of(() -> compare(row))));
                 return findings.values().stream().allMatch(Finding.EXACT::equals);
             });

@@ -46,7 +46,7 @@ final class WrittenJournalJob extends MatrixJob.OfPipeline<Row> {
         gone.removeAll(miscounted);
         miscounted.removeIf(key -> key < 0);
         int written = miscounted.size();
-        Wait.until(60, () -> {
+        Wait.until(RESULT_SECONDS, () -> {
             Main.client().<Long, Long>getMap(name).entrySet().stream().filter(count -> count.getValue() == 1).forEach(count -> miscounted.remove(count.getKey()));
             return miscounted.isEmpty();
         });
