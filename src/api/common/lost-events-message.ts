@@ -4,7 +4,8 @@ const marker = "left an event journal before";
 export function describeLostEvents(job: string, events: number): string {
   return (
     `Up to ${events} events ${marker} ${job} read them, so its results may lack them. ` +
-    "Raise the journal's capacity, which all partitions share, or its time-to-live-seconds."
+    "Raise the journal's capacity, which all partitions share, or its time-to-live-seconds. " +
+    "Then stop and start the cluster, because a journal keeps its settings through a rolling update."
   );
 }
 

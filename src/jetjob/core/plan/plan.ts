@@ -131,10 +131,10 @@ function reportWithoutCluster(context: JobContext): JobStep | undefined {
   return reportRollback(context) ?? awaitLateVerification(context) ?? done;
 }
 
-function reportRollback({ jetJob, ledger }: JobContext): JobStep | undefined {
+function reportRollback({ jetJob, ledger, cluster }: JobContext): JobStep | undefined {
   const { rejected, job } = ledger;
   if (!rejected || jetJob.spec.suspend || !requestedRevision(jetJob, ledger).isRejected) return undefined;
-  const correction = (jetJob.spec.jar && classRemedy(rejected.message)) || "correct the program or the spec";
+  const correction = (jetJob.spec.jar && classRemedy(rejected.message, cluster)) || "correct the program or the spec";
   return waitFor({
     check: "RolledBack",
     observed: `revision ${rejected.revision} was rolled back to revision ${job?.revision.number}: ${rejected.message}`,

@@ -72,7 +72,7 @@ function awaitBackOff(context: JobContext, { error }: EngineJob, { failure }: Ow
   if (now >= at) return undefined;
   const resumeAt = Math.max(at, engine.stableSince + cluster.settleMillis);
   const rollback = lateRollback(context);
-  const remedies = [failureRemedy(jetJob, error), ...(rollback ? [rollback.remedy] : [])];
+  const remedies = [failureRemedy(context, error), ...(rollback ? [rollback.remedy] : [])];
   return waitFor({
     check: "JobFailed",
     observed: `the job failed: ${error}`,
@@ -84,14 +84,14 @@ function awaitBackOff(context: JobContext, { error }: EngineJob, { failure }: Ow
 
 export const skipBadRecordsOption = "'interceptor.classes' = 'jetagent.SkipBadRecords'";
 
-function failureRemedy({ spec }: JobContext["jetJob"], error: string): string {
+function failureRemedy({ jetJob: { spec }, cluster }: JobContext, error: string): string {
   if (spec.sql && /(null|json|jackson).*in the stage "Kafka\[/is.test(error)) {
     return `remove the cause; to skip tombstones and malformed JSON and keep the state, add the option ${skipBadRecordsOption} to the source's mapping`;
   }
   return /\bINSERT\s+INTO\b/i.test(spec.sql?.statement ?? "") && error.includes("Duplicate key")
     ? "use SINK INTO, which overwrites entries, or remove the existing entries: " +
         "INSERT INTO fails on every key that the map already has, including those that an earlier attempt wrote"
-    : (spec.jar && classRemedy(error)) || "remove the cause, or change the spec";
+    : (spec.jar && classRemedy(error, cluster)) || "remove the cause, or change the spec";
 }
 
 /** All members are connected at this point. They must also have been so for a while, as for any other job. */

@@ -1,8 +1,17 @@
 /** Recognizes the errors that a JAR's classes cause, because the engine's text does not say what to do about them. */
 
+import type { ClusterFacts } from "../../model/observation.ts";
+
+type Members = Pick<ClusterFacts, "lacksJobClassesPatch">;
+
 /** @param error A text that contains the result of `summarizeJobFailure`. */
-export function classRemedy(error: string): string | undefined {
-  return changedClassRemedy(error) ?? unserializableRemedy(error) ?? libraryRemedy(error) ?? missingClassRemedy(error);
+export function classRemedy(error: string, cluster: Members = {}): string | undefined {
+  return (
+    changedClassRemedy(error) ??
+    unserializableRemedy(error) ??
+    libraryRemedy(error) ??
+    missingClassRemedy(error, cluster)
+  );
 }
 
 function changedClassRemedy(error: string): string | undefined {
@@ -37,7 +46,7 @@ export function libraryRemedy(error: string): string | undefined {
 }
 
 /** A thread outside the job finds no class, which Compact turns into a generic record, or that of an earlier execution. */
-function missingClassRemedy(error: string): string | undefined {
+function missingClassRemedy(error: string, { lacksJobClassesPatch }: Members): string | undefined {
   const patterns = [
     /ClassNotFoundException: ([^\s;]+)/,
     /GenericRecord cannot be cast to (?:class )?(\S+)/,
@@ -46,8 +55,12 @@ function missingClassRemedy(error: string): string | undefined {
   const name = patterns.map((pattern) => pattern.exec(error)?.[1]).find(Boolean);
   if (name === undefined) return undefined;
   if (/NoClassDefFoundError|"__snapshot_/.test(error)) return `add the class ${name} to the JAR`;
+  // An edit of the class path is a rolling update, which could reset the state of other jobs on such members.
+  const first = lacksJobClassesPatch
+    ? "members lack the operator's patch for job classes, so if an earlier operator started them, stop and start the JetCluster; otherwise "
+    : "";
   return (
-    `make ${name} and what the job uses of it public, and add a JAR with only that class and those that it needs to spec.classPath of the JetCluster, ` +
+    `${first}make ${name} and what the job uses of it public, and add a JAR with only that class and those that it needs to spec.classPath of the JetCluster, ` +
     "because the members may not use the job's JAR for work outside the job's threads, such as an entry processor or a lookup with mapUsingIMap"
   );
 }

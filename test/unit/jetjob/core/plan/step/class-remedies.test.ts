@@ -23,6 +23,12 @@ test.each<[string, RegExp]>([
     expect(blockerOf(settle(situation, { job: failed(errors[name]) })).remedy).toMatch(remedy);
 });
 
+test("on members without the patch, a stop and start comes before an edit of the class path", () => {
+  const edits = { job: failed(errors["compact-lookup"]), cluster: { lacksJobClassesPatch: true } };
+  for (const situation of [stable, verifying])
+    expect(blockerOf(settle(situation, edits)).remedy).toMatch(/stop and start.*spec\.classPath/);
+});
+
 test("a conflicting library is also explained if it fails main", () => {
   expect(blockerOf(settle(preparing, { helperFailure: errors.library })).remedy).toContain("relocate");
 });
