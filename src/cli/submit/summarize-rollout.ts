@@ -25,7 +25,7 @@ export function describeState(before: JetJob, { status }: JetJob): string | unde
 export function describeUntestedUpgrade(before: JetJob, { status }: JetJob): string | undefined {
   const isUpgraded = before.status?.revision !== undefined && status?.revision !== before.status.revision;
   if (!isUpgraded || status?.phase !== "Stable" || status.flow?.lastInputRevision === status.revision) return undefined;
-  return `Input: revision ${status.revision} has not been seen to process any yet. If it fails on its first input, kubectl jet why shows whether and how it can be rolled back.`;
+  return `Input: revision ${status.revision} has not been seen to process any yet. If it fails on its first input, kubectl jet why says what to do.`;
 }
 
 /** Counts the JetJob's warnings by their text. Counts are compared instead of times, because this machine's clock may differ. */

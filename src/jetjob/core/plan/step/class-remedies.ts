@@ -60,7 +60,8 @@ function missingClassRemedy(error: string, { lacksJobClassesPatch }: Members): s
     ? "members lack the operator's patch for job classes, so if an earlier operator started them, stop and start the JetCluster; otherwise "
     : "";
   return (
-    `${first}make ${name} and what the job uses of it public, and add a JAR with only that class and those that it needs to spec.classPath of the JetCluster, ` +
+    `${first}make ${name} and what the job uses of it public, ` +
+    "and add a JAR with only that class and those that it needs to spec.classPath of the JetCluster, " +
     "because the members may not use the job's JAR for work outside the job's threads, such as an entry processor or a lookup with mapUsingIMap"
   );
 }
