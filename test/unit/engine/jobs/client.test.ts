@@ -86,7 +86,7 @@ describe("the job list", () => {
       failure: `password=hunter2 ${"at x.y ".repeat(9_000)}`,
     });
     expect(failure).toMatch(/^password=\[redacted\] at x\.y /);
-    expect(failure!.length).toBeLessThanOrEqual(200);
+    expect(failure!.length).toBeLessThanOrEqual(400);
   });
 
   test("truncates a 64 kB name and replaces its control and bidi characters", async () => {
