@@ -3,7 +3,7 @@
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
-import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
+import type { JetCluster, JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
 import type { History } from "../../chaos/history.ts";
 import type { Writers } from "../../chaos/writers.ts";
 import { startWriters } from "../../chaos/writers.ts";
@@ -127,6 +127,7 @@ test.each([
   { state: "a running", operators: 1 },
   { state: "no", operators: 0 },
 ])("two of three members on a node that shuts down lose nothing with $state operator", async ({ operators }) => {
+  const before = (await cluster.ready(3)).status!.members!.map(({ uuid }) => uuid);
   await scaleOperator(operators);
   const pods = (await cluster.pods()).filter(({ metadata }) => /^orders-[01]$/.test(metadata.name));
   for (const pid of engineProcesses(pods)!) process.kill(pid, "SIGTERM");
@@ -134,6 +135,10 @@ test.each([
   for (const pod of pods) signalMembers([pod], "SIGKILL");
   await scaleOperator(1);
   await operator.leads();
+  // The operator suspects a loss until it has found every partition on the new members.
+  const areReplaced = ({ status }: JetCluster) =>
+    status?.members?.filter(({ uuid }) => uuid && !before.includes(uuid)).length === 2;
+  await cluster.waitFor("the check", (now) => areReplaced(now) && condition(now, "StateLost")?.status === "False");
   await expectNothingLost(3);
 });
 
