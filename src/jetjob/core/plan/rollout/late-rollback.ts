@@ -1,6 +1,6 @@
 /**
  * Offers to roll back a revision that became stable while its source was quiet, and then failed on its first input.
- * The user decides, because item counts are only sampled: the revision may have committed output that nobody has seen.
+ * The user decides, because item counts are only sampled: the revision may have committed output between two samples.
  */
 
 import { snapshotCopyName } from "../../../../api/jetjob/labels-annotations-and-names.ts";
