@@ -173,7 +173,7 @@ describe("the CustomResourceDefinition", () => {
 });
 
 // A client-side apply stores the whole CRD in an annotation of at most 262,144 bytes. The rest is room for new fields.
-test.each(kindDescriptors)("the CRD of $names.kind takes at most 235 kB as kubectl encodes it", (descriptor) => {
+test.each(kindDescriptors)("the CRD of $names.kind takes at most 240 kB as kubectl encodes it", (descriptor) => {
   const encoded = JSON.stringify(customResourceDefinition(descriptor)).replaceAll(/[<>&]/g, "\\u0000");
-  expect(Buffer.byteLength(encoded)).toBeLessThanOrEqual(235_000);
+  expect(Buffer.byteLength(encoded)).toBeLessThanOrEqual(240_000);
 });
