@@ -51,7 +51,7 @@ public final class Agent {
             System.out.println("Jobs will pause while this member leaves, because of " + unsupported);
         }
         // The agent runs before the member exists, and Hazelcast has no event for a new member.
-        Thread registration = new Thread(Agent::registerWithMember, "jet-operator-agent");
+        Thread registration = new Thread(() -> registerWithMember(instrumentation), "jet-operator-agent");
         registration.setDaemon(true);
         registration.start();
         // Java reads the system property only if the security property is unset, and every JDK sets that one.
@@ -61,7 +61,7 @@ public final class Agent {
         }
     }
 
-    private static void registerWithMember() {
+    private static void registerWithMember(Instrumentation instrumentation) {
         try {
             HazelcastInstance member = awaitMember();
             Termination.register(member);
@@ -69,6 +69,7 @@ public final class Agent {
             AgentMetrics.register(node);
             JournalOverflows.register(node.nodeEngine);
             RescaleDelay.register(node.nodeEngine);
+            PromptRestart.register(node.nodeEngine, instrumentation);
         } catch (InterruptedException | RuntimeException | LinkageError failure) {
             System.out.println("The agent cannot report to the operator, because of " + failure);
         }

@@ -43,6 +43,8 @@ export interface TestMember {
   readonly pid: number;
   /** Sends one command and returns the response. TestMember.java lists the commands. */
   command(line: string): Promise<string>;
+  /** Returns the latest lines of the engine's log. */
+  log(): readonly string[];
   /** Kills the member with SIGKILL, which the other members see as a crash. */
   kill(): Promise<void>;
 }
@@ -198,6 +200,7 @@ async function startMember({
       if (response.startsWith("error ")) throw new Error(`${line}: ${response}`);
       return response;
     },
+    log: () => memberConsole.log,
     kill: () => killAndWait(child),
   };
 }
@@ -265,7 +268,7 @@ function attachConsole(child: ChildProcess) {
   const responses: string[] = [];
   let waiting: { resolve(response: string): void; reject(error: Error): void } | undefined;
   const tail = () => log.slice(-30).join("\n");
-  const keep = (line: string) => log.push(line) > 500 && log.shift();
+  const keep = (line: string) => log.push(line) > 5_000 && log.shift();
   if (child.stderr) createInterface({ input: child.stderr }).on("line", keep);
   if (child.stdout) {
     createInterface({ input: child.stdout }).on("line", (colored) => {
@@ -281,6 +284,7 @@ function attachConsole(child: ChildProcess) {
     waiting?.reject(new Error(`the member ended with ${signal ?? code}\n${tail()}`)),
   );
   return {
+    log,
     /** Waits up to `millis` for the next response. */
     next(millis: number): Promise<string> {
       const buffered = responses.shift();

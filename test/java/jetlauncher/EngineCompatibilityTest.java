@@ -35,6 +35,7 @@ import org.objectweb.asm.Type;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
 import org.objectweb.asm.tree.FieldInsnNode;
+import org.objectweb.asm.tree.InvokeDynamicInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
@@ -166,6 +167,38 @@ class EngineCompatibilityTest {
             for (Field field : type.getDeclaredFields()) missing.remove(field.getName());
             assertEquals(Collections.emptySet(), missing, engine.version);
         }
+    }
+
+    /** JobTimers recognizes the restart and the scan by these signatures, so no other timer may share them. */
+    @ParameterizedTest
+    @MethodSource("engines")
+    void theCoordinatorHasOnlyTheKnownTimers(Engine engine) throws Exception {
+        if (engine.version.startsWith("4.")) return;
+        Class<?> coordinator = engine.load("com.hazelcast.jet.impl.JobCoordinationService");
+        coordinator.getDeclaredMethod("shouldStartJobs");
+        coordinator.getDeclaredField("jobsScanned");
+        ClassNode node = new ClassNode();
+        new ClassReader(coordinator.getResourceAsStream("JobCoordinationService.class")).accept(node, 0);
+        Set<String> timers = new TreeSet<>();
+        for (MethodNode method : node.methods) {
+            String captured = "";
+            for (AbstractInsnNode each : method.instructions) {
+                if (each instanceof InvokeDynamicInsnNode)
+                    captured = ((InvokeDynamicInsnNode) each).desc.replaceAll("L[a-z/]+/|\\(|\\).*", "");
+                if (!(each instanceof MethodInsnNode)) continue;
+                MethodInsnNode call = (MethodInsnNode) each;
+                if (call.owner.endsWith("/ExecutionService") && call.name.startsWith("schedule"))
+                    timers.add(method.name + " " + captured + (call.desc.contains("String") ? " named" : ""));
+            }
+        }
+        List<String> expected = asList(
+                "scanJobs JobCoordinationService;",
+                "scheduleJobTimeoutTask JobCoordinationService;J",
+                "scheduleRestart JobCoordinationService;J named",
+                "scheduleScaleUp JobCoordinationService;I",
+                "scheduleSnapshot MasterContext;J named",
+                "startScanningForJobs JobCoordinationService; named");
+        assertEquals(new TreeSet<>(expected), timers);
     }
 
     private static List<ClassNode> ownClasses() throws IOException {

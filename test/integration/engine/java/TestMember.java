@@ -28,6 +28,7 @@ import static com.hazelcast.jet.Util.entry;
  * {@code safe} (whether all partition backups are in place), {@code liveHeapShare} (after a garbage collection),
  * {@code large kind name megabytes}, {@code drain queue items} and {@code churn} (see {@link LargeStructures}),
  * {@code lagBehind replicatedMap} (see {@link OtherStructures}), {@code journal …} (see {@link Journals}),
+ * {@code timedJob name protected autoScaling} (see {@link TimedJob}),
  * {@code stall millis} (see {@link Stall}), {@code replicatedLookup} (see {@link ReplicatedLookup}), {@code negativeDnsSeconds},
  * {@code leave} (shuts down gracefully), {@code forgetful map}, {@code fill map entries valueBytes}, {@code clear map}, {@code right map valueBytes}, {@code show map},
  * {@code hold kind name from count} and {@code held kind name} (fill and show any structure), {@code put map key liveSeconds idleSeconds},
@@ -104,6 +105,8 @@ public final class TestMember {
                 return Stall.nextSnapshot(jet.getHazelcastInstance(), Long.parseLong(command[1]));
             case "replicatedLookup":
                 return ReplicatedLookup.submit(jet);
+            case "timedJob":
+                return TimedJob.submit(jet, command[1], command[2], command[3]);
             case "journal":
                 return Journals.answer(jet, command);
             case "lagBehind":
