@@ -1448,6 +1448,12 @@ spec:
                                     - rule: self.matches('^(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])([.](25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}/(3[0-2]|[12]?[0-9])$') || self.matches('^([0-9a-fA-F]{1,4}:){7}[0-9a-fA-F]{1,4}/(12[0-8]|1[01][0-9]|[1-9]?[0-9])$') || (self.matches('^([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4})*)?::([0-9a-fA-F]{1,4}(:[0-9a-fA-F]{1,4})*)?/(12[0-8]|1[01][0-9]|[1-9]?[0-9])$') && !self.matches('([0-9a-fA-F]{1,4}[:/]+){8}'))
                                       message: must be a range of IPv4 addresses, such as 10.20.0.0/16 or 10.20.0.7/32 for one address, or of IPv6 addresses, such as 2001:db8::/32
                                       messageExpression: "'must be a range of IPv4 addresses, such as 10.20.0.0/16 or 10.20.0.7/32 for one address, or of IPv6 addresses, such as 2001:db8::/32; it is ' + self"
+                    failureDetection:
+                      type: string
+                      description: Heartbeat, the default, removes a silent member after 60 seconds. Ping removes it after about 15 unless its node answers on TCP port 7, so a network outage of that length splits the cluster. Changing it triggers a rolling update.
+                      enum:
+                        - Heartbeat
+                        - Ping
                     ipFamily:
                       type: string
                       description: IP family of the member addresses. If set, members listen on both families, the client Service uses every family that Kubernetes offers, and JVM options or properties that prefer a family are overridden. If omitted, members use IPv4 only. Changing to or from IPv6 restarts all members together; other changes trigger a rolling update.

@@ -69,6 +69,7 @@ export const fullOnlyFiles = [
     "controller/claim-retention", // desired/claims and lifecycle/create-to-delete
     "controller/operator-lease", // kube/leader-election
     "engine/termination", // lifecycle/main-story
+    "engine/prompt-restart", // engine/agent
     "engine/untested-version", // engine/agent
     "engine/suspension", // lifecycle/create-to-delete
     "kube/controller", // controller/second-controller
@@ -115,6 +116,7 @@ export const fullOnlyFiles = [
     "failures/data-safety",
     "failures/example-claims",
     "failures/operator-killed",
+    "failures/ping-detector",
     "failures/two-nodes",
     "failures/zones",
     "install/upgrade-during-job-rollout",

@@ -15,7 +15,7 @@ import { createSecrets, type TestedBucket } from "../e2e/support/archive/bucket.
 import { type EngineClient, startClient } from "../e2e/support/clients/clients.ts";
 import { type JobSpec, type TestedJob, testedJob } from "../e2e/support/jobs/jet-jobs.ts";
 import { startKafka, startTraffic, type Traffic } from "../e2e/support/jobs/kafka.ts";
-import { fastFailureDetection } from "../e2e/support/members/failure-detection.ts";
+import { testedDetection } from "../e2e/support/members/failure-detection.ts";
 import { disposableSpec, type TestedCluster, testedCluster } from "../e2e/support/members/jet-clusters.ts";
 import { installOperator, type Release, restrictedNamespace } from "../e2e/support/operator/operator-release.ts";
 import { engineWithKafkaRepository } from "../images/engine-with-kafka.ts";
@@ -68,11 +68,14 @@ function clusterSpec(bucket: TestedBucket): JetClusterSpecInput {
     image: { repository: engineWithKafkaRepository },
     resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "700Mi" } },
     // The address range admits this process and the API server's proxy, through which the run queries the members.
-    network: { clients: [{ podSelector: { matchLabels: clientLabels } }, { ipBlock: { cidr: addresses.nodeLinks } }] },
+    network: {
+      ...testedDetection.network,
+      clients: [{ podSelector: { matchLabels: clientLabels } }, { ipBlock: { cidr: addresses.nodeLinks } }],
+    },
     jobs: { ...exampleCluster.jobs },
     splitBrain: { settleSeconds: 5 },
     backup: { keep: 2, to: { s3: bucket.s3() } },
-    config: { properties: fastFailureDetection },
+    config: { properties: testedDetection.properties },
   };
 }
 

@@ -13,8 +13,8 @@ const tableName = "split";
 const removal = deleteTableRuleset("ip", tableName);
 
 /**
- * Drops packets on this TCP port between different sides, including those of open connections. Replaces any existing
- * split.
+ * Drops packets on this TCP port and on that of the members' pings between different sides, including those of open connections.
+ * Replaces any existing split.
  * @param sides groups of pod addresses
  */
 export async function splitNetwork(sides: readonly (readonly string[])[], port: number): Promise<void> {
@@ -36,7 +36,7 @@ export function rulesetFor(sides: readonly (readonly string[])[], port: number):
       .filter((to) => to !== from && from.length > 0 && to.length > 0)
       .flatMap((to) =>
         ["dport", "sport"].map(
-          (end) => `    ip saddr { ${from.join(", ")} } ip daddr { ${to.join(", ")} } tcp ${end} ${port} drop\n`,
+          (end) => `    ip saddr { ${from.join(", ")} } ip daddr { ${to.join(", ")} } tcp ${end} { ${port}, 7 } drop\n`,
         ),
       ),
   );

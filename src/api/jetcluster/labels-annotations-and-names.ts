@@ -100,7 +100,7 @@ export const uploadContainerName = "upload";
 /** Marks the progress lines in the log of a backup pod. */
 export const progressLinePrefix = "progress: ";
 
-export const port = { member: 5701, metrics: 8080, archiveHealth: 8081 } as const;
+export const port = { member: 5701, ping: 7, metrics: 8080, archiveHealth: 8081 } as const;
 
 /** Names of the objects that the operator creates for the cluster `name`. They are listed in docs/reference/jetcluster.md. */
 export const childNames = (name: string) => ({

@@ -62,7 +62,10 @@ function admitsEveryone({
   return namespaceSelector !== undefined && isEmpty(namespaceSelector) && isEmpty(podSelector);
 }
 
-async function listReadyMembers({ client }: Session, { metadata: { namespace, name } }: JetCluster): Promise<V1Pod[]> {
+export async function listReadyMembers(
+  { client }: Session,
+  { metadata: { namespace, name } }: JetCluster,
+): Promise<V1Pod[]> {
   const { items } = await client.list<V1Pod>(resources.pods, { namespace, labelSelector: `${label.cluster}=${name}` });
   return items.filter(
     ({ metadata, status }) =>

@@ -7,20 +7,26 @@ import type { Session } from "../api-server-session.ts";
 import { checkNamespace, parseDurationFlag } from "../arguments.ts";
 import { ignoreNotFound } from "../backup/helper-kubernetes-job.ts";
 import { checkMemberPort, type ProbeOptions } from "../check/check-member-port.ts";
+import { checkPings } from "../check/check-pings.ts";
 import { checkClusterItem, checkJetJobs, clusterItems, type Finding } from "../check/checklist.ts";
 import { defineCommand } from "../command-definition.ts";
 import { Refused, UsageError } from "../errors.ts";
 import { apiErrorMessage, readCluster } from "../fetch-clusters.ts";
 import { coloredCell, formatJson, formatTable } from "../terminal-output-formatting.ts";
 
-const itemNames = ["network", ...(Object.keys(clusterItems) as (keyof typeof clusterItems)[]), "jetjobs"] as const;
+const itemNames = [
+  "network",
+  "pings",
+  ...(Object.keys(clusterItems) as (keyof typeof clusterItems)[]),
+  "jetjobs",
+] as const;
 const colors = { Passed: "green", Failed: "red", Unknown: "yellow", Skipped: "dim" } as const;
 const skipped: Finding = { result: "Skipped", message: "" };
 
 export const check = defineCommand({
   name: "check",
   description: "tests whether the members are protected, and goes through the production checklist",
-  details: `Tries the members' port from a short-lived pod that is not an allowed client, and changes nothing else.
+  details: `Tries the members' port from a short-lived pod that is not an allowed client, sends a ping from each member, and changes nothing else.
 The items are ${itemNames.join(", ")}.`,
   positionals: [{ name: "CLUSTER", required: true }],
   options: {
@@ -81,6 +87,7 @@ async function checkItem(
   probe: ProbeOptions,
 ): Promise<Finding> {
   if (item === "network") return checkMemberPort(session, cluster, probe);
+  if (item === "pings") return checkPings(session, cluster);
   if (item !== "jetjobs") return checkClusterItem(cluster, clusterItems[item]);
   const jobs = await ignoreNotFound(session.client.list<JetJob>(jetJobResource, { namespace: session.namespace }));
   return checkJetJobs(jobs?.items.filter(({ spec }) => spec.cluster === cluster.metadata.name) ?? []);

@@ -48,7 +48,7 @@ async function openTunnel(config: KubeConfig, { namespace, pod, port }: PodPort)
   return stream.on("close", () => socket.terminate());
 }
 
-function sink(receive: (chunk: Buffer) => unknown): Writable {
+export function sink(receive: (chunk: Buffer) => unknown): Writable {
   return new Writable({
     write(chunk, _, done) {
       receive(chunk);
@@ -58,7 +58,7 @@ function sink(receive: (chunk: Buffer) => unknown): Writable {
 }
 
 /** client-node rejects with the WebSocket's error event, which has the HTTP status only in its message. */
-function handshakeError(request: string, failure: unknown): Error {
+export function handshakeError(request: string, failure: unknown): Error {
   const cause = typeof failure === "object" && failure !== null && "error" in failure ? failure.error : failure;
   const status = cause instanceof Error ? /^Unexpected server response: (\d+)$/.exec(cause.message)?.[1] : undefined;
   return status ? apiError(request, Number(status), {}) : new TransportError(request, cause);

@@ -10,7 +10,7 @@ import { waitForProgressSince } from "../support/jobs/counting-job.ts";
 import { type JobProgress, submitSampleJob, waitForCount } from "../support/jobs/sample-job.ts";
 import { readAuditedRequests } from "../support/kubernetes/api-requests.ts";
 import { importEngineImage, testedEngines } from "../support/members/engines.ts";
-import { fastFailureDetection } from "../support/members/failure-detection.ts";
+import { testedDetection } from "../support/members/failure-detection.ts";
 import { condition, disposableSpec, type TestedCluster, testedCluster } from "../support/members/jet-clusters.ts";
 import { installOperator, type Release } from "../support/operator/operator-release.ts";
 
@@ -30,9 +30,9 @@ const spec = (replicas: number, more: JetClusterSpecInput = {}): JetClusterSpecI
   backupCount: 2,
   resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "400Mi" } },
   // The test lists jobs on both sides of a split from outside the pod network.
-  network: { policy: "None" },
+  network: { ...testedDetection.network, policy: "None" },
   splitBrain: { settleSeconds: 10, minority: "Hold" },
-  config: { properties: fastFailureDetection },
+  config: { properties: testedDetection.properties },
   ...more,
 });
 

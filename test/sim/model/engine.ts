@@ -72,6 +72,8 @@ export class Engine {
   readonly disks = new Disks();
   /** True if an empty cluster formed after an earlier one had existed, whose data is therefore lost. */
   startedAnew = false;
+  /** The range of the time between two attempts to start jobs. */
+  restartMillis: readonly [number, number] = [2_000, 6_000];
   readonly options: EngineOptions;
   readonly timeline: Timeline;
   readonly random: Random;
@@ -442,7 +444,7 @@ export class Engine {
   startJobs(subcluster: Subcluster): void {
     if (subcluster.starting) return;
     subcluster.starting = true;
-    this.timeline.after(this.random.between(2_000, 6_000), () => {
+    this.timeline.after(this.random.between(...this.restartMillis), () => {
       subcluster.starting = false;
       if (!this.subclusters.includes(subcluster) || isClosedToNewMembers(subcluster)) return;
       const barred = isBecomingPassive(subcluster) || currentMaster(subcluster)?.barred !== undefined;

@@ -9,10 +9,10 @@ const dropRules = (sides: readonly (readonly string[])[]) =>
 
 test("drops packets between two sides, whichever side opened the connection", () => {
   expect(dropRules([["10.0.0.1"], ["10.0.0.2", "10.0.0.3"]])).toEqual([
-    "ip saddr { 10.0.0.1 } ip daddr { 10.0.0.2, 10.0.0.3 } tcp dport 5701 drop",
-    "ip saddr { 10.0.0.1 } ip daddr { 10.0.0.2, 10.0.0.3 } tcp sport 5701 drop",
-    "ip saddr { 10.0.0.2, 10.0.0.3 } ip daddr { 10.0.0.1 } tcp dport 5701 drop",
-    "ip saddr { 10.0.0.2, 10.0.0.3 } ip daddr { 10.0.0.1 } tcp sport 5701 drop",
+    "ip saddr { 10.0.0.1 } ip daddr { 10.0.0.2, 10.0.0.3 } tcp dport { 5701, 7 } drop",
+    "ip saddr { 10.0.0.1 } ip daddr { 10.0.0.2, 10.0.0.3 } tcp sport { 5701, 7 } drop",
+    "ip saddr { 10.0.0.2, 10.0.0.3 } ip daddr { 10.0.0.1 } tcp dport { 5701, 7 } drop",
+    "ip saddr { 10.0.0.2, 10.0.0.3 } ip daddr { 10.0.0.1 } tcp sport { 5701, 7 } drop",
   ]);
 });
 

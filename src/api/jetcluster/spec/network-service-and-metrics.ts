@@ -60,6 +60,13 @@ export const network = z
           "Clients that may connect to the members. Each entry is a NetworkPolicy peer with selectors or an ipBlock.",
       })
       .default([]),
+    failureDetection: z
+      .enum(["Heartbeat", "Ping"])
+      .describe(
+        "Heartbeat, the default, removes a silent member after 60 seconds. Ping removes it after about 15 unless its node " +
+          "answers on TCP port 7, so a network outage of that length splits the cluster. Changing it triggers a rolling update.",
+      )
+      .exactOptional(),
     ipFamily: ipFamily
       .describe(
         "IP family of the member addresses. If set, members listen on both families, " +

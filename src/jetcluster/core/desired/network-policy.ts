@@ -42,7 +42,7 @@ export function networkPolicy(context: DesiredContext): NetworkPolicy {
     spec: {
       podSelector: { matchLabels: selectorLabels(context) },
       policyTypes: ["Ingress"],
-      ingress: [memberRule(context), ...metricsRules(context)],
+      ingress: [memberRule(context), ...metricsRules(context), pingRule(context)],
     },
   };
 }
@@ -78,6 +78,14 @@ function memberRule(context: DesiredContext): IngressRule {
       ...(needsArchiveVolume(context) ? [archive] : []),
       ...(context.clientAccess === "open" ? [...jetJobHelpers(context), ...clientPeers(context)] : []),
     ],
+  };
+}
+
+/** This does not depend on the spec, because members keep pinging until their pods are replaced. Nothing listens on the port. */
+function pingRule(context: DesiredContext): IngressRule {
+  return {
+    ports: [{ protocol: "TCP", port: port.ping }],
+    from: [{ podSelector: { matchLabels: selectorLabels(context) } }],
   };
 }
 

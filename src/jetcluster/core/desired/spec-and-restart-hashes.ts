@@ -4,6 +4,7 @@ import { keepsStateOnMemberVolumes } from "../../../api/jetcluster/spec/lossless
 import { contentHash } from "../../../lib/hash.ts";
 import type { DesiredContext } from "./desired-state-inputs.ts";
 import { usesIpv6 } from "./engine-config/ip-family-settings.ts";
+import { usesPings } from "./engine-config/ping-detector.ts";
 import { addressSource } from "./pod/wait-for-zone-and-address.ts";
 
 /**
@@ -37,6 +38,7 @@ export function specHash(context: DesiredContext): string {
     engineMetricsPort: spec.monitoring.engineMetricsPort,
     resourceUpload: spec.resourceUpload,
     restartAt: cluster.metadata.annotations?.[annotation.restartAt],
+    pings: usesPings(spec) || undefined,
     ...fieldsAfterFirstReleases(spec),
   });
 }

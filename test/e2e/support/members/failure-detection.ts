@@ -13,3 +13,12 @@ export const fastFailureDetection = {
   "hazelcast.merge.first.run.delay.seconds": "10",
   "hazelcast.merge.next.run.delay.seconds": "5",
 };
+
+/** With `JET_TEST_PINGS=1`, only the ping detector removes a member before the engine's default timeout. */
+export const testedDetection =
+  process.env["JET_TEST_PINGS"] === "1"
+    ? {
+        network: { failureDetection: "Ping" as const },
+        properties: { ...fastFailureDetection, "hazelcast.max.no.heartbeat.seconds": "60" },
+      }
+    : { network: {}, properties: fastFailureDetection };

@@ -3,6 +3,7 @@ import { type AddressInfo, createServer } from "node:net";
 import type { V1Pod } from "@kubernetes/client-node";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { parseAllDocuments } from "yaml";
+import { assessPings, pingScript } from "../../../../src/cli/check/check-pings.ts";
 import { clusterItems, type Finding } from "../../../../src/cli/check/checklist.ts";
 import { probeScript } from "../../../../src/cli/check/probe-pod.ts";
 import { run } from "../../../cluster/run.ts";
@@ -81,7 +82,7 @@ test("the production example passes, and the manual lists the same items", async
   const documented = [...read("docs/guide/production-checklist.md").matchAll(/^\| `(\w+)` \|/gm)].map(
     ([, item]) => item,
   );
-  expect(documented).toEqual(["network", ...Object.keys(clusterItems), "jetjobs"]);
+  expect(documented).toEqual(["network", "pings", ...Object.keys(clusterItems), "jetjobs"]);
 });
 
 test.each<[RegExp, Situation]>([
@@ -131,6 +132,29 @@ test("the pod never has the identity of a client or a member", async () => {
   expect(probe?.spec).not.toHaveProperty("serviceAccountName");
   expect(await check({ spec: clients({ podSelector: {} }) }, "--from-namespace=other")).toEqual([]);
   expect(probe?.metadata?.namespace).toBe("other");
+});
+
+test("recommends pings without failing, and does not pass members that lack the detector", async () => {
+  api.objects["pods"] = [member(), member()];
+  expect(await check({}, "--skip=network")).toEqual([
+    expect.stringMatching(/^pings Unknown.*payments-0 has not been replaced/),
+  ]);
+  expect(await check({ spec: { network: {} } }, "--skip=network")).toEqual([]);
+  expect((await api.plugin("check", "payments", "--skip=network")).printed).toContain("failureDetection to Ping");
+});
+
+test("a ping must be refused, because only a proxy accepts it", async () => {
+  const server = createServer((socket) => socket.destroy());
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const command = ["bash", "-c", pingScript, String((server.address() as AddressInfo).port), "127.0.0.1"];
+  const assess = (output: string) => assessPings([{ route: "from a to b", outcome: output.trim() }]);
+  const accepted = await run(command).finally(() => server.close());
+  expect(assess(accepted)).toEqual({ result: "Failed", message: expect.stringContaining("mesh") });
+  expect([await run(command), "blocked", ""].map((output) => assess(output).result)).toEqual([
+    "Passed",
+    "Failed",
+    "Unknown",
+  ]);
 });
 
 test("does not trust an outdated status", async () => {

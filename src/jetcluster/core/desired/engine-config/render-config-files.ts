@@ -23,6 +23,7 @@ import {
   ownedHazelcastJetPaths,
   ownedHazelcastPaths,
 } from "./operator-managed-settings.ts";
+import { pingDetectorConfig } from "./ping-detector.ts";
 import { readYaml, writeYaml } from "./read-write-yaml.ts";
 
 /** Rendered text by file name. */
@@ -133,6 +134,7 @@ function operatorHazelcastConfig(context: DesiredContext): Tree {
       "rest-api": { enabled: true, "endpoint-groups": endpointGroups(context) },
       join: joinConfig(context),
       ...ipFamilyInterfaces(context),
+      ...pingDetectorConfig(spec),
     },
     ...(platform && {
       jet: {

@@ -7,6 +7,7 @@ import { parseQuantity } from "../../../../lib/quantity.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
 import { ipFamilyJvmOptions } from "../engine-config/ip-family-settings.ts";
 import { isOwnedEnv, isOwnedJvmOption } from "../engine-config/operator-managed-settings.ts";
+import { pingDetectorOptions } from "../engine-config/ping-detector.ts";
 import { memberTimeouts } from "../member-timeouts.ts";
 import { heapPercentOption, memoryLimitVariable } from "./jvm-heap-size.ts";
 import { startCommand } from "./member-start-script.ts";
@@ -95,6 +96,7 @@ function javaOptions(context: DesiredContext): string[] {
     heapPercentOption(context),
     ...commonPoolOptions(cluster),
     ...shorterDelayOptions(context),
+    ...pingDetectorOptions(cluster.spec),
     ...userOptions,
     ...(engine.line === "jet" ? jetOptions : []),
   ];

@@ -103,6 +103,8 @@ describe("the NetworkPolicy", () => {
     expect(admitted(context, 8080)).toEqual([]);
   });
 
+  test("admits only the pings of members", () => expect(admitted(open, port.ping)).toEqual(["member"]));
+
   test.each([22, 5702, 8443])("admits no traffic to port %i", (port) => expect(admitted(open, port)).toEqual([]));
 
   test("selects the members of this cluster and does not restrict egress", () => {
