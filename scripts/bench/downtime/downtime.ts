@@ -9,8 +9,9 @@ import { type Release, removeWithClusters } from "../../../test/e2e/support/oper
 import { switchToCurrent, switchToRelease } from "../../../test/e2e/support/operator/released-chart.ts";
 import { createBaselineSide } from "./baseline/baseline-side.ts";
 import { EngineWatcher } from "./engine-watcher.ts";
+import { addSpareNode } from "./lost-node.ts";
 import { measureOperation } from "./measure.ts";
-import { createCluster, plainEngine } from "./measured-cluster.ts";
+import { createCluster, plainEngine, withPings } from "./measured-cluster.ts";
 import { readOperatorSettings, releaseName, startOperator, stopOperator } from "./operator-deployment.ts";
 import { createOperatorSide } from "./operator-side.ts";
 import { withClient } from "./output-gap.ts";
@@ -37,6 +38,7 @@ interface Run {
 export async function benchDowntime(argv: readonly string[], signal: AbortSignal): Promise<void> {
   const settings = parseSettings(argv);
   await up({}, console.error);
+  await using _node = settings.operations.includes("node-lost") ? await addSpareNode() : undefined;
   // A run that was killed may have left its cluster.
   await removeWithClusters(namespace);
   if (firstEngine(settings) !== newestEngine) await importEngineImage(firstEngine(settings));
@@ -77,7 +79,8 @@ async function* measureCluster(run: Run, name: string, plan: PlannedCluster): As
     await operator.leads();
   }
   const usesScript = plan.side === "baseline" && settings.against === undefined;
-  const spec = usesScript ? plainEngine : {};
+  const pings = plan.side === "operator" && settings.operations.includes("node-lost");
+  const spec = { ...(usesScript && plainEngine), ...(pings && withPings) };
   using cluster = await createCluster(namespace, name, firstEngine(settings), { ...plan, spec });
   using engine = new EngineWatcher(cluster, signal);
   const context = { cluster, engine, signal };

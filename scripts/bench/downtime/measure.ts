@@ -8,6 +8,7 @@ import { newestEngine } from "../../../test/e2e/support/members/engines.ts";
 import { signalMembers } from "../../../test/e2e/support/members/member-processes.ts";
 import { poll } from "../job-upgrade/engine-control.ts";
 import { type Member, pollMillis } from "./engine-watcher.ts";
+import { moveMemberToSpareNode, powerOffSpareNode, powerOnSpareNode } from "./lost-node.ts";
 import { type Pod, usualSize } from "./measured-cluster.ts";
 import { readPauses } from "./output-gap.ts";
 import { readLogLines } from "./pod-logs.ts";
@@ -48,22 +49,33 @@ export async function measureOperation(
 ): Promise<Omit<Measurement, "round" | "side" | "workload">> {
   const { side, engine, job, signal } = chain;
   if (operation === "stop-start-20-jobs") await deployMoreJobs(chain);
+  if (operation === "node-lost") await moveMemberToSpareNode(chain);
+  await using cleanup = new AsyncDisposableStack();
   const before = await waitForSteadyState(chain);
+  if (operation === "node-lost") {
+    cleanup.defer(powerOnSpareNode);
+    // The job must run on the member that has just joined.
+    await waitForRescale(Date.now(), signal);
+    await waitForSteadyState(chain);
+  }
   const run = async () => {
     const from = Date.now();
     await perform(chain, operation, before);
-    return { jobIds: await engine.waitForJobs("RUNNING"), span: { from, to: Date.now() } };
+    const result = { jobIds: await engine.waitForJobs("RUNNING"), span: { from, to: Date.now() } };
+    // The client keeps writing, because only one side's operation may last until this restart.
+    if (addsMembers.includes(operation)) await waitForRescale(from, signal);
+    return result;
   };
   const { jobIds, span, ...client } = await (stopsCluster.includes(operation) ? run() : withWritingClient(chain, run));
   const requestedAt = span.from;
-  if (addsMembers.includes(operation)) await waitForRescale(requestedAt, signal);
   await engine.waitForSnapshots(jobIds.slice(0, 1), Date.now());
   await engine.waitForState(jobIds[0] ?? "");
   const { gap, pausedMillis } = await readPauses(chain, { from: requestedAt, to: Date.now() });
   const timesLogged = (text: string) =>
     readLogLines(requestedAt).filter(({ message }) => message.includes(text)).length;
   // A killed member is restarted by Kubernetes and the engine, so neither side makes a call that would begin a step.
-  const recovery = operation === "member-killed" ? [{ at: requestedAt, begins: "recover" as const }] : [];
+  const recovery =
+    operation === "member-killed" || operation === "node-lost" ? [{ at: requestedAt, begins: "recover" as const }] : [];
   const timeline = [...recovery, ...(await side.readTimeline(requestedAt))];
   return {
     operation,
@@ -85,7 +97,8 @@ function waitForRescale(requestedAt: number, signal: AbortSignal): Promise<void>
   return pause(Math.max(joinedAt + rescaleMillis - Date.now(), rescaleRetryMillis), undefined, { signal });
 }
 
-async function perform({ cluster, side, job }: Chain, operation: Operation, before: SteadyState): Promise<void> {
+async function perform(chain: Chain, operation: Operation, before: SteadyState): Promise<void> {
+  const { cluster, side, job } = chain;
   const { members, jobIds } = before;
   const [jobId = ""] = jobIds;
   switch (operation) {
@@ -97,6 +110,8 @@ async function perform({ cluster, side, job }: Chain, operation: Operation, befo
       return side.rollOutTemplate(members);
     case "member-killed":
       return side.recover(killMember(members));
+    case "node-lost":
+      return powerOffSpareNode(chain);
     case "scale-up":
     case "scale-down":
       await cluster.edit({ replicas: operation === "scale-up" ? largerSize : usualSize });

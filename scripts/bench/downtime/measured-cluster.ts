@@ -53,6 +53,7 @@ export const plainEngine = {
     options: [
       "-Djetoperator.demote=false",
       "-Djetoperator.hold=false",
+      "-Djetoperator.promptRestart=false",
       "-Dhazelcast.jet.job.scan.period=5000",
       "-Dsun.net.inetaddr.ttl=30",
       "-Dsun.net.inetaddr.negative.ttl=10",
@@ -62,6 +63,8 @@ export const plainEngine = {
     properties: { "hazelcast.wait.seconds.before.join": "5", "hazelcast.socket.connect.timeout.seconds": "10" },
   },
 } satisfies JetClusterSpecInput;
+
+export const withPings = { network: { policy: "None", failureDetection: "Ping" } } satisfies JetClusterSpecInput;
 
 /** Creates the JetCluster, without waiting for its members. */
 export async function createCluster(

@@ -1,4 +1,5 @@
 import { median } from "../archive-results.ts";
+import type { Interval } from "../job-upgrade/gaps.ts";
 import { type Spread, seconds, spread, table } from "../job-upgrade/report.ts";
 import { type Operation, operationNames, type SideName, type WorkloadName, workloadNames } from "./settings.ts";
 import type { Step, StepTime, TimelineEvent } from "./steps.ts";
@@ -19,6 +20,8 @@ export interface Measurement {
   readonly restarts: number;
   /** The slowest write of a client. It is not measured if the cluster stops. */
   readonly clientWaitMillis?: number;
+  /** When the client waited, for comparison with the logs. */
+  readonly slowWrites?: readonly Interval[];
   /** How many full garbage collections the operator forced. */
   readonly fullCollections: number;
   readonly steps: readonly StepTime[];

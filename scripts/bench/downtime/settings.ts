@@ -12,6 +12,7 @@ export const operationNames = [
   "engine-upgrade",
   "rolling-update",
   "member-killed",
+  "node-lost",
   "scale-up",
   "scale-down",
   "job-upgrade",
