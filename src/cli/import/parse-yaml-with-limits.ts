@@ -1,4 +1,4 @@
-import { type Document, isMap, isScalar, Lexer, parseAllDocuments, visit, type YAMLMap } from "yaml";
+import { CST, type Document, isMap, isScalar, Lexer, parseAllDocuments, visit, type YAMLMap } from "yaml";
 import { UsageError } from "../errors.ts";
 import type { Input } from "../read-file-or-stdin.ts";
 import { isTree, type Tree } from "./yaml-tree.ts";
@@ -28,6 +28,7 @@ export function parseTrees(input: Input): Tree[] {
   if (text.trim() === "null") return [{}];
   checkText(text, fail);
   checkSize(text, fail);
+  checkScalars(text, fail);
   // The library's check for duplicate keys takes quadratic time, and its pretty errors would print secrets from the
   // file.
   const documents = parseAllDocuments(text, { merge: true, uniqueKeys: false, prettyErrors: false, logLevel: "error" });
@@ -76,6 +77,32 @@ function checkSize(text: string, fail: Fail): void {
     if (depth > limits.depth) fail(undefined, `more than ${limits.depth} levels are nested`);
     // An entry of a flow mapping has both a colon and a comma.
     if (values > 2 * limits.values) fail(undefined, `it has more than ${limits.values} values`);
+  }
+}
+
+/** YAML takes a special space for a letter, so `tag: 5.5.0` with one after the colon is a text instead of a key. */
+const misplacedSpace = /(^-?|:)[\u00a0\u2000-\u200b\u202f\u3000]|[\u00a0\u2000-\u200b\u202f\u3000](#|$)/;
+/** The lexer inserts these tokens, which are not part of the text. */
+const markers: readonly string[] = [CST.DOCUMENT, CST.FLOW_END, CST.SCALAR];
+
+function checkScalars(text: string, fail: Fail): void {
+  let offset = 0;
+  let previous = "";
+  let isBlock = false;
+  for (const token of new Lexer().lex(text)) {
+    if (previous === CST.SCALAR) {
+      const at = isBlock ? -1 : token.search(misplacedSpace);
+      if (at >= 0)
+        fail(offset + at, "the line has a non-breaking or other special space; use an ordinary one, or quote the text");
+      isBlock = false;
+    } else if (/^["']/.test(token) && !token.slice(1).endsWith(token.charAt(0))) {
+      fail(
+        offset,
+        "a quoted text is not closed, or continues on a line that is not indented more than its key; close or indent it",
+      );
+    } else isBlock ||= /^[|>]/.test(token);
+    if (!markers.includes(token)) offset += token.length;
+    previous = token;
   }
 }
 

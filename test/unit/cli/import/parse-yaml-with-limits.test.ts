@@ -26,6 +26,11 @@ describe("a file is read correctly", () => {
     expect(printed).toBe((await importText(sample)).printed);
   });
 
+  test("with non-breaking spaces in texts and comments", () => {
+    const text = 'a: "x:\u00a0y\n  z" # x:\u00a0y\nb: | # c\n  "x:\u00a0y\nc: x\u00a0y';
+    expect(parseText(text)).toEqual({ a: "x:\u00a0y z", b: '"x:\u00a0y\n', c: "x\u00a0y" });
+  });
+
   test("with numbers that JavaScript would print differently", () => {
     expect(parseText("a: 5.10\nb: 007\nc: 9223372036854775807\nd: 12")).toEqual({
       a: "5.10",
@@ -43,6 +48,23 @@ describe("a file is rejected with the cause", () => {
     ["in UTF-16 without a byte order mark", Buffer.from(sample, "utf16le"), /UTF-16/],
     ["indented with tabs", "hazelcast:\n\tmap: {}", /line 2: .*[Tt]abs/],
     ["indented with non-breaking spaces", "hazelcast:\n\u00a0\u00a0map: {}", /line 2: .*non-breaking/],
+    [
+      "with a non-breaking space after a colon",
+      "cluster: {memberCount: 3}\nimage:\n  tag:\u00a05.5.0",
+      /line 3: .*non-breaking/,
+    ],
+    [
+      "with one among other keys",
+      "a: |\n  b\nimage:\n  tag:\u00a05.5.0\n  pullPolicy: Always",
+      /line 4: .*non-breaking/,
+    ],
+    ["with one before a colon", "image:\n  tag\u202f: 5.5.0", /line 2: .*non-breaking/],
+    ["with one before a value", "image:\n  tag: \u00a05.5.0", /line 2: .*non-breaking/],
+    [
+      "with a quoted text that continues below its key",
+      'hazelcast:\n  javaOpts: "-Da=1\n  -Db=2"',
+      /line 2: .*not indented/,
+    ],
     ["with a duplicate key", "map: {}\nmap: {}", /line 2: .*"map" appears twice/],
     ["with two documents", `${sample}---\n${sample}`, /second YAML document/],
     ["that is empty", "# nothing\n", /empty/],
