@@ -5,6 +5,7 @@ metadata:
   name: dev
 spec:
   replicas: 1
+  jobs: {quorumRefresh: Automatic}
   backupCount: 0
   losslessRestart:
     mode: Disabled

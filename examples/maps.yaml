@@ -5,6 +5,7 @@ metadata:
   name: sessions
 spec:
   replicas: 3
+  jobs: {quorumRefresh: Automatic}
   config:
     hazelcast: # The content of a hazelcast.yaml below its root key.
       map:

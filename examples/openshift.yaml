@@ -6,6 +6,7 @@ metadata:
   name: shipments
 spec:
   replicas: 3
+  jobs: {quorumRefresh: Automatic}
   podSecurityContext:
     runAsUser: 1000680000
     runAsGroup: 1000680000

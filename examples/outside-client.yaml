@@ -7,6 +7,7 @@ metadata:
   name: quotes
 spec:
   replicas: 3
+  jobs: {quorumRefresh: Automatic}
   network:
     clients:
       - ipBlock: {cidr: 10.20.0.0/16} # The clients, or the nodes if the load balancer hides client addresses.

@@ -9,6 +9,7 @@ metadata:
   name: customers
 spec:
   replicas: 3
+  jobs: {quorumRefresh: Automatic}
   classPath:
     - name: store
       configMap: {name: store-v1} # Use a new name for each new JAR, to trigger a rolling update.

@@ -14,6 +14,7 @@ metadata:
   name: enriched
 spec:
   replicas: 3
+  jobs: {quorumRefresh: Automatic}
   version: "5.7.0" # The Hazelcast version in the image.
   image:
     repository: registry.example.com/hazelcast-with-jars

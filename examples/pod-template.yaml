@@ -5,6 +5,7 @@ metadata:
   name: connected
 spec:
   replicas: 3
+  jobs: {quorumRefresh: Automatic}
   serviceAccount:
     annotations:
       eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/connected

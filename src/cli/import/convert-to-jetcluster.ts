@@ -1,6 +1,7 @@
 import { stringify } from "yaml";
+import { versionPattern } from "../../api/common/validation-limits.ts";
 import { jetClusterKind } from "../../api/jetcluster/labels-annotations-and-names.ts";
-import { newestVersion } from "../../jetcluster/core/model/spec/engine-capabilities.ts";
+import { engineCapabilities, newestVersion } from "../../jetcluster/core/model/spec/engine-capabilities.ts";
 import type { Input } from "../read-file-or-stdin.ts";
 import { addEmbeddedFiles, addRoots, collectSources, noteConfigMapReference, type Sources } from "./collect-sources.ts";
 import { describesMembers, importChartValues } from "./convert-chart-values.ts";
@@ -78,6 +79,7 @@ function importCluster(sources: Sources, { name, version, licenseSecret }: Impor
       "is set, so anyone who can write a JetJob can run code in the members",
     );
   }
+  enableQuorumRefresh(draft);
   noteChangedDefaults(sources, draft);
   checkSpec(draft);
   noteRemainingSteps(draft);
@@ -87,6 +89,13 @@ function importCluster(sources: Sources, { name, version, licenseSecret }: Impor
   if (bytes > maxManifestBytes)
     draft.note("error", "spec", `has ${bytes} bytes; kubectl apply accepts about ${maxManifestBytes}`);
   return cluster;
+}
+
+/** Without it, a protected job that has run on five members needs all three after a scale-down. */
+function enableQuorumRefresh(draft: Draft): void {
+  const version = String(draft.get("version"));
+  if (new RegExp(versionPattern).test(version) && engineCapabilities(version, "OpenSource").jobConfigUpdate)
+    draft.set("jobs.quorumRefresh", "Automatic");
 }
 
 function importChart({ source, values }: { source: string; values: Tree }, sources: Sources, draft: Draft): void {

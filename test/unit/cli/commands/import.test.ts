@@ -21,6 +21,7 @@ describe("a hazelcast.yaml", () => {
     expect(parseSpec(result)).toEqual({
       version: "5.7.0",
       clusterName: "shop",
+      jobs: { quorumRefresh: "Automatic" },
       backupCount: 2,
       config: {
         properties: { "hazelcast.partition.count": "31", "hazelcast.jmx": "true" },
@@ -55,7 +56,11 @@ describe("a hazelcast.yaml", () => {
   });
 
   test("without a cluster name keeps the engine's default, which its clients use", async () => {
-    expect(parseSpec(await importText("hazelcast:"))).toEqual({ version: "5.7.0", clusterName: "dev" });
+    expect(parseSpec(await importText("hazelcast:"))).toEqual({
+      jobs: { quorumRefresh: "Automatic" },
+      version: "5.7.0",
+      clusterName: "dev",
+    });
   });
 
   test("is checked against the schema of the chosen version", async () => {
@@ -71,7 +76,12 @@ describe("a hazelcast.yaml", () => {
 
   test("gets spec.zoneAware for zone-aware partition groups", async () => {
     const spec = parseSpec(await importText("partition-group: {enabled: true, group-type: ZONE_AWARE}"));
-    expect(spec).toEqual({ version: "5.7.0", clusterName: "dev", zoneAware: true });
+    expect(spec).toEqual({
+      version: "5.7.0",
+      clusterName: "dev",
+      jobs: { quorumRefresh: "Automatic" },
+      zoneAware: true,
+    });
   });
 
   test.each([
