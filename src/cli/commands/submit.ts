@@ -1,6 +1,7 @@
 import { stringify } from "yaml";
 import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
+import { spec as specSchema } from "../../api/jetjob/spec.ts";
 import { describeSkippedInput } from "../../jetjob/core/status/connector-warnings.ts";
 import { printableText } from "../../terminal/escape-control-characters.ts";
 import { parseClusterName, parseDurationFlag } from "../arguments.ts";
@@ -9,7 +10,7 @@ import { UsageError } from "../errors.ts";
 import { objectTitle, readCluster } from "../fetch-clusters.ts";
 import { requireClusterAccepts } from "../submit/check-cluster.ts";
 import { followRollout } from "../submit/follow-rollout.ts";
-import { manifestOf, readSubmissions, type Submission } from "../submit/read-submissions.ts";
+import { manifestOf, readSubmissions, type Submission, withOwnState } from "../submit/read-submissions.ts";
 import { countWarnings, describeState, describeUntestedUpgrade, newWarnings } from "../submit/summarize-rollout.ts";
 import { uploadJar } from "../submit/upload-jar.ts";
 import { checkWrite, writeJetJob } from "../submit/write-jet-job.ts";
@@ -18,6 +19,11 @@ import { formatJson } from "../terminal-output-formatting.ts";
 const options = {
   name: { type: "string", value: "JETJOB", description: "name of the JetJob; default: from CREATE JOB or the file" },
   class: { type: "string", value: "CLASS", description: "main class; default: from the JAR's manifest" },
+  "deletion-policy": {
+    type: "string",
+    value: "POLICY",
+    description: "Cancel, Retain or Orphan; default: unchanged, or Cancel",
+  },
   "dry-run": { type: "boolean", description: "print the manifest, and contact no cluster" },
   "no-wait": { type: "boolean", description: "do not wait for the rollout" },
   timeout: { type: "string", value: "DURATION", description: "how long to wait for the rollout; default: 30m" },
@@ -53,15 +59,16 @@ Exits with code 1 if the revision is refused or rolled back.`,
       throw new UsageError(`invalid --output "${output}": expected yaml or json`);
     const timeoutMillis = parseDurationFlag("timeout", timeout);
     const cluster = parseClusterName(word);
-    const { submissions, notes } = await readSubmissions({ cluster, path, name, mainClass, args }, terminal);
+    const policy = parseDeletionPolicy(optionValues["deletion-policy"]);
+    const { submissions: read, notes } = await readSubmissions({ cluster, path, name, mainClass, args }, terminal);
+    const submissions = read.map((each) => ({ ...each, spec: { ...each.spec, ...policy } }));
     for (const note of notes) terminal.printError(`${printableText(note)}\n`);
     if (optionValues["dry-run"]) {
-      for (const message of submissions.flatMap(({ spec }) => describeSkippedInput(spec) ?? []))
-        terminal.printError(`Warning: InputMayBeSkipped: ${printableText(message)}\n`);
+      for (const note of submissions.flatMap(dryRunNotes)) terminal.printError(`${printableText(note)}\n`);
       const { namespace } = optionValues as { readonly namespace?: string };
       await terminal.print(
         formatObjects(
-          submissions.map((each) => manifestOf(each, namespace)),
+          submissions.map((each) => manifestOf(withOwnState(each), namespace)),
           output ?? "yaml",
         ),
       );
@@ -72,6 +79,21 @@ Exits with code 1 if the revision is refused or rolled back.`,
     return 0;
   },
 });
+
+function parseDeletionPolicy(given: string | undefined): Pick<Submission["spec"], "deletionPolicy"> {
+  if (given === undefined) return {};
+  const deletionPolicy = specSchema.shape.deletionPolicy.safeParse(given).data;
+  if (!deletionPolicy) throw new UsageError(`invalid --deletion-policy "${given}": expected Cancel, Retain or Orphan`);
+  return { deletionPolicy };
+}
+
+function dryRunNotes({ name, spec, isUpgrade }: Submission): string[] {
+  const skipped = describeSkippedInput(spec);
+  const upgrade =
+    `The JetJob ${name} keeps its state without the snapshot "${spec.startFrom?.snapshot}". ` +
+    "If that JetJob does not exist yet, export the snapshot and add spec.startFrom.";
+  return [...(skipped ? [`Warning: InputMayBeSkipped: ${skipped}`] : []), ...(isUpgrade ? [upgrade] : [])];
+}
 
 /** Checks all jobs of a file first, and then rolls them out in their order until one fails. */
 async function deploy(
@@ -94,6 +116,7 @@ async function deploy(
     if (jar) await uploadJar(session, terminal, { cluster, jetJob: name, jar });
     const warnings = await countWarnings(session, name);
     const written = await writeJetJob(session, submission, now);
+    if (written.warning) terminal.printError(`Warning: ${written.warning}\n`);
     await report(`${objectTitle(written.job)} ${written.action}\n`);
     if (optionValues["no-wait"]) {
       jobs.push(written.job);

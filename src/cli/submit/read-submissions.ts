@@ -17,7 +17,8 @@ export interface Submission {
   readonly name: string;
   /** The name that the job would have if the file ran in the SQL shell. */
   readonly sqlName?: string | undefined;
-  readonly spec: Pick<JetJobSpec, "cluster" | "jar" | "sql" | "config" | "startFrom">;
+  readonly spec: Pick<JetJobSpec, "cluster" | "jar" | "sql" | "config" | "startFrom"> &
+    Partial<Pick<JetJobSpec, "deletionPolicy">>;
   /** Set if `startFrom` names the job's own last state, which an existing JetJob keeps without it. */
   readonly isUpgrade?: true | undefined;
   readonly jar?: JarFile;
@@ -57,6 +58,12 @@ export async function readSubmissions(request: Request, terminal: Terminal): Pro
       );
   }
   return result;
+}
+
+/** Returns the submission for a JetJob that has state already. Nothing exports the snapshot of a script's `DROP JOB`. */
+export function withOwnState(submission: Submission): Submission {
+  const { startFrom: _, ...spec } = submission.spec;
+  return submission.isUpgrade ? { ...submission, spec } : submission;
 }
 
 export function manifestOf({ name, spec, mainClass }: Submission, namespace: string | undefined) {

@@ -1,10 +1,13 @@
 /** Creates the JetJob of a submission, or replaces its program and keeps the rest of its spec. */
 
+import type { V1ConfigMap } from "@kubernetes/client-node";
 import { annotation } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
-import { jetJobResource } from "../../api/jetjob/labels-annotations-and-names.ts";
+import { jetJobResource, jobChildNames } from "../../api/jetjob/labels-annotations-and-names.ts";
+import { ledgerKey, readJobLedger } from "../../jetjob/core/ledger/ledger.ts";
 import type { JsonPatchOperation } from "../../kube/client/client.ts";
-import { ApiError } from "../../kube/errors.ts";
+import { ApiError, ForbiddenError } from "../../kube/errors.ts";
+import { resources } from "../../kube/resource-types.ts";
 import { sameJson } from "../../lib/same-json.ts";
 import type { Session } from "../api-server-session.ts";
 import { Refused } from "../errors.ts";
@@ -12,11 +15,12 @@ import { objectTitle } from "../fetch-clusters.ts";
 import { editJetJob } from "../jetjob/edit-jet-job.ts";
 import { annotationPatch } from "../patch-cluster.ts";
 import { getIfExists } from "../plan/dry-run-kubectl-apply.ts";
-import { manifestOf, type Submission } from "./read-submissions.ts";
+import { manifestOf, type Submission, withOwnState } from "./read-submissions.ts";
 
 export interface WrittenJob {
   readonly job: JetJob;
   readonly action: "created" | "configured" | "restarted" | "unchanged";
+  readonly warning?: string;
 }
 
 const write = { fieldManager: "kubectl-jet", fieldValidation: "Strict" } as const;
@@ -47,7 +51,12 @@ export async function writeJetJob(session: Session, submission: Submission, now:
   const { client, namespace } = session;
   const ref = { resource: jetJobResource, namespace, name: submission.name };
   if (!(await getIfExists(client.get<JetJob>(ref)))) {
-    return { job: await client.create<JetJob>(ref, manifestOf(submission, namespace), write), action: "created" };
+    const { adopted, ...notes } = await adoptRetainedState(session, submission);
+    return {
+      job: await client.create<JetJob>(ref, manifestOf(adopted, namespace), write),
+      action: "created",
+      ...notes,
+    };
   }
   let action: WrittenJob["action"] = "unchanged";
   const { object } = await editJetJob(session, submission.name, (job) => {
@@ -59,6 +68,24 @@ export async function writeJetJob(session: Session, submission: Submission, now:
       : [...patch, ...mainClassPatch(job, submission)];
   });
   return { job: object, action };
+}
+
+/** With the default policy, the next deletion would drop the state that an earlier JetJob has retained. */
+async function adoptRetainedState(
+  { client, namespace }: Session,
+  submission: Submission,
+): Promise<{ readonly adopted: Submission; readonly warning?: string }> {
+  const ref = { resource: resources.configMaps, namespace, name: jobChildNames(submission.name).ledger };
+  try {
+    const reading = readJobLedger((await getIfExists(client.get<V1ConfigMap>(ref)))?.data?.[ledgerKey]);
+    if (reading.kind !== "ledger" || reading.ledger.retainedIn !== submission.spec.cluster)
+      return { adopted: submission };
+    return { adopted: withOwnState({ ...submission, spec: { deletionPolicy: "Retain", ...submission.spec } }) };
+  } catch (error) {
+    if (!(error instanceof ForbiddenError)) throw error;
+    const warning = `you may not get the ConfigMap ${ref.name}, so an earlier deletion policy is not kept; pass --deletion-policy`;
+    return { adopted: submission, ...(!submission.spec.deletionPolicy && { warning }) };
+  }
 }
 
 function mainClassPatch(job: JetJob, { mainClass }: Submission): JsonPatchOperation[] {
@@ -88,12 +115,13 @@ function specPatch(job: JetJob, submission: Submission): JsonPatchOperation[] {
   const wanted = {
     jar: spec.jar,
     sql: spec.sql,
+    deletionPolicy: spec.deletionPolicy ?? job.spec.deletionPolicy,
     config: spec.config ? { ...job.spec.config, ...spec.config } : job.spec.config,
     startFrom:
       (submission.isUpgrade && job.spec.upgrade.mode === "KeepState" ? undefined : spec.startFrom) ??
       job.spec.startFrom,
   };
-  return (["jar", "sql", "config", "startFrom"] as const)
+  return (["jar", "sql", "config", "startFrom", "deletionPolicy"] as const)
     .filter((field) => !sameJson(job.spec[field], wanted[field]))
     .map((field) =>
       wanted[field]

@@ -1,0 +1,59 @@
+import { afterAll, beforeEach, expect, test } from "vitest";
+import { parse } from "yaml";
+import { naming } from "../../../naming.ts";
+import { cluster } from "../cluster-fixture.ts";
+import { apiServer, sendError } from "../fake-api-server.ts";
+import { jetJob, ledgerConfigMap } from "../jetjob/job-fixture.ts";
+
+const api = await apiServer();
+afterAll(() => api.stop());
+
+const statement = "SINK INTO b SELECT * FROM a";
+const upgrade = { cluster: "orders", sql: { statement } };
+const submit = (...flags: string[]) => api.plugin("submit", "orders", "-", "--no-wait", ...flags);
+const storedSpec = () => api.objects["jetjobs"]?.[0]?.spec;
+
+beforeEach(() => {
+  Object.assign(api.objects, {
+    jetclusters: [cluster("orders", {}, { jobs: { allowJetJobs: true } })],
+    jetjobs: [],
+    configmaps: [],
+  });
+  api.instead = ({ url }, response) => Boolean(url?.includes("dryRun") && response.end("{}"));
+  api.input = `DROP JOB totals WITH SNAPSHOT s; CREATE JOB totals OPTIONS ('initialSnapshotName' = 's') AS ${statement}`;
+});
+
+test("the dry run of an upgrade does not start from a snapshot that nothing exports", async () => {
+  const { printed, errors } = await submit("--dry-run");
+  expect(parse(printed).spec).toEqual(upgrade);
+  expect(errors).toContain("spec.startFrom");
+});
+
+test("a new JetJob still needs that snapshot, instead of starting empty", async () => {
+  await submit("--deletion-policy=Retain");
+  expect(storedSpec()).toMatchObject({ startFrom: { snapshot: "s" }, deletionPolicy: "Retain" });
+});
+
+test("--deletion-policy changes an existing JetJob, and accepts only a policy", async () => {
+  api.objects["jetjobs"] = [jetJob("totals")];
+  await submit("--deletion-policy=Retain");
+  expect(await submit("--deletion-policy=keep")).toMatchObject({ code: 2, errors: naming('"keep"', "Retain") });
+  expect(storedSpec()).toMatchObject({ deletionPolicy: "Retain" });
+});
+
+test.each([
+  [[], "Retain"],
+  [["--deletion-policy=Cancel"], "Cancel"],
+])("a JetJob that takes over retained state with %j has the policy %s", async (flags, deletionPolicy) => {
+  api.objects["configmaps"] = [ledgerConfigMap(jetJob("totals"), { retainedIn: "orders" })];
+  await submit(...flags);
+  expect(storedSpec()).toEqual({ ...upgrade, deletionPolicy });
+});
+
+test("warns a user who may not look for retained state", async () => {
+  api.instead = ({ url = "" }, response) => {
+    if (url.includes("configmaps")) sendError(response, 403, "Forbidden", "forbidden");
+    return url.includes("configmaps");
+  };
+  expect(await submit()).toMatchObject({ code: 0, errors: naming("--deletion-policy") });
+});
