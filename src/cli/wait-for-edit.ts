@@ -25,9 +25,14 @@ const waitingForOperator = "Waiting for the operator.";
 
 /**
  * Validates the flags, so call it before the edit.
+ * @param warningsAbout is applied to each status during the wait, and each new warning is printed
  * @returns a function that prints the result of the edit and, with `--wait`, waits for the goal or throws Refused
  */
-export function prepareWait(call: Invocation<typeof waitOptions>, goal: Goal) {
+export function prepareWait(
+  call: Invocation<typeof waitOptions>,
+  goal: Goal,
+  warningsAbout: (cluster: JetCluster) => string[] = () => [],
+) {
   const { wait, timeout = "1h" } = call.optionValues;
   if (!wait && call.optionValues.timeout !== undefined) throw new UsageError(`--timeout=${timeout} needs --wait`);
   const limitMillis = parseDurationFlag("timeout", timeout);
@@ -36,9 +41,16 @@ export function prepareWait(call: Invocation<typeof waitOptions>, goal: Goal) {
     await printEditResult(call, edit);
     const show = createProgressPrinter(call.terminal);
     const title = objectTitle(edit.object);
+    const warned = new Set(edit.notes);
+    const warn = (cluster: JetCluster) => {
+      for (const warning of warningsAbout(cluster).filter((each) => !warned.has(each))) {
+        warned.add(warning);
+        show(warning);
+      }
+    };
     const began = performance.now();
     await poll(session, async (waitedMillis) => {
-      const pending = await describePending(session, edit.object, goal);
+      const pending = await describePending(session, edit.object, goal, warn);
       if (pending === undefined) return true;
       show(pending);
       if (Math.max(waitedMillis, performance.now() - began) < limitMillis) return undefined;
@@ -50,13 +62,19 @@ export function prepareWait(call: Invocation<typeof waitOptions>, goal: Goal) {
 }
 
 /** @returns what the object waits for, or undefined if it has reached the goal */
-async function describePending(session: Session, edited: JetCluster | JetJob, goal: Goal): Promise<string | undefined> {
+async function describePending(
+  session: Session,
+  edited: JetCluster | JetJob,
+  goal: Goal,
+  warn: (cluster: JetCluster) => void,
+): Promise<string | undefined> {
   try {
     const object = await (isJetJob(edited) ? readJetJob : readCluster)(session, edited.metadata.name);
     if (Boolean(object.spec.suspend) !== (goal === "stopped")) {
       throw new Refused(`${objectTitle(object)} has not ${goal}, because spec.suspend was changed in the meantime`);
     }
     if (object.status?.observedGeneration !== object.metadata.generation) return waitingForOperator;
+    if (!isJetJob(object)) warn(object);
     const isDone = goal === "restarted" ? await hasRestarted(session, edited, object) : hasReached(object, goal);
     return isDone ? undefined : describeWait(session, object, goal);
   } catch (error) {
@@ -72,14 +90,15 @@ function describeWait(session: Session, object: JetCluster | JetJob, goal: Goal)
   }
   const [obstacle] = isJetJob(object) ? findJetJobObstacles(object) : findObstacles(object);
   const observed = obstacle?.observed ?? ready?.message ?? waitingForOperator;
-  if (goal === "started" && !isJetJob(object) && runsWithoutSomePods(object))
-    return `The cluster runs with ${object.status?.readyMembers} members, but is not Ready: ${observed}`;
   const needsUser = findCondition(object, "Stalled")?.status === "True";
   return needsUser ? `${observed}; for the remedy: ${commandAbout(session, "why", object)}` : observed;
 }
 
-function runsWithoutSomePods(cluster: JetCluster): boolean {
-  return findCondition(cluster, "Ready")?.reason === "PodsNotReady" && (cluster.status?.readyMembers ?? 0) > 0;
+/** A cluster that lacks a pod starts on the others, and does not become Ready. */
+export function runsWithoutSomePods(cluster: JetCluster): boolean {
+  const { operation, quorum } = cluster.status ?? {};
+  const hasQuorum = quorum !== undefined && quorum.live >= quorum.needed;
+  return findCondition(cluster, "Ready")?.reason === "PodsNotReady" && !operation && hasQuorum;
 }
 
 function commandAbout(session: Session, command: string, object: JetCluster | JetJob): string {
@@ -90,7 +109,10 @@ function commandAbout(session: Session, command: string, object: JetCluster | Je
 /** @throws Refused if it never will */
 function hasReached(object: JetCluster | JetJob, goal: "stopped" | "started"): boolean {
   const isTrue = (type: string) => findCondition(object, type)?.status === "True";
-  if (!isJetJob(object)) return goal === "stopped" ? isTrue("Suspended") : isTrue("Ready") && !isTrue("Suspended");
+  if (!isJetJob(object))
+    return goal === "stopped"
+      ? isTrue("Suspended")
+      : (isTrue("Ready") || runsWithoutSomePods(object)) && !isTrue("Suspended");
   const phase = object.status?.phase;
   if (phase === "Failed")
     throw new Refused(`${objectTitle(object)} has failed: ${findCondition(object, "Ready")?.message}`);

@@ -15,12 +15,14 @@ import { formatPresentObstacles, formatSteps } from "../plan/format-steps.ts";
 import { formatJobPlan, type JobPlan, jobPlanToJson, planJetJob } from "../plan/plan-jet-job.ts";
 import { type Manifest, readManifest } from "../plan/read-manifest-file.ts";
 import { formatJson, type Terminal } from "../terminal-output-formatting.ts";
+import { type PresentObstacle, presentObstacles } from "../plan/present-obstacles.ts";
+import { sameJson } from "../../lib/same-json.ts";
 
 export const plan = defineCommand({
   name: "plan",
   description: "previews what an edited manifest would do, before you apply it",
   details: `Lists the steps that the operator would take if nothing fails: which members are removed or replaced, which jobs are
-suspended or restarted, and when clients are blocked. If the change is blocked, shows why and exits with code 3.
+suspended or restarted, and when clients are blocked. If a blocker would remain, shows it and exits with code 3.
 For a JetJob, shows whether it is deployed, upgraded, suspended or resumed, and what happens to its state.
 The API server validates the manifest in a dry run of kubectl apply. Objects of other kinds in the file are ignored.`,
   positionals: [],
@@ -62,7 +64,8 @@ The API server validates the manifest in a dry run of kubectl apply. Objects of 
         await terminal.print(formatJson({ ...(cluster && toJson(cluster)), jetJobs: jobs.map(jobPlanToJson) }));
     }
     const isClusterBlocked = cluster && (cluster.found.ends !== "Done" || cluster.found.waits.length > 0);
-    return isClusterBlocked || jobs.some(({ ahead }) => ahead.length > 0) ? 3 : 0;
+    const remains = [cluster, ...jobs].some((each) => each?.present.some((obstacle) => obstacle.remains));
+    return isClusterBlocked || remains || jobs.some(({ ahead }) => ahead.length > 0) ? 3 : 0;
   },
 });
 
@@ -100,7 +103,7 @@ interface PlanResult {
 
 interface PlanObstacles {
   /** Obstacles of the cluster in its current state. */
-  readonly present: readonly Obstacle[];
+  readonly present: readonly PresentObstacle[];
   /** Obstacles of the planned change: what the user must do while it runs, and what stops it. */
   readonly ahead: readonly Obstacle[];
 }
@@ -118,7 +121,7 @@ function obstacles(session: Session, { live, cluster, found }: PlanResult): Plan
     withAcceptCommands(session, predicted, withConnectionFlags(session, cluster, obstacle)),
   );
   return {
-    present: live ? findObstacles(live).map((obstacle) => withConnectionFlags(session, live, obstacle)) : [],
+    present: live ? presentObstacles(session, live, sameJson(live.spec, cluster.spec) && found.steps.length === 0 ? "Unchanged" : "Changed") : [],
     ahead: ahead.map((obstacle) => forUnappliedEdit("jetcluster", obstacle)),
   };
 }

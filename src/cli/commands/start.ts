@@ -1,3 +1,4 @@
+import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import { maxReplicas } from "../../api/common/validation-limits.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../api/jetcluster/labels-annotations-and-names.ts";
@@ -11,7 +12,7 @@ import { namespacedName } from "../fetch-clusters.ts";
 import { startJetJob } from "../jetjob/edit-jet-job.ts";
 import { readClusterOrJetJob } from "../jetjob/fetch-jet-jobs.ts";
 import { editCluster, pausedNotice } from "../patch-cluster.ts";
-import { prepareWait, waitOptions } from "../wait-for-edit.ts";
+import { prepareWait, runsWithoutSomePods, waitOptions } from "../wait-for-edit.ts";
 
 export const start = defineCommand({
   name: "start",
@@ -31,7 +32,7 @@ export const start = defineCommand({
   async run(call) {
     const { replicas: given } = call.optionValues;
     const replicas = given === undefined ? undefined : parseIntegerFlag("replicas", given, 1, maxReplicas);
-    const finish = prepareWait(call, "started");
+    const finish = prepareWait(call, "started", missingPodsNotice);
     const session = call.connect();
     const { job } = await readClusterOrJetJob(session, call.positionals[0] ?? "");
     if (job && given !== undefined) throw new UsageError(`--replicas=${given} applies only to a JetCluster`);
@@ -48,6 +49,13 @@ export const start = defineCommand({
     });
   },
 });
+
+function missingPodsNotice(cluster: JetCluster): string[] {
+  if (!runsWithoutSomePods(cluster)) return [];
+  return [
+    `The cluster runs with ${cluster.status?.readyMembers} members, but is not Ready. ${findCondition(cluster, "Ready")?.message}`,
+  ];
+}
 
 function startPatch(session: Session, cluster: JetCluster, replicas: number | undefined): JsonPatchOperation[] {
   const { suspend, replicas: present } = cluster.spec;

@@ -5,6 +5,11 @@ import { stopJetJob } from "../jetjob/edit-jet-job.ts";
 import { readClusterOrJetJob } from "../jetjob/fetch-jet-jobs.ts";
 import { editCluster, pausedNotice } from "../patch-cluster.ts";
 import { prepareWait, waitOptions } from "../wait-for-edit.ts";
+import { usesArchive } from "../../api/jetcluster/spec/lossless-restart.ts";
+
+/** Every edit of the spec makes the operator query the members again. */
+const ageNotice =
+  "The list of what a stop does not keep can be ten minutes old. The operator now refreshes status.notKept, and --wait prints any change.";
 
 export const stop = defineCommand({
   name: "stop",
@@ -16,7 +21,7 @@ kubectl jet start reverses the stop, even while it is in progress.`,
   examples: ["kubectl jet stop orders --wait", "kubectl jet stop jetjob/fraud"],
   accepts: { json: true, jetJobs: true },
   async run(call) {
-    const finish = prepareWait(call, "stopped");
+    const finish = prepareWait(call, "stopped", notKeptNotice);
     const session = call.connect();
     const { job } = await readClusterOrJetJob(session, call.positionals[0] ?? "");
     if (job) return finish(session, await stopJetJob(session, job));
@@ -24,6 +29,7 @@ kubectl jet start reverses the stop, even while it is in progress.`,
       spec.suspend ? [] : [{ op: "add", path: "/spec/suspend", value: true }],
     );
     const notes = [...pausedNotice(session, cluster), ...lossNotice(cluster), ...notKeptNotice(cluster)];
+    if (changed && usesArchive({ cluster })) notes.push(ageNotice);
     return finish(session, {
       object: cluster,
       changed,

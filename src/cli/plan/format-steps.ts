@@ -1,9 +1,9 @@
 import type { ForecastStep } from "../../jetcluster/core/forecast/describe-step.ts";
 import type { Forecast } from "../../jetcluster/core/forecast/predict-operator-steps.ts";
 import { printableText } from "../../terminal/escape-control-characters.ts";
-import type { Obstacle } from "../../views/blockers-and-risks.ts";
 import { paragraph } from "../format-obstacles.ts";
 import { colorize, type Terminal } from "../terminal-output-formatting.ts";
+import type { PresentObstacle } from "./present-obstacles.ts";
 
 type Reason = ForecastStep["reason"];
 
@@ -48,9 +48,13 @@ export function formatSteps(terminal: Terminal, { steps, clientsOut, notKnown }:
   ].join("");
 }
 
-export function formatPresentObstacles(terminal: Terminal, title: string, obstacles: readonly Obstacle[]): string {
-  const line = ({ check, observed }: Obstacle) =>
-    `${title}: currently waiting: ${colorize(terminal, "yellow", check)}: ${printableText(observed)}\n`;
+export function formatPresentObstacles(
+  terminal: Terminal,
+  title: string,
+  obstacles: readonly PresentObstacle[],
+): string {
+  const line = ({ check, observed, remains }: PresentObstacle) =>
+    `${title}: ${remains ? "currently waiting" : "before this change"}: ${colorize(terminal, "yellow", check)}: ${printableText(observed)}\n`;
   return obstacles.map(line).join("");
 }
 

@@ -12,7 +12,7 @@ import { type KubeObject, resources } from "../../kube/resource-types.ts";
 import { sameJson } from "../../lib/same-json.ts";
 import { printableText } from "../../terminal/escape-control-characters.ts";
 import type { Obstacle } from "../../views/blockers-and-risks.ts";
-import { findJetJobObstacles, summarizeJetJobHealth } from "../../views/jet-job-summaries.ts";
+import { summarizeJetJobHealth } from "../../views/jet-job-summaries.ts";
 import { summarizeJobPlan } from "../../views/job-plan-summary.ts";
 import { forUnappliedEdit, withConnectionFlags } from "../../views/suggested-commands.ts";
 import type { Session } from "../api-server-session.ts";
@@ -23,6 +23,7 @@ import { readClusterOf } from "../jetjob/fetch-jet-jobs.ts";
 import type { Terminal } from "../terminal-output-formatting.ts";
 import { dryRunApply, getIfExists } from "./dry-run-kubectl-apply.ts";
 import { formatPresentObstacles } from "./format-steps.ts";
+import { type PresentObstacle, presentObstacles } from "./present-obstacles.ts";
 import type { Manifest } from "./read-manifest-file.ts";
 
 export interface JobPlan {
@@ -30,7 +31,7 @@ export interface JobPlan {
   readonly job: JetJob;
   readonly found: JobForecast;
   /** Obstacles of the job in its current state. */
-  readonly present: readonly Obstacle[];
+  readonly present: readonly PresentObstacle[];
   /** What stops the planned change. */
   readonly ahead: readonly Obstacle[];
 }
@@ -61,16 +62,13 @@ export async function planJetJob(session: Session, request: JobPlanRequest): Pro
     cluster && readStatefulSet(session, cluster),
   ]);
   const found = forecastJob({ now, live, jetJob: job, ledger, cluster, statefulSet });
-  const present = live ? findJetJobObstacles(live).map((each) => withConnectionFlags(session, live, each)) : [];
+  const isUnchanged = live && sameJson(live.spec, job.spec) && restartHash(live) === restartHash(job);
+  const changesCluster = isPlanned && cluster?.metadata.generation !== cluster?.status?.observedGeneration;
+  const present = live ? presentObstacles(session, live, isUnchanged && !changesCluster ? "Unchanged" : "Changed") : [];
   if (found.blocker) return { live, job, found, present, ahead: [unappliedObstacle(session, job, found.blocker)] };
   // Only the preparation can find some refusals, and it would find them again for the same spec.
   const repeatsRefusal =
-    live &&
-    found.rollout &&
-    sameJson(live.spec, job.spec) &&
-    restartHash(live) === restartHash(job) &&
-    !isPlanned &&
-    summarizeJetJobHealth(live).level === "NeedsUser";
+    live && found.rollout && isUnchanged && !isPlanned && summarizeJetJobHealth(live).level === "NeedsUser";
   return { live, job, found, present, ahead: repeatsRefusal ? present : [] };
 }
 

@@ -52,7 +52,7 @@ export async function plannedStepReasons(cluster: TestedCluster, spec: JetCluste
   try {
     const file = join(shell.directory, "cluster.json");
     writeFileSync(file, cluster.manifest(spec));
-    const { steps } = JSON.parse(await shell.run(`kubectl jet plan -f ${file} -o json`)) as Forecast;
+    const { steps } = JSON.parse(await shell.run(`kubectl jet plan -f ${file} -o json || [ $? = 3 ]`)) as Forecast;
     return steps.map(({ reason }) => reason);
   } finally {
     shell.end();

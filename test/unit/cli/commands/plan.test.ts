@@ -15,7 +15,7 @@ import { writeLedger } from "../../../../src/jetcluster/core/ledger/ledger-annot
 import { engineCapabilities } from "../../../../src/jetcluster/core/model/spec/engine-capabilities.ts";
 import { withOperationRecord } from "../../jetcluster/core/legacy-ledger-fixture.ts";
 import { formedLedger } from "../../jetcluster/core/observation-fixture.ts";
-import { cluster } from "../cluster-fixture.ts";
+import { cluster, condition } from "../cluster-fixture.ts";
 import { type ApiServer, apiServer, sendError } from "../fake-api-server.ts";
 
 let api: ApiServer;
@@ -138,6 +138,20 @@ describe("plan", () => {
   test("has no steps if nothing changes", async () => {
     storeRunningCluster();
     expect(await planSteps({ replicas: 3 })).toEqual({ code: 0, ends: "Done", steps: [] });
+  });
+
+  test("exits with 3 beside a problem that the edit leaves", async () => {
+    storeRunningCluster().status?.conditions?.push(condition("BackedUp", "False", "LastBackupFailed"));
+    expect(await planSteps({ replicas: 5 })).toMatchObject({ code: 3, ends: "Done" });
+  });
+
+  test.each([
+    [3, 3],
+    [1, 0],
+  ])("beside a blocker, an edit from %i to 3 members exits with %i", async (replicas, code) => {
+    const blocker = { check: "NotEnoughMemory", observed: "a", needed: "b", remedy: "c", since: "2026-01-01T11:00:00Z" };
+    storeRunningCluster({ replicas }).status!.blockedBy = [blocker];
+    expect(await planSteps({ replicas: 3 })).toEqual({ code, ends: "Done", steps: [] });
   });
 
   test("removes fields that the previous manifest set, and keeps fields that others set", async () => {

@@ -70,11 +70,25 @@ test("says how to find the remedy when the restart is refused", async () => {
   expect(await restart("orders")).toMatchObject(failure("for the remedy: kubectl jet why orders"));
 });
 
-test("the wait for a start says that the cluster already runs without a pod", async () => {
-  setCluster({ readyMembers: 2, conditions: [condition("Ready", "False", "PodsNotReady")] });
-  expect(await api.plugin("start", "orders", "--wait", "--timeout=2s")).toMatchObject(
-    failure("runs with 2 members, but is not Ready"),
-  );
+test.each([
+  [2, 0, "runs with 2 members, but is not Ready"],
+  [1, 1, "has not started"],
+])("the wait for a start with %i of 3 members exits with %i", async (live, code, text) => {
+  setCluster({
+    readyMembers: live,
+    quorum: { base: 3, needed: 2, live },
+    conditions: [condition("Ready", "False", "PodsNotReady")],
+  });
+  expect(await api.plugin("start", "orders", "--wait", "--timeout=2s")).toMatchObject({
+    code,
+    errors: expect.stringContaining(text),
+  });
+});
+
+test("a stop says how old its list of losses can be, and prints the refreshed one once", async () => {
+  api.whileWaiting = () => setCluster({ observedGeneration: 4, notKept: [{ kind: "cache", name: "sessions" }] });
+  const { errors } = await api.plugin("stop", "orders", "--wait", "--timeout=5s");
+  expect(errors.match(/ten minutes old|cache sessions/g)).toEqual(["ten minutes old", "cache sessions"]);
 });
 
 test("fails when the request is removed", async () => {

@@ -203,3 +203,9 @@ test("a new value of the restart annotation is an upgrade with the state", async
   const { printed } = await plan(JSON.stringify({ ...JSON.parse(fraud({})), metadata }));
   expect(printed).toContain("revision 5, keeping its state");
 });
+
+test("a blocked job fails the plan unless the manifest changes it", async () => {
+  store(jetJob("fraud", stalledStatus("SnapshotsOverdue")));
+  await expectPlan({}, 3, /currently waiting: SnapshotsOverdue/);
+  await expectPlan(newJar, 0, /before this change: SnapshotsOverdue/);
+});

@@ -1,0 +1,37 @@
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import type { JetJob } from "../../api/jetjob/jet-job.ts";
+import {
+  findObstacles,
+  type Obstacle,
+  stalledWithoutBlocker,
+  unobservedSpecObstacles,
+} from "../../views/blockers-and-risks.ts";
+import { findJetJobObstacles } from "../../views/jet-job-summaries.ts";
+import { withConnectionFlags } from "../../views/suggested-commands.ts";
+import type { Session } from "../api-server-session.ts";
+import { isJetJob } from "../fetch-clusters.ts";
+
+export interface PresentObstacle extends Obstacle {
+  /** Whether it is expected to outlast the planned change. */
+  readonly remains: boolean;
+}
+
+/**
+ * Lists the obstacles that the object has now. The forecast of a change replaces the planner's current blockers, so that
+ * `plan` passes the edit that corrects one. It does not cover the problems that only a condition reports.
+ */
+export function presentObstacles(
+  session: Session,
+  live: JetCluster | JetJob,
+  edit: "Changed" | "Unchanged",
+): PresentObstacle[] {
+  const blockers = [
+    ...(live.status?.blockedBy ?? []),
+    ...stalledWithoutBlocker(live).map(({ reason }) => ({ check: reason })),
+  ];
+  const replaced = [...unobservedSpecObstacles(live), ...(edit === "Changed" ? blockers : [])];
+  return (isJetJob(live) ? findJetJobObstacles(live) : findObstacles(live)).map((obstacle) => ({
+    ...withConnectionFlags(session, live, obstacle),
+    remains: !replaced.some(({ check }) => check === obstacle.check),
+  }));
+}
