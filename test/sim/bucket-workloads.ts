@@ -117,3 +117,13 @@ export const bucketWorkloads: readonly Workload[] = [
     ]),
   ),
 ];
+
+/** Edits the spec at this step of a restore's stop, and ends the suspension only after the operator has reported that. */
+export function canceledRestore(step: string | undefined): Workload {
+  const isReported = ({ cluster }: World) => cluster?.status?.blockedBy?.[0]?.check === "RestoreFailed";
+  return workload(`by name: canceled at ${step}`, [
+    ...restoreByName("volume").slice(0, 1),
+    edit({ backup: { ...backup, keep: 4 } }, { when: ({ ledger }) => ledger?.operation?.step === step, pause: [0, 0] }),
+    edit({ suspend: false }, { when: isReported }),
+  ]);
+}

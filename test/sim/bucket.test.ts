@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { bucketWorkloads } from "./bucket-workloads.ts";
+import { bucketWorkloads, canceledRestore } from "./bucket-workloads.ts";
 import { Counters } from "./counters.ts";
 import { noFaults } from "./faults.ts";
 import { invariants } from "./invariants/all.ts";
@@ -23,6 +23,20 @@ describe("restores by name and from exported objects in the simulation", { timeo
       const workload = bucketWorkloads.find((each) => each.name === `export: ${name}`)!;
       const { cluster } = await runSchedule(workload, { seed: firstSeed, faults: noFaults, invariants, restMillis: 0 });
       expect(cluster?.status?.lastRestore?.skipped).toBeDefined();
+    },
+  );
+
+  test.each([undefined, "Preparing", "Quiescing"])(
+    "a restore that is canceled at the step %s stops no member",
+    async (step) => {
+      const { ledger } = await runSchedule(canceledRestore(step), {
+        seed: firstSeed,
+        faults: noFaults,
+        invariants,
+        restMillis: 0,
+      });
+      expect(ledger?.endedRestore).toBeDefined();
+      expect(ledger?.lastOperation?.kind).not.toBe("Start");
     },
   );
 

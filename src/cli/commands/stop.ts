@@ -1,11 +1,15 @@
 import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import { usesArchive } from "../../api/jetcluster/spec/lossless-restart.ts";
+import { canceledRestoreValue } from "../../jetcluster/core/model/archive/restore-request-annotation.ts";
+import { annotationPath } from "../../kube/client/annotation-json-pointer.ts";
+import type { JsonPatchOperation } from "../../kube/client/client.ts";
 import { defineCommand } from "../command-definition.ts";
 import { stopJetJob } from "../jetjob/edit-jet-job.ts";
 import { readClusterOrJetJob } from "../jetjob/fetch-jet-jobs.ts";
 import { editCluster, pausedNotice } from "../patch-cluster.ts";
 import { prepareWait, waitOptions } from "../wait-for-edit.ts";
-import { usesArchive } from "../../api/jetcluster/spec/lossless-restart.ts";
 
 /** Every edit of the spec makes the operator query the members again. */
 const ageNotice =
@@ -25,9 +29,7 @@ kubectl jet start reverses the stop, even while it is in progress.`,
     const session = call.connect();
     const { job } = await readClusterOrJetJob(session, call.positionals[0] ?? "");
     if (job) return finish(session, await stopJetJob(session, job));
-    const { cluster, changed } = await editCluster(session, call.positionals[0] ?? "", ({ spec }) =>
-      spec.suspend ? [] : [{ op: "add", path: "/spec/suspend", value: true }],
-    );
+    const { cluster, changed } = await editCluster(session, call.positionals[0] ?? "", stopPatch);
     const notes = [...pausedNotice(session, cluster), ...lossNotice(cluster), ...notKeptNotice(cluster)];
     if (changed && usesArchive({ cluster })) notes.push(ageNotice);
     return finish(session, {
@@ -38,6 +40,13 @@ kubectl jet start reverses the stop, even while it is in progress.`,
     });
   },
 });
+
+/** The request of a canceled restore would hold the stop back. */
+function stopPatch({ metadata, spec }: JetCluster): JsonPatchOperation[] {
+  const patch: JsonPatchOperation[] = spec.suspend ? [] : [{ op: "add", path: "/spec/suspend", value: true }];
+  if (canceledRestoreValue(metadata, undefined) === undefined) return patch;
+  return [...patch, { op: "remove", path: annotationPath(annotation.restore) }];
+}
 
 function lossNotice(cluster: JetCluster): string[] {
   const ready = findCondition(cluster, "LosslessReady");

@@ -5,6 +5,7 @@ import type { Ledger } from "../../../jetcluster/core/ledger/ledger.ts";
 import { readLedger } from "../../../jetcluster/core/ledger/ledger-annotation.ts";
 import { editCommand } from "../../../jetcluster/core/messages/kubectl-commands.ts";
 import {
+  canceledRestoreValue,
   currentRestoreRequest,
   fullBackupId,
   isStateOnVolumeOnly,
@@ -224,13 +225,19 @@ async function awaitSelection(context: RestoreContext, request: RestoreRequest):
   const advice = `The operator keeps trying. Run this command again to continue. While the problem persists, this cancels the restore: ${cancel}`;
   await poll(session, async (waitedMillis) => {
     const cluster = await readCluster(session, initial.metadata.name);
-    const value = requireRequest(cluster, request);
     const ledger = await fetchLedger(context);
+    const wasRunning = !initial.spec.suspend || (stopsForRestore && !ledger?.stopped);
+    if (wasRunning && cluster.spec.suspend && canceledRestoreValue(cluster.metadata, ledger) !== undefined) {
+      // Until the operator has seen the edit, it may still fulfill the request.
+      if (isObserved(cluster)) await undoStop(context, cluster);
+      followStatus(context, cluster, waitedMillis, advice);
+      return undefined;
+    }
+    const value = requireRequest(cluster, request);
     if (ledger?.accepted === value) return true;
     const { status, reason } = findCondition(cluster, "Stalled") ?? {};
     const isRefused = isObserved(cluster) && status === "True" && reason === "RestoreFailed";
     if (isRefused && ledger && !ledger.stopped && !ledger.operation && stopsForRestore) {
-      // With the request in place, the next edit of the spec would stop the cluster.
       await start(context, request);
       throw new Refused(`${describeRefusal(cluster)}. The restore is canceled, and the cluster keeps running.`);
     }
@@ -246,14 +253,28 @@ function describeRefusal({ metadata, status }: JetCluster): string {
   return needsEdit ? `${observed}; ${remedy}` : observed;
 }
 
+const startPatch = [
+  { op: "add", path: "/spec/suspend", value: false },
+  { op: "remove", path: annotationPath(annotation.restore) },
+] as const;
+
 async function start({ session, initial }: RestoreContext, request: RestoreRequest): Promise<void> {
   await editCluster(session, initial.metadata.name, (cluster) => {
     requireRequest(cluster, request);
-    return [
-      { op: "add", path: "/spec/suspend", value: false },
-      { op: "remove", path: annotationPath(annotation.restore) },
-    ];
+    return startPatch;
   });
+}
+
+/** @throws Refused unless the request has changed meanwhile */
+async function undoStop({ session }: RestoreContext, seen: JetCluster): Promise<void> {
+  const requestOf = ({ metadata }: JetCluster) => metadata.annotations?.[annotation.restore];
+  const { changed } = await editCluster(session, seen.metadata.name, (cluster) =>
+    requestOf(cluster) === requestOf(seen) ? startPatch : [],
+  );
+  if (changed)
+    throw new Refused(
+      `the spec of ${namespacedName(seen)} was changed, which cancels the restore. The cluster continues with its own state.`,
+    );
 }
 
 function awaitReady(context: RestoreContext, request: RestoreRequest): Promise<RestoreRequest> {

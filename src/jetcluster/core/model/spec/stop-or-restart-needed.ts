@@ -2,6 +2,7 @@
  * Compares the spec with the running cluster to determine whether a stop, a rolling update or a full restart is needed.
  */
 
+import { canceledRestoreValue } from "../archive/restore-request-annotation.ts";
 import type { ClusterContext } from "../cluster-context.ts";
 import type { Observation } from "../observation.ts";
 import { noPodRuns } from "../pods/find-stuck-and-non-member-pods.ts";
@@ -86,5 +87,12 @@ export function runningClusterName({ cluster, statefulSet }: Pick<Observation, "
 }
 
 export function isStopWithdrawn(context: ClusterContext): boolean {
-  return !isStopRequested(context) && !needsFullRestart(context);
+  return isStopForCanceledRestore(context) || (!isStopRequested(context) && !needsFullRestart(context));
+}
+
+/** Whether the only reason to stop is a `spec.suspend` that was set for a restore, which an edit has canceled since. */
+export function isStopForCanceledRestore(context: ClusterContext): boolean {
+  const { cluster, ledger } = context;
+  if (!cluster.spec.suspend || canceledRestoreValue(cluster.metadata, ledger) === undefined) return false;
+  return !isStopRequested({ ...context, cluster: { ...cluster, spec: { ...cluster.spec, suspend: false } } });
 }

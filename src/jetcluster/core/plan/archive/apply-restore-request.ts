@@ -5,10 +5,11 @@ import type { Archive } from "../../ledger/archive-record-schema.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { lastGoodCopy, withoutLoss } from "../../ledger/loss-record.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";
-import { editCommand } from "../../messages/kubectl-commands.ts";
+import { editCommand, patchCommand } from "../../messages/kubectl-commands.ts";
 import { earlierArchiveRecord } from "../../model/archive/build-archive-record.ts";
 import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/find-archive-job.ts";
 import {
+  canceledRestoreValue,
   currentRestoreRequest,
   fullBackupId,
   parseRestoreValue,
@@ -20,6 +21,7 @@ import type { ClusterContext, LedgerContext } from "../../model/cluster-context.
 import { observationTime } from "../../model/observation.ts";
 import { heldPods } from "../../model/pods/held-pods.ts";
 import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
+import { isStopForCanceledRestore } from "../../model/spec/stop-or-restart-needed.ts";
 import { archiveVolumeExists } from "../checks/archive/archive-volume-usable.ts";
 import { whyCopyDoesNotFit } from "../checks/archive/copy-fits-cluster.ts";
 import { resumeNextWaitingJob } from "../jobs/resume-jobs-after-member-loss.ts";
@@ -59,6 +61,7 @@ function uncheckedRequest(context: LedgerContext): RestoreRequest | undefined {
 
 /** Holds the stop back until the requested copy is known to be intact, and to fit the cluster. */
 export function checkRequestedBackup(context: LedgerContext): Step | undefined {
+  if (isStopForCanceledRestore(context)) return resumeNextWaitingJob(context) ?? blocked(restoreCanceled(context));
   const request = uncheckedRequest(context);
   if (!request) return undefined;
   const step = withVerifiedCopy(context, request, (archive, checkedRestore) => {
@@ -77,6 +80,24 @@ export function checkRequestedBackup(context: LedgerContext): Step | undefined {
     });
   });
   return step.kind === "effect" ? step : (resumeNextWaitingJob(context) ?? step);
+}
+
+/** An annotation that was left behind must not hold back the next stop. */
+export function endCanceledRestore(context: LedgerContext): Step | undefined {
+  const endedRestore = canceledRestoreValue(context.cluster.metadata, context.ledger);
+  if (endedRestore === undefined || context.cluster.spec.suspend) return undefined;
+  const ledger = { ...withNextEpoch(context.ledger), endedRestore };
+  return planEffect(context, { kind: "WriteLedger", ledger }, "the requested restore no longer applies");
+}
+
+function restoreCanceled({ cluster }: ClusterContext): Blocker {
+  return {
+    check: "RestoreFailed",
+    observed: "an edit of the spec has canceled the requested restore, so the cluster keeps running",
+    needed: "a new request, or spec.suspend set to false",
+    remedy: `run kubectl jet backup restore again, or continue with the command; to stop anyway, remove the annotation ${annotation.restore}`,
+    command: patchCommand(cluster.metadata, { suspend: false }),
+  };
 }
 
 function deleteSelectionJob(context: ClusterContext): Step | undefined {

@@ -124,11 +124,16 @@ test("only waits when it is run again during the start", async () => {
   expect(writes(api).slice(before)).toEqual([]);
 });
 
-test("leaves the cluster stopped if the spec is edited meanwhile", async () => {
-  const orders = install(api);
-  const result = await restore([() => bumpVersion(api.objects["jetclusters"]![0]!, true)], "backup-2");
+test.each([false, true])("returns to spec.suspend: %s if the spec is edited meanwhile", async (suspend) => {
+  const orders = install(api, { ...withBucket, suspend });
+  const result = await restore(
+    [() => bumpVersion(orders, true), () => setCondition(orders, "Reconciling")],
+    "backup-2",
+  );
   expect(result).toMatchObject({ code: 1, errors: naming("was changed") });
-  expect(orders.spec.suspend).toBe(true);
+  expect(orders.spec.suspend).toBe(suspend);
+  await api.plugin("stop", "orders");
+  expect(orders.metadata.annotations).toEqual({});
 });
 
 test.each([

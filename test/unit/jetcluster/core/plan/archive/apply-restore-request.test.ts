@@ -317,3 +317,29 @@ test.each<Ledger["loss"]>([
   const checked = { ...recorded, ledger: { ...recorded.ledger, checkedRestore: valueFor() } };
   expect(ledgerAfter(requested(checked))).toMatchObject({ loss, operation: { kind: "Stop" } });
 });
+
+describe("after an edit has canceled the restore", () => {
+  const checked = formedLedger(3, { checkedRestore: valueFor() });
+  const canceled = (more: Case = {}) =>
+    requested({ size: 3, ledger: checked, ...more, metadata: { generation: 2, ...more.metadata } });
+
+  test("no stop begins, and one that has begun ends", () => {
+    expect(planFor(canceled())).toMatchObject({ by: [{ check: "RestoreFailed", observed: naming("canceled") }] });
+    const stopping = ledgerAfter(requested({ size: 3, ledger: checked }))!;
+    expect(ledgerAfter(canceled({ ledger: stopping }))?.lastOperation).toMatchObject({ kind: "Stop" });
+  });
+
+  test.each<Case>([
+    { metadata: deleted },
+    { metadata: { annotations: {} } },
+    { spec: { ...spec, replicas: 0 } },
+    { pod: { 0: { isHeld: true }, 1: { isHeld: true } } },
+  ])("a stop is not held back for %j", (more) => {
+    expect(applyRule(checkRequestedBackup, observe(canceled(more)))).toBeUndefined();
+  });
+
+  test("a later stop ignores the annotation", () => {
+    const ended = ledgerAfter(canceled({ spec: { ...spec, suspend: false } }))!;
+    expect(ledgerAfter(canceled({ ledger: ended }))?.operation?.kind).toBe("Stop");
+  });
+});
