@@ -2,21 +2,28 @@ import { jetClusterResource } from "../../api/jetcluster/group-version-resource.
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { buildInitialObservation } from "../../jetcluster/core/forecast/build-initial-observation.ts";
 import { type Forecast, forecast } from "../../jetcluster/core/forecast/predict-operator-steps.ts";
+import { describeStorageClassChange } from "../../jetcluster/core/messages/storage-class-change.ts";
+import { clusterContext } from "../../jetcluster/core/model/cluster-context.ts";
+import { sameJson } from "../../lib/same-json.ts";
 import { findObstacles, type Obstacle } from "../../views/blockers-and-risks.ts";
-import { forUnappliedEdit, withAcceptCommands, withConnectionFlags } from "../../views/suggested-commands.ts";
+import {
+  createCommandRewriter,
+  forUnappliedEdit,
+  withAcceptCommands,
+  withConnectionFlags,
+} from "../../views/suggested-commands.ts";
 import type { Session } from "../api-server-session.ts";
 import { defineCommand } from "../command-definition.ts";
 import { Refused, UsageError } from "../errors.ts";
 import { namespacedName } from "../fetch-clusters.ts";
-import { formatObstacle } from "../format-obstacles.ts";
+import { formatObstacle, paragraph } from "../format-obstacles.ts";
 import { dryRunApply } from "../plan/dry-run-kubectl-apply.ts";
 import { inferOperatorSettings, readClusterObjects } from "../plan/fetch-child-objects.ts";
 import { formatPresentObstacles, formatSteps } from "../plan/format-steps.ts";
 import { formatJobPlan, type JobPlan, jobPlanToJson, planJetJob } from "../plan/plan-jet-job.ts";
+import { type PresentObstacle, presentObstacles } from "../plan/present-obstacles.ts";
 import { type Manifest, readManifest } from "../plan/read-manifest-file.ts";
 import { formatJson, type Terminal } from "../terminal-output-formatting.ts";
-import { type PresentObstacle, presentObstacles } from "../plan/present-obstacles.ts";
-import { sameJson } from "../../lib/same-json.ts";
 
 export const plan = defineCommand({
   name: "plan",
@@ -78,8 +85,11 @@ async function planCluster(
   if (live?.metadata.deletionTimestamp !== undefined)
     throw new Refused(`${namespacedName(live)} is being deleted, so an edit has no effect`);
   const objects = await readClusterObjects(session.client, cluster);
-  const found = forecast(buildInitialObservation(cluster, objects, inferOperatorSettings(live, objects), now));
-  return { live, cluster, found, ...obstacles(session, { live, cluster, found }) };
+  const observation = buildInitialObservation(cluster, objects, inferOperatorSettings(live, objects), now);
+  const classChange = describeStorageClassChange(clusterContext(observation));
+  const notes = classChange === undefined ? [] : [createCommandRewriter(session, cluster)(classChange)];
+  const result = { live, cluster, found: forecast(observation), notes };
+  return { ...result, ...obstacles(session, result) };
 }
 
 /**
@@ -99,6 +109,7 @@ interface PlanResult {
   readonly live: JetCluster | undefined;
   readonly cluster: JetCluster;
   readonly found: Forecast;
+  readonly notes: readonly string[];
 }
 
 interface PlanObstacles {
@@ -121,25 +132,31 @@ function obstacles(session: Session, { live, cluster, found }: PlanResult): Plan
     withAcceptCommands(session, predicted, withConnectionFlags(session, cluster, obstacle)),
   );
   return {
-    present: live ? presentObstacles(session, live, sameJson(live.spec, cluster.spec) && found.steps.length === 0 ? "Unchanged" : "Changed") : [],
+    present: live
+      ? presentObstacles(
+          session,
+          live,
+          sameJson(live.spec, cluster.spec) && found.steps.length === 0 ? "Unchanged" : "Changed",
+        )
+      : [],
     ahead: ahead.map((obstacle) => forUnappliedEdit("jetcluster", obstacle)),
   };
 }
 
 /** Builds the output for `-o json`. */
-function toJson({ live, cluster, found, present, ahead }: PlanResult & PlanObstacles) {
+function toJson({ live, cluster, found, notes, present, ahead }: PlanResult & PlanObstacles) {
   const { namespace, name } = cluster.metadata;
   const steps = found.steps.map(({ window, ...step }) => ({
     ...step,
     ...(window && { window: { ...window, opensAt: new Date(window.opensAt).toISOString() } }),
   }));
   const { ends, notKnown } = found;
-  return { namespace, name, exists: live !== undefined, present, ends, steps, obstacles: ahead, notKnown };
+  return { namespace, name, exists: live !== undefined, present, ends, steps, notes, obstacles: ahead, notKnown };
 }
 
 function formatPlan(
   terminal: Terminal,
-  { live, cluster, found, present, ahead }: PlanResult & PlanObstacles,
+  { live, cluster, found, notes, present, ahead }: PlanResult & PlanObstacles,
   now: number,
 ): string {
   const title = namespacedName(cluster);
@@ -147,6 +164,7 @@ function formatPlan(
     formatPresentObstacles(terminal, title, present),
     `${title}: ${formatHeadline(live, found)}\n`,
     formatSteps(terminal, found),
+    ...notes.map((note) => paragraph(terminal, "Note", note)),
     ...ahead.map((obstacle) => formatObstacle(terminal, cluster, obstacle, now)),
   ].join("");
 }

@@ -24,7 +24,6 @@ const hotRestartClassRule = {
   message: "storageClassName cannot be changed",
 };
 const archiveSizeRule = { at: "spec.losslessRestart", message: "archive.storage.size may grow but not shrink" };
-const archiveClassRule = { at: "spec.losslessRestart", message: "archive.storage.storageClassName cannot be changed" };
 const disabled = (storage: Json) => ({ losslessRestart: { mode: "Disabled", archive: { storage } } });
 const majorVersionRule = { at: "spec", message: "version cannot move between" };
 
@@ -53,10 +52,6 @@ export const rejectedTransitions: readonly RejectedTransition[] = [
   { ...hotRestartClassRule, from: hotRestart(fast), patch: storage({ storageClassName: null }) },
   { ...hotRestartClassRule, from: hotRestart(), patch: storage({ storageClassName: "fast" }) },
   { ...archiveSizeRule, from: archive({ size: "20Gi" }), patch: archive({ size: "19Gi" }) },
-  { ...archiveClassRule, from: archive(fast), patch: archive({ storageClassName: "slow" }) },
-  { ...archiveClassRule, from: archive(fast), patch: archive({ storageClassName: null }) },
-  { ...archiveClassRule, from: archive({ size: "20Gi" }), patch: archive({ storageClassName: "fast" }) },
-  { ...archiveClassRule, from: archive(fast), patch: { losslessRestart: { archive: null } } },
   { ...immutablePropertyRule(partitions), from: hotRestart(), patch: property(partitions, "31") },
   {
     ...immutablePropertyRule(partitions),
@@ -88,6 +83,10 @@ export interface AcceptedTransition {
 }
 
 export const acceptedTransitions: readonly AcceptedTransition[] = [
+  { from: archive(fast), patch: archive({ storageClassName: "slow" }) },
+  { from: archive(fast), patch: archive({ storageClassName: null }) },
+  { from: archive({ size: "20Gi" }), patch: archive({ storageClassName: "fast" }) },
+  { from: archive(fast), patch: { losslessRestart: { archive: null } } },
   { from: { version: "4.5.4" }, patch: { version: "5.7.0" } },
   { from: { version: "5.7.0" }, patch: { version: "4.5.4" } },
   { from: hotRestart(), patch: storage({ size: "11Gi" }) },

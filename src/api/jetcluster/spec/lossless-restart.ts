@@ -50,16 +50,6 @@ const archiveSizeCannotShrink = {
   message: "archive.storage.size may grow but not shrink: a volume cannot be made smaller",
   fieldPath: ".archive.storage.size",
 };
-const archiveStorageClassImmutable = {
-  rule: onlyInArchiveMode(
-    "(has(self.archive.storage.storageClassName) == has(oldSelf.archive.storage.storageClassName) " +
-      "&& (!has(self.archive.storage.storageClassName) || " +
-      "self.archive.storage.storageClassName == oldSelf.archive.storage.storageClassName))",
-  ),
-  message:
-    "archive.storage.storageClassName cannot be changed, added or removed: a volume keeps its class; create a new cluster instead",
-  fieldPath: ".archive.storage.storageClassName",
-};
 
 const archive = z
   .object({
@@ -68,7 +58,11 @@ const archive = z
         size: size(
           "Size of the archive volume. Allow `keep` + 1.5 times the size of all job state and maps, plus space for any scheduled backups.",
         ).default("20Gi"),
-        storageClassName,
+        storageClassName: objectName()
+          .describe(
+            "StorageClass of the PVC. Defaults to the Kubernetes cluster's default class. A change applies to the next PVC.",
+          )
+          .exactOptional(),
       })
       .describe("Storage for archives, in a PVC named `<cluster>-archive`.")
       .prefault({}),
@@ -176,13 +170,7 @@ export const losslessRestart = z
   })
   .meta({
     description: "How job state and data survive a stop of the whole cluster.",
-    ...rules(
-      hotRestartModeImmutable,
-      hotRestartNeedsStorage,
-      storageNeedsHotRestart,
-      archiveSizeCannotShrink,
-      archiveStorageClassImmutable,
-    ),
+    ...rules(hotRestartModeImmutable, hotRestartNeedsStorage, storageNeedsHotRestart, archiveSizeCannotShrink),
   });
 
 /** Any object that has a JetCluster in its `cluster` property. */

@@ -149,9 +149,22 @@ describe("plan", () => {
     [3, 3],
     [1, 0],
   ])("beside a blocker, an edit from %i to 3 members exits with %i", async (replicas, code) => {
-    const blocker = { check: "NotEnoughMemory", observed: "a", needed: "b", remedy: "c", since: "2026-01-01T11:00:00Z" };
+    const blocker = {
+      check: "NotEnoughMemory",
+      observed: "a",
+      needed: "b",
+      remedy: "c",
+      since: "2026-01-01T11:00:00Z",
+    };
     storeRunningCluster({ replicas }).status!.blockedBy = [blocker];
     expect(await planSteps({ replicas: 3 })).toEqual({ code, ends: "Done", steps: [] });
+  });
+
+  test("prints the steps to another StorageClass, for the same Kubernetes context", async () => {
+    storeRunningCluster();
+    const losslessRestart = { archive: { storage: { storageClassName: "fast" } } };
+    const { printed } = await plan(manifest({ replicas: 3, losslessRestart }), "--context=test");
+    expect(printed).toContain("kubectl --context=test delete pvc orders-archive -n shop");
   });
 
   test("removes fields that the previous manifest set, and keeps fields that others set", async () => {

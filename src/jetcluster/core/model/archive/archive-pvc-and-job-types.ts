@@ -19,6 +19,7 @@ export interface ArchiveFacts {
          * one.
          */
         readonly withoutClass?: boolean;
+        readonly storageClass?: string;
         readonly createdAt?: Millis | undefined;
         readonly deleting: boolean;
         readonly requested: string | undefined;

@@ -23,6 +23,7 @@ export function archiveClaimFacts(claim: V1PersistentVolumeClaim, clusterUid: st
     createdAt: toMillis(claim.metadata?.creationTimestamp),
     // The API server writes the default StorageClass into the PVC, even if the default is defined later.
     withoutClass: !claim.spec?.storageClassName && !claim.spec?.volumeName,
+    ...(claim.spec?.storageClassName && { storageClass: claim.spec.storageClassName }),
     deleting: claim.metadata?.deletionTimestamp !== undefined,
     capacity: claim.status?.capacity?.["storage"],
     requested: claim.spec?.resources?.requests?.["storage"],

@@ -3,6 +3,7 @@ import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
 import { formatDuration, formatSize } from "../../../../lib/format-numbers.ts";
 import { parseQuantity } from "../../../../lib/quantity.ts";
 import type { Archive } from "../../ledger/archive-record-schema.ts";
+import { describeStorageClassChange } from "../../messages/storage-class-change.ts";
 import type { ArchiveFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { requiredArchiveCapacity } from "../../model/archive/estimate-archive-size.ts";
 import type { StateSize } from "../../model/archive/state-size-types.ts";
@@ -21,6 +22,14 @@ const type = "LosslessReady";
  * everything. The save Job makes the final check before a stop begins.
  */
 export function archiveReady(assessment: Assessment): ConditionResult {
+  const result = assessVolume(assessment);
+  // A message that is carried over from the previous status may end with steps that are no longer safe.
+  const message = result.message.replace(/ The StorageClass \S+ applies once .*/, "");
+  const change = describeStorageClassChange(assessment.context);
+  return { ...result, message: change === undefined ? message : `${message} ${change}` };
+}
+
+function assessVolume(assessment: Assessment): ConditionResult {
   const { archive, stateSize } = assessment.context;
   const claim = archive?.claim;
   if (!claim || claim.deleting) {

@@ -316,3 +316,20 @@ test.each([
   const ledger = { ...savedAfterLoss(savedArchive), stopped };
   expect(statusAt({ size, ledger, spec: { ...archiveMode, replicas: 3 } }).archive?.generation).toBe(generation);
 });
+
+test("the steps to another StorageClass are offered only while the members hold all state", () => {
+  const losslessRestart = { archive: { storage: { storageClassName: "fast" } } };
+  const spec = { replicas: 3, losslessRestart, backup: { to: { s3: { bucket: "backups" } } } };
+  const running = { size: 3, spec, ledger: formedLedger(3), archive: { claim, work: undefined } };
+  const message = (more: Case) =>
+    statusAt({ ...running, status: statusAt(running), ...more }).conditions?.find(
+      ({ type }) => type === "LosslessReady",
+    )?.message;
+  expect(message({})).toMatch(/StorageClass fast .* backup create orders -n shop && kubectl delete pvc orders-archive/);
+  const { at } = savedArchive;
+  for (const state of [{ stopped: { lossless: true, at } }, { loss: { kind: "Total" as const, at, jobs: [] } }])
+    expect(message({ ledger: formedLedger(3, state) })).not.toContain("delete pvc");
+  expect(message({ archive: { claim: { ...claim, storageClass: "fast" }, work: undefined } })).not.toContain(
+    "StorageClass",
+  );
+});

@@ -1,0 +1,26 @@
+import { usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
+import { isLedgerIdle, isLossRecorded } from "../ledger/ledger.ts";
+import type { ClusterContext } from "../model/cluster-context.ts";
+import { isStopRequested, needsFullRestart } from "../model/spec/stop-or-restart-needed.ts";
+
+/** A PVC keeps its class, so the user has to replace it. That is safe only while the members hold all state. */
+export function describeStorageClassChange(context: ClusterContext): string | undefined {
+  const {
+    cluster: { metadata, spec },
+    ledger,
+    archive,
+  } = context;
+  const wanted = spec.losslessRestart.archive.storage.storageClassName;
+  const claim = archive?.claim;
+  if (!usesArchive(context) || !claim || claim.deleting || wanted === undefined || wanted === claim.storageClass)
+    return undefined;
+  const pending = `The StorageClass ${wanted} applies once the claim ${claim.name} is replaced`;
+  const isRunning =
+    ledger && !ledger.stopped && isLedgerIdle(ledger) && !isStopRequested(context) && !needsFullRestart(context);
+  if (!isRunning || isLossRecorded(ledger))
+    return `${pending}. Keep it until the cluster is ready, because it may hold the only good copy.`;
+  const backUp = `kubectl jet backup create ${metadata.name} -n ${metadata.namespace}`;
+  const steps = [...(spec.backup?.to ? [backUp] : []), `kubectl delete pvc ${claim.name} -n ${metadata.namespace}`];
+  const afterwards = spec.backup ? " Make a backup as soon as the new claim exists." : "";
+  return `${pending}, which deletes all copies on it.${afterwards} Only while the cluster is ready: ${steps.join(" && ")}`;
+}
