@@ -406,9 +406,6 @@ spec:
                     - rule: self.mode != 'Archive' || oldSelf.mode != 'Archive' || quantity(string(self.archive.storage.size)).compareTo(quantity(string(oldSelf.archive.storage.size))) >= 0
                       message: "archive.storage.size may grow but not shrink: a volume cannot be made smaller"
                       fieldPath: .archive.storage.size
-                    - rule: self.mode != 'Archive' || oldSelf.mode != 'Archive' || (has(self.archive.storage.storageClassName) == has(oldSelf.archive.storage.storageClassName) && (!has(self.archive.storage.storageClassName) || self.archive.storage.storageClassName == oldSelf.archive.storage.storageClassName))
-                      message: "archive.storage.storageClassName cannot be changed, added or removed: a volume keeps its class; create a new cluster instead"
-                      fieldPath: .archive.storage.storageClassName
                   properties:
                     mode:
                       type: string
@@ -486,7 +483,7 @@ spec:
                               x-kubernetes-int-or-string: true
                             storageClassName:
                               type: string
-                              description: StorageClass of the PVCs. Defaults to the Kubernetes cluster's default class. Cannot be changed after creation.
+                              description: StorageClass of the PVC. Defaults to the Kubernetes cluster's default class. A change applies to the next PVC.
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               minLength: 1
                               maxLength: 253

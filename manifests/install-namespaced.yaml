@@ -421,9 +421,6 @@ spec:
                     - rule: self.mode != 'Archive' || oldSelf.mode != 'Archive' || quantity(string(self.archive.storage.size)).compareTo(quantity(string(oldSelf.archive.storage.size))) >= 0
                       message: "archive.storage.size may grow but not shrink: a volume cannot be made smaller"
                       fieldPath: .archive.storage.size
-                    - rule: self.mode != 'Archive' || oldSelf.mode != 'Archive' || (has(self.archive.storage.storageClassName) == has(oldSelf.archive.storage.storageClassName) && (!has(self.archive.storage.storageClassName) || self.archive.storage.storageClassName == oldSelf.archive.storage.storageClassName))
-                      message: "archive.storage.storageClassName cannot be changed, added or removed: a volume keeps its class; create a new cluster instead"
-                      fieldPath: .archive.storage.storageClassName
                   properties:
                     mode:
                       type: string
@@ -501,7 +498,7 @@ spec:
                               x-kubernetes-int-or-string: true
                             storageClassName:
                               type: string
-                              description: StorageClass of the PVCs. Defaults to the Kubernetes cluster's default class. Cannot be changed after creation.
+                              description: StorageClass of the PVC. Defaults to the Kubernetes cluster's default class. A change applies to the next PVC.
                               pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                               minLength: 1
                               maxLength: 253
@@ -5576,6 +5573,14 @@ spec:
                   type: string
                   description: Hash of that revision's JAR or SQL, environment and configuration.
                   maxLength: 128
+                packages:
+                  type: array
+                  description: Java packages of the JAR's own code, whose lines `kubectl jet logs` shows.
+                  maxItems: 100
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: string
+                    maxLength: 1024
                 lastSnapshot:
                   type: object
                   description: The job's last snapshot. While the job runs, this field is refreshed every five minutes.

@@ -580,6 +580,14 @@ spec:
                   type: string
                   description: Hash of that revision's JAR or SQL, environment and configuration.
                   maxLength: 128
+                packages:
+                  type: array
+                  description: Java packages of the JAR's own code, whose lines `kubectl jet logs` shows.
+                  maxItems: 100
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: string
+                    maxLength: 1024
                 lastSnapshot:
                   type: object
                   description: The job's last snapshot. While the job runs, this field is refreshed every five minutes.

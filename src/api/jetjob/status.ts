@@ -97,6 +97,11 @@ export const status = z
     programHash: shortText()
       .describe("Hash of that revision's JAR or SQL, environment and configuration.")
       .exactOptional(),
+    packages: z
+      .array(name())
+      .max(statusLimit.jobs)
+      .meta({ ...atomic, description: "Java packages of the JAR's own code, whose lines `kubectl jet logs` shows." })
+      .exactOptional(),
     lastSnapshot: z
       .object({
         completedAt: time().describe("When the snapshot was completed."),

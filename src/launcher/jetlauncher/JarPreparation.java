@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.UUID;
 import jetlauncher.program.CompactClasses;
 import jetlauncher.program.JarResources;
+import jetlauncher.program.OwnPackages;
 import jetlauncher.program.StateShape;
 
 /** Does what the engine's client does to submit a job, except that it stages the request instead of sending it. */
@@ -62,6 +63,7 @@ final class JarPreparation {
         dag.forEach(vertex -> vertices.add(vertex.getName()));
         Report report = new Report(vertices, config.getProcessingGuarantee(), config.getSnapshotIntervalMillis());
         if (!compactClasses.isEmpty()) report.with("compactClasses", compactClasses);
+        report.with("packages", OwnPackages.of(jar.main.getDeclaringClass().getName(), jar.classPath));
         if (job.awaitedAt != null) report.with("mainEndedAt", job.awaitedAt);
         if (isInspected) report.with("shape", StateShape.of(job.definition));
         if (EngineInternals.snapshotsBeforeProcessing(config)) report.withFlag("initialSnapshot");

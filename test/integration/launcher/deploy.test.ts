@@ -35,6 +35,7 @@ describe.each(enginesToTest())("on %s", (version) => {
       guarantee: "EXACTLY_ONCE",
       snapshotIntervalMillis: 300,
       jarSha256: sha256,
+      packages: ["programs"],
     });
     expect(prepared.report.vertices).toEqual(["numbers", "filter", "zählen", "mapSink(counts)"]);
     expect(prepared.report.shape).toMatchObject({ zählen: { state: expect.any(String) } });

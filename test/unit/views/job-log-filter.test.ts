@@ -20,3 +20,20 @@ test("keeps the entries about the job with their stack traces, in a cluster of t
   const filter = createJobLogFilter(jetJob("orders"));
   expect(log.map(([, line]) => [filter(line), line])).toEqual(log);
 });
+
+test("keeps the entries of the job's own loggers", () => {
+  const log = [
+    [true, "2026-01-01 11:00:00,000 [ INFO] [hz.a.jet.cooperative.thread-0] [c.h.j.Rooms]: booked"],
+    [true, "\tat com.hotel.jobs.Rooms.book(Rooms.java:7)"],
+    [false, "2026-01-01 11:00:01,000 [ INFO] [main] [c.h.j.Jet]: [10.0.0.1]:5701 [orders] [5.7.0] started"],
+    [false, "\tat com.hotel.jobs.Rooms.book(Rooms.java:7)"],
+    [false, "2026-01-01 11:00:02,000 [ INFO] [main] [o.a.k.Consumer]: uses com.hotel.jobs.Rooms"],
+    [true, "Jan 01, 2026 11:00:03 AM com.hotel.jobs.Rooms$Booking lambda$main$1"],
+    [true, "WARNING: overbooked"],
+    [false, "Jan 01, 2026 11:00:04 AM com.hotel.other.Bills send"],
+    [false, "INFO: sent"],
+    [true, '{"level":"INFO","loggerName":"com.hotel.jobs.Rooms","message":"booked"}'],
+  ] as const;
+  const filter = createJobLogFilter(jetJob("rooms", { packages: ["com.hotel.jobs"] }));
+  expect(log.map(([, line]) => [filter(line), line])).toEqual(log);
+});

@@ -39,6 +39,8 @@ export const revisionSchema = z.object({
   pinnedImage: z.string().optional(),
   /** The line at which `main` was ended because it waits for the job. */
   mainEndedAt: z.string().optional(),
+  /** The Java packages of the JAR's own code. */
+  packages: z.array(z.string()).optional(),
   /** Set if the job can leave prepared transactions in a database or a message broker. */
   xaSink: z.literal(true).optional(),
   vertices: z.array(z.string()).optional(),
@@ -144,7 +146,7 @@ const rolloutSchema = z.object({
 
 const historyEntrySchema = z.object({
   id: z.string(),
-  revision: revisionSchema.omit({ vertices: true, shape: true }),
+  revision: revisionSchema.omit({ vertices: true, shape: true, packages: true }),
   source: z.string().optional(),
   startedFrom: z.string().optional(),
   submittedAt: z.string(),

@@ -77,7 +77,7 @@ export function owning(
   { submittedAt }: EngineJob,
   preparation?: number,
 ): Partial<JobLedger> {
-  const { vertices: _, shape: __, ...revision } = job.revision;
+  const { vertices: _, shape: __, packages: ___, ...revision } = job.revision;
   const program = ledger.programs[revision.hash];
   const entry = {
     id: job.id,

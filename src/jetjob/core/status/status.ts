@@ -82,6 +82,9 @@ function describeLedger({
     ...namedSnapshots,
     ...copies.filter((copy) => !copy.discarded && copy !== unfinished).map(({ name }) => name),
   ];
+  const packages = job?.revision.packages
+    ?.slice(0, statusLimit.jobs)
+    .map((name) => truncateText(name, statusLimit.name));
   const revisions = history.map(({ id, revision, source, startedFrom, submittedAt }) => ({
     revision: revision.number,
     jobId: id,
@@ -95,6 +98,7 @@ function describeLedger({
   return {
     ...(current && { jobId: current.id, revision: current.revision.number, programHash: current.revision.hash }),
     ...(current && { restarts: job?.restarts ?? 0 }),
+    ...(packages && { packages }),
     ...(lastError && {
       lastError: {
         ...lastError,

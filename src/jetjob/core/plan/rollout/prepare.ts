@@ -232,7 +232,7 @@ export function awaitCopyPodTermination({ name }: HelperFacts): JobStep {
 
 function preparedRevision(
   context: RolloutContext,
-  { vertices, jarSha256, guarantee, mainEndedAt, xaSink, shape = {}, initialSnapshot }: Preparation,
+  { vertices, jarSha256, guarantee, mainEndedAt, packages, xaSink, shape = {}, initialSnapshot }: Preparation,
 ): Revision {
   const { revision, preparation } = context.rollout;
   const dropped = droppedStages(context, vertices);
@@ -243,6 +243,7 @@ function preparedRevision(
     jarSha256,
     pinnedImage,
     mainEndedAt,
+    ...(packages && { packages: [...packages] }),
     xaSink,
     shape,
     initialSnapshot,

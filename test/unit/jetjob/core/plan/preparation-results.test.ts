@@ -100,3 +100,8 @@ describe("the pod with the output of main", () => {
     expect(nextStep(edit(stable, { helper: { lingers } }))).toBe(expected);
   });
 });
+
+test("the status has the packages of the running JAR", () => {
+  const running = settle(runUntil("wait WaitingForLock", created), { preparation: { packages: ["shop"] } });
+  expect(buildJobStatus(running, planJob(running)).packages).toEqual(["shop"]);
+});
