@@ -141,6 +141,7 @@ function clusterFacts(
     hasOperatorImage: settings.archiveImage !== undefined,
     olderJetJobs: others.filter((other) => age(other) < age(jetJob)).length,
     doubtfulSnapshots: Object.fromEntries(doubts),
+    backupFoundDamage: status?.lastBackupFailure?.reason === "SnapshotIncomplete",
     lacksJobClassesPatch: status?.members?.some((member) => member.lacksJobClassesPatch) === true,
     memory: status?.memory && {
       members: status.memory.members,

@@ -132,7 +132,12 @@ async function readReports(
   const { jetJob, ledger, listed, signal } = request;
   const none = { preparation: undefined, copy: undefined, statefulVertices: [] };
   const rollout = ledger?.rollout;
-  if (!ledger || !rollout) return known(none);
+  if (!ledger || !rollout) {
+    const suspect = suspectSnapshot(request, jobs);
+    const answer = suspect && (await deployer.statefulVertices(listed.target, suspect, signal));
+    const isIncomplete = answer?.known === false && answer.exception === "IncompleteSnapshot";
+    return known({ ...none, ...(isIncomplete && { isSnapshotIncomplete: true }) });
+  }
   const { target } = listed;
   const copyAttempt = needed.copy && rollout.step === "Copying" ? rollout.copy : undefined;
   const [preparation, copy] = await Promise.all([
@@ -158,6 +163,13 @@ async function readReports(
   if (vertices.known) return known({ ...reports, statefulVertices: vertices.value });
   // A damaged snapshot stays damaged, so it must not keep the planner from acting on a new `startFrom`.
   return vertices.exception === "IncompleteSnapshot" ? known({ ...reports, isSnapshotIncomplete: true }) : vertices;
+}
+
+/** The engine checks a snapshot only when it starts the job, so a backup is the first to notice damage to a suspended one. */
+function suspectSnapshot({ jetJob, cluster }: EngineRequest, jobs: readonly EngineJob[]) {
+  if (!cluster.backupFoundDamage || cluster.unavailable || !jetJob.spec.suspend) return undefined;
+  const job = jobs.find(({ status }) => status === "SUSPENDED");
+  return job?.details?.snapshot && { jobId: job.id, dataMapIndex: job.details.snapshot.dataMapIndex };
 }
 
 function listProblem({ listed, cluster }: EngineRequest, jobs: readonly EngineJob[]): string | undefined {

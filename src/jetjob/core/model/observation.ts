@@ -53,6 +53,8 @@ export interface ClusterFacts extends ClusterForJobs {
   readonly olderJetJobs: number;
   /** The IDs of the jobs with large state whose snapshots are not known to be complete. */
   readonly doubtfulSnapshots: Readonly<Record<string, "Incomplete" | "Unchecked">>;
+  /** Set while backups fail because the snapshot of some job lacks entries. */
+  readonly backupFoundDamage?: boolean;
   /** It comes from the status, so only messages may use it. */
   readonly lacksJobClassesPatch?: boolean;
   /** Absent if the members' heap use is unknown. */
@@ -92,7 +94,7 @@ export interface KnownEngine {
   readonly copy: CopyProgress | undefined;
   /** The vertices with state in the snapshot that `snapshotToCheck` names. */
   readonly statefulVertices: readonly string[];
-  /** Set if that snapshot lacks entries, in which case its vertices are unknown. */
+  /** Set if that snapshot lacks entries, so that its vertices are unknown. Without a rollout, it is about the suspended job's. */
   readonly isSnapshotIncomplete?: boolean;
   /** Set if the last job has ended, but the master has not freed its name yet. It is read only before an effect. */
   readonly isNameHeld?: boolean;

@@ -4,6 +4,7 @@ import { type JobContext, jobContext } from "../model/job-context.ts";
 import type { JobObservation } from "../model/observation.ts";
 import { requestedRevision } from "../model/requested-revision.ts";
 import { clusterAcceptsJobs, clusterAvailable, jobsMayStart } from "./checks/cluster-available.ts";
+import { suspendedSnapshotComplete } from "./checks/snapshots-complete.ts";
 import { recordStartFromDecision } from "./checks/start-from-is-new.ts";
 import { clearRejection, deleteUnusedCopy, deleteUnusedHelper } from "./clean-up.ts";
 import { planDeletion } from "./deletion.ts";
@@ -78,7 +79,7 @@ function planWithCluster(context: JobContext): JobStep {
   const isJobInUse =
     !rollout || rollout.step === "Verifying" || (rollout.step === "Preparing" && rollout.kind !== "Rollback");
   if (change && (!isJobInUse || awaitsReplacement(context, change))) return change;
-  const upkeep = suspendOrResume(context);
+  const upkeep = suspendOrResume(context) ?? reportDamage(context);
   if (upkeep?.kind === "effect") return upkeep;
   return (
     deleteUnusedCopy(context) ?? change ?? upkeep ?? reportRollback(context) ?? awaitLateVerification(context) ?? done
@@ -129,6 +130,11 @@ function reportWithoutCluster(context: JobContext): JobStep | undefined {
   const hasWork = ledger.rollout !== undefined || (wantsRevision && !jetJob.spec.suspend);
   if (hasWork || !(isAsRequested || (ledger.job?.completed && !active))) return undefined;
   return reportRollback(context) ?? awaitLateVerification(context) ?? done;
+}
+
+function reportDamage(context: JobContext): JobStep | undefined {
+  const damage = suspendedSnapshotComplete(context);
+  return damage && waitFor(damage);
 }
 
 function reportRollback({ jetJob, ledger, cluster }: JobContext): JobStep | undefined {

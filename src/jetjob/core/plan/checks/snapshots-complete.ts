@@ -53,6 +53,14 @@ export function startSnapshotComplete(context: RolloutContext): JobBlocker | und
   return snapshotDamaged(context, observed);
 }
 
+export function suspendedSnapshotComplete(context: JobContext): JobBlocker | undefined {
+  if (context.ledger.rollout || !context.engine.isSnapshotIncomplete) return undefined;
+  return snapshotDamaged(
+    context,
+    "the suspended job's snapshot is incomplete, which makes every backup and stop of the cluster fail",
+  );
+}
+
 function snapshotDamaged({ jetJob, ledger }: JobContext, observed: string): JobBlocker {
   return {
     check: "SnapshotDamaged",
@@ -60,6 +68,9 @@ function snapshotDamaged({ jetJob, ledger }: JobContext, observed: string): JobB
     needed: "an undamaged snapshot",
     remedy:
       "restore the cluster from a backup, or set spec.startFrom to one of status.snapshotCopies; the command starts the job without state",
-    command: patchJobCommand(jetJob, { startFrom: { snapshot: null, empty: true, token: String(ledger.epoch) } }),
+    command: patchJobCommand(jetJob, {
+      ...(jetJob.spec.suspend && { suspend: false }),
+      startFrom: { snapshot: null, empty: true, token: String(ledger.epoch) },
+    }),
   };
 }

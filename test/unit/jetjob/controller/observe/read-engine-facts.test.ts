@@ -8,8 +8,11 @@ import {
   readEngineFacts,
 } from "../../../../../src/jetjob/controller/observe/read-engine-facts.ts";
 import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
-import { edit, ledgerOf, unavailable } from "../../core/job-fixture.ts";
-import { canceling, copied, preparing, submitting, verifying } from "../../core/situations.ts";
+import { blockerOf, edit, ledgerOf, unavailable } from "../../core/job-fixture.ts";
+import { settle } from "../../core/run-planner.ts";
+import { canceling, copied, preparing, stable, submitting, verifying } from "../../core/situations.ts";
+
+const incomplete = { ...unknown("NoAnswer", "incomplete"), exception: "IncompleteSnapshot" };
 
 /** Reads the facts from members that respond as in the observation, and lists the requests that they receive. */
 async function read(
@@ -38,7 +41,7 @@ async function read(
     deployer: {
       preparation: respond("preparation", known(engine.preparation)),
       copy: respond("copy", known(engine.copy)),
-      statefulVertices: respond("vertices", known([])),
+      statefulVertices: respond("vertices", engine.isSnapshotIncomplete ? incomplete : known([])),
       holdsName: respond("name", holdsName),
     },
   };
@@ -106,4 +109,22 @@ test.each([
   ["only a minority is left", { connected: 1, recorded: 1, running: 1 }, "1 of 3 members are connected"],
 ])("the problem with a missing member if %s", async (_, members, problem) => {
   expect((await read(copied, "BeforeEffect", known(false), members)).facts).toMatchObject({ known: true, problem });
+});
+
+describe("the damaged snapshot of a suspended job", () => {
+  const suspended = edit(settle(stable, { spec: { suspend: true } }), { cluster: { backupFoundDamage: true } });
+  const damaged = edit(suspended, { engine: { isSnapshotIncomplete: true } });
+
+  test("is looked for only after a backup has failed, and other jobs are not blamed", async () => {
+    expect((await read(damaged, "Routine")).facts).toHaveProperty("isSnapshotIncomplete", true);
+    expect((await read(suspended, "Routine")).facts).not.toHaveProperty("isSnapshotIncomplete");
+    expect((await read(edit(damaged, { cluster: { backupFoundDamage: false } }), "Routine")).requests).toEqual([]);
+  });
+
+  test("is reported with a command that also ends the suspension", () => {
+    expect(blockerOf(damaged)).toMatchObject({
+      check: "SnapshotDamaged",
+      command: expect.stringContaining('"suspend":false'),
+    });
+  });
 });
