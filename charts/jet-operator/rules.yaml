@@ -158,7 +158,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Backups of JetCluster {{ $labels.namespace }}/{{ $labels.name }} are failing.
+          summary: Backups of JetCluster {{ $labels.namespace }}/{{ $labels.name }} are failing or overdue.
           description: >-
             The BackedUp condition has been False for an hour. Its message shows the cause and the time of the newest
             successful backup.

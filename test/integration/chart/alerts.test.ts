@@ -4,6 +4,10 @@ import { join } from "node:path";
 import { Registry } from "prom-client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { stringify } from "yaml";
+import { findCondition } from "../../../src/api/common/condition-and-blocker-entries.ts";
+import { plan } from "../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../src/jetcluster/core/status/condition-inputs.ts";
+import { buildStatus } from "../../../src/jetcluster/core/status/status.ts";
 import { createClusterMetrics } from "../../../src/jetcluster/metrics/cluster-metrics.ts";
 import { createJobMetrics } from "../../../src/jetjob/metrics/job-metrics.ts";
 import { createMetrics } from "../../../src/observability/register-shared-metrics.ts";
@@ -11,6 +15,9 @@ import { chart, helm } from "../../cluster/helm.ts";
 import { type PrometheusPrograms, prometheusPrograms } from "../../cluster/prometheus-package.ts";
 import { run } from "../../cluster/run.ts";
 import { filterByKind, parseManifests } from "../../unit/chart/manifests.ts";
+import { archiveMode } from "../../unit/jetcluster/core/archive-fixture.ts";
+import { backedUpCase, runningLedger, succeededBackups } from "../../unit/jetcluster/core/backup-fixture.ts";
+import { observe } from "../../unit/jetcluster/core/observation-fixture.ts";
 
 interface Rules {
   readonly groups: readonly { readonly rules: readonly { readonly alert: string; readonly expr: string }[] }[];
@@ -288,3 +295,23 @@ async function exportedNames(): Promise<string[]> {
   createJobMetrics(registry);
   return (await registry.getMetricsAsJSON()).map(({ name }) => name);
 }
+
+test.each([
+  ["a copy of three hours ago", "@daily", runningLedger.archive, []],
+  ["a copy of three hours ago", "@hourly", runningLedger.archive, ["JetClusterNotBackedUp"]],
+  ["no copy at all", "@hourly", undefined, ["JetClusterNotBackedUp"]],
+])("the backup alert for %s follows the schedule %s", async (_, schedule, copy, alerts) => {
+  const archive = { ...succeededBackups(), scheduledSince: Date.parse("2026-01-01T08:30Z") };
+  const scenario = {
+    archive,
+    ledger: { ...runningLedger, archive: copy },
+    spec: { ...archiveMode, replicas: 3, backup: { schedule } },
+  };
+  let status = {};
+  for (const time of ["12:00", "12:05"]) {
+    const observation = { ...observe(backedUpCase({ ...scenario, status })), now: Date.parse(`2026-01-01T${time}Z`) };
+    status = buildStatus(assess(observation, plan(observation)));
+  }
+  const backedUp = findCondition({ status }, "BackedUp")?.status;
+  await expectFiring(alerts, { [`jetcluster_condition{${orders},condition="BackedUp",status="${backedUp}"}`]: 1 });
+});
