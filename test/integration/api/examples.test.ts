@@ -1,9 +1,10 @@
 import { join } from "node:path";
+import type { V1CronJob } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parseAllDocuments, stringify } from "yaml";
 import { group } from "../../../src/api/common/api-group-and-kind-names.ts";
 import { jetClusterSpec } from "../../../src/api/jetcluster/jet-cluster.ts";
-import { jetClusterKind } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { annotation, jetClusterKind } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { jetJobKind } from "../../../src/api/jetjob/labels-annotations-and-names.ts";
 import { spec as jetJobSpec } from "../../../src/api/jetjob/spec.ts";
 import { codeBlocks, exampleManifests, read, repositoryRoot, userPages } from "../../unit/docs/pages.ts";
@@ -47,6 +48,28 @@ describe("the example", () => {
       }
     },
   );
+});
+
+test("the nightly CronJob may restart its JetJob once that has completed, and no other", async () => {
+  const file = "examples/nightly-batch.yaml";
+  const kubectl = (...args: string[]) => api.server.kubectl(["--namespace=nightly", ...args]);
+  const asCronJob = (...args: string[]) => kubectl("--as=system:serviceaccount:nightly:rerun-report", ...args);
+  await kubectl("create", "namespace", "nightly");
+  await kubectl("apply", "-f", join(repositoryRoot, file));
+  const pod = (parseManifests(read(file)).at(-1) as unknown as V1CronJob).spec?.jobTemplate.spec?.template.spec;
+  const [wait = [], rerun = []] = [pod?.initContainers?.[0]?.args, pod?.containers[0]?.args];
+  await expect.poll(() => asCronJob(...wait, "--timeout=1s").catch(String), { timeout: 30_000 }).toContain("timed out");
+  await kubectl(
+    "patch",
+    "jetjob/report",
+    "--subresource=status",
+    "--type=merge",
+    '--patch={"status":{"phase":"Completed"}}',
+  );
+  await asCronJob(...wait);
+  await asCronJob(...rerun.map((word) => word.replace("$(RUN)", "night-1")));
+  expect(await kubectl("get", "jetjob/report", "-o=yaml")).toContain(`${annotation.restartAt}: night-1`);
+  await expect(asCronJob("get", "jetjobs")).rejects.toThrow("forbidden");
 });
 
 /** API groups that appear in the documentation but require third-party CRDs. */

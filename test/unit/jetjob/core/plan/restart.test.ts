@@ -14,6 +14,12 @@ const retryFailed = settle(runUntil("wait Verifying", rolledBack, restart("1")),
 
 test.each<[string, JobObservation, Change, string[]]>([
   ["redeploys the job with its state", stable, restart("1"), ["2 from fraud.r2"]],
+  [
+    "runs a completed job again",
+    settle(restarted, { job: { status: "COMPLETED", details: undefined } }),
+    restart("2"),
+    ["3 from nothing"],
+  ],
   ["applies again with a new value", restarted, restart("2"), ["3 from fraud.r3"]],
   ["does nothing when it is removed", restarted, removal, []],
   ["is withdrawn by a removal during the preparation", runUntil("wait Preparing", stable, restart("1")), removal, []],
