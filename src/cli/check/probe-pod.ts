@@ -46,7 +46,9 @@ for address; do
 done
 wait`;
 
-const containerName = "probe";
+export const containerName = "probe";
+
+export class PullFailed extends Refused {}
 
 /** Where the pod runs, as a NetworkPolicy sees it. */
 export interface ProbeIdentity {
@@ -88,6 +90,9 @@ export function probePod({ metadata, spec }: JetCluster, members: readonly V1Pod
   };
 }
 
+/** Several items run their pods at once, and Ctrl-C must delete all of them. */
+const removals = new Set<() => Promise<unknown>>();
+
 /**
  * Creates the pod, waits for its container to end, and deletes it, also after Ctrl-C.
  * @returns the pod, and the outcome for each member's index
@@ -99,18 +104,23 @@ export async function runProbePod(session: Session, manifest: V1Pod, timeoutMill
   const ref = { ...collection, name: metadata?.name ?? "" };
   // A pod that cannot be deleted ends by itself.
   const remove = () => session.client.delete(ref, { uid: metadata?.uid }).catch(() => {});
-  const interrupt = (signal: NodeJS.Signals) => void remove().then(() => process.kill(process.pid, signal));
+  const interrupt = (signal: NodeJS.Signals) =>
+    void Promise.all([...removals].map((each) => each())).then(() => process.kill(process.pid, signal));
+  removals.add(remove);
   process.once("SIGINT", interrupt).once("SIGTERM", interrupt);
   try {
     return await poll(session, async (waitedMillis) => {
       const pod = await session.client.get<V1Pod>(ref);
       const ended = containerState(pod, containerName)?.terminated;
       if (ended?.exitCode === 0) return { pod, outcomes: parseOutcomes(ended.message ?? "") };
+      if (/^(ErrImage|ImagePull|InvalidImage)/.test(containerState(pod, containerName)?.waiting?.reason ?? ""))
+        throw new PullFailed(`The pod ${ref.name} did not start: ${describeState(pod)}`);
       if (!ended && pod.status?.phase !== "Failed" && waitedMillis < timeoutMillis) return undefined;
       throw new Refused(`The pod ${ref.name} did not finish: ${describeState(pod)}`);
     });
   } finally {
     await remove();
+    removals.delete(remove);
     process.off("SIGINT", interrupt).off("SIGTERM", interrupt);
   }
 }

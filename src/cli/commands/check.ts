@@ -6,6 +6,7 @@ import { createCommandRewriter } from "../../views/suggested-commands.ts";
 import type { Session } from "../api-server-session.ts";
 import { checkNamespace, parseDurationFlag } from "../arguments.ts";
 import { ignoreNotFound } from "../backup/helper-kubernetes-job.ts";
+import { checkArchiveImage } from "../check/check-archive-image.ts";
 import { checkMemberPort, type ProbeOptions } from "../check/check-member-port.ts";
 import { checkPings } from "../check/check-pings.ts";
 import { checkClusterItem, checkJetJobs, clusterItems, type Finding } from "../check/checklist.ts";
@@ -18,6 +19,7 @@ const itemNames = [
   "network",
   "pings",
   ...(Object.keys(clusterItems) as (keyof typeof clusterItems)[]),
+  "image",
   "jetjobs",
 ] as const;
 const colors = { Passed: "green", Failed: "red", Unknown: "yellow", Skipped: "dim" } as const;
@@ -26,7 +28,8 @@ const skipped: Finding = { result: "Skipped", message: "" };
 export const check = defineCommand({
   name: "check",
   description: "tests whether the members are protected, and goes through the production checklist",
-  details: `Tries the members' port from a short-lived pod that is not an allowed client, sends a ping from each member, and changes nothing else.
+  details: `Tries the members' port from a short-lived pod that is not an allowed client, sends a ping from each member,
+pulls the operator's image in another pod, and changes nothing else.
 The items are ${itemNames.join(", ")}.`,
   positionals: [{ name: "CLUSTER", required: true }],
   options: {
@@ -88,6 +91,7 @@ async function checkItem(
 ): Promise<Finding> {
   if (item === "network") return checkMemberPort(session, cluster, probe);
   if (item === "pings") return checkPings(session, cluster);
+  if (item === "image") return checkArchiveImage(session, cluster, probe.timeoutMillis);
   if (item !== "jetjobs") return checkClusterItem(cluster, clusterItems[item]);
   const jobs = await ignoreNotFound(session.client.list<JetJob>(jetJobResource, { namespace: session.namespace }));
   return checkJetJobs(jobs?.items.filter(({ spec }) => spec.cluster === cluster.metadata.name) ?? []);

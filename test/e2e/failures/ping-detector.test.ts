@@ -96,7 +96,7 @@ test("a member that is silent for 30 s is removed, and a protected job keeps its
 test("kubectl jet check finds out whether an egress policy blocks the pings", async () => {
   const shell = userShell(clusterHost.kubeconfigPath);
   onTestFinished(shell.end);
-  const check = () => shell.run(`kubectl jet check ${cluster.name} -n ${namespace} --skip=network || true`);
+  const check = () => shell.run(`kubectl jet check ${cluster.name} -n ${namespace} --skip=network,image || true`);
   expect(await check()).toMatch(/^pings\tPassed/m);
   const spec = { podSelector: {}, policyTypes: ["Egress"], egress: [{ ports: [{ port: port.member }] }] };
   const policies = `/apis/networking.k8s.io/v1/namespaces/${namespace}/networkpolicies`;

@@ -62,7 +62,7 @@ const plugin = (command: string) => shell.run(`kubectl jet ${command} -n ${names
 test("finds the port open while the network plugin does not enforce NetworkPolicies", async () => {
   await nodeProcesses(nodePlans[0]).stop("network-policies");
   onTestFinished(() => up({}, console.log));
-  const printed = await plugin("check payments");
+  const printed = await plugin("check payments --skip=image");
   expect(printed).toMatch(/^network\tFailed\t.*payments-0.*does not enforce the cluster's NetworkPolicy/m);
   expect(printed).toMatch(/^backups\tFailed\t.*kubectl jet backup create payments/m);
   expect(printed).toContain("exit code 3");
@@ -72,7 +72,7 @@ test("passes with enforcement, a running JetJob and a first backup, and leaves n
   await job.ready();
   expect(await plugin("backup create payments")).toContain("exit code 0");
   await cluster.waitFor("the backup", ({ status }) => status?.backupInBucket !== undefined);
-  const printed = await plugin("check payments --skip=members,zones");
+  const printed = await plugin("check payments --skip=image,members,zones");
   expect(printed).toMatch(/^network\tPassed\t.*payments-0/m);
   expect(printed).toContain("exit code 0");
   await expect

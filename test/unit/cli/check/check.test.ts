@@ -65,7 +65,7 @@ async function check(
     ];
     probe = Object.assign(api.objects["pods"]!.at(-1)!, { status: { containerStatuses } }) as V1Pod;
   };
-  const { code, printed } = await api.plugin("check", "payments", "-o=json", "--timeout=2s", ...flags);
+  const { code, printed } = await api.plugin("check", "payments", "-o=json", "--timeout=2s", "--skip=image", ...flags);
   const items: (Finding & { item: string })[] = JSON.parse(printed).items;
   const open = items.filter(({ result }) => result === "Failed" || result === "Unknown");
   expect(code).toBe(open.length === 0 ? 0 : 3);
@@ -82,7 +82,7 @@ test("the production example passes, and the manual lists the same items", async
   const documented = [...read("docs/guide/production-checklist.md").matchAll(/^\| `(\w+)` \|/gm)].map(
     ([, item]) => item,
   );
-  expect(documented).toEqual(["network", "pings", ...Object.keys(clusterItems), "jetjobs"]);
+  expect(documented).toEqual(["network", "pings", ...Object.keys(clusterItems), "image", "jetjobs"]);
 });
 
 test.each<[RegExp, Situation]>([

@@ -18,6 +18,8 @@ export const backupDirectory = `${archiveDirectory}/backups`;
  */
 const mallocThreshold = `${32 * 2 ** 20}`;
 
+type PodContext = Pick<DesiredContext, "cluster" | "archiveImage" | "archiveImagePullPolicy" | "archiveHasLegacyOwner">;
+
 /** One invocation of the archive program, which runs as one container. */
 export interface ArchiveStep {
   readonly name: string;
@@ -30,16 +32,13 @@ export interface ArchiveStep {
  * Builds a pod that runs the steps in order on the archive volume. It uses the operator's own image and has no
  * Kubernetes permissions.
  */
-export function archivePod(
-  context: DesiredContext,
-  ...steps: readonly [...ArchiveStep[], ArchiveStep]
-): V1PodTemplateSpec {
+export function archivePod(context: PodContext, ...steps: readonly [...ArchiveStep[], ArchiveStep]): V1PodTemplateSpec {
   const metadata = archivePodMetadata(context);
   const labels = { ...metadata.labels, ...storageLabels(steps.find((step) => step.storage)?.storage) };
   return { metadata: { ...metadata, labels }, spec: podSpec(context, steps) };
 }
 
-export function archivePodMetadata({ cluster }: DesiredContext): NonNullable<V1PodTemplateSpec["metadata"]> {
+export function archivePodMetadata({ cluster }: PodContext): NonNullable<V1PodTemplateSpec["metadata"]> {
   const { labels } = podAdmission(cluster.spec);
   return {
     annotations: shortLivedPodAnnotations(cluster.spec),
@@ -55,7 +54,7 @@ export function archivePodMetadata({ cluster }: DesiredContext): NonNullable<V1P
 }
 
 /** Returns the annotations of a pod that runs one task for the cluster and then ends. */
-export function shortLivedPodAnnotations(spec: DesiredContext["cluster"]["spec"]): Record<string, string> {
+export function shortLivedPodAnnotations(spec: PodContext["cluster"]["spec"]): Record<string, string> {
   return { ...withoutContainerAnnotations(podAdmission(spec).annotations), ...doNotDisruptAnnotations };
 }
 
@@ -85,7 +84,7 @@ function withoutContainerAnnotations(annotations: Readonly<Record<string, string
  * identity is then kept, because it is known to be admitted, and another user could not read its files on volumes that
  * ignore `fsGroup`, such as NFS.
  */
-function archivePodIdentity({ cluster: { spec }, archiveHasLegacyOwner }: DesiredContext): PodIdentity {
+function archivePodIdentity({ cluster: { spec }, archiveHasLegacyOwner }: PodContext): PodIdentity {
   if (!archiveHasLegacyOwner) return podAdmission(spec).identity;
   return { podSecurityContext: { ...spec.podSecurityContext }, containerSecurityContext: {} };
 }
@@ -101,7 +100,7 @@ function chooseServiceAccount(identity: PodIdentity, storage: ObjectStorage | un
 
 const servesHealth = ({ args }: ArchiveStep) => args.some((each) => each.startsWith("--health-port="));
 
-function podSpec(context: DesiredContext, steps: readonly ArchiveStep[]): V1PodSpec {
+function podSpec(context: PodContext, steps: readonly ArchiveStep[]): V1PodSpec {
   const { spec, metadata } = context.cluster;
   const storage = steps.find((step) => step.storage)?.storage;
   const identity = archivePodIdentity(context);
@@ -149,7 +148,7 @@ const readiness = {
 };
 
 /** Builds a container that runs the archive program. The caller adds the security context and the volume mounts. */
-export function archiveProgramContainer(context: DesiredContext, { name, args, storage }: ArchiveStep): V1Container {
+export function archiveProgramContainer(context: PodContext, { name, args, storage }: ArchiveStep): V1Container {
   const { archive } = context.cluster.spec.losslessRestart;
   return {
     name,
@@ -178,7 +177,7 @@ export function archiveProgramContainer(context: DesiredContext, { name, args, s
   };
 }
 
-function container(context: DesiredContext, step: ArchiveStep): V1Container {
+function container(context: PodContext, step: ArchiveStep): V1Container {
   const { storage } = step;
   return {
     ...archiveProgramContainer(context, step),
@@ -197,7 +196,7 @@ function container(context: DesiredContext, step: ArchiveStep): V1Container {
 }
 
 /** Event journals get a quarter of a short deadline, instead of the program's two minutes. */
-export function journalArguments({ cluster }: DesiredContext): string[] {
+export function journalArguments({ cluster }: PodContext): string[] {
   const millis = cluster.spec.losslessRestart.archive.deadlineSeconds * 250;
   return millis < 120_000 ? [`--journal-millis=${millis}`] : [];
 }

@@ -1,0 +1,89 @@
+/** Finds out whether the pods of a stop or a backup could pull the operator's image in the cluster's namespace. */
+
+import type { V1CronJob, V1Deployment, V1Pod, V1PodSpec } from "@kubernetes/client-node";
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { childNames, label } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import { usesArchive } from "../../api/jetcluster/spec/lossless-restart.ts";
+import { archivePod, shortLivedPodAnnotations } from "../../jetcluster/core/desired/archive/archive-pod.ts";
+import { pick, podAdmission } from "../../jetcluster/core/desired/pod/shared-scheduling-and-security.ts";
+import { belongsTo } from "../../jetcluster/core/model/pods/belongs-to-jetcluster.ts";
+import { resources } from "../../kube/resource-types.ts";
+import type { Session } from "../api-server-session.ts";
+import { ignoreNotFound } from "../backup/helper-kubernetes-job.ts";
+import { Refused } from "../errors.ts";
+import type { Finding } from "./checklist.ts";
+import { containerName, PullFailed, runProbePod } from "./probe-pod.ts";
+
+/** @throws Refused or an error of the API server if there is no certain answer */
+export async function checkArchiveImage(
+  session: Session,
+  cluster: JetCluster,
+  timeoutMillis: number,
+): Promise<Finding> {
+  if (!usesArchive({ cluster }) && !cluster.spec.jobs.allowJetJobs)
+    return { result: "Passed", message: "The cluster does not use the operator's image." };
+  const backup = await readBackupPod(session, cluster);
+  const { image, imagePullPolicy } = backup?.containers[0] ?? (await readOperatorFlags(session));
+  // The operator's node has the image already, which would hide a missing Secret.
+  const policy = imagePullPolicy === "Never" ? "Never" : "Always";
+  const stop = archivePod(
+    { cluster, archiveImage: image, archiveImagePullPolicy: policy },
+    { name: containerName, args: [] },
+  ).spec;
+  // A ServiceAccount can supply pull Secrets, and backups may have their own.
+  const pods = [stop, backup?.serviceAccountName === stop?.serviceAccountName ? undefined : backup];
+  try {
+    for (const pod of pods) if (pod) await runProbePod(session, pullingPod(cluster, pod, policy), timeoutMillis);
+    return { result: "Passed", message: `The pods of stops and backups can run ${image}.` };
+  } catch (error) {
+    if (!(error instanceof PullFailed)) throw error;
+    const remedy = "Add a pull Secret to spec.imagePullSecrets, or skip this item if every node has the image.";
+    return { result: "Failed", message: `Stops and backups cannot pull ${image}. ${remedy} ${error.message}` };
+  }
+}
+
+async function readBackupPod({ client, namespace }: Session, { metadata }: JetCluster): Promise<V1PodSpec | undefined> {
+  const ref = { resource: resources.cronJobs, namespace, name: childNames(metadata.name).backupCronJob };
+  const cronJob = await ignoreNotFound(client.get<V1CronJob>(ref));
+  return cronJob && belongsTo(metadata, cronJob) ? cronJob.spec?.jobTemplate.spec?.template.spec : undefined;
+}
+
+async function readOperatorFlags({ client }: Session) {
+  const { items } = await client.list<V1Deployment>(resources.deployments, {
+    labelSelector: "app.kubernetes.io/part-of=jet-operator",
+  });
+  const args = new Set(
+    items.flatMap(({ spec }) => spec?.template.spec?.containers.flatMap((each) => each.args ?? []) ?? []),
+  );
+  const values = (flag: string) =>
+    [...args].filter((each) => each.startsWith(flag)).map((each) => each.slice(flag.length));
+  const [image, ...others] = values("--archive-image=");
+  if (image === undefined || others.length > 0)
+    throw new Refused("The operator's image is not known. Set spec.backup, whose CronJob names it.");
+  return { image, imagePullPolicy: values("--archive-image-pull-policy=")[0] };
+}
+
+/** Without the volumes and labels of an archive pod, it does not get in the way of a backup. */
+function pullingPod({ metadata, spec }: JetCluster, template: V1PodSpec, imagePullPolicy: string): V1Pod {
+  const { volumes: _, initContainers: __, containers, ...settings } = template;
+  return {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: {
+      generateName: `${metadata.name}-check-image-`,
+      namespace: metadata.namespace,
+      labels: { ...podAdmission(spec).labels, [label.managedBy]: "kubectl-jet" },
+      annotations: shortLivedPodAnnotations(spec),
+    },
+    spec: {
+      ...settings,
+      activeDeadlineSeconds: 3_600,
+      containers: containers.slice(0, 1).map((container) => ({
+        ...pick(container, ["image", "resources", "securityContext"]),
+        name: containerName,
+        imagePullPolicy,
+        command: ["node", "--version"],
+      })),
+    },
+  };
+}

@@ -1,0 +1,49 @@
+import type { V1Pod } from "@kubernetes/client-node";
+import { expect, onTestFinished, test } from "vitest";
+import { naming } from "../../../naming.ts";
+import { install } from "../commands/backup-fixture.ts";
+import { apiServer } from "../fake-api-server.ts";
+
+/** Checks a cluster on a node that has the image, and whose registry wants a Secret or the ServiceAccount `members`. */
+async function check(spec: object, operatorArgs: readonly string[] = []) {
+  const api = await apiServer();
+  onTestFinished(() => api.stop());
+  install(api, spec);
+  const metadata = {
+    name: "jet",
+    namespace: "jet",
+    resourceVersion: "1",
+    labels: { "app.kubernetes.io/part-of": "jet-operator" },
+  };
+  api.objects["deployments"] = [{ metadata, spec: { template: { spec: { containers: [{ args: operatorArgs }] } } } }];
+  api.whileWaiting = () => {
+    const pod = api.objects["pods"]?.[0] as V1Pod;
+    const { containers, imagePullSecrets, serviceAccountName, volumes } = pod.spec!;
+    expect(volumes).toBeUndefined();
+    const starts = containers[0]?.imagePullPolicy !== "Always" || imagePullSecrets || serviceAccountName === "members";
+    const state = starts ? { terminated: { exitCode: 0 } } : { waiting: { reason: "ErrImagePull", message: "401" } };
+    Object.assign(pod, { status: { containerStatuses: [{ name: "probe", state }] } });
+  };
+  const { printed } = await api.plugin("check", "orders", "--skip=network");
+  expect(api.objects["pods"] ?? []).toEqual([]);
+  return /^image\t(.*)/m.exec(printed)?.[1];
+}
+
+test("finds a missing pull Secret although the node has the image", async () => {
+  expect(await check({ backup: {} })).toEqual(naming(/^Failed/, "spec.imagePullSecrets", "401"));
+  expect(await check({ backup: {}, imagePullSecrets: [{ name: "registry" }] })).toMatch(/^Passed/);
+});
+
+test("also tries the ServiceAccount of backups", async () => {
+  const podTemplate = { spec: { serviceAccountName: "members" } };
+  expect(await check({ podTemplate, backup: {} })).toMatch(/^Passed/);
+  expect(
+    await check({ podTemplate, backup: { to: { s3: { bucket: "backups", serviceAccountName: "uploads" } } } }),
+  ).toMatch(/^Failed/);
+});
+
+test("takes the image from the operator's Deployment if there are no backups", async () => {
+  expect(await check({}, ["--archive-image=jet:1"])).toMatch(/^Failed.*jet:1/);
+  expect(await check({}, ["--archive-image=jet:1", "--archive-image-pull-policy=Never"])).toMatch(/^Passed/);
+  expect(await check({})).toMatch(/^Unknown/);
+});
