@@ -6,6 +6,7 @@ import java.util.AbstractMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
@@ -18,6 +19,7 @@ import java.util.function.Function;
 public final class PerLoaderCache<K, V> extends AbstractMap<K, V> {
     private static final ClassLoader MEMBER_LOADER = PerLoaderCache.class.getClassLoader();
     private static final int HIT_SLOTS = 1_024;
+    private static final int MISSES_PER_REPLACEMENT = 256;
 
     private final ConcurrentHashMap<K, V> shared = new ConcurrentHashMap<>();
     /** The values refer to their class, so a map with weak keys would never release it. */
@@ -26,41 +28,42 @@ public final class PerLoaderCache<K, V> extends AbstractMap<K, V> {
     private final Map<ClassLoader, Map<K, WeakReference<V>>> namesByLoader = new ConcurrentReferenceHashMap<>();
 
     /**
-     * Answers repeated lookups as fast as the engine's own map. A garbage collection may drop any slot. A slot needs no
-     * invalidation, because the engine replaces a value only with an equivalent one.
+     * Answers repeated lookups as fast as the engine's own map. A slot needs no invalidation, because the engine replaces a
+     * value only with an equivalent one.
      */
-    private final WeakReference<?>[] hits = new WeakReference<?>[HIT_SLOTS];
+    private final Hit[] hits = new Hit[HIT_SLOTS];
 
     @Override
-    @SuppressWarnings("unchecked")
     public V get(Object key) {
-        boolean isName = key instanceof String;
-        ClassLoader loader = isName ? Thread.currentThread().getContextClassLoader() : null;
-        int hash = isName ? key.hashCode() : System.identityHashCode(key);
-        Hit hit = hitAt(hash);
-        if (hit != null && hit.key == key && hit.loader == loader) {
-            return (V) hit.value;
+        if (key instanceof String) {
+            String name = (String) key;
+            V value = hitAt(name.hashCode(), name, loaderOfThisThread());
+            return value != null ? value : getAfterMiss(key, name, loaderOfThisThread());
         }
-        // Hashing the loader is slow, so only jobs that share a type name pay for it.
-        return getAt(hit == null ? hash : ~hash ^ System.identityHashCode(loader), key, loader);
+        V value = hitAt(System.identityHashCode(key), null, key);
+        return value != null ? value : getAfterMiss(key, null, key);
     }
 
     @SuppressWarnings("unchecked")
-    private V getAt(int hash, Object key, ClassLoader loader) {
-        Hit hit = hitAt(hash);
-        if (hit != null && hit.key == key && hit.loader == loader) {
-            return (V) hit.value;
+    private V hitAt(int hash, String name, Object owner) {
+        Hit hit = hits[hash & (HIT_SLOTS - 1)];
+        return hit != null && hit.name == name && hit.owner.get() == owner ? (V) hit.get() : null;
+    }
+
+    private V getAfterMiss(Object key, String name, Object owner) {
+        // Hashing the loader is slow, so only jobs that share a type name pay for it.
+        int secondHash = 31 * key.hashCode() + System.identityHashCode(owner) + 1;
+        V value = hitAt(secondHash, name, owner);
+        if (value == null) {
+            value = find(key);
         }
-        V value = find(key);
-        if (hit == null && value != null) {
-            hits[hash & (HIT_SLOTS - 1)] = new WeakReference<>(new Hit(key, loader, value));
+        // Occasional replacement evicts the entries of ended jobs, without constant writes by jobs that share a slot.
+        if (value != null && ThreadLocalRandom.current().nextInt(MISSES_PER_REPLACEMENT) == 0) {
+            Hit hit = new Hit(name, owner, value);
+            hits[key.hashCode() & (HIT_SLOTS - 1)] = hit;
+            hits[secondHash & (HIT_SLOTS - 1)] = hit;
         }
         return value;
-    }
-
-    private Hit hitAt(int hash) {
-        WeakReference<?> reference = hits[hash & (HIT_SLOTS - 1)];
-        return reference == null ? null : (Hit) reference.get();
     }
 
     private V find(Object key) {
@@ -121,20 +124,23 @@ public final class PerLoaderCache<K, V> extends AbstractMap<K, V> {
     }
 
     private Map<K, WeakReference<V>> namesOfThisThread() {
-        ClassLoader loader = Thread.currentThread().getContextClassLoader();
-        return namesByLoader.computeIfAbsent(
-                loader == null ? MEMBER_LOADER : loader, first -> new ConcurrentHashMap<>());
+        return namesByLoader.computeIfAbsent(loaderOfThisThread(), first -> new ConcurrentHashMap<>());
     }
 
-    private static final class Hit {
-        final Object key;
-        final ClassLoader loader;
-        final Object value;
+    private static ClassLoader loaderOfThisThread() {
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
+        return loader == null ? MEMBER_LOADER : loader;
+    }
 
-        Hit(Object key, ClassLoader loader, Object value) {
-            this.key = key;
-            this.loader = loader;
-            this.value = value;
+    /** The value for a type name and the loader that owns it, or for a class, which is then the owner and has no name. */
+    private static final class Hit extends WeakReference<Object> {
+        final String name;
+        final WeakReference<Object> owner;
+
+        Hit(String name, Object owner, Object value) {
+            super(value);
+            this.name = name;
+            this.owner = new WeakReference<>(owner);
         }
     }
 
