@@ -179,3 +179,18 @@ describe("a journal that takes 110 seconds to copy", () => {
       expect(world.ledger?.archive?.dropped).toEqual(graceSeconds < 660 ? [journalName] : undefined);
   });
 });
+
+test("a rolling update that gave way to the save for deleted pods continues if that save fails", async () => {
+  const world = await runningCluster({});
+  world.archiveTruth.volume!.disk.full = true;
+  edit({ jvm: { heapPercent: 50 } }).act(world);
+  while (!world.ledger?.changing) await world.timeline.advance(1);
+  killOperator(world);
+  deletePods(world, world.pods.slice(0, 2));
+  await world.timeline.advance(100);
+  world.startOperator();
+  await until(world, ({ ledger }) => ledger?.lastOperation?.kind === "Roll");
+  expect(world.ledger?.lastOperation?.result).toBe("Abandoned");
+  await until(world, ({ cluster }) => cluster?.status?.updatedMembers === 3);
+  expect(world.cluster?.status?.updatedMembers).toBe(3);
+});

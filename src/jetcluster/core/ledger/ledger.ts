@@ -187,7 +187,7 @@ export const ledgerSchema = z.object({
   /** When the lock was last released. A backup that began earlier may lack the job that was being replaced. */
   jobLockReleasedAt: z.string().optional(),
   changing: membershipChangeSchema.optional(),
-  /** A loss or an absent pod ended a rolling update, so pods may still have the old template. */
+  /** A loss, an absent pod or a stop ended a rolling update, so pods may still have the old template. */
   rolloutInterrupted: z.literal(true).optional(),
   operation: operationSchema.optional(),
   lastOperation: finishedOperationSchema.optional(),

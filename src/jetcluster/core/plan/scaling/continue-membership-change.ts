@@ -5,6 +5,7 @@ import type { LedgerContext } from "../../model/cluster-context.ts";
 import { observationTime } from "../../model/observation.ts";
 import { nextWindow } from "../../model/spec/maintenance-windows.ts";
 import { recordPendingSuspensions } from "../archive/skip-stuck-jobs-in-save.ts";
+import { outdatedPods } from "../checks/choose-next-outdated-pod.ts";
 import { healthy, isHealthy } from "../checks/cluster-health.ts";
 import { markersCounted } from "../checks/unacknowledged-data-loss.ts";
 import { isHanging } from "../jobs/handle-blocked-jobs.ts";
@@ -49,7 +50,8 @@ function removeSurplusMember(context: LedgerContext, { to }: MembershipChange): 
   return targetSize < size ? scaleDown(context, targetSize) : undefined;
 }
 
-function finishMembershipChange(context: LedgerContext, { suspended, rollout, loss }: MembershipChange): Step {
+function finishMembershipChange(context: LedgerContext, changing: MembershipChange): Step {
+  const { suspended, rollout } = changing;
   const { ledger } = context;
   const blocker = healthy(context) ?? markersCounted(context);
   if (blocker) return waitOrBlocked(blocker);
@@ -58,10 +60,13 @@ function finishMembershipChange(context: LedgerContext, { suspended, rollout, lo
     refreshQuorumsAfterScaleDown(context) ??
     (suspended && (refreshNextQuorum(context, size) ?? resumeNextJob(context, (job) => isHanging(context, job))));
   if (jobs) return jobs;
+  // The stop may still be aborted, and the update must then continue.
+  const givesWay = rollout && isRolloutAbandoned(context) && outdatedPods(context).length > 0;
+  const loss = changing.loss ?? (givesWay ? "the whole cluster is about to stop" : undefined);
   // `quorumBase` decreases only now, at the end of the change, when one safe view of exactly these members has been
   // observed.
   const next = finishOperation(
-    recordPendingSuspensions(context, { jobs: suspended ?? [], from: size }),
+    { ...recordPendingSuspensions(context, { jobs: suspended ?? [], from: size }), changing: { ...changing, loss } },
     size,
     observationTime(context),
   );
