@@ -35,6 +35,7 @@ const contentOf = (volume: ArchiveVolume | undefined) =>
   });
 
 interface Export {
+  readonly at: number;
   readonly objects: readonly (readonly [Resource, StoredObject])[];
   readonly snapshot: ReturnType<typeof contentOf>;
   readonly ledger: World["ledger"];
@@ -47,7 +48,12 @@ export const exportObjects = (when: UserAction["when"]) =>
     const objects = exportedResources.flatMap((resource) =>
       world.api.list(resource).map((object) => [resource, object] as const),
     );
-    exportOf.set(world, { objects, snapshot: contentOf(world.archiveTruth.volume), ledger: world.ledger });
+    exportOf.set(world, {
+      at: world.timeline.now,
+      objects,
+      snapshot: contentOf(world.archiveTruth.volume),
+      ledger: world.ledger,
+    });
   });
 
 export const hasUploadedSinceExport = (world: World) => {
@@ -82,7 +88,7 @@ export const replaceWithExport = ({ volume, objects }: ImportOptions, when: User
       restored.backups.generations = content.backups;
     }
     world.archiveTruth.imported(exported.ledger);
-    world.backupTruth.imported();
+    world.backupTruth.imported(exported.at);
     world.startOperator();
   });
 

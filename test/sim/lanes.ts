@@ -149,6 +149,6 @@ function faultsForMutant({ faults }: Mutant, seed: number): Faults {
   return seed === 1 ? noFaults : randomHalfOfFaults(createRandom(seed * 31 + 7));
 }
 
-function mutationOptions({ plan, client, program, agent }: Mutant) {
+export function mutationOptions({ plan, client, program, agent }: Mutant) {
   return { ...(plan && { plan }), ...(client && { client }), ...(program && { program }), ...(agent && { agent }) };
 }

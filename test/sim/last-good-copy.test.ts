@@ -1,8 +1,11 @@
 /** A save with a deadline goes ahead after a loss. These workloads check that the copy from before the loss outlives it. */
 
 import { expect, test } from "vitest";
+import { archiveMutants } from "./archive-mutants.ts";
+import { backupMutants } from "./backup-mutants.ts";
 import { Counters } from "./counters.ts";
-import { crashLane, faultFreeLane } from "./lanes.ts";
+import { historyLane } from "./histories.ts";
+import { crashLane, faultFreeLane, mutationOptions } from "./lanes.ts";
 import { lossWorkloads } from "./loss-workloads.ts";
 import { expectLaneToPass } from "./report.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
@@ -19,4 +22,18 @@ test("tolerates an operator crash at any write between a loss and its restore", 
   await expectLaneToPass(new Counters(), "crashes after a loss", () =>
     crashLane(firstSeed, lossWorkloads.slice(0, 1), 1, isFullRun ? 1 : 29),
   );
+});
+
+test("random histories keep the last good copy", { timeout: testTimeoutMillis }, async () => {
+  await expectLaneToPass(new Counters(), "histories", () => historyLane(firstSeed, isFullRun ? 300 : 6));
+});
+
+test.each([
+  "a save for deleted pods forgets the copy from before the loss",
+  "the exported ledger of a running cluster decides which copy is restored",
+])("random histories find that %s", { timeout: testTimeoutMillis }, async (name) => {
+  const mutant = [...archiveMutants, ...backupMutants].find((each) => each.name === name)!;
+  const { failures } = await historyLane(1, 60, mutationOptions(mutant));
+  expect(failures.map(({ world }) => world.violation?.invariant)).toEqual([mutant.caughtBy]);
+  expect((await historyLane(failures[0]!.seed, 1)).failures).toHaveLength(0);
 });

@@ -1,7 +1,7 @@
 import type { V1CronJob } from "@kubernetes/client-node";
 import { jetClusterResource } from "../../src/api/jetcluster/group-version-resource.ts";
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
-import { childNames } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { childNames, label, managedBy } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { jobLabel } from "../../src/api/jetjob/labels-annotations-and-names.ts";
 import type { TerminationClient } from "../../src/engine/instruct-terminating-member.ts";
 import type { EngineJobs, PooledJobsClient } from "../../src/engine/jobs/client.ts";
@@ -336,7 +336,9 @@ function createSimChildren(client: KubeClient, caches: Caches): Children {
           uid,
           controller: true,
         };
-        const desired = { metadata: { name, ownerReferences: [owner] }, spec } as V1CronJob;
+        // An imported child has no owner, and is recognized by these labels.
+        const labels = { [label.managedBy]: managedBy, [label.cluster]: cluster };
+        const desired = { metadata: { name, labels, ownerReferences: [owner] }, spec } as V1CronJob;
         const body = cached && resource === resources.cronJobs ? withResumePrecondition(desired, cached) : desired;
         const ref = { resource, namespace, name };
         const done = await writes.attempt({ object: `${resource.kind}/${name}` }, () =>

@@ -15,7 +15,6 @@ export function followStatusRemedies(world: World): void {
     lastStep?.kind === "blocked" ? lastStep.by.find(({ check }) => check === checkName) : undefined;
   const lost = findBlocker("StatePartlyLost");
   if (lost && world.ledger?.archive) acceptArchive(world);
-  else if (lost && world.ledger?.partLost?.duringChange) acceptLoss().act(world);
   else if (lost) cancelJobAndAcceptLoss(world, /job (\S+) is not whole/.exec(lost.observed)?.[1]);
   const healthy = world.cluster?.status?.conditions?.find(({ type }) => type === "JobsHealthy");
   const hanging = podToDelete(healthy?.message);
@@ -31,10 +30,10 @@ export function followStatusRemedies(world: World): void {
 }
 
 /**
- * Cancels the job that prevents a new archive and accepts the loss. This is used when there is no archive to restore.
+ * Cancels any job that prevents a new archive and accepts the loss. This is used when there is no archive to restore.
  */
 function cancelJobAndAcceptLoss(world: World, job: string | undefined): void {
-  if (job === undefined) return;
+  if (job === undefined) return acceptLoss().act(world);
   world.note(`person cancels ${job}, as status says`);
   world.counters.add("person: cancels a job that no archive can have");
   for (const { jobs } of world.engine.subclusters) jobs.forget(job);

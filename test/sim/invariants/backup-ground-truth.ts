@@ -45,6 +45,7 @@ export class BackupTruth {
   /** The backups that only the user may choose: those that a restore has discarded, and those of a second writer. */
   readonly unwanted = new Set<string>();
   wasImported = false;
+  readonly #importTimes: number[] = [];
   readonly #disturbed = new Set<string>();
   /** The backups that began during or just before an operation, or during a loss. */
   readonly #overlapping = new Set<string>();
@@ -161,6 +162,10 @@ export class BackupTruth {
 
   #discardNewerThan(chosen = ""): void {
     const { since = Number.POSITIVE_INFINITY } = this.tellOf(chosen) ?? {};
+    this.#discardAfter(since);
+  }
+
+  #discardAfter(since: number): void {
     for (const { nonce } of this.#reported.filter((each) => each.since > since)) {
       this.unwanted.add(nonce);
       this.destroyed(nonce);
@@ -168,13 +173,17 @@ export class BackupTruth {
   }
 
   /** The namespace was replaced with an export, so only the copies on its volume and in a working bucket remain. */
-  imported(): void {
+  imported(exportedAt: number): void {
     const { archiveTruth, bucket } = this.#world;
     const remaining = [
       ...(archiveTruth.volume?.backups.good ?? []),
       ...(bucket.refuses || bucket.lacksSecret ? [] : bucket.backups),
     ];
     this.wasImported = true;
+    // An earlier import of the same export may have been a drill, so it counts as a second writer.
+    const branchedAt = this.#importTimes.find((at) => at >= exportedAt) ?? Number.POSITIVE_INFINITY;
+    this.#discardAfter(branchedAt);
+    this.#importTimes.push(this.#world.timeline.now);
     for (const { nonce } of this.#reported)
       if (!remaining.some((each) => each.nonce === nonce && !each.decayed)) this.destroyed(nonce);
   }

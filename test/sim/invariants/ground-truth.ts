@@ -222,7 +222,10 @@ export class GroundTruth {
       return;
     for (const { uuid } of joined) if (!this.joinedAt.has(uuid)) this.joinedAt.set(uuid, this.#world.timeline.now);
     for (const member of this.#alive) {
-      if (!joined.includes(member) && !this.#removed.has(member.podUid)) this.unplanned.add(member.uuid);
+      // A node that was already shutting down would have ended the member without the operator.
+      const removedAt = this.#removed.get(member.podUid);
+      const isPlanned = removedAt !== undefined && removedAt <= (member.signaledAt ?? removedAt);
+      if (!joined.includes(member) && !isPlanned) this.unplanned.add(member.uuid);
     }
     this.#alive = new Set(joined);
   }

@@ -74,7 +74,7 @@ export function createSimJobs(
     suspend: (target, id, _, mode) =>
       command(target, id, (job, subcluster) => {
         if (job.status === "COMPLETING")
-          return "IllegalStateException: Cannot SUSPEND_GRACEFUL: Job is already terminating in mode: SUSPEND_GRACEFUL";
+          return `IllegalStateException: Cannot SUSPEND_GRACEFUL: Job is already terminating in mode: ${job.endsAtStart ? "RESTART" : "SUSPEND"}_GRACEFUL`;
         if (job.status !== "RUNNING") return `Cannot SUSPEND_GRACEFUL, job status is ${job.status}, should be RUNNING`;
         if (mode) beginForcedSuspension(engine, subcluster, job);
         else beginSuspension(engine, subcluster, job, "operator", snapshotTime());
