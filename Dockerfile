@@ -5,7 +5,7 @@ WORKDIR /src
 COPY package.json package-lock.json ./
 # The workspace has another Node.
 RUN npm ci --workspaces=false --ignore-scripts --no-audit --no-fund
-COPY tsconfig.json ./
+COPY LICENSE tsconfig.json ./
 COPY scripts/build.ts scripts/bundle.ts scripts/licenses.ts scripts/
 COPY src src
 RUN node scripts/build.ts operator

@@ -1,8 +1,8 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { build, type Metafile, type Plugin } from "esbuild";
 import { buildAssets } from "../src/dashboard/build-assets.ts";
-import { licenseNotices } from "./licenses.ts";
+import { describeLibraries } from "./licenses.ts";
 
 const repository = join(import.meta.dirname, "..");
 
@@ -81,8 +81,11 @@ async function bundlePrograms(
   });
   const browser = names.includes("dashboard") ? [await writeAssets(join(directory, "dashboard"))] : [];
   const packages = bundledPackages([metafile, ...browser]);
-  const licenses = licenseNotices(packages.map((each) => join(repository, each)));
-  writeFileSync(join(directory, "third-party-licenses.txt"), licenses);
+  describeLibraries(
+    packages.map((each) => join(repository, each)),
+    directory,
+  );
+  copyFileSync(join(repository, "LICENSE"), join(directory, "LICENSE"));
   const files = Object.entries(metafile.outputs).filter(([name]) => name.endsWith(".mjs"));
   return {
     bytes: Object.fromEntries(files.map(([name, { bytes }]) => [basename(name), bytes])),

@@ -106,7 +106,8 @@ async function release(argv: readonly string[]): Promise<void> {
       name: "chart and manifest",
       run: async () => {
         const chart = await packageChart({ repository, digest }, output);
-        await pushChart(chart, repository, plainHttp);
+        const pushed = { image: `${repository}@${digest}`, chart: await pushChart(chart, repository, plainHttp) };
+        writeFileSync(join(output, "digests.json"), `${JSON.stringify(pushed, undefined, 2)}\n`);
       },
     },
     {

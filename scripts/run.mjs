@@ -19,6 +19,7 @@ const tasks = {
   bench: "scripts/bench.ts",
   build: "scripts/build.ts",
   prepare: "scripts/build.ts",
+  postpack: "scripts/postpack.ts",
   generate: "scripts/generate.ts",
   release: "scripts/release.ts",
   screenshot: "scripts/screenshot.ts",
@@ -98,7 +99,7 @@ if (process.platform === "win32") fail("Linux or macOS is needed; on Windows, us
 const command = ["npm run", name, ...(rest.length > 0 ? ["--", ...rest] : [])].join(" ");
 if (startsCluster(name, rest)) requireClusterPrerequisites(command);
 // npm runs `prepare` at the end of its own installation, but also for `npm pack`, which installs nothing.
-if (name !== "prepare" || !existsSync(join(root, "node_modules"))) await installPackages();
+if (!["prepare", "postpack"].includes(name) || !existsSync(join(root, "node_modules"))) await installPackages();
 const node = nodeProgram();
 const argv = task === "scripts/test.ts" ? [name, ...rest] : rest;
 const child = spawn(node, [join(root, task), ...argv], {

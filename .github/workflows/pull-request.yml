@@ -4,6 +4,8 @@ on:
   pull_request:
   push:
     branches: [main]
+  # A release runs these jobs first.
+  workflow_call:
 
 permissions:
   contents: read
@@ -13,6 +15,9 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
+  audit:
+    uses: ./.github/workflows/audit.yml
+
   node-only:
     name: Checks, unit tests and simulation on ${{ matrix.os }}
     strategy:

@@ -5,11 +5,19 @@ on:
     tags: ["v*"]
 
 permissions:
-  contents: write
-  packages: write
+  contents: read
 
 jobs:
+  test:
+    uses: ./.github/workflows/pull-request.yml
+
   release:
+    needs: test
+    permissions:
+      contents: write
+      packages: write
+      # Cosign signs with the identity of this workflow, so there is no key to keep.
+      id-token: write
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     env:
@@ -26,9 +34,13 @@ jobs:
         with:
           init-shell: none
       - uses: docker/setup-buildx-action@v3
+      - uses: sigstore/cosign-installer@v4.1.2
       - name: Check that the tag matches the version
         run: test "$GITHUB_REF_NAME" = "v$(jq --raw-output .version package.json)"
-      - run: npm test -- check unit sim
+      - name: Extract the release notes
+        run: |
+          awk -v version="${GITHUB_REF_NAME#v}" '/^## / { own = ($2 == version); next } own' CHANGELOG.md >"$RUNNER_TEMP/notes.md"
+          test -s "$RUNNER_TEMP/notes.md"
       - name: Log in to the registry
         env:
           # GitHub's own registry needs neither secret.
@@ -39,4 +51,12 @@ jobs:
           docker login "${IMAGE_REPOSITORY%%/*}" --username "$USERNAME" --password-stdin <<<"$PASSWORD"
           helm registry login "${IMAGE_REPOSITORY%%/*}" --username "$USERNAME" --password-stdin <<<"$PASSWORD"
       - run: npm run release -- --repository="$IMAGE_REPOSITORY"
-      - run: gh release create "$GITHUB_REF_NAME" dist/release/* --verify-tag --notes-file CHANGELOG.md
+      - name: Sign the image, the chart and the downloads, and attach the SBOM
+        working-directory: dist/release
+        run: |
+          image=$(jq --raw-output .image digests.json)
+          cosign sign --yes --recursive "$image"
+          cosign attest --yes --type cyclonedx --predicate "jet-operator-${GITHUB_REF_NAME#v}.cdx.json" "$image"
+          cosign sign --yes "$(jq --raw-output .chart digests.json)"
+          cosign sign-blob --yes --bundle SHA256SUMS.sigstore.json SHA256SUMS
+      - run: gh release create "$GITHUB_REF_NAME" dist/release/* --verify-tag --notes-file "$RUNNER_TEMP/notes.md"

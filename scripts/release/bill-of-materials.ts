@@ -7,12 +7,15 @@ import { bundleAll } from "../bundle.ts";
 const repositoryRoot = join(import.meta.dirname, "../..");
 
 interface CycloneDx {
-  readonly components: readonly { readonly "bom-ref": string; readonly scope?: string }[];
+  readonly components: readonly {
+    readonly "bom-ref": string;
+    readonly properties?: readonly { readonly name: string }[];
+  }[];
   readonly dependencies: readonly { readonly ref: string; readonly dependsOn?: readonly string[] }[];
 }
 
 /**
- * Writes a CycloneDX bill of materials as JSON. npm lists every dependency of the repository, so the list is reduced to
+ * Writes a CycloneDX bill of materials as JSON. npm also lists dependencies that no program uses, so the list is reduced to
  * the packages that are bundled into the programs.
  */
 export async function writeBillOfMaterials(file: string): Promise<void> {
@@ -22,9 +25,11 @@ export async function writeBillOfMaterials(file: string): Promise<void> {
   const shipped = new Set(await shippedPackages());
   const components = all.components
     .filter((each) => shipped.has(each["bom-ref"]))
+    // `--omit=dev` would also drop a library that both a program and a development tool use, such as yaml.
+    .filter(({ properties }) => !properties?.some(({ name }) => name === "cdx:npm:package:development"))
     .map((each) => ({ ...each, scope: "required" }));
   const missing = [...shipped].filter((ref) => !components.some((each) => each["bom-ref"] === ref));
-  if (missing.length > 0) throw new Error(`the lockfile has no entry for ${missing.join(", ")}`);
+  if (missing.length > 0) throw new Error(`the lockfile has no runtime dependency for ${missing.join(", ")}`);
   const dependencies = all.dependencies
     .filter(({ ref }) => shipped.has(ref))
     .map(({ ref, dependsOn = [] }) => ({ ref, dependsOn: dependsOn.filter((each) => shipped.has(each)) }));

@@ -1,6 +1,8 @@
+import { execFile } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
+import { promisify } from "node:util";
 import { parseDocument } from "yaml";
 import { run } from "../../test/cluster/run.ts";
 import { namespace, namespaceObject } from "../generate/manifests.ts";
@@ -47,7 +49,13 @@ export async function packageChart({ repository, digest }: Image, output: string
   }
 }
 
-export async function pushChart(file: string, repository: string, plainHttp: boolean): Promise<void> {
+/** @returns the chart's reference by digest, which is what a signature must name */
+export async function pushChart(file: string, repository: string, plainHttp: boolean): Promise<string> {
   const more = plainHttp ? ["--plain-http"] : [];
-  await run(["helm", "push", file, `oci://${dirname(repository)}/charts`, ...more]);
+  const charts = `${dirname(repository)}/charts`;
+  // The stream on which Helm prints the digest depends on its version.
+  const { stdout, stderr } = await promisify(execFile)("helm", ["push", file, `oci://${charts}`, ...more]);
+  const digest = /^Digest: (sha256:\w+)/m.exec(`${stdout}\n${stderr}`)?.[1];
+  if (digest === undefined) throw new Error(`helm push printed no digest: ${stdout}${stderr}`);
+  return `${charts}/jet-operator@${digest}`;
 }

@@ -4,8 +4,7 @@ import { run } from "../../test/cluster/run.ts";
 const repositoryRoot = join(import.meta.dirname, "../..");
 
 /**
- * Packs the npm package into the existing directory `output`. The programs are bundles that contain their libraries, so
- * package.json lists those as devDependencies and the package installs without a registry.
+ * Packs the npm package into the existing directory `output`. It installs without a registry (scripts/postpack.ts).
  * @returns the path of the package
  */
 export async function packNpmPackage(output: string): Promise<string> {

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -23,8 +23,9 @@ describe("the image of the shipped Dockerfile", () => {
   test("contains the same bundle as the image that the other tests run, and no other project files", async () => {
     await bundleOperator(join(work, "bundle"));
     await built.extract("/app", join(work, "app"));
-    const files = readdirSync(join(work, "app")).sort();
-    expect(files).toEqual(readdirSync(join(work, "bundle")).sort());
+    const files = filesIn(join(work, "app"));
+    expect(files).toEqual(expect.arrayContaining(["LICENSE", expect.stringMatching(/\/express@.*\/package\.json$/)]));
+    expect(files).toEqual(filesIn(join(work, "bundle")));
     for (const file of files) {
       expect(readFileSync(join(work, "app", file)).equals(readFileSync(join(work, "bundle", file)))).toBe(true);
     }
@@ -45,6 +46,11 @@ describe("the image of the shipped Dockerfile", () => {
     expect(await outputOfPod(built.reference, { command, args: ["--help"] })).toContain("Usage: archive <command>");
   });
 });
+
+function filesIn(directory: string): string[] {
+  const paths = readdirSync(directory, { recursive: true, encoding: "utf8" });
+  return paths.filter((path) => statSync(join(directory, path)).isFile()).sort();
+}
 
 interface Program {
   /** If absent, the image's entrypoint is used. */

@@ -80,8 +80,8 @@ describe.each([
     await run(["npm", "install", "--no-audit", "--no-fund", ...(await source())], shell);
   });
 
-  test("need no other package", async () => {
-    expect(await run(["ls", "node_modules"], shell)).toBe("jet-operator\n");
+  test(from === "git" ? "declare their libraries" : "need no other package", async () => {
+    expect(await run(["ls", "node_modules"], shell)).toMatch(from === "git" ? /^express$/m : /^jet-operator\n$/);
   });
 
   test("start on the machine's Node", async () => {

@@ -93,7 +93,13 @@ test("one command releases the image, chart, npm package, manifest, bill of mate
 
   expect(readdirSync(output).sort()).toEqual(
     [
-      ...["SHA256SUMS", "install.yaml", `jet-operator-${version}.cdx.json`, `jet-operator-${version}.tgz`],
+      ...[
+        "SHA256SUMS",
+        "digests.json",
+        "install.yaml",
+        `jet-operator-${version}.cdx.json`,
+        `jet-operator-${version}.tgz`,
+      ],
       `jet-operator-chart-${version}.tgz`,
     ].sort(),
   );
@@ -113,9 +119,12 @@ test("one command releases the image, chart, npm package, manifest, bill of mate
     run(["helm", "template", "jets", chart, "--plain-http", "--kube-version=1.30.0"], { env });
   expect(await helm(join(output, `jet-operator-chart-${version}.tgz`))).toContain(pushed);
   expect(await helm(`oci://${address}/acme/charts/jet-operator`)).toContain(pushed);
+  const digests = JSON.parse(readFileSync(join(output, "digests.json"), "utf8"));
+  expect(await helm(`oci://${digests.chart}`)).toContain(digests.image);
 
   const bill = readFileSync(join(output, `jet-operator-${version}.cdx.json`), "utf8");
   const names = (JSON.parse(bill) as { components: { name: string }[] }).components.map(({ name }) => name);
   expect(names).toEqual(expect.arrayContaining(["zod", "yaml"]));
+  expect(bill).not.toContain("cdx:npm:package:development");
   expect(names).not.toContain("vitest");
 });
