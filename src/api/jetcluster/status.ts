@@ -346,7 +346,7 @@ export const status = z
         message: longText().describe("The latest cause."),
         reason: shortText().describe("Its code, such as `VolumeFull`.").exactOptional(),
       })
-      .describe("Set from a failed backup until a later one succeeds.")
+      .describe("Set until a later backup or a restore resolves it.")
       .exactOptional(),
     pendingTemplate: z
       .object({

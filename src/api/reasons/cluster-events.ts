@@ -23,7 +23,8 @@ export const eventReasons = {
   },
   BackupCompleted: { meaning: "An archive or a scheduled backup was written and verified." },
   BackupFailed: {
-    meaning: "Warning: the save of a stop failed, or a restore skips a newer copy.",
+    meaning:
+      "Warning: the save of a stop failed, a backup that did not start gave way to a JetJob, or a restore skips a newer copy.",
     advice: "For a stop, see `SaveFailed` above.",
   },
   RestoreStarted: {

@@ -9,7 +9,7 @@ import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 import type { Output } from "../command/inspect-volume.ts";
 import { copySnapshot } from "../snapshot/copy-snapshot.ts";
 import type { CopySnapshotTask } from "./arguments.ts";
-import { resolveMembers } from "./resolve-member-addresses.ts";
+import { resolveMembers, withoutDroppedMember } from "./resolve-member-addresses.ts";
 
 interface CopySnapshotOptions {
   readonly output: Output;
@@ -32,15 +32,19 @@ export async function runCopySnapshotTask(
   { output, signal, addresses }: CopySnapshotOptions,
 ): Promise<CopyReport> {
   const policy = addresses ? { addresses } : {};
+  const rest = createEngineRest(policy);
+  let attempts = 0;
   const findMembers = async () => {
-    const members = task.membersOf
+    const pods = task.membersOf
       ? await resolveMembers(task.membersOf, "the copy is retried when members are running")
       : task.members;
+    // DNS also lists a pod in a crash loop.
+    const members = attempts++ === 0 ? pods : await withoutDroppedMember(pods, rest, signal);
     return { clusterName: task.clusterName, members, ...policy };
   };
   return await copySnapshot(task, {
     connect: (stop) => connectWithRetries(findMembers, stop),
-    rest: createEngineRest(policy),
+    rest,
     log: (line) => output.printError(`${line}\n`),
     signal,
   });

@@ -98,7 +98,7 @@ export class GroundTruth {
     return this.recently(this.#reachableAt) && this.recently(at);
   }
 
-  /** True if a majority of the quorum base was in one safe view within the window, and no other pod had an address. */
+  /** True if a majority of the quorum base was in one safe view within the window, and no other pod could run a member. */
   wasMajorityAlone(): boolean {
     return this.recently(this.#majorityAloneAt);
   }
@@ -205,12 +205,17 @@ export class GroundTruth {
     this.#isMajorityAlone =
       view < replicas &&
       2 * view > (this.#world.ledger?.quorumBase ?? replicas) &&
-      pods.filter((pod) => pod.status?.podIP !== undefined).length === view;
+      pods.filter((pod) => this.#mayRunMember(pod)).length === view;
     this.lasted();
     if (view !== replicas || !this.settled()) return;
     this.settledSize = replicas;
     this.settledClusterId = engine.largest?.clusterId;
     this.unplanned.clear();
+  }
+
+  #mayRunMember({ metadata, status }: StoredObject): boolean {
+    const isCrashing = this.#world.kubelet.crashLoop?.pod === metadata.name && !this.memberIn(metadata.uid);
+    return status?.podIP !== undefined && !isCrashing;
   }
 
   #lookAtMembers(): void {

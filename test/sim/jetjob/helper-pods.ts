@@ -28,6 +28,8 @@ export interface HelperEnvironment {
   hasRegistry: boolean;
   /** Identifies the content that the tags have now. It serves as the image's digest and as the jar's checksum. */
   build: number;
+  /** How long a pod takes to start. The default is a few seconds. */
+  startMillis?: number;
 }
 
 const troubledStatus: Record<HelperTrouble, Record<string, unknown>> = {
@@ -75,7 +77,7 @@ class HelperPod {
 
   async run(environment: HelperEnvironment): Promise<void> {
     const { timeline, random } = this.#world;
-    await timeline.sleep(random.between(300, 4_000));
+    await timeline.sleep(environment.startMillis ?? random.between(300, 4_000));
     const trouble = environment.troubles.shift();
     if (trouble) return this.#setStatus(troubledStatus[trouble]);
     const program = this.#option("argument") ?? programInStatement(this.#option("statement") ?? "");

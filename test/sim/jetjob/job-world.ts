@@ -41,6 +41,8 @@ export class JobWorld {
   readonly foreignJobs = new Set<string>();
   /** When all members last formed one cluster. */
   wholeAt = Number.NEGATIVE_INFINITY;
+  /** When a majority of the members was last connected. */
+  majorityAt = Number.NEGATIVE_INFINITY;
   /** True once the user has accepted a restore. */
   wasRestored = false;
   readonly #invariants: readonly (readonly [string, JobInvariant])[];
@@ -183,6 +185,8 @@ export class JobWorld {
     const { subclusters } = engine;
     if (subclusters.length === 1 && subclusters[0]?.members.filter(isInCluster).length === ledger?.formedSize)
       this.wholeAt = timeline.now;
+    if (subclusters.some(({ members }) => 2 * members.length > (ledger?.formedSize ?? 0)))
+      this.majorityAt = timeline.now;
     if (this.#wasSplit && subclusters.length === 1) this.#merged();
     this.#wasSplit = subclusters.length > 1;
     for (const subcluster of subclusters) for (const job of subcluster.jobs.all()) this.#lookAtJob(job, subcluster);

@@ -44,6 +44,8 @@ interface Running {
 export class ArchivePods {
   /** The image of this engine version cannot be pulled. */
   missingVersion: string | undefined;
+  /** The volume's zone is down, so new pods stay Pending. */
+  isZoneDown = false;
   readonly #api: ApiServer;
   readonly #timeline: Timeline;
   readonly #random: Random;
@@ -113,7 +115,7 @@ export class ArchivePods {
       if (!now || now.metadata.deletionTimestamp !== undefined) return;
       if (!(pod.spec as unknown as PodSpec).volumes) return this.#checkImage(pod);
       const claim = this.#api.get(resources.persistentVolumeClaims, mountedPvcName(pod));
-      if (claim?.status?.phase !== "Bound") return this.#schedule(pod);
+      if (claim?.status?.phase !== "Bound" || this.isZoneDown) return this.#schedule(pod);
       if (this.#bucket.lacksSecret && usesBucket(pod)) return this.#awaitSecret(now);
       this.#setStatus(pod, { phase: "Running", conditions: [{ type: "Ready", status: "False" }] });
       this.#run(pod, this.#volumeOf(claim.metadata.uid ?? ""));

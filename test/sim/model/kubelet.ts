@@ -24,6 +24,9 @@ export class Kubelet {
   unschedulable: (ordinal: number) => boolean = () => false;
   /** Pods with this engine version never start. */
   unavailable: string | undefined;
+  /** The process of this pod ends this long after each start. Unless it `joins`, it fails before the engine starts. */
+  crashLoop: { readonly pod: string; readonly runMillis: number; readonly joins: boolean } | undefined;
+  #crashes = 0;
   readonly #api: ApiServer;
   readonly #timeline: Timeline;
   readonly #random: Random;
@@ -128,6 +131,11 @@ export class Kubelet {
 
   #startContainer(pod: StoredObject, address: string): void {
     this.#tellStart(pod);
+    if (this.crashLoop?.pod === pod.metadata.name) {
+      const { runMillis, joins } = this.crashLoop;
+      this.#timeline.after(runMillis, () => (joins ? this.killForMemory(pod) : this.#exited(pod, address)));
+      if (!joins) return;
+    }
     const claimUid = this.#api.get(resources.persistentVolumeClaims, `data-${pod.metadata.name}`)?.metadata.uid;
     this.#engine.start({
       pod: pod.metadata.name,
@@ -151,10 +159,11 @@ export class Kubelet {
   /** Restarts the container in place with the same address, unless the pod is terminating. */
   #exited(pod: StoredObject, address: string): void {
     const { uid = "" } = pod.metadata;
-    if (this.#starving.delete(uid)) this.starved.add(uid);
+    const isLooping = this.crashLoop?.pod === pod.metadata.name;
+    if (this.#starving.delete(uid) || isLooping) this.starved.add(uid);
     else this.starved.delete(uid);
     this.#probeSoon(pod.metadata.name);
-    this.#timeline.after(this.#random.between(300, 6_000), () => {
+    this.#timeline.after(isLooping ? this.#backOff(pod) : this.#random.between(300, 6_000), () => {
       const now = this.#api.get(resources.pods, pod.metadata.name);
       if (now?.metadata.uid !== pod.metadata.uid) return;
       if (this.#lost.has(pod.metadata.uid ?? "")) {
@@ -165,6 +174,15 @@ export class Kubelet {
         this.#startContainer(pod, address);
       else this.#api.remove(author, resources.pods, pod.metadata.name);
     });
+  }
+
+  /** Reports the back-off, and returns its length. */
+  #backOff(pod: StoredObject): number {
+    const state = { waiting: { reason: "CrashLoopBackOff" } };
+    const lastState = { terminated: { reason: "OOMKilled", exitCode: 137 } };
+    const { status } = this.#api.get(resources.pods, pod.metadata.name) ?? {};
+    this.#setStatus(pod, { ...status, containerStatuses: [{ name: engineContainerName, state, lastState }] });
+    return Math.min(300_000, 10_000 * 2 ** this.#crashes++);
   }
 
   #stop(pod: StoredObject): void {

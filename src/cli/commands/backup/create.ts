@@ -146,7 +146,9 @@ function followBackup(session: Session, ref: JobRef, show: ShowProgress): Promis
   return poll(session, async (waitedMillis) => {
     const found = await readJob(session, ref);
     if (!found)
-      throw new Refused(`the Job ${ref.name} was deleted before it finished; a stop cancels a running backup`);
+      throw new Refused(
+        `the Job ${ref.name} was deleted before it finished; a stop cancels a running backup, and a JetJob one that does not start`,
+      );
     const backup = backupFacts(found.job, found.pods);
     if (backup.phase === "Failed") throw new Refused(failureMessage(backup));
     if (backup.phase === "Succeeded") {

@@ -80,11 +80,17 @@ export function signalJavaCommand(pod: Ref, signal: 3 | 9): string {
 
 /**
  * Ends the member of a terminating pod. A second deletion does not, because the kubelet keeps the first grace period.
+ * The command checks the UID, because the replacement may have the name by the time that the user runs it.
  * @returns undefined if the container also sees the processes of other pods
  */
-export function killMemberCommand({ metadata, spec }: JetCluster, pod: string): string | undefined {
+export function killMemberCommand(
+  { metadata, spec }: JetCluster,
+  { name, uid }: { readonly name: string; readonly uid: string },
+): string | undefined {
   if (spec.podTemplate?.spec?.["hostPID"] === true) return undefined;
-  return signalJavaCommand({ namespace: metadata.namespace, name: pod }, 9);
+  const { namespace } = metadata;
+  const isSamePod = `kubectl get pod -n ${namespace} ${name} -o 'jsonpath={.metadata.uid}' | grep -qx ${uid}`;
+  return `${isSamePod} && ${signalJavaCommand({ namespace, name }, 9)}`;
 }
 
 /**

@@ -7,6 +7,7 @@ import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import type { MemberTarget } from "../../../engine/jobs/client.ts";
 import { jetJobsOfCluster } from "../../../jetcluster/controller/watch-jet-jobs.ts";
 import {
+  crashedMemberAddresses,
   describeClusterForJobs,
   memberAddresses,
   ownStatefulSet,
@@ -135,6 +136,7 @@ function clusterFacts(
   return {
     ...describeClusterForJobs(jetCluster, statefulSet),
     allowsJetJobs: spec.jobs.allowJetJobs === true,
+    crashedMembers: crashedMemberAddresses(jetCluster, caches.pods.ownedBy(statefulSet?.metadata?.uid ?? "")),
     refusesUploads: !spec.resourceUpload,
     requestedStart: spec.suspend || spec.replicas === 0 ? undefined : { blockedBy: status?.blockedBy?.[0] },
     settleMillis: spec.splitBrain.settleSeconds * 1_000,

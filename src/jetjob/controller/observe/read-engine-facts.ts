@@ -33,7 +33,7 @@ export interface EngineRequest {
 }
 
 export async function readEngineFacts(engine: JobEngineClients, request: EngineRequest): Promise<EngineFacts> {
-  const { jetJob, listed, depth, signal } = request;
+  const { jetJob, cluster, listed, depth, signal } = request;
   const jobs = listed.jobs.map((job) => engineJob(job, listed.details, request.now));
   const needed = neededReads(request, jobs);
   const [snapshots, reports, isNameHeld, stamp] = await Promise.all([
@@ -54,6 +54,7 @@ export async function readEngineFacts(engine: JobEngineClients, request: EngineR
     clusterId,
     stableSince,
     problem,
+    isMajority: clusterId === cluster.clusterId && 2 * listed.members.length > (cluster.size ?? 0),
     jobs,
     snapshots: snapshots.value,
     stamp: readJobStamp(stamp.value),
@@ -185,8 +186,12 @@ function listProblem({ listed, cluster }: EngineRequest, jobs: readonly EngineJo
   return unreadable && `the record of job ${unreadable.id} could not be read`;
 }
 
-async function memberProblem({ rest }: JobEngineClients, { targets, cluster, listed, signal }: EngineRequest) {
+async function memberProblem({ rest }: JobEngineClients, { targets: pods, cluster, listed, signal }: EngineRequest) {
   const connected = listed.members.length;
+  // The next attempt of a crashed member has no jobs until it joins, and must not hold up a job that is half replaced.
+  const targets = pods.filter(
+    ({ address }) => pods.length === connected || !cluster.crashedMembers?.includes(address.host),
+  );
   if (targets.length < connected) return `${targets.length} of ${cluster.size} member pods are running`;
   if (targets.length > connected) return `${targets.length} member pods are running, and ${connected} are connected`;
   const answers = await Promise.all(targets.map(({ address }) => rest.health(address, signal)));

@@ -43,6 +43,8 @@ interface Refusal {
 export interface ClusterFacts extends ClusterForJobs {
   readonly allowsJetJobs: boolean;
   readonly refusesUploads?: boolean;
+  /** The addresses of the pods whose member has crashed and has not been ready since. */
+  readonly crashedMembers?: readonly string[];
   /** Set if the spec asks for a running cluster. The blocker comes from the status, so only messages may use it. */
   readonly requestedStart?: { readonly blockedBy: BlockedBy | undefined } | undefined;
   /** How long the member list must be unchanged before a job is resumed. */
@@ -81,6 +83,8 @@ export interface KnownEngine {
    * unconfirmed. A job that is listed is still real, but the absence of a job proves nothing.
    */
   readonly problem: string | undefined;
+  /** Whether the list comes from a majority of the cluster that the ledger names. */
+  readonly isMajority?: boolean;
   /** Since when this process has seen the same members without interruption. */
   readonly stableSince: Millis;
   /** The jobs that have the JetJob's name, including ended ones. At most one of them has not ended. */

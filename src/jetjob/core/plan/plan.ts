@@ -22,7 +22,12 @@ import { recordAppliedStartFrom } from "./rollout/verify.ts";
 import { classRemedy } from "./step/class-remedies.ts";
 import { jobLogsCommand } from "./step/kubectl-commands.ts";
 import { act, done, type JobBlocker, type JobStep, waitFor } from "./step/step.ts";
-import { awaitLateVerification, recordLateVerification, suspendOrResume } from "./suspend-and-resume.ts";
+import {
+  awaitLateVerification,
+  recordLateVerification,
+  suspendOnMajority,
+  suspendOrResume,
+} from "./suspend-and-resume.ts";
 
 /**
  * Decides the next step for a JetJob: one effect, a reason to wait, or nothing. The function is pure and total, so the
@@ -53,7 +58,9 @@ export function planJob(observation: JobObservation): JobStep {
   const blocker = clusterAvailable(observation);
   const context = jobContext(observation, ledger);
   if (!blocker && context) return planWithCluster(context);
-  return (context && reportWithoutCluster(context)) ?? (blocker ? waitFor(blocker) : done);
+  return (
+    (context && (suspendOnMajority(context) ?? reportWithoutCluster(context))) ?? (blocker ? waitFor(blocker) : done)
+  );
 }
 
 /** The rules for an available cluster, in order. They first find out what exists, and then compare it with the spec. */
@@ -124,6 +131,9 @@ function reportWithoutCluster(context: JobContext): JobStep | undefined {
   const loss = kind === "StateLost" && engine.problem === undefined ? findLoss(context) : undefined;
   // Once the user has decided about the job, the cluster's own loss is what remains to be resolved.
   if (loss && !hasNewStartFrom(context)) return waitFor(loss);
+  // Without protection, a copy of the job may still run on the members that are missing.
+  if (jetJob.spec.suspend && jetJob.spec.config?.splitBrainProtection === false && active && engine.problem)
+    return undefined;
   const { differs, isRejected } = requestedRevision(jetJob, ledger);
   const isAsRequested = active && active === owned && active.status === (jetJob.spec.suspend ? "SUSPENDED" : "RUNNING");
   const wantsRevision = (differs && !isRejected) || ledger.doubtfulStartFrom !== undefined;

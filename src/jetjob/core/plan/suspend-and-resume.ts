@@ -34,6 +34,29 @@ export function suspendOrResume(context: JobContext): JobStep | undefined {
   return suspendJob(context, active, `suspending job ${active.id}`);
 }
 
+/**
+ * Suspends the job in a cluster that is not available, because the job may be the cause. A suspension starts nothing
+ * and deletes nothing, so a majority is enough. It is never forced, because a missing member also delays snapshots.
+ */
+export function suspendOnMajority(context: JobContext): JobStep | undefined {
+  const { jetJob, engine, active, owned } = context;
+  if (!jetJob.spec.suspend || !engine.isMajority || !maySuspendEarly(context)) return undefined;
+  if (active !== owned || active?.status !== "RUNNING" || !active.details || active.snapshotDelay) return undefined;
+  const blocker = snapshotsComplete(context, active);
+  return blocker ? waitFor(blocker) : suspendJob(context, active, `suspending job ${active.id}`);
+}
+
+/** A rollout or a change of the members goes first, unless a crashed member may keep it from ever finishing. */
+function maySuspendEarly({ cluster, ledger: { rollout } }: JobContext): boolean {
+  const { unavailable, isChanging, crashedMembers = [] } = cluster;
+  const hasCrash = crashedMembers.length > 0;
+  // A final snapshot would commit the output of the revision that is being rolled back.
+  if (rollout?.kind === "Rollback" && rollout.step !== "Verifying") return false;
+  if (rollout && rollout.step !== "Preparing" && !hasCrash) return false;
+  if (unavailable?.kind === "Busy") return isChanging === true && hasCrash;
+  return !unavailable || unavailable.kind === "StateLost";
+}
+
 function resume(context: JobContext, job: EngineJob, owned: OwnedJob): JobStep {
   const { ledger } = context;
   const { failure } = owned;

@@ -108,6 +108,7 @@ export function observe(scenario: Case = {}): Observation {
     statefulSet: scenario.size === undefined ? undefined : buildStatefulSet(scenario.size, scenario),
     pods,
     earlierPods: Object.entries(scenario.earlierPods ?? {}).map(([ordinal, given]) => ({
+      uid: "earlier",
       name: `orders-${ordinal}`,
       ordinal: Number(ordinal),
       deletionDeadline: now + 30_000,

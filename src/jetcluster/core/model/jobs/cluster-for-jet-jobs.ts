@@ -62,6 +62,8 @@ export interface ClusterForJobs extends RestoreForJobs {
   readonly isJoining?: true;
   /** Set while the jobs' state is being restored into members of another minor version. */
   readonly isCarryingOver?: boolean;
+  /** Set while members are being added, removed or replaced. */
+  readonly isChanging?: true;
   readonly lock: JobLock | undefined;
   /** Whether a loss from before the last stop is still unacknowledged. */
   readonly hasEarlierLoss?: boolean;
@@ -96,6 +98,13 @@ export function memberAddresses(cluster: JetCluster, pods: readonly V1Pod[]): st
   );
 }
 
+/** Returns the addresses of the pods whose member has crashed and has not been ready since. */
+export function crashedMemberAddresses(cluster: JetCluster, pods: readonly V1Pod[]): string[] {
+  return podFacts(cluster, pods).flatMap(({ address, ended, ready, terminating }) =>
+    address !== undefined && ended?.recovered === false && !ready && !terminating ? [address] : [],
+  );
+}
+
 /** @param statefulSet The StatefulSet that this JetCluster owns, and not one of an earlier cluster of the same name. */
 export function describeClusterForJobs(cluster: JetCluster, statefulSet: V1StatefulSet | undefined): ClusterForJobs {
   const facts = statefulSet && statefulSetFacts(statefulSet);
@@ -113,6 +122,7 @@ export function describeClusterForJobs(cluster: JetCluster, statefulSet: V1State
     unavailable: whyUnavailable(cluster, ledger),
     pendingVersion: changesMinorVersion ? version : undefined,
     ...(awaitsEmptyMembers(ledger) ? { isJoining: true } : ledger?.operation?.asSnapshots && { isCarryingOver: true }),
+    ...(ledger?.changing && { isChanging: true }),
     lock: ledger?.jobLock,
     ...(ledger?.loss?.kind === "BeforeStop" && { hasEarlierLoss: true }),
     ...(ledger?.jobsOnHold && {

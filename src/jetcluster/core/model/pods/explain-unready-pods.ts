@@ -158,7 +158,7 @@ export function isSlowToTerminate(pod: PreviousPod, { now }: ClusterContext): bo
 
 export function howToEndHungMember(pod: PodFacts, cluster: Observation["cluster"]): string {
   if (!pod.terminating) return "delete its pod with --grace-period=1";
-  const kill = killMemberCommand(cluster, pod.name);
+  const kill = killMemberCommand(cluster, pod);
   return `wait until its grace period ends${kill ? `, or run ${kill}` : ""}`;
 }
 

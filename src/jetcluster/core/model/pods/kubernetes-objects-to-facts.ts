@@ -79,6 +79,7 @@ function computePodFacts(pod: Raw<V1Pod>, ordinal: number): PodFacts {
     node: pod.status?.hostIP,
     nodeLost: isNodeLost(pod),
     down: isEngineDown(pod) || failsBeforeEngine,
+    ...(awaitsRestart(pod) && { awaitsRestart: true }),
     createdAt: Date.parse(String(pod.metadata?.creationTimestamp ?? "")),
     startedAt,
     templateHash: pod.metadata?.annotations?.[annotation.templateHash],
@@ -161,6 +162,13 @@ function hasMemoryLimit(pod: Raw<V1Pod>): boolean {
 function isEngineDown(pod: Raw<V1Pod>): boolean {
   const reason = engineContainerStatus(pod)?.state?.waiting?.reason;
   return reason !== undefined && !normalWaitingReasons.has(reason);
+}
+
+/** The kubelet may report a part of the back-off as `terminated`. */
+function awaitsRestart(pod: Raw<V1Pod>): boolean {
+  const { state, lastState } = engineContainerStatus(pod) ?? {};
+  const isBackingOff = state?.waiting?.reason === "CrashLoopBackOff" || state?.terminated !== undefined;
+  return isBackingOff && lastState?.terminated !== undefined && pod.metadata?.deletionTimestamp === undefined;
 }
 
 function engineStartTime(pod: Raw<V1Pod>): number | undefined {

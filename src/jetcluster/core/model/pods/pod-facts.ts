@@ -27,6 +27,8 @@ export interface PodFacts {
   readonly nodeLost: boolean;
   /** True if the member does not run, because the kubelet is backing off before a restart or cannot pull the image. */
   readonly down: boolean;
+  /** Set between two attempts of a member that has ended more than once. */
+  readonly awaitsRestart?: true;
   readonly createdAt: Millis;
   /** When the member's process started. Undefined while it is not running. */
   readonly startedAt: Millis | undefined;
@@ -80,4 +82,4 @@ export interface ContainerTermination {
 }
 
 /** A pod of a previous StatefulSet. Only its termination matters, because its member is neither polled nor counted. */
-export type PreviousPod = Pick<PodFacts, "name" | "ordinal" | "deletionDeadline" | "graceMillis" | "nodeLost">;
+export type PreviousPod = Pick<PodFacts, "name" | "uid" | "ordinal" | "deletionDeadline" | "graceMillis" | "nodeLost">;

@@ -1,7 +1,8 @@
 /**
  * The levels of health that steps require, from the highest to the lowest. A step takes the lowest one that makes it safe.
  * - `healthy`: every member is present. Adding a member, or removing one that holds data, needs this.
- * - `majorityAlone`: the absent pods run no process. This is enough to save, restore, and change jobs.
+ * - `majorityAlone`: the absent pods run no process. This is enough to save and to restore.
+ * - `majorityAloneForNow`: a pod may also be in a crash loop. It returns without jobs, so this is enough to change them.
  * - `membersAccountedFor`: the same, without counting the pods of an unfinished scale-up. This is enough to record facts.
  * - `checkMajorityActive`: the absent members may still run. This is enough to undo a stop.
  */
@@ -103,9 +104,16 @@ const presentMembersGates: readonly Gate[] = [surplusPodsGone, remainingMembersS
 /** A majority is healthy, and no other member can be running. */
 export const majorityAlone: Gate = (context) => allowingAbsentPods(context, healthy);
 
-/** Like `majorityAlone`, but pods that a scale-up has added do not raise the majority. No job may start on this basis. */
+/** Like `majorityAlone`, but an empty member may start at any moment. */
+export const majorityAloneForNow: Gate = (context) =>
+  allowingAbsentPods(context, healthy, { isAbsent: runsNoProcessNow });
+
+/** Like `majorityAloneForNow`, but pods that a scale-up has added do not raise the majority. No job may start on this basis. */
 export const membersAccountedFor: Gate = (context) =>
-  allowingAbsentPods(context, healthy, { base: context.ledger && remainingMemberCount(context.ledger) });
+  allowingAbsentPods(context, healthy, {
+    isAbsent: runsNoProcessNow,
+    base: context.ledger && remainingMemberCount(context.ledger),
+  });
 
 interface Absence {
   readonly isAbsent?: (slot: PodSlot, context: ClusterContext) => boolean;
@@ -136,6 +144,10 @@ export function allowingAbsentPods(
 export function runsNoProcess(slot: PodSlot, { earlierPods }: ClusterContext): boolean {
   const waitsBehindRejectedPod = !slot.pod && slot.phase === "Pending";
   return (cannotJoin(slot) || waitsBehindRejectedPod) && !earlierPods.some(({ ordinal }) => ordinal === slot.ordinal);
+}
+
+function runsNoProcessNow(slot: PodSlot, context: ClusterContext): boolean {
+  return (slot.pod?.awaitsRestart === true && slot.membership === "None") || runsNoProcess(slot, context);
 }
 
 export function connectedMemberCount({ views }: ClusterContext): number {

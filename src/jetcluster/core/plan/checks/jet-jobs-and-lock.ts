@@ -8,7 +8,7 @@ import { describeUnresolvedLoss } from "../../model/jobs/cluster-for-jet-jobs.ts
 import { jobsStrandedAtSize } from "../../model/jobs/job-status-queries.ts";
 import { areJetJobsLoading, areJetJobsUnknown, knownJetJobs } from "../../model/jobs/managed-jobs.ts";
 import type { Blocker } from "../step/step.ts";
-import { connectedMemberCount, isHealthy, majorityAlone } from "./cluster-health.ts";
+import { connectedMemberCount, isHealthy, majorityAloneForNow } from "./cluster-health.ts";
 import { type Gate, noActionNeeded } from "./gates.ts";
 
 /** Holds back a decision that depends on the JetJobs for the moment that a new operator process needs to list them. */
@@ -71,5 +71,5 @@ export function canReplaceJobs(context: ClusterContext): boolean {
   if (isHealthy(context)) return true;
   const present = connectedMemberCount(context);
   const keepsQuorum = majorityOf(present) >= majorityOf(context.ledger?.quorumBase ?? context.replicas);
-  return keepsQuorum && !majorityAlone(context) && jobsStrandedAtSize(context, present).length === 0;
+  return keepsQuorum && !majorityAloneForNow(context) && jobsStrandedAtSize(context, present).length === 0;
 }

@@ -214,7 +214,7 @@ function shutdownRemedy(pods: readonly PreviousPod[], context: ClusterContext): 
   // Without an archive, a member may still be writing to its volume or to a MapStore.
   const stop = ledger?.operation?.step === "Halting" ? ledger.operation : ledger?.stopped;
   const isArchived = stop?.lossless === true && usesArchive(context) && ledger?.archive !== undefined;
-  const command = isArchived ? killMemberCommand(cluster, slow.name) : undefined;
+  const command = isArchived ? killMemberCommand(cluster, slow) : undefined;
   if (!command) return { remedy: wait };
   return { remedy: `${wait}; the next start uses the archive, so you can kill it now with the command`, command };
 }

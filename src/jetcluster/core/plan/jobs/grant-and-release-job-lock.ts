@@ -11,6 +11,7 @@ import { areJetJobsUnknown, knownJetJobs } from "../../model/jobs/managed-jobs.t
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { observationTime } from "../../model/observation.ts";
 import { heldPods } from "../../model/pods/held-pods.ts";
+import { podStartMillis } from "../../model/pods/pod-state-per-ordinal.ts";
 import { cannotReadJobs } from "../../model/spec/stop-or-restart-needed.ts";
 import { canReplaceJobs, jobLockHeld, lockHolderKnown, nextLockRequest } from "../checks/jet-jobs-and-lock.ts";
 import { planEffect } from "../step/build-effect-step.ts";
@@ -19,9 +20,17 @@ import { resumeNextWaitingJob } from "./resume-jobs-after-member-loss.ts";
 
 export function grantJobLock(context: LedgerContext): Step | undefined {
   const lock = nextLockRequest(context);
-  const isBackupRunning = context.archive?.backups?.some(({ phase }) => phase === "Starting" || phase === "Ready");
   // A finished backup is recorded only once the jobs are known, and can no longer be recorded after the grant.
-  if (!lock || isBackupRunning || !context.jobs?.known) return undefined;
+  if (!lock || !context.jobs?.known) return undefined;
+  const backups = (context.archive?.backups ?? []).filter(({ phase }) => phase === "Starting" || phase === "Ready");
+  if (backups.some(({ unstarted }) => !unstarted || context.now - unstarted.since <= podStartMillis)) return undefined;
+  // A backup that began under the lock could lack the job. Its deletion is not awaited, because it never ends on a dead node.
+  const stuck = backups.find(({ deleting }) => !deleting);
+  if (stuck) {
+    const { name, uid, unstarted } = stuck;
+    const message = `canceling backup ${name}, which holds up JetJob ${lock.name}: ${unstarted?.why ?? "its pod has not started"}`;
+    return planEffect(context, { kind: "DeleteArchiveJob", name, uid }, message, "BackupFailed");
+  }
   const ledger = withJobLock(context.ledger, lock);
   return planEffect(context, { kind: "WriteLedger", ledger }, `granting the lock to JetJob ${lock.name}`);
 }

@@ -1,5 +1,7 @@
 import { statusLimit } from "../../../../api/common/validation-limits.ts";
 import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts";
+import { archiveContainerName } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { RefusalReason } from "../../../../api/reasons/archive-errors.ts";
 import { toApiTimestamp, truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
 import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import { lastGoodCopy } from "../../ledger/loss-record.ts";
@@ -121,9 +123,12 @@ function currentFailure(assessment: Assessment): Failure | undefined {
   const failed = stuck ?? (last?.phase === "Failed" ? last : undefined);
   if (!failed) return undefined;
   const { namespace } = assessment.cluster.metadata;
-  const { name, problem = "its pod is gone", failedIn } = failed;
+  const { name, problem = "its pod is gone", failedIn, endedAt = assessment.context.now } = failed;
+  const isInCopy = failedIn?.container === archiveContainerName && problem !== "OOMKilled";
+  const reason = failed.refusal ?? (isInCopy ? "CopyFailed" : undefined);
+  if (isResolvedByRestore(assessment, reason, endedAt)) return undefined;
   return {
-    reason: failed.refusal,
+    reason,
     message: `${failed === stuck ? "A backup is failing and is being retried" : "The last backup failed"}: ${problem}`,
     command: failedIn
       ? logCommand({ namespace, name: failedIn.pod }, failedIn.container)
@@ -131,13 +136,29 @@ function currentFailure(assessment: Assessment): Failure | undefined {
   };
 }
 
+/** The causes that lie in the members or their data. A restore repairs no volume, bucket or pod. */
+const causesInMembers: readonly (RefusalReason | "CopyFailed")[] = [
+  "ClusterChanged",
+  "ClusterState",
+  "CopyFailed",
+  "JobRecordsIncomplete",
+  "NoMembers",
+  "OtherCluster",
+  "SnapshotIncomplete",
+];
+
+function isResolvedByRestore({ ledger }: Assessment, reason: string | undefined, failedAt: number): boolean {
+  return causesInMembers.some((cause) => cause === reason) && failedAt < Date.parse(ledger?.restored?.at ?? "");
+}
+
 /**
  * Returns the backup failure in the previous status, which is still reported after its Job is gone. Only a backup that
- * succeeds afterwards clears it.
+ * succeeds afterwards clears it, or a restore that removes its cause.
  */
-function earlierFailure({ cluster, context }: Assessment): JetClusterStatus["lastBackupFailure"] {
+function earlierFailure(assessment: Assessment): JetClusterStatus["lastBackupFailure"] {
+  const { cluster, context } = assessment;
   const failure = cluster.status?.lastBackupFailure;
-  if (!failure) return undefined;
+  if (!failure || isResolvedByRestore(assessment, failure.reason, Date.parse(failure.since))) return undefined;
   const succeeded = (context.archive?.backups ?? []).filter(({ phase }) => phase === "Succeeded");
   return succeeded.some(({ endedAt = 0 }) => endedAt >= Date.parse(failure.since)) ? undefined : failure;
 }

@@ -4,6 +4,7 @@ import { snapshotCopyName } from "../../../../api/jetjob/labels-annotations-and-
 import { isStillTransient } from "../../ledger/ledger.ts";
 import { availableMillisSince, findHelper, type RolloutContext } from "../../model/job-context.ts";
 import type { EngineJob } from "../../model/observation.ts";
+import { type HelperFacts } from "../../model/observation.ts";
 import { droppedStages, stateFitsRevision } from "../checks/state-fits-revision.ts";
 import { act, type EffectStep, inProgress, type JobStep, normal, record, warning } from "../step/step.ts";
 import { suspendJob } from "../stop-job.ts";
@@ -27,6 +28,8 @@ export function copy(context: RolloutContext, job: EngineJob): JobStep {
       : fail(context, job, "the job was resumed during the copy");
   }
   const helper = findHelper(context, rollout.copy);
+  if (helper && wasInterrupted(context, helper))
+    return record(context, backToPreparing(context), "the cluster has interrupted the copy, which is repeated");
   const cause = helper?.failure ?? (helper?.succeeded ? "the pod's report was lost" : overdue(context, job));
   if (cause !== undefined) return fail(context, job, cause);
   if (!helper) {
@@ -39,6 +42,14 @@ export function copy(context: RolloutContext, job: EngineJob): JobStep {
   }
   if (job.status !== "SUSPENDED") return suspendJob(context, job, `suspending job ${job.id} to copy its state`);
   return inProgress("Copying", `the snapshot is being copied to ${name}`, "a complete copy of the job's snapshot");
+}
+
+/**
+ * A stop keeps no reports, and that is no failure of the copy. A pod that fails in a running cluster may itself have
+ * crashed a member, so it gets the back-off, as does a report that is lost without a change of the members.
+ */
+function wasInterrupted({ engine }: RolloutContext, { createdAt, succeeded, failure }: HelperFacts): boolean {
+  return createdAt < engine.stableSince && (succeeded || (failure !== undefined && !engine.preparation));
 }
 
 /** An adopted job may have started from an exported snapshot that the ledger does not know. */

@@ -65,3 +65,21 @@ test("reports the newer of two faults of the volume", () => {
   const both = { ...afterFailedSave("VolumeNotWritable"), ...failingBackup("VolumeFull: no room") };
   expect(losslessReady(both)?.reason).toBe("ArchiveVolumeTooSmall");
 });
+
+test.each([
+  ["OtherCluster: all members were replaced", 1_000, false],
+  ["the connection to a member was closed", 1_000, false],
+  ["the connection to a member was closed", -1_000, true],
+  ["VolumeFull: no room", 1_000, true],
+])("the backup failure '%s' is still reported after a restore %i ms later: %s", (message, millis, isReported) => {
+  const failing = failingBackup(message);
+  const restored = {
+    nonce: "1",
+    source: "backup",
+    generation: 1,
+    stateAt: at,
+    at: new Date(now + millis).toISOString(),
+  } as const;
+  const after = { ledger: { ...runningLedger, restored }, status: { ...statusIn(failing), conditions: [] } };
+  for (const jobs of [failing, {}]) expect("lastBackupFailure" in statusIn({ ...after, ...jobs })).toBe(isReported);
+});

@@ -1,5 +1,7 @@
+import { spawnSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
 import { enterHalting, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
+import { killMemberCommand } from "../../../../../../src/jetcluster/core/messages/kubectl-commands.ts";
 import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { allPodsGone, podsReady } from "../../../../../../src/jetcluster/core/plan/checks/pods-ready-or-terminated.ts";
 import { naming } from "../../../../../naming.ts";
@@ -55,4 +57,13 @@ test.each([
   const scenario: Case = { size: 3, version, ledger: formedLedger(3, { version }), pod: { 1: deletedAgo(90) }, jobs };
   const { observed, remedy } = podsReady(clusterContext(observe(scenario))) ?? {};
   expect([observed?.includes("sums"), remedy?.includes("kill -9")]).toEqual([waits, waits]);
+});
+
+test.each([
+  ["old", "exec"],
+  ["replacement", ""],
+])("the command that kills a member, run when the name belongs to the %s pod, calls '%s'", (uid, called) => {
+  const command = killMemberCommand(observe({ size: 3 }).cluster, { name: "orders-1", uid: "old" });
+  const kubectl = `kubectl() { if [ "$1" = get ]; then printf ${uid}; else printf "$1"; fi; }`;
+  expect(spawnSync("sh", ["-c", `${kubectl}; ${command}`], { encoding: "utf8" }).stdout).toBe(called);
 });
