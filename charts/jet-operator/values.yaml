@@ -20,7 +20,7 @@ scope:
   # namespaces must already exist.
   namespaces: []
 
-# One replica is enough. A second one only shortens failover when a node fails. Leader election is always enabled.
+# Use two in production, so that one takes over as soon as the Lease expires. Leader election is always enabled.
 replicas: 1
 
 # Maximum number of concurrent reconciles.
@@ -153,6 +153,7 @@ podAnnotations: {}
 # Additional environment variables, such as [{name: KUBERNETES_SERVICE_HOST, value: …}]. Proxy variables have no effect.
 extraEnv: []
 nodeSelector: {}
+# These take precedence over the chart's own, which move the operator off a failed node early.
 tolerations: []
 affinity: {}
 topologySpreadConstraints: []

@@ -16,15 +16,27 @@ export function formatObstacle(
   obstacle: Obstacle,
   now: number,
 ): string {
-  const { check, observed, needed, remedy, command, otherCommands = [], since } = obstacle;
-  const head = `${objectTitle(object)}: ${colorize(terminal, "yellow", check)}${since === undefined ? "" : `, for ${formatAge(since, now)}`}\n`;
+  const { observed, needed, remedy } = obstacle;
   const texts = [["Seen", observed] as const, ["Needed", needed] as const, ["Helps", remedy] as const];
   const paragraphs = texts.flatMap(([label, text]) => (text === undefined ? [] : paragraph(terminal, label, text)));
+  return [formatHeading(terminal, object, obstacle, now), ...paragraphs, formatCommands(terminal, obstacle)].join("");
+}
+
+export function formatHeading(
+  terminal: Terminal,
+  object: JetCluster | JetJob,
+  { check, since }: Obstacle,
+  now: number,
+): string {
+  return `${objectTitle(object)}: ${colorize(terminal, "yellow", check)}${since === undefined ? "" : `, for ${formatAge(since, now)}`}\n`;
+}
+
+export function formatCommands(terminal: Terminal, { command, otherCommands = [] }: Obstacle): string {
   // Never wrap a command, because the user will copy it.
   const line = (label: string, text: string) =>
     `  ${label.padEnd(labelWidth)}${colorize(terminal, "bold", printableLine(text))}\n`;
   const run = command === undefined ? "" : line("Run", command);
-  return [head, ...paragraphs, run, ...otherCommands.map((other) => line("Or", other))].join("");
+  return [run, ...otherCommands.map((other) => line("Or", other))].join("");
 }
 
 export function formatObstacleTable(terminal: Terminal, obstacles: readonly Obstacle[], now: number): string {

@@ -25,7 +25,7 @@ const problemConditionTypes = ["StateLost", "JobsHealthy", "BackedUp", "External
 /** These conditions describe what the operator is doing. They never report a problem of their own. */
 const progressConditionTypes = ["Ready", "Reconciling", "Stalled", "Suspended"];
 
-const operatorCommand = "kubectl get deployments -A -l app.kubernetes.io/part-of=jet-operator";
+export const operatorCommand = "kubectl get deployments -A -l app.kubernetes.io/part-of=jet-operator";
 
 export function findObstacles(cluster: JetCluster): Obstacle[] {
   const blockers = cluster.status?.blockedBy ?? [];

@@ -8,12 +8,14 @@ import { checkNamespace, parseDurationFlag } from "../arguments.ts";
 import { ignoreNotFound } from "../backup/helper-kubernetes-job.ts";
 import { checkArchiveImage } from "../check/check-archive-image.ts";
 import { checkMemberPort, type ProbeOptions } from "../check/check-member-port.ts";
+import { checkOperator } from "../check/check-operator.ts";
 import { checkPings } from "../check/check-pings.ts";
 import { checkClusterItem, checkJetJobs, clusterItems, type Finding } from "../check/checklist.ts";
 import { defineCommand } from "../command-definition.ts";
 import { Refused, UsageError } from "../errors.ts";
 import { apiErrorMessage, readCluster } from "../fetch-clusters.ts";
 import { coloredCell, formatJson, formatTable } from "../terminal-output-formatting.ts";
+import { verifyStatus } from "../verify-status.ts";
 
 const itemNames = [
   "network",
@@ -21,6 +23,7 @@ const itemNames = [
   ...(Object.keys(clusterItems) as (keyof typeof clusterItems)[]),
   "image",
   "jetjobs",
+  "operator",
 ] as const;
 const colors = { Passed: "green", Failed: "red", Unknown: "yellow", Skipped: "dim" } as const;
 const skipped: Finding = { result: "Skipped", message: "" };
@@ -43,12 +46,13 @@ The items are ${itemNames.join(", ")}.`,
   },
   examples: ["kubectl jet check orders", "kubectl jet check orders --skip=zones --from-namespace=default"],
   accepts: { json: true },
-  async run({ positionals: [word = ""], optionValues, terminal, json, connect }) {
+  async run({ positionals: [word = ""], optionValues, terminal, json, now, connect }) {
     const skip = parseSkippedItems(optionValues.skip ?? []);
     checkNamespace("from-namespace", optionValues["from-namespace"]);
     const timeoutMillis = parseDurationFlag("timeout", optionValues.timeout ?? "3m");
     const session = connect();
-    const cluster = await readCluster(session, word);
+    const stored = await readCluster(session, word);
+    const [cluster = stored] = (await verifyStatus(session, { clusters: [stored], jobs: [] }, now)).clusters;
     const { namespace, name } = cluster.metadata;
     const probe = { namespace: optionValues["from-namespace"] ?? namespace, timeoutMillis };
     if (!skip.includes("network"))
@@ -57,7 +61,7 @@ The items are ${itemNames.join(", ")}.`,
       itemNames.map(async (item) => {
         const { result, message } = skip.includes(item)
           ? skipped
-          : await checkItem(item, session, cluster, probe).catch(toUnknown);
+          : await checkItem(item, session, cluster, { ...probe, now }).catch(toUnknown);
         return { item, result, message: createCommandRewriter(session, cluster)(message) };
       }),
     );
@@ -87,9 +91,10 @@ async function checkItem(
   item: (typeof itemNames)[number],
   session: Session,
   cluster: JetCluster,
-  probe: ProbeOptions,
+  { now, ...probe }: ProbeOptions & { readonly now: number },
 ): Promise<Finding> {
   if (item === "network") return checkMemberPort(session, cluster, probe);
+  if (item === "operator") return checkOperator(session, now);
   if (item === "pings") return checkPings(session, cluster);
   if (item === "image") return checkArchiveImage(session, cluster, probe.timeoutMillis);
   if (item !== "jetjobs") return checkClusterItem(cluster, clusterItems[item]);

@@ -5,12 +5,14 @@ import type { Cell } from "../../terminal/table.ts";
 import { findObstacles } from "../../views/blockers-and-risks.ts";
 import { summarizeCluster, summarizeHealth } from "../../views/health-and-job-summaries.ts";
 import { summarizeJetJob } from "../../views/jet-job-summaries.ts";
+import { isOutdatedStatus } from "../../views/outdated-status.ts";
 import { defineCommand, type Invocation } from "../command-definition.ts";
 import { formatStatusScreen } from "../format-cluster-status.ts";
 import { healthCell } from "../format-obstacles.ts";
 import { type Selection, selectClustersAndJetJobs } from "../jetjob/fetch-jet-jobs.ts";
 import { formatJobStatusScreen, jetJobRows } from "../jetjob/format-job-status.ts";
 import { formatJson, formatTable, type Terminal } from "../terminal-output-formatting.ts";
+import { verifyStatus } from "../verify-status.ts";
 
 export const status = defineCommand({
   name: "status",
@@ -29,12 +31,19 @@ export const status = defineCommand({
   async run(call) {
     const { terminal, json, now, positionals } = call;
     const session = call.connect();
-    const { clusters, jobs } = await selectClustersAndJetJobs(session, call);
+    const stored = await selectClustersAndJetJobs(session, call);
+    const { clusters, jobs } = await verifyStatus(session, stored, now);
     const [cluster] = clusters;
     const [job] = jobs;
     if (json) {
       await terminal.print(
-        formatJson({ clusters: clusters.map(summarizeCluster), jetJobs: jobs.map(summarizeJetJob) }),
+        formatJson({
+          clusters: stored.clusters.map((each, index) => ({
+            ...summarizeCluster(each),
+            outdated: whyOutdated(clusters[index]),
+          })),
+          jetJobs: stored.jobs.map((each, index) => ({ ...summarizeJetJob(each), outdated: whyOutdated(jobs[index]) })),
+        }),
       );
     } else if (positionals.length === 0) {
       await terminal.print(formatOverview(call, { clusters, jobs }));
@@ -48,6 +57,10 @@ export const status = defineCommand({
     return 0;
   },
 });
+
+function whyOutdated(verified: JetCluster | JetJob | undefined): string | undefined {
+  return verified?.status?.blockedBy?.find(isOutdatedStatus)?.observed;
+}
 
 function formatOverview(
   { terminal, allNamespaces }: Pick<Invocation, "terminal" | "allNamespaces">,

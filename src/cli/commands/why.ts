@@ -1,17 +1,14 @@
-import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
-import type { Condition, JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
-import { describeMissingInput } from "../../jetjob/core/status/flow-status.ts";
-import { findObstacles, findRisks, type Obstacle } from "../../views/blockers-and-risks.ts";
+import { findObstacles, findRisks } from "../../views/blockers-and-risks.ts";
 import { currentJobError, findJetJobObstacles } from "../../views/jet-job-summaries.ts";
-import { createCommandRewriter, withAcceptCommands, withConnectionFlags } from "../../views/suggested-commands.ts";
+import { createCommandRewriter, withConnectionFlags } from "../../views/suggested-commands.ts";
 import type { Session } from "../api-server-session.ts";
 import { defineCommand } from "../command-definition.ts";
-import { objectTitle } from "../fetch-clusters.ts";
-import { formatObstacle, paragraph } from "../format-obstacles.ts";
+import { formatIncidents } from "../format-incidents.ts";
 import { selectClustersAndJetJobs } from "../jetjob/fetch-jet-jobs.ts";
-import { errorText, flowText, rolloutText } from "../jetjob/format-job-status.ts";
-import { colorize, formatJson, type Terminal } from "../terminal-output-formatting.ts";
+import { formatJson } from "../terminal-output-formatting.ts";
+import { verifyStatus } from "../verify-status.ts";
 
 export const why = defineCommand({
   name: "why",
@@ -25,25 +22,19 @@ Exits with code 3 if there is a blocker. A cluster is checked with its JetJobs. 
   async run(call) {
     const { terminal, json, now } = call;
     const session = call.connect();
-    const selection = await selectClustersAndJetJobs(session, call);
-    const clusters = selection.clusters.map((cluster) => explainCluster(session, cluster));
-    const jobs = selection.jobs.map((job) => explainJob(session, job));
+    const selection = await verifyStatus(session, await selectClustersAndJetJobs(session, call), now);
+    const clusters = selection.clusters.map((cluster) => clusterFindings(session, cluster));
+    const jobs = selection.jobs.map((job) => jobFindings(session, job));
     if (json) {
       await terminal.print(formatJson({ clusters: clusters.map(toJson), jetJobs: jobs.map(toJson) }));
     } else {
-      for (const { object, obstacles, risks } of clusters) {
-        const shown = obstacles.map((obstacle) => withAcceptCommands(session, object, obstacle));
-        const riskLines = risks.map((risk) => formatRisk(terminal, risk));
-        const pending = shown.length > 0 ? formatPendingChange(terminal, object) : "";
-        await terminal.print([formatObstacles(terminal, object, shown, now), pending, ...riskLines].join(""));
-      }
-      for (const job of jobs) await terminal.print(formatJobExplanation(terminal, job, now));
+      await terminal.print(formatIncidents({ terminal, commands: session, now }, selection));
     }
     return [...clusters, ...jobs].some(({ obstacles }) => obstacles.length > 0) ? 3 : 0;
   },
 });
 
-function explainCluster(session: Session, object: JetCluster) {
+function clusterFindings(session: Session, object: JetCluster) {
   const rewrite = createCommandRewriter(session, object);
   return {
     object,
@@ -52,7 +43,7 @@ function explainCluster(session: Session, object: JetCluster) {
   };
 }
 
-function explainJob(session: Session, object: JetJob) {
+function jobFindings(session: Session, object: JetJob) {
   const obstacles = findJetJobObstacles(object).map((obstacle) => withConnectionFlags(session, object, obstacle));
   return {
     object,
@@ -65,40 +56,4 @@ function explainJob(session: Session, object: JetJob) {
 
 function toJson({ object: { metadata }, ...rest }: { readonly object: JetCluster | JetJob }) {
   return { namespace: metadata.namespace, name: metadata.name, ...rest };
-}
-
-function formatJobExplanation(terminal: Terminal, explained: ReturnType<typeof explainJob>, now: number): string {
-  const { object, obstacles, error, rollout, flow } = explained;
-  const data = flowText(object.status, now);
-  const risk = describeMissingInput(flow);
-  return [
-    formatObstacles(terminal, object, obstacles, now),
-    rollout ? paragraph(terminal, "Rollout", rolloutText(rollout, now)) : "",
-    error ? paragraph(terminal, "Error", errorText(error, now)) : "",
-    data ? paragraph(terminal, "Data", data) : "",
-    risk ? paragraph(terminal, "Risk", risk) : "",
-  ].join("");
-}
-
-function formatObstacles(
-  terminal: Terminal,
-  object: JetCluster | JetJob,
-  obstacles: readonly Obstacle[],
-  now: number,
-): string {
-  if (obstacles.length === 0) return `${objectTitle(object)}: ${colorize(terminal, "green", "nothing is blocked")}\n`;
-  return obstacles.map((obstacle) => formatObstacle(terminal, object, obstacle, now)).join("");
-}
-
-/** A blocker describes the current step, and not the request that waits behind it. */
-function formatPendingChange(terminal: Terminal, cluster: JetCluster): string {
-  const { spec, status } = cluster;
-  if (findCondition(cluster, "Suspended")?.status === "True" || status?.operation?.kind === "Stop") return "";
-  const change =
-    spec.suspend || spec.replicas === 0 ? "the requested stop has not begun" : status?.pendingTemplate?.reason;
-  return change === undefined ? "" : paragraph(terminal, "Pending", change);
-}
-
-function formatRisk(terminal: Terminal, { type, status, reason, message }: Condition): string {
-  return paragraph(terminal, "Risk", `${type} is ${status} (${reason}): ${message}`);
 }

@@ -5,6 +5,7 @@ import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { jobLabel } from "../../api/jetjob/labels-annotations-and-names.ts";
 import type { Child } from "../../jetcluster/core/desired/list-child-objects.ts";
 import type { LogQuery } from "../../kube/client/pod-logs.ts";
+import { operatorSelector } from "../../kube/leader/find-operators.ts";
 import { type KubeObject, type Resource, resources } from "../../kube/resource-types.ts";
 import type { Mask } from "../../views/mask-secrets.ts";
 import { containerRestartCount, helperLogContainer, mainContainer } from "../../views/pod-containers.ts";
@@ -48,8 +49,6 @@ const childLabels: Record<Exclude<ChildResource, "configMaps">, readonly string[
   cronJobs: [label.cluster],
   jobs: [label.cluster, label.archiveOf],
 };
-
-const operatorSelector = "app.kubernetes.io/part-of=jet-operator";
 
 /**
  * Collects the files of a report. Anything that the user may not read is listed in `missing` and does not block the

@@ -23,7 +23,7 @@ export function openClusterPage(context: PageContext, address: ObjectName): () =
   const isChanged = createChangeFilter();
   const parts = (): ClusterMessage[] => {
     const scope = context.catalog.current();
-    const { cluster, jetJobs } = findClusterObjects(scope, address);
+    const { cluster, jetJobs } = findClusterObjects(scope, address, pods.objects.list());
     const pending = awaitCatalog(scope);
     if (pending || !cluster) {
       const part = missingObject(context, pending ?? scope.clusters.state, { ...address, kind: "JetCluster" });

@@ -13,6 +13,7 @@ import type { EngineJob } from "../views/overview-rows.ts";
 import type { JobAddress } from "../views/page-paths.ts";
 import type { ClusterObjects } from "../views/presenter.ts";
 import { missingObject, type PageSources } from "./page-parts.ts";
+import { markOutdated } from "../../views/outdated-status.ts";
 
 /** `source` is the state of the list in which the job was found. */
 export type LocatedJob = ClusterObjects & { readonly source: Part<null> } & (
@@ -29,7 +30,7 @@ export function locateJob(sources: PageSources, address: JobAddress): LocatedJob
     const jetJob = scope.jetJobs.objects.get(namespace, name);
     const source = scope.jetJobs.state;
     if (!jetJob) return missingObject(sources, source, { ...address, kind: "JetJob" });
-    return { ...findClusterObjects(scope, { namespace, name: jetJob.spec.cluster }), jetJob, source };
+    return { ...findClusterObjects(scope, { namespace, name: jetJob.spec.cluster }), jetJob: markOutdated(jetJob, scope.outageIn(namespace)), source };
   }
   const { cluster, jetJobs } = findClusterObjects(scope, address);
   const source = scope.clusters.state;

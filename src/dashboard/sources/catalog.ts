@@ -1,9 +1,12 @@
 /** The JetClusters and JetJobs that the dashboard shows. All pages share these two watches. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { jetClusterResource } from "../../api/jetcluster/group-version-resource.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { jetJobResource } from "../../api/jetjob/labels-annotations-and-names.ts";
+import { findOperators, type InstalledOperator, operatorOf } from "../../kube/leader/find-operators.ts";
+import { type Contradiction, compareWithPods, markOutdated, type PodReadiness } from "../../views/outdated-status.ts";
 import type { Part, Problem } from "../api-types.ts";
 import type { ObjectName } from "../views/page-paths.ts";
 import type { ClusterObjects } from "../views/presenter.ts";
@@ -16,6 +19,8 @@ export interface CatalogScope {
   readonly fallback?: Problem;
   readonly clusters: Watched<JetCluster>;
   readonly jetJobs: Watched<JetJob>;
+  /** Returns the evidence that no operator works for a namespace. */
+  outageIn(namespace: string): Contradiction | undefined;
 }
 
 export interface Catalog {
@@ -23,6 +28,9 @@ export interface Catalog {
   /** Calls `notify` after every change, until the signal aborts. */
   subscribe(notify: () => void, signal: AbortSignal): void;
 }
+
+/** An operator that dies causes no event. */
+const operatorPollMillis = 15_000;
 
 export function watchCatalog(
   api: Api,
@@ -32,8 +40,10 @@ export function watchCatalog(
   const subscribers = new Set<() => void>();
   const first = new AbortController();
   signal.addEventListener("abort", () => first.abort(), { once: true });
+  let operators: readonly InstalledOperator[] = [];
   const watch = (namespace: string | undefined, until: AbortSignal): CatalogScope => ({
     namespace,
+    outageIn: (where) => operatorOf(operators, where)?.outage,
     clusters: watchResource(api, { resource: jetClusterResource, namespace }, onChange, until),
     jetJobs: watchResource(api, { resource: jetJobResource, namespace }, onChange, until),
   });
@@ -48,6 +58,15 @@ export function watchCatalog(
     for (const notify of subscribers) notify();
   };
   let scope = watch(wanted.allNamespaces ? undefined : wanted.namespace, first.signal);
+  const pause = (millis: number) => sleep(millis, undefined, { signal }).catch(() => undefined);
+  const pollOperators = async () => {
+    while (!signal.aborted) {
+      operators = await findOperators({ client: api.client, namespace: wanted.namespace, pause }, Date.now());
+      if (!signal.aborted) onChange();
+      await pause(operatorPollMillis);
+    }
+  };
+  void pollOperators();
   return {
     current: () => scope,
     subscribe(notify, until) {
@@ -63,12 +82,15 @@ export function awaitCatalog({ clusters, jetJobs }: CatalogScope): Part<never> |
 }
 
 export function findClusterObjects(
-  { clusters, jetJobs }: CatalogScope,
+  { clusters, jetJobs, outageIn }: CatalogScope,
   { namespace, name }: ObjectName,
+  pods: readonly PodReadiness[] = [],
 ): ClusterObjects {
   const own = jetJobs.objects.list(namespace).filter(({ spec }) => spec.cluster === name);
+  const cluster = clusters.objects.get(namespace, name);
+  const outage = outageIn(namespace);
   return {
-    cluster: clusters.objects.get(namespace, name),
-    jetJobs: own.sort((a, b) => a.metadata.name.localeCompare(b.metadata.name)),
+    cluster: cluster && markOutdated(cluster, compareWithPods(cluster, { pods, now: Date.now(), outage })),
+    jetJobs: own.map((job) => markOutdated(job, outage)).sort((a, b) => a.metadata.name.localeCompare(b.metadata.name)),
   };
 }

@@ -72,7 +72,7 @@ test("passes with enforcement, a running JetJob and a first backup, and leaves n
   await job.ready();
   expect(await plugin("backup create payments")).toContain("exit code 0");
   await cluster.waitFor("the backup", ({ status }) => status?.backupInBucket !== undefined);
-  const printed = await plugin("check payments --skip=image,members,zones");
+  const printed = await plugin("check payments --skip=image,operator,members,zones");
   expect(printed).toMatch(/^network\tPassed\t.*payments-0/m);
   expect(printed).toContain("exit code 0");
   await expect

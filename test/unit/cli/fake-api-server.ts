@@ -176,9 +176,9 @@ export function sendError(response: ServerResponse, code: number, reason: string
 }
 
 function matchesSelector(selector: string | null) {
-  const [key = "", value] = (selector ?? "").split("=");
-  return ({ metadata }: StoredObject) =>
-    key === "" || (value === undefined ? key in (metadata.labels ?? {}) : metadata.labels?.[key] === value);
+  const terms = selector ? selector.split(",").map((term) => term.split("=")) : [];
+  return ({ metadata: { labels = {} } }: StoredObject) =>
+    terms.every(([key = "", value]) => (value === undefined ? key in labels : labels[key] === value));
 }
 
 /** Applies the subset of RFC 6902 that the plugin may use. Patches are atomic, so a failed `test` changes nothing. */

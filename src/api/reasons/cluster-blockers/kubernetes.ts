@@ -60,7 +60,7 @@ export const kubernetesReasons = {
   PodsLeaving: {
     resolution: "Transient",
     meaning:
-      "Pods are terminating. Members hand over their partitions first, within their grace period. An automatic restore " +
+      "Pods are terminating. Members hand over their partitions or wait for a save first, within their grace period. An automatic restore " +
       "also waits for the members of deleted pods.",
     advice:
       "Read the log of the terminating pod, and check its node. You can [end a member that hangs](deleting-pods.md#ending-a-member-that-hangs).",

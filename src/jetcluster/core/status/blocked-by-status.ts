@@ -4,15 +4,17 @@ import { blockedByEntry } from "../../../api/common/condition-and-blocker-entrie
 import type { BlockedBy } from "../../../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { BlockReason } from "../../../api/reasons/cluster-block-reasons.ts";
-import { truncateText } from "../../../lib/truncate-text-and-format-time.ts";
+import { truncateText, toApiTimestamp } from "../../../lib/truncate-text-and-format-time.ts";
 import { editCommand } from "../messages/kubectl-commands.ts";
 import { acceptCommand, ineffectiveAcceptance } from "../model/spec/risk-acceptance-annotation.ts";
 import type { Blocker } from "../plan/step/step.ts";
 import type { Assessment } from "./condition-inputs.ts";
 import { observedWithOperation } from "./describe-blocked-operation.ts";
+import { heldPods } from "../model/pods/held-pods.ts";
+import { heldPodsWarning } from "../messages/recognized-phrases.ts";
 
 export function blockedByStatus(assessment: Assessment): BlockedBy[] {
-  return assessment.blockers.map((blocker) => {
+  return withHeldPodsNotice(assessment).map((blocker) => {
     const failed = {
       check: blocker.check,
       observed: observedWithOperation(assessment, blocker),
@@ -22,6 +24,21 @@ export function blockedByStatus(assessment: Assessment): BlockedBy[] {
     };
     return blockedByEntry(assessment.cluster, failed, assessment.context.now);
   });
+}
+
+/** The steps of the save come and go, but its deadline must be visible throughout. */
+function withHeldPodsNotice({ context, ledger, blockers }: Assessment): readonly Blocker[] {
+  const held = heldPods(context);
+  if (held.length === 0) return blockers;
+  const deadline = toApiTimestamp(Math.min(...held.map(({ deletionDeadline = 0 }) => deletionDeadline)));
+  const save = ledger?.operation?.kind === "Stop" ? "a save is running" : "a save has yet to begin";
+  const notice: Blocker = {
+    check: "PodsLeaving",
+    observed: `${save}, and the members of these deleted pods keep running for it: ${held.map(({ name }) => name).join(", ")}`,
+    needed: `a complete save before the grace period ends at ${deadline}`,
+    remedy: `wait, at most until ${deadline}, and ${heldPodsWarning}`,
+  };
+  return [...blockers.filter(({ check }) => check !== notice.check), notice];
 }
 
 /** The checks that fail because the spec cannot be fulfilled. Their remedy is to edit the spec again. */

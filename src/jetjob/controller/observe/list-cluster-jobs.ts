@@ -142,7 +142,7 @@ async function listFromMajority(
   // A split usually separates low from high ordinals, so the attempts alternate between both ends.
   const alternating = others.map((_, at) => others.at(at % 2 === 0 ? at / 2 : -(at + 1) / 2) as MemberTarget);
   alternating.push(...alternating.splice(0, timeouts % Math.max(1, alternating.length)));
-  let failure = unknown("NoAnswer", "no member is running");
+  let failure = unknown("NoAnswer", "every member pod is terminating or has not started");
   for (const target of [...first, ...alternating, ...first].slice(0, maxAttempts)) {
     const answer = await engine.pooledJobs.list(target, signal);
     const connected = answer.known ? answer.value.members.length : 0;

@@ -82,7 +82,7 @@ test("the production example passes, and the manual lists the same items", async
   const documented = [...read("docs/guide/production-checklist.md").matchAll(/^\| `(\w+)` \|/gm)].map(
     ([, item]) => item,
   );
-  expect(documented).toEqual(["network", "pings", ...Object.keys(clusterItems), "image", "jetjobs"]);
+  expect(documented).toEqual(["network", "pings", ...Object.keys(clusterItems), "image", "jetjobs", "operator"]);
 });
 
 test.each<[RegExp, Situation]>([

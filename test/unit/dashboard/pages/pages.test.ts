@@ -5,6 +5,7 @@ import { jarContainerName } from "../../../../src/api/jetjob/labels-annotations-
 import type { DashboardOptions } from "../../../../src/dashboard/start-dashboard.ts";
 import { cluster, condition } from "../../cli/cluster-fixture.ts";
 import { jetJob, jobId, ledgerConfigMap, since } from "../../cli/jetjob/job-fixture.ts";
+import { operatorDeployment, podUnreadySince } from "../../cli/operator-fixture.ts";
 import { fakeMember } from "../../engine/fake-member.ts";
 import { jobRecord } from "../../engine/jobs/job-record-fixture.ts";
 import { signIn, testDashboard } from "../dashboard-client.ts";
@@ -255,4 +256,30 @@ test("no page contains a value of a spec, a recognizable secret or the user's cr
     expect(JSON.stringify(page.messages)).not.toMatch(new RegExp([...secrets, "secret"].join("|")));
   };
   await Promise.all(expected.map(check));
+});
+
+describe("an outdated status", () => {
+  const row = { status: "NotSeenByOperator", severity: "problem" };
+
+  test("is marked in the overview and on a job's page if the operator is down", async () => {
+    kubernetes.put("deployments", {
+      ...operatorDeployment,
+      status: { conditions: [{ type: "Available", lastTransitionTime: since }] },
+    });
+    const dashboard = await testDashboard({ config: kubernetes.config });
+    onTestFinished(() => dashboard.close());
+    const browser = await signIn(dashboard.link());
+    const job = await browser.open("/jetjobs/shop/fraud");
+    await job.until("job", (message) => expect(message?.part).toMatchObject({ data: { row } }));
+    const overview = await browser.open("/overview");
+    await overview.until("snapshot", (message) => expect(message?.rows.slice(0, 2)).toMatchObject([row, row]));
+  });
+
+  test("is marked on the cluster's page if a pod contradicts it", async () => {
+    kubernetes.put("pods", podUnreadySince(0));
+    const page = await open("/clusters/shop/orders");
+    await page.until("cluster", (message) =>
+      expect(message?.part).toMatchObject({ data: { row: { ...row, readyMembers: 2 } } }),
+    );
+  });
 });

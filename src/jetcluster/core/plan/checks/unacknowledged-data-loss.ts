@@ -17,6 +17,7 @@ import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
 import { automaticRestoreVerdict, type RestoreVerdict } from "./archive/automatic-restore-allowed.ts";
 import type { Gate } from "./gates.ts";
+import { automaticRestorePhrase } from "../../messages/recognized-phrases.ts";
 
 /**
  * Blocks all changes to a cluster that has lost its state with all its members, until the user acknowledges the loss.
@@ -64,9 +65,9 @@ function searchNote(context: ClusterContext): string {
 function neededWithPolicy(verdict: RestoreVerdict, decision: string): string {
   switch (verdict.kind) {
     case "Restore":
-      return "the automatic restore, which begins without a command";
+      return `${automaticRestorePhrase} begins without a command`;
     case "Wait":
-      return `the automatic restore, which waits because ${verdict.because}`;
+      return `${automaticRestorePhrase} waits because ${verdict.because}`;
     case "Decline":
       return `${decision}; there is no automatic restore, because ${verdict.because}`;
   }
@@ -93,6 +94,8 @@ function describeCopy({ generation, at, jobs, live }: Archive): string {
   return `archive ${generation}, saved ${at}, ${names === "" ? "without jobs" : `with the jobs ${names}${more}`}`;
 }
 
+const completeCheck = "a check of all partitions in a settled cluster";
+
 /**
  * Blocks a save after a partial loss. The new archive would lack the lost data, and it would eventually displace any
  * older archive that still has it.
@@ -116,14 +119,16 @@ export const noLossSinceArchive: Gate = (context) => {
   // The members may have handed their data over, and a restore would then discard it for nothing.
   const keepNow = `to keep the current data: ${acknowledge}`;
   const { markers } = context;
+  const needed = completeCheck;
   if (markers?.kind !== "Counted" || markers.missingInMultiMap !== 0 || areMarkersMissing(markers))
     return {
       ...blocker,
+      needed,
       remedy: `first wait until the members have settled and the partitions are checked; ${restore}; or, ${keepNow}`,
       accepts,
     };
   const remedy = `no partition was lost, so this clears by itself when the cluster has settled; ${keepNow}; or, ${restore}`;
-  return { ...blocker, remedy, accepts: accepts.toReversed() };
+  return { ...blocker, needed, remedy, accepts: accepts.toReversed() };
 };
 
 /**
@@ -204,5 +209,6 @@ export const noLossDuringChange: Gate = (context) => {
   if (!stopPolicy(context).blocksOnLoss) return undefined;
   const loss =
     partialLoss(context.ledger)?.duringChange && (noLossSinceArchive(context) ?? unacknowledgedPartialLoss(context));
-  return loss ? { ...loss, needed: "your decision, before another member is removed" } : markersCounted(context);
+  if (!loss) return markersCounted(context);
+  return loss.needed === completeCheck ? loss : { ...loss, needed: "your decision, before another member is removed" };
 };

@@ -190,7 +190,7 @@ function whyBackupsImpossible({ context }: Assessment): ReasonAndMessage | undef
 
 function pendingLossDecision({ context }: Assessment): ReasonAndMessage | undefined {
   const paused = (cause: string) =>
-    `Automatic backups are paused until you decide which state the cluster continues with: ${cause}.`;
+    `Automatic backups are paused until the loss is restored or acknowledged: ${cause}.`;
   if (hasLoss(context, "Total")) return { reason: "StateLost", message: paused("see StateLost") };
   if (findLoss(context, "BeforeStop")?.certain) return { reason: "StatePartlyLost", message: paused("see StateLost") };
   const partLost = partialLossSinceArchive(context);

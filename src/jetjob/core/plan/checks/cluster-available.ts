@@ -46,8 +46,8 @@ const unavailableReasons: Record<ClusterUnavailable["kind"], readonly [JobBlockR
 /** Requires an idle cluster whose running members are all in one safe view, and a confirmed list of its jobs. */
 export function clusterAvailable({ jetJob, cluster, engine }: Observed): JobBlocker | undefined {
   const command = explainClusterCommand(jetJob);
-  const needed = `an idle cluster ${jetJob.spec.cluster} with a majority of its members, and all that run, connected`;
   if (cluster?.unavailable) {
+    const needed = `a cluster ${jetJob.spec.cluster} that runs without an operation or an unresolved loss`;
     const [check, remedy] = unavailableReasons[cluster.unavailable.kind];
     const isStoppedDuringDeletion = check === "ClusterStopped" && jetJob.metadata.deletionTimestamp !== undefined;
     const alternative = isStoppedDuringDeletion
@@ -66,6 +66,7 @@ export function clusterAvailable({ jetJob, cluster, engine }: Observed): JobBloc
   }
   const observed = engine.known ? engine.problem : engine.reason;
   if (observed === undefined) return undefined;
+  const needed = "all members connected, safe and checked, except for a minority that is known not to run";
   return { check: "ClusterUnavailable", observed, needed, remedy: "wait, or find out what the cluster needs", command };
 }
 

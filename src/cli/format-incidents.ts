@@ -1,0 +1,100 @@
+/** Formats the output of `kubectl jet why`. */
+
+import { findCondition } from "../api/common/condition-and-blocker-entries.ts";
+import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
+import type { JetJob } from "../api/jetjob/jet-job.ts";
+import { describeMissingInput } from "../jetjob/core/status/flow-status.ts";
+import { findRisks, type Obstacle } from "../views/blockers-and-risks.ts";
+import { explainCluster, explainJetJob, type Incident } from "../views/incident.ts";
+import { currentJobError } from "../views/jet-job-summaries.ts";
+import {
+  type CommandFormatter,
+  createCommandRewriter,
+  withAcceptCommands,
+  withConnectionFlags,
+} from "../views/suggested-commands.ts";
+import { objectTitle } from "./fetch-clusters.ts";
+import { formatCommands, formatHeading, formatObstacle, paragraph } from "./format-obstacles.ts";
+import type { Selection } from "./jetjob/fetch-jet-jobs.ts";
+import { errorText, flowText, rolloutText } from "./jetjob/format-job-status.ts";
+import { colorize, type Terminal } from "./terminal-output-formatting.ts";
+
+interface Output {
+  readonly terminal: Terminal;
+  readonly commands: CommandFormatter;
+  readonly now: number;
+}
+
+export function formatIncidents(output: Output, { clusters, jobs }: Selection): string {
+  const explained = clusters.map((cluster) => ({ cluster, incident: explainCluster(cluster, jobs) }));
+  const folded = new Set(explained.flatMap(({ incident }) => incident?.waitingJobs ?? []));
+  return [
+    ...explained.map(({ cluster, incident }) => formatCluster(output, cluster, incident)),
+    ...jobs.filter((job) => !folded.has(job)).map((job) => formatJob(output, job)),
+  ].join("");
+}
+
+function formatCluster(output: Output, cluster: JetCluster, incident: ReturnType<typeof explainCluster>): string {
+  const { terminal, commands } = output;
+  const adapt = (obstacle: Obstacle) =>
+    withAcceptCommands(commands, cluster, withConnectionFlags(commands, cluster, obstacle));
+  const rewrite = createCommandRewriter(commands, cluster);
+  const risks = (incident?.risks ?? findRisks(cluster)).map(({ type, status, reason, message }) =>
+    paragraph(terminal, "Risk", `${type} is ${status} (${reason}): ${rewrite(message)}`),
+  );
+  return [
+    formatIncident(output, cluster, incident, adapt),
+    incident ? formatPendingChange(terminal, cluster) : "",
+    ...risks,
+  ].join("");
+}
+
+function formatJob(output: Output, job: JetJob): string {
+  const { terminal, commands, now } = output;
+  const { rollout, flow } = job.status ?? {};
+  const error = currentJobError(job);
+  const data = flowText(job.status, now);
+  const risk = describeMissingInput(flow);
+  return [
+    formatIncident(output, job, explainJetJob(job), (obstacle) => withConnectionFlags(commands, job, obstacle)),
+    rollout ? paragraph(terminal, "Rollout", rolloutText(rollout, now)) : "",
+    error ? paragraph(terminal, "Error", errorText(error, now)) : "",
+    data ? paragraph(terminal, "Data", data) : "",
+    risk ? paragraph(terminal, "Risk", risk) : "",
+  ].join("");
+}
+
+/** @param adapt adapts the commands in an obstacle to the user's session */
+function formatIncident(
+  { terminal, now }: Output,
+  object: JetCluster | JetJob,
+  incident: Incident | undefined,
+  adapt: (obstacle: Obstacle) => Obstacle,
+): string {
+  if (!incident) return `${objectTitle(object)}: ${colorize(terminal, "green", "nothing is blocked")}\n`;
+  const { cause, summary, consequences, others } = incident;
+  const line = (label: string, text = "") =>
+    text === "" ? "" : paragraph(terminal, label, adapt({ check: cause.check, observed: text }).observed);
+  const detail = (label: string, text = "") => ((summary.state + summary.next).includes(text) ? "" : line(label, text));
+  return [
+    formatHeading(terminal, object, cause, now),
+    line("Problem", summary.problem),
+    line("State", summary.state),
+    line("Next", summary.next),
+    line("Seen", cause.observed.slice(summary.problem.length).trim()),
+    detail("Needed", cause.needed),
+    detail("Helps", cause.remedy),
+    formatCommands(terminal, adapt(cause)),
+    ...consequences.map((text) => line("Also", text)),
+    ...others.map((other) => formatObstacle(terminal, object, adapt(other), now)),
+  ].join("");
+}
+
+/** A blocker describes the current step, and not the request that waits behind it. */
+function formatPendingChange(terminal: Terminal, cluster: JetCluster): string {
+  const { spec, status } = cluster;
+  if (findCondition(cluster, "Suspended")?.status === "True" || status?.operation?.kind === "Stop") return "";
+  const change =
+    spec.suspend || spec.replicas === 0 ? "the requested stop has not begun" : status?.pendingTemplate?.reason;
+  return change === undefined ? "" : paragraph(terminal, "Pending", change);
+}

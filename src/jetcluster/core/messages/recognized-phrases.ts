@@ -1,0 +1,4 @@
+/** The phrases by which `kubectl jet why` recognizes a situation. Plugins of other versions read them too, so they must not change. */
+
+export const automaticRestorePhrase = "the automatic restore, which";
+export const heldPodsWarning = "do not delete the pods with --force, which loses what is not saved";

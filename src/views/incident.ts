@@ -1,0 +1,212 @@
+/** Orders what a status reports: one cause first, then its consequences, and then the problems that are independent of it. */
+
+import { findCondition } from "../api/common/condition-and-blocker-entries.ts";
+import type { Condition, JetCluster } from "../api/jetcluster/jet-cluster.ts";
+import { annotation } from "../api/jetcluster/labels-annotations-and-names.ts";
+import type { JetJob } from "../api/jetjob/jet-job.ts";
+import { type BlockReason, blockReasons } from "../api/reasons/cluster-block-reasons.ts";
+import { automaticRestorePhrase, heldPodsWarning } from "../jetcluster/core/messages/recognized-phrases.ts";
+import { findObstacles, findRisks, type Obstacle } from "./blockers-and-risks.ts";
+import { currentJobError, findJetJobObstacles } from "./jet-job-summaries.ts";
+import { isOutdatedStatus } from "./outdated-status.ts";
+
+export interface Incident {
+  readonly cause: Obstacle;
+  /** One sentence each on what is wrong, whether the state is safe, and what to do or when the wait ends. */
+  readonly summary: { readonly problem: string; readonly state: string; readonly next: string };
+  readonly consequences: readonly string[];
+  readonly others: readonly Obstacle[];
+}
+
+interface ClusterIncident extends Incident {
+  readonly risks: readonly Condition[];
+  /** The JetJobs that only wait for the cluster. They are among the consequences. */
+  readonly waitingJobs: readonly JetJob[];
+}
+
+const lossReasons = ["StateLost", "StatePartlyLost", "MembersReplaced", "JobsVanished"];
+/** What conditions report whenever members come and go. */
+const membershipReasons = [
+  "MembersUnknown",
+  "MembersJoining",
+  "MembersReplaced",
+  "ViewsDiffer",
+  "PartitionsNotSafe",
+  "BackupsMissing",
+  "QuorumLost",
+];
+const waitsForCluster = ["ClusterBusy", "ClusterStateLost", "ClusterStopped", "ClusterUnavailable"];
+
+/** @returns undefined if nothing is blocked */
+export function explainCluster(cluster: JetCluster, jobs: readonly JetJob[]): ClusterIncident | undefined {
+  const found = findObstacles(cluster);
+  const obstacles = found.map(splitMessage);
+  const loss = reportsLoss(cluster) ? obstacles.find(({ check }) => lossReasons.includes(check)) : undefined;
+  const chosen = chooseCause(cluster, obstacles, loss);
+  if (!chosen) return undefined;
+  const cause = chosen === loss && isRestoreComing(cluster) ? awaitingRestore(chosen) : chosen;
+  const isFolded = (each: Obstacle) => followsFrom(cluster, each, { cause: chosen, loss });
+  const rest = obstacles.filter((each) => each !== chosen);
+  const risks = findRisks(cluster);
+  const foldedRisks = risks.filter(({ reason }) =>
+    [cause.check, ...lossReasons, ...membershipReasons].includes(reason),
+  );
+  const waitingJobs = jobs.filter((job) => onlyWaitsFor(cluster, job));
+  return {
+    cause,
+    summary: {
+      problem: firstSentence(cause.observed),
+      state: describeState(cluster, obstacles),
+      next: nextStep(cluster, cause),
+    },
+    consequences: [
+      ...rest.filter(isFolded).map((each) => describeConsequence(cluster, each)),
+      ...foldedRisks.map(({ type, status, reason }) => `${type} is ${status} (${reason})`),
+      ...waitingJobs.map(describeWaitingJob),
+    ],
+    others: rest.filter((each) => !isFolded(each)),
+    risks: risks.filter((risk) => !foldedRisks.includes(risk)),
+    waitingJobs,
+  };
+}
+
+/** @returns undefined if nothing is blocked */
+export function explainJetJob(job: JetJob): Incident | undefined {
+  const [cause, ...others] = findJetJobObstacles(job);
+  if (!cause) return undefined;
+  const summary = {
+    problem: firstSentence(cause.observed),
+    state: describeJobState(job, cause),
+    next: nextStep(job, cause),
+  };
+  return { cause, summary, consequences: [], others };
+}
+
+/** A condition has the three parts of a failed check in one message. */
+function splitMessage(obstacle: Obstacle): Obstacle {
+  const [, observed, needed, remedy] = /^(.+?)\. Needed: (.+?)\. (.+)\.$/s.exec(obstacle.observed) ?? [];
+  return !obstacle.remedy && observed && needed && remedy ? { ...obstacle, observed, needed, remedy } : obstacle;
+}
+
+const firstSentence = (text: string) => text.split(/(?<=\.) (?=[A-Z])/, 1)[0] ?? text;
+const isHeld = ({ remedy }: Obstacle) => remedy?.includes(heldPodsWarning) === true;
+const isTransient = ({ check }: Obstacle) => blockReasons[check as BlockReason]?.resolution === "Transient";
+const isBlocker = ({ status }: JetCluster, { check }: Obstacle) =>
+  status?.blockedBy?.some((each) => each.check === check) === true;
+
+function reportsLoss(cluster: JetCluster): boolean {
+  const { status, reason } = findCondition(cluster, "StateLost") ?? {};
+  return status === "True" || reason === "StatePartlyLost";
+}
+
+function isRestoreComing(cluster: JetCluster): boolean {
+  const accepted = cluster.metadata.annotations?.[annotation.accept];
+  if (cluster.status?.acceptances?.some(({ action, value }) => action === "restore-archive" && value === accepted))
+    return true;
+  return findCondition(cluster, "StateLost")?.message.includes(`Needed: ${automaticRestorePhrase}`) === true;
+}
+
+/** A save or a restore that needs no decision is the cause, unless something that only the user can resolve holds it up. */
+function chooseCause(
+  cluster: JetCluster,
+  obstacles: readonly Obstacle[],
+  loss: Obstacle | undefined,
+): Obstacle | undefined {
+  const unseen = obstacles.find(isOutdatedStatus) ?? obstacles.find(({ check }) => check === "NotSeenByOperator");
+  if (unseen) return unseen;
+  const blockers = obstacles.filter((each) => each !== loss && isBlocker(cluster, each));
+  const held = blockers.find(isHeld);
+  if (held) return blockers.find((each) => !isTransient(each)) ?? held;
+  if (loss && isRestoreComing(cluster)) return blockers.find((each) => !isTransient(each) || each.command) ?? loss;
+  return loss ?? obstacles[0];
+}
+
+function awaitingRestore({ check, observed, needed, since }: Obstacle): Obstacle {
+  const restore = needed?.startsWith(automaticRestorePhrase) ? needed : "the restore that you have accepted";
+  return { check, observed, remedy: `wait for ${restore}`, ...(since && { since }) };
+}
+
+function followsFrom(
+  cluster: JetCluster,
+  each: Obstacle,
+  { cause, loss }: { readonly cause: Obstacle; readonly loss: Obstacle | undefined },
+): boolean {
+  // The commands of an outdated status may no longer be right.
+  if (isOutdatedStatus(cause) || isHeld(each)) return true;
+  if (each === loss) return isRestoreComing(cluster) || isHeld(cause);
+  if (isBlocker(cluster, each)) return isTransient(each) && (isHeld(cause) || (cause === loss && !each.command));
+  return membershipReasons.includes(each.check) || (loss !== undefined && lossReasons.includes(each.check));
+}
+
+/** The remedy is kept only if the user can shorten a wait with it. */
+function describeConsequence(cluster: JetCluster, obstacle: Obstacle): string {
+  const { check, observed, remedy, command } = obstacle;
+  if (observed === findCondition(cluster, "BackedUp")?.message && lossReasons.includes(check))
+    return `BackedUp is False (${check})`;
+  if (isHeld(obstacle)) return `${check}: ${observed}; ${heldPodsWarning}`;
+  return `${check}: ${firstSentence(observed)}${command && isTransient(obstacle) ? `; ${remedy}` : ""}`;
+}
+
+function onlyWaitsFor(cluster: JetCluster, job: JetJob): boolean {
+  if (job.metadata.namespace !== cluster.metadata.namespace || job.spec.cluster !== cluster.metadata.name) return false;
+  const obstacles = findJetJobObstacles(job);
+  const isFromCluster = (each: Obstacle) =>
+    waitsForCluster.includes(each.check) ||
+    isOutdatedStatus(each) ||
+    (each.check === "StateLost" && reportsLoss(cluster));
+  return obstacles.length > 0 && obstacles.every(isFromCluster) && !currentJobError(job);
+}
+
+function describeWaitingJob(job: JetJob): string {
+  return `JetJob ${job.metadata.name} waits for the cluster (${findJetJobObstacles(job)[0]?.check})`;
+}
+
+function nextStep(object: JetCluster | JetJob, { observed, needed, remedy, otherCommands }: Obstacle): string {
+  if (remedy === "wait") return `wait for ${needed}`;
+  if (otherCommands && needed?.startsWith("your decision")) return "decide between the commands below";
+  if (remedy !== undefined) return remedy;
+  if (observed === findCondition(object, "StateLost")?.message)
+    return "wait until the operator has checked the members";
+  if (observed === findCondition(object, "BackedUp")?.message) return "remove the cause, and then make a backup";
+  return firstSentence(observed) === observed
+    ? "if this lasts, look for the cause in the logs"
+    : "follow the details below";
+}
+
+const unknownWithoutOperator = "unknown until an operator works again; members and jobs do not depend on it";
+
+function describeState(cluster: JetCluster, obstacles: readonly Obstacle[]): string {
+  if (obstacles.some(isOutdatedStatus)) return unknownWithoutOperator;
+  const { archive } = cluster.status ?? {};
+  const copy = archive
+    ? `${archive.copiedSince ? "backup" : "archive"} ${archive.generation} has the state of ${archive.copiedSince ?? archive.verifiedAt}`
+    : "no backup or archive is recorded";
+  const held = obstacles.find(isHeld);
+  return `${held ? `at risk without ${held.needed}` : describeLiveState(cluster)}; ${copy}`;
+}
+
+function describeLiveState(cluster: JetCluster): string {
+  const lost = findCondition(cluster, "StateLost");
+  const { operation, replicas } = cluster.status ?? {};
+  if (lost?.status === "True")
+    return lost.reason === "StatePartlyLost" ? "partly lost" : "lost from the members' memory";
+  if (lost?.reason === "StatePartlyLost") return "a part may be lost";
+  if (lost?.status !== "False") return "unknown until the operator has checked the members";
+  if (replicas === 0 || operation?.kind === "Start") return "only what was saved comes back with the start";
+  const jobs = findCondition(cluster, "JobsHealthy")?.reason ?? "";
+  if (["SnapshotIncomplete", "SnapshotDamaged", "JournalOverflowed"].includes(jobs))
+    return `a job's state is affected (${jobs})`;
+  const lacksBackups = findCondition(cluster, "PartitionsSafe")?.status === "False";
+  return lacksBackups ? "no loss is known, but another failure could cause one" : "no loss is known";
+}
+
+function describeJobState({ status }: JetJob, cause: Obstacle): string {
+  if (isOutdatedStatus(cause)) return unknownWithoutOperator;
+  if (cause.check === "StateLost" || cause.check === "SnapshotDamaged")
+    return "lost, unless a backup or an exported snapshot has it";
+  if (cause.check.startsWith("Cluster")) return "it depends on the state of the cluster";
+  if (cause.check === "SnapshotIncomplete" || cause.check === "SnapshotUnchecked")
+    return "a restart of the job may lose a part of it";
+  const at = status?.lastSnapshot?.completedAt;
+  return `no loss is known; ${at ? `the job took a snapshot at ${at}` : "no snapshot is recorded"}`;
+}
