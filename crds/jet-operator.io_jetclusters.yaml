@@ -4855,7 +4855,7 @@ spec:
                       maxLength: 4096
                 lastBackupFailure:
                   type: object
-                  description: Set from a failed backup until a later one succeeds.
+                  description: Set until a later backup or a restore resolves it.
                   required:
                     - since
                     - message

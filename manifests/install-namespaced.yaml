@@ -4870,7 +4870,7 @@ spec:
                       maxLength: 4096
                 lastBackupFailure:
                   type: object
-                  description: Set from a failed backup until a later one succeeds.
+                  description: Set until a later backup or a restore resolves it.
                   required:
                     - since
                     - message
@@ -6265,3 +6265,13 @@ spec:
               drop:
               - ALL
             readOnlyRootFilesystem: true
+      tolerations:
+        # By default, Kubernetes waits five minutes before it replaces a pod on a failed node. The first match applies.
+        - key: node.kubernetes.io/unreachable
+          operator: Exists
+          effect: NoExecute
+          tolerationSeconds: 0
+        - key: node.kubernetes.io/not-ready
+          operator: Exists
+          effect: NoExecute
+          tolerationSeconds: 30
