@@ -3,7 +3,7 @@
 import { jetClusterResource } from "../../src/api/jetcluster/group-version-resource.ts";
 import type { JetJob } from "../../src/api/jetjob/jet-job.ts";
 import { jetJobResource } from "../../src/api/jetjob/labels-annotations-and-names.ts";
-import { formatIncidents } from "../../src/cli/format-incidents.ts";
+import { formatIncidents } from "../../src/cli/incident/format-incidents.ts";
 import type { Terminal } from "../../src/cli/terminal-output-formatting.ts";
 import { createCommandFormatter } from "../../src/views/suggested-commands.ts";
 import { byOperator, type Invariant } from "./invariants/invariant.ts";

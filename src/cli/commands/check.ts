@@ -14,8 +14,8 @@ import { checkClusterItem, checkJetJobs, clusterItems, type Finding } from "../c
 import { defineCommand } from "../command-definition.ts";
 import { Refused, UsageError } from "../errors.ts";
 import { apiErrorMessage, readCluster } from "../fetch-clusters.ts";
+import { verifyStatus } from "../incident/verify-status.ts";
 import { coloredCell, formatJson, formatTable } from "../terminal-output-formatting.ts";
-import { verifyStatus } from "../verify-status.ts";
 
 const itemNames = [
   "network",

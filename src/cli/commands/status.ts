@@ -9,10 +9,10 @@ import { isOutdatedStatus } from "../../views/outdated-status.ts";
 import { defineCommand, type Invocation } from "../command-definition.ts";
 import { formatStatusScreen } from "../format-cluster-status.ts";
 import { healthCell } from "../format-obstacles.ts";
+import { verifyStatus } from "../incident/verify-status.ts";
 import { type Selection, selectClustersAndJetJobs } from "../jetjob/fetch-jet-jobs.ts";
 import { formatJobStatusScreen, jetJobRows } from "../jetjob/format-job-status.ts";
 import { formatJson, formatTable, type Terminal } from "../terminal-output-formatting.ts";
-import { verifyStatus } from "../verify-status.ts";
 
 export const status = defineCommand({
   name: "status",

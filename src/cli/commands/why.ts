@@ -5,10 +5,10 @@ import { currentJobError, findJetJobObstacles } from "../../views/jet-job-summar
 import { createCommandRewriter, withConnectionFlags } from "../../views/suggested-commands.ts";
 import type { Session } from "../api-server-session.ts";
 import { defineCommand } from "../command-definition.ts";
-import { formatIncidents } from "../format-incidents.ts";
+import { formatIncidents } from "../incident/format-incidents.ts";
+import { verifyStatus } from "../incident/verify-status.ts";
 import { selectClustersAndJetJobs } from "../jetjob/fetch-jet-jobs.ts";
 import { formatJson } from "../terminal-output-formatting.ts";
-import { verifyStatus } from "../verify-status.ts";
 
 export const why = defineCommand({
   name: "why",

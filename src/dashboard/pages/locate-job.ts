@@ -5,6 +5,7 @@ import { annotation } from "../../api/jetcluster/labels-annotations-and-names.ts
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { desiredClusterName } from "../../jetcluster/core/desired/desired-state-inputs.ts";
 import type { KubeObject } from "../../kube/resource-types.ts";
+import { markOutdated } from "../../views/outdated-status.ts";
 import type { Part } from "../api-types.ts";
 import { awaitCatalog, findClusterObjects } from "../sources/catalog.ts";
 import type { Failure } from "../sources/explain-failure.ts";
@@ -13,7 +14,6 @@ import type { EngineJob } from "../views/overview-rows.ts";
 import type { JobAddress } from "../views/page-paths.ts";
 import type { ClusterObjects } from "../views/presenter.ts";
 import { missingObject, type PageSources } from "./page-parts.ts";
-import { markOutdated } from "../../views/outdated-status.ts";
 
 /** `source` is the state of the list in which the job was found. */
 export type LocatedJob = ClusterObjects & { readonly source: Part<null> } & (
@@ -30,7 +30,11 @@ export function locateJob(sources: PageSources, address: JobAddress): LocatedJob
     const jetJob = scope.jetJobs.objects.get(namespace, name);
     const source = scope.jetJobs.state;
     if (!jetJob) return missingObject(sources, source, { ...address, kind: "JetJob" });
-    return { ...findClusterObjects(scope, { namespace, name: jetJob.spec.cluster }), jetJob: markOutdated(jetJob, scope.outageIn(namespace)), source };
+    return {
+      ...findClusterObjects(scope, { namespace, name: jetJob.spec.cluster }),
+      jetJob: markOutdated(jetJob, scope.outageIn(namespace)),
+      source,
+    };
   }
   const { cluster, jetJobs } = findClusterObjects(scope, address);
   const source = scope.clusters.state;

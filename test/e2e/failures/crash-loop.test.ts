@@ -5,12 +5,17 @@ import { cleanCluster, nextReader } from "../support/archive/archived-clusters.t
 import type { EngineClient } from "../support/clients/clients.ts";
 import { type TestedJob, testedJob } from "../support/jobs/jet-jobs.ts";
 import { connectionTarget } from "../support/jobs/job-cluster.ts";
-import { historyAfterProgress, jetJobClusterSpec, uploadVersionedJar, versionedSpec } from "../support/jobs/versioned-job.ts";
+import {
+  historyAfterProgress,
+  jetJobClusterSpec,
+  uploadVersionedJar,
+  versionedSpec,
+} from "../support/jobs/versioned-job.ts";
 import { importEngineImage, newestEngine } from "../support/members/engines.ts";
-import { condition, type TestedCluster } from "../support/members/jet-clusters.ts";
-import { installOperator, type Release } from "../support/operator/operator-release.ts";
 import { fastFailureDetection } from "../support/members/failure-detection.ts";
+import { condition, type TestedCluster } from "../support/members/jet-clusters.ts";
 import { signalMembers } from "../support/members/member-processes.ts";
+import { installOperator, type Release } from "../support/operator/operator-release.ts";
 
 const namespace = "jet-e2e-crash-loop";
 let operator: Release | undefined;
@@ -40,7 +45,10 @@ function keepCrashing(): void {
   let isOver = false;
   const loop = async () => {
     for (; !isOver; await sleep(1_500)) {
-      signalMembers((await cluster.pods()).filter(({ metadata }) => metadata.name === "orders-2"), "SIGKILL");
+      signalMembers(
+        (await cluster.pods()).filter(({ metadata }) => metadata.name === "orders-2"),
+        "SIGKILL",
+      );
     }
   };
   const ended = loop();
@@ -54,7 +62,9 @@ test("suspends a JetJob and upgrades it with its state while a member is in a cr
   keepCrashing();
   await cluster.waitFor("the crash", (now) => condition(now, "Ready")?.status === "False");
   await job.apply({ ...versionedSpec(job.name, { version: "v1" }), suspend: true });
-  await expect.poll(async () => (await job.read()).status?.jobStatus, { timeout: 180_000, interval: 2_000 }).toBe("SUSPENDED");
+  await expect
+    .poll(async () => (await job.read()).status?.jobStatus, { timeout: 180_000, interval: 2_000 })
+    .toBe("SUSPENDED");
   await job.apply(versionedSpec(job.name, { version: "v2" }));
   await job.ready();
   expect((await cluster.read()).status?.readyMembers).toBe(2);

@@ -24,7 +24,8 @@ test("another operator works within 90 seconds of a power failure, and the plugi
   const operator = await installOperator({ name: "operator-node", watches: [namespace] });
   await clusterHost.kubectl(["uncordon", first.name]);
   const cluster = testedCluster(namespace, "shop");
-  const observed = () => cluster.waitFor("a status", ({ metadata, status }) => status?.observedGeneration === metadata.generation);
+  const observed = () =>
+    cluster.waitFor("a status", ({ metadata, status }) => status?.observedGeneration === metadata.generation);
   const printStatus = () => runPlugin(namespace, "status", "shop");
   await cluster.apply({ suspend: true });
   await observed();
@@ -35,7 +36,13 @@ test("another operator works within 90 seconds of a power failure, and the plugi
   await cluster.apply({ suspend: true, replicas: 5 });
   await observed();
   const seconds = (Date.now() - lostAt) / 1_000;
-  const events = await clusterHost.kubectl(["get", "events", "-n", operator.namespace, "--sort-by=.metadata.creationTimestamp"]);
+  const events = await clusterHost.kubectl([
+    "get",
+    "events",
+    "-n",
+    operator.namespace,
+    "--sort-by=.metadata.creationTimestamp",
+  ]);
   console.log(`another operator worked after ${seconds} s\n${events}`);
   expect(await printStatus()).not.toContain("outdated");
   expect(seconds).toBeLessThan(90);

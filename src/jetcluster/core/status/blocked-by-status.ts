@@ -4,14 +4,14 @@ import { blockedByEntry } from "../../../api/common/condition-and-blocker-entrie
 import type { BlockedBy } from "../../../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { BlockReason } from "../../../api/reasons/cluster-block-reasons.ts";
-import { truncateText, toApiTimestamp } from "../../../lib/truncate-text-and-format-time.ts";
+import { toApiTimestamp, truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import { editCommand } from "../messages/kubectl-commands.ts";
+import { heldPodsWarning } from "../messages/recognized-phrases.ts";
+import { heldPods } from "../model/pods/held-pods.ts";
 import { acceptCommand, ineffectiveAcceptance } from "../model/spec/risk-acceptance-annotation.ts";
 import type { Blocker } from "../plan/step/step.ts";
 import type { Assessment } from "./condition-inputs.ts";
 import { observedWithOperation } from "./describe-blocked-operation.ts";
-import { heldPods } from "../model/pods/held-pods.ts";
-import { heldPodsWarning } from "../messages/recognized-phrases.ts";
 
 export function blockedByStatus(assessment: Assessment): BlockedBy[] {
   return withHeldPodsNotice(assessment).map((blocker) => {

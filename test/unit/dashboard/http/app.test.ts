@@ -130,7 +130,7 @@ describe("a signed-in browser", () => {
     "/api/",
   ])("gets nothing from %s, and no request reaches the API server", async (path) => {
     expect((await browser.get(`${path}?key=${browser.key}`)).status).toBe(404);
-    expect(kubernetes.requests.filter((url) => !/\/(jetclusters|jetjobs)\?/.test(url))).toEqual([]);
+    expect(kubernetes.requests.filter((url) => !/\/(deployments|jetclusters|jetjobs)\?/.test(url))).toEqual([]);
   });
 
   test("gets a content security policy that admits only the dashboard's own code", async () => {

@@ -6,6 +6,7 @@ import { truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
 import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import { lastGoodCopy, partialLoss } from "../../ledger/loss-record.ts";
 import { listBackupsCommand } from "../../messages/kubectl-commands.ts";
+import { automaticRestorePhrase } from "../../messages/recognized-phrases.ts";
 import { mayHaveNewerCopy } from "../../model/archive/newer-copy-search.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { nameAndId } from "../../model/jobs/job-status-queries.ts";
@@ -17,7 +18,6 @@ import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
 import { automaticRestoreVerdict, type RestoreVerdict } from "./archive/automatic-restore-allowed.ts";
 import type { Gate } from "./gates.ts";
-import { automaticRestorePhrase } from "../../messages/recognized-phrases.ts";
 
 /**
  * Blocks all changes to a cluster that has lost its state with all its members, until the user acknowledges the loss.

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { cluster } from "./cluster-fixture.ts";
-import { type ApiServer, apiServer, now, sendError } from "./fake-api-server.ts";
-import { jetJob } from "./jetjob/job-fixture.ts";
-import { leaseRenewedAt, operatorDeployment, podUnreadySince } from "./operator-fixture.ts";
+import { cluster } from "../cluster-fixture.ts";
+import { type ApiServer, apiServer, now, sendError } from "../fake-api-server.ts";
+import { jetJob } from "../jetjob/job-fixture.ts";
+import { leaseRenewedAt, operatorDeployment, podUnreadySince } from "../operator-fixture.ts";
 
 let api: ApiServer;
 beforeEach(async () => {

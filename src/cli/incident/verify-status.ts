@@ -1,9 +1,9 @@
-import { label } from "../api/jetcluster/labels-annotations-and-names.ts";
-import { findOperators, operatorOf } from "../kube/leader/find-operators.ts";
-import { resources } from "../kube/resource-types.ts";
-import { compareWithPods, markOutdated, type PodReadiness } from "../views/outdated-status.ts";
-import type { Session } from "./api-server-session.ts";
-import type { Selection } from "./jetjob/fetch-jet-jobs.ts";
+import { label } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import { findOperators, operatorOf } from "../../kube/leader/find-operators.ts";
+import { resources } from "../../kube/resource-types.ts";
+import { compareWithPods, markOutdated, type PodReadiness } from "../../views/outdated-status.ts";
+import type { Session } from "../api-server-session.ts";
+import type { Selection } from "../jetjob/fetch-jet-jobs.ts";
 
 /** Marks each status that the operator's Lease or the member pods contradict. */
 export async function verifyStatus(session: Session, { clusters, jobs }: Selection, now: number): Promise<Selection> {

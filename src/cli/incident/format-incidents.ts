@@ -1,23 +1,23 @@
 /** Formats the output of `kubectl jet why`. */
 
-import { findCondition } from "../api/common/condition-and-blocker-entries.ts";
-import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
-import type { JetJob } from "../api/jetjob/jet-job.ts";
-import { describeMissingInput } from "../jetjob/core/status/flow-status.ts";
-import { findRisks, type Obstacle } from "../views/blockers-and-risks.ts";
-import { explainCluster, explainJetJob, type Incident } from "../views/incident.ts";
-import { currentJobError } from "../views/jet-job-summaries.ts";
+import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import type { JetJob } from "../../api/jetjob/jet-job.ts";
+import { describeMissingInput } from "../../jetjob/core/status/flow-status.ts";
+import { findRisks, type Obstacle } from "../../views/blockers-and-risks.ts";
+import { explainCluster, explainJetJob, type Incident } from "../../views/incident.ts";
+import { currentJobError } from "../../views/jet-job-summaries.ts";
 import {
   type CommandFormatter,
   createCommandRewriter,
   withAcceptCommands,
   withConnectionFlags,
-} from "../views/suggested-commands.ts";
-import { objectTitle } from "./fetch-clusters.ts";
-import { formatCommands, formatHeading, formatObstacle, paragraph } from "./format-obstacles.ts";
-import type { Selection } from "./jetjob/fetch-jet-jobs.ts";
-import { errorText, flowText, rolloutText } from "./jetjob/format-job-status.ts";
-import { colorize, type Terminal } from "./terminal-output-formatting.ts";
+} from "../../views/suggested-commands.ts";
+import { objectTitle } from "../fetch-clusters.ts";
+import { formatCommands, formatHeading, formatObstacle, paragraph } from "../format-obstacles.ts";
+import type { Selection } from "../jetjob/fetch-jet-jobs.ts";
+import { errorText, flowText, rolloutText } from "../jetjob/format-job-status.ts";
+import { colorize, type Terminal } from "../terminal-output-formatting.ts";
 
 interface Output {
   readonly terminal: Terminal;
