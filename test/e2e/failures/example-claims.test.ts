@@ -174,7 +174,8 @@ describe("production.yaml", () => {
   test("passes the checklist, except for the settings that this file replaces", async () => {
     const shell = userShell(clusterHost.kubeconfigPath);
     onTestFinished(shell.end);
-    const check = () => shell.run(`kubectl jet check production -n ${namespace} --skip=image,operator,resources,stop,backups`);
+    const check = () =>
+      shell.run(`kubectl jet check production -n ${namespace} --skip=image,operator,resources,stop,backups`);
     await expect.poll(check, { timeout: 120_000 }).toMatch(/^zones\tPassed/m);
   });
 
