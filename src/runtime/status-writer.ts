@@ -127,7 +127,7 @@ function learnRejectedFields<T extends WithStatus>(cache: StatusCache<T>, messag
   return cache.omittedFields.length > before.length;
 }
 
-function applyStatus<T extends WithStatus>(
+async function applyStatus<T extends WithStatus>(
   object: T,
   status: T["status"],
   { client, resource, fieldManager, cache, signal }: StatusWriteOptions<T>,
@@ -135,10 +135,16 @@ function applyStatus<T extends WithStatus>(
   const { namespace, name, uid } = object.metadata;
   const body = { apiVersion: apiVersionOf(resource), kind: resource.kind, metadata: { name, namespace, uid }, status };
   cache.expect(status);
-  return client.apply<T>(
-    { resource, namespace, name },
-    body,
-    { fieldManager, force: true, subresource: "status" },
-    { signal },
-  );
+  try {
+    return await client.apply<T>(
+      { resource, namespace, name },
+      body,
+      { fieldManager, force: true, subresource: "status" },
+      { signal },
+    );
+  } catch (error) {
+    // A request that timed out can still arrive when its status is no longer true, which must then cause a reconcile.
+    cache.expect(undefined);
+    throw error;
+  }
 }

@@ -55,3 +55,9 @@ test("restores a wiped status even if no reconcile has read it yet", () => {
   cache.isOwnWrite({ ...widget, status });
   expect(cache.restore(widget).status).toEqual(status);
 });
+
+test("reconciles if a write that has failed arrives after all, because its status may be outdated", async () => {
+  const cache = createStatusCache<Widget>();
+  await expect(write(() => Promise.reject(new Error("timed out")), cache)).rejects.toThrow("timed out");
+  expect(cache.isOwnWrite({ ...widget, status })).toBe(false);
+});
