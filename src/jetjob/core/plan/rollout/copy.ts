@@ -3,8 +3,7 @@
 import { snapshotCopyName } from "../../../../api/jetjob/labels-annotations-and-names.ts";
 import { isStillTransient } from "../../ledger/ledger.ts";
 import { availableMillisSince, findHelper, type RolloutContext } from "../../model/job-context.ts";
-import type { EngineJob } from "../../model/observation.ts";
-import { type HelperFacts } from "../../model/observation.ts";
+import type { EngineJob, HelperFacts } from "../../model/observation.ts";
 import { droppedStages, stateFitsRevision } from "../checks/state-fits-revision.ts";
 import { act, type EffectStep, inProgress, type JobStep, normal, record, warning } from "../step/step.ts";
 import { suspendJob } from "../stop-job.ts";
