@@ -6,6 +6,7 @@ import { benchCompact } from "./bench/compact/compact.ts";
 import { benchDowntime } from "./bench/downtime/downtime.ts";
 import { benchJobUpgrade } from "./bench/job-upgrade/job-upgrade.ts";
 import { benchKafkaLag } from "./bench/kafka-lag.ts";
+import { benchRestoreMap } from "./bench/restore-map.ts";
 import { benchScale } from "./bench/scale/scale.ts";
 import { benchStatus } from "./bench/status.ts";
 import { benchSubmit } from "./bench/submit.ts";
@@ -20,6 +21,7 @@ import { abortOnTerminationSignal, StageFailed } from "./stages.ts";
  * - `npm run bench -- downtime [--rounds=…] [--operations=…] [--workloads=…] [--sides=…] [--json=FILE] [--logs=DIRECTORY]`
  * - `npm run bench -- job-upgrade [--megabytes=…] [--rounds=…] [--members=…] [--json=FILE]`
  * - `npm run bench -- kafka-lag [--rounds=…]`
+ * - `npm run bench -- restore-map [--rounds=…] [--megabytes=…]`
  * - `npm run bench -- scale [--clusters=…] [--jobs=…] [--against=COMMIT] [--memory=MiB] [--rest=SECONDS] [--json=FILE]
  * [--profile=DIRECTORY]`
  * - `npm run bench -- status [--against=COMMIT] [--rounds=…]`
@@ -33,6 +35,7 @@ const benchmarks: Readonly<Record<string, typeof benchArchive>> = {
   downtime: benchDowntime,
   "job-upgrade": benchJobUpgrade,
   "kafka-lag": benchKafkaLag,
+  "restore-map": benchRestoreMap,
   scale: benchScale,
   status: benchStatus,
   submit: benchSubmit,

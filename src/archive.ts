@@ -28,7 +28,7 @@ const storageProgramUrl = new URL(
 async function main(argv: readonly string[]): Promise<number> {
   const [first, ...rest] = argv;
   const isStorageCommand =
-    ["upload", "download", "search", "search-newer", "fetch-jar"].includes(first ?? "") ||
+    ["upload", "download", "search", "search-newer", "fetch-jar", "contents", "restore-one"].includes(first ?? "") ||
     rest.some((each) => /^(s3|azure):\/\//.test(each));
   if (!isJobCommand(first) && !isStorageCommand) return runCommand(argv, output);
   const shutdown = new AbortController();

@@ -21,6 +21,8 @@ export type JobRun = ArchiveJobResult & Omit<Measured, "output">;
 /** Options that make a save Job take a live backup of a running cluster instead. */
 export interface LiveBackupOptions {
   readonly flags?: readonly `--${string}`[];
+  /** Replaces all arguments, to run another command in the same container. */
+  readonly args?: readonly string[];
   readonly started?: (child: ChildProcess) => void;
 }
 
@@ -39,7 +41,7 @@ export async function runArchiveJob(
   backup?: LiveBackupOptions,
 ): Promise<JobRun> {
   const { command = [], args = [], env = [] } = jobContainer(task);
-  const argv = [...command, ...args, ...(backup?.flags ?? [])].map((argument) => {
+  const argv = [...command, ...(backup?.args ?? args), ...(backup?.flags ?? [])].map((argument) => {
     if (argument === "save" && backup) return "backup";
     if (argument === mountedAt.program) return join(program, operatorBundle.archive);
     return argument === mountedAt.volume ? `--directory=${volume}` : argument;

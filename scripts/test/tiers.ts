@@ -39,6 +39,8 @@ export const fullOnlyFiles = [
   ]),
   ...paths("integration", ["engine/partition-markers", "engine/compression", "engine/joining", "engine/passive-crash"]),
   ...paths("integration", ["engine/refused-passive", "engine/serialization-change", "desired/slow-join"]),
+  // test/unit/archive/partial and test/sim/partial-restores.test.ts run before a merge.
+  ...paths("integration", ["archive/partial-restore"]),
   // archive/event-journals has the ordinary cases.
   ...paths("integration", ["archive/event-journal-limits"]),
   // Each of these has a shorter case before a merge, in the file that its comment names.
@@ -111,6 +113,7 @@ export const fullOnlyFiles = [
     "backup/exported-objects",
     "backup/lost-copies",
     "backup/object-storage",
+    "backup/one-map-or-job",
     "chaos/removed-gate",
     "failures/conditions",
     "failures/crash-loop",

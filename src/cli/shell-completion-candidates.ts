@@ -119,7 +119,10 @@ async function completeOptionValue(option: string, target: Target, sources: Comp
       return { choices: items.map(({ metadata }) => metadata.name) };
     }
     default:
-      return { choices: [], ...(["kubeconfig", "file", "filename"].includes(option) && { files: true as const }) };
+      return {
+        choices: [],
+        ...(["kubeconfig", "file", "filename", "bucket-of"].includes(option) && { files: true as const }),
+      };
   }
 }
 

@@ -6,6 +6,9 @@ export const maxHeapShare = 0.75;
 /** Migration buffers of up to this share of a heap are part of that rest. */
 export const bufferReserveShare = 0.05;
 
+/** What each copy of a map entry takes in addition to its key and value. */
+export const heapBytesPerEntry = 110;
+
 /** A buffer is a Java array, so more than this cannot migrate with any heap. */
 export const maxUnitBytes = 2 ** 31 - 9;
 

@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
+import { backupContents } from "../../src/api/jetcluster/partial-restore-reports.ts";
 import { until } from "../cluster/run.ts";
 import { runSuggestedCommand } from "../e2e/support/jobs/job-cluster.ts";
 import { deleteMemberPods } from "../e2e/support/members/delete-member-pods.ts";
@@ -30,6 +31,8 @@ export const operations: readonly Operation[] = [
   { name: "scale-up", passage: "Live", run: (cluster) => scale(cluster, 5) },
   { name: "scale-down", passage: "Live", run: (cluster) => scale(cluster, 5).then(() => scale(cluster, 3)) },
   { name: "backup", passage: "Live", run: backUp },
+  { name: "map-restore", passage: "Live", run: restoreMaps },
+  { name: "job-restore", passage: "Live", run: restoreJobs },
   { name: "restore", passage: "Backup", run: restore },
   { name: "suspended-restore", passage: "Backup", run: restoreSuspended },
   { name: "stop-and-start", passage: "Archive", run: stopAndStart },
@@ -121,6 +124,25 @@ async function backUp(cluster: TestedCluster): Promise<string> {
 async function restore(cluster: TestedCluster): Promise<void> {
   await plugin(cluster, "backup restore", await backUp(cluster));
   await settle(cluster);
+}
+
+/** Replaces the maps of the data rows, which no job writes to. */
+async function restoreMaps(cluster: TestedCluster): Promise<void> {
+  const id = await backUp(cluster);
+  const { maps } = backupContents.parse(JSON.parse(await plugin(cluster, "backup list", id, "-o", "json")));
+  for (const { name } of maps.filter(({ name }) => name.startsWith("getMap"))) {
+    await plugin(cluster, "backup restore", id, `--map=${name}`, "--replace").catch((error: unknown) => {
+      throw String(error).includes("NotEnoughMemory") ? new Refusal(String(error)) : error;
+    });
+  }
+}
+
+async function restoreJobs(cluster: TestedCluster, rows?: SmallRows): Promise<void> {
+  let id: string | undefined;
+  await rows?.replaceJetJobState(async (job) => {
+    id ??= await backUp(cluster);
+    return JSON.parse(await plugin(cluster, "backup restore", id, `--job=${job}`, "-o", "json")).startFrom;
+  });
 }
 
 async function restoreSuspended(cluster: TestedCluster): Promise<void> {

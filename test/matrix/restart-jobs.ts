@@ -25,6 +25,19 @@ export async function upgradeJetJobs(jobs: readonly MatrixJob[], target: JobTarg
   await Promise.all(jobs.filter((job) => isStreamingPipeline(job) && job.submission === "jetjob").map(upgrade));
 }
 
+/** Suspends every streaming JetJob with a JAR, so that no output repeats, and then starts each from the given `startFrom`. */
+export async function replaceJetJobState(
+  jobs: readonly MatrixJob[],
+  target: JobTarget,
+  startFrom: (job: string) => Promise<object>,
+): Promise<void> {
+  const chosen = jobs.filter((job) => isStreamingPipeline(job) && job.submission === "jetjob");
+  for (const job of chosen)
+    await (await patchJob(job, target, { suspend: true })).waitForPhase("Suspended", deployMillis);
+  for (const job of chosen)
+    await (await patchJob(job, target, { suspend: false, startFrom: await startFrom(job.name) })).ready(deployMillis);
+}
+
 function isStreamingPipeline({ isBatch, select }: MatrixJob): boolean {
   return !isBatch && select === undefined;
 }

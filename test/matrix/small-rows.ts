@@ -17,7 +17,7 @@ import {
   submissions,
 } from "./matrix-jobs.ts";
 import { publishOwnClasses } from "./own-class-jars.ts";
-import { suspendAndResume, upgradeJetJobs } from "./restart-jobs.ts";
+import { replaceJetJobState, suspendAndResume, upgradeJetJobs } from "./restart-jobs.ts";
 
 export interface RowSelection {
   /** Matches a row's name, the name of its job, or `data` if it has none. */
@@ -93,6 +93,10 @@ export class SmallRows implements Disposable {
 
   upgradeJetJobs(): Promise<void> {
     return upgradeJetJobs(this.#jobs, this.#target);
+  }
+
+  replaceJetJobState(startFrom: (job: string) => Promise<object>): Promise<void> {
+    return replaceJetJobState(this.#jobs, this.#target, startFrom);
   }
 
   /** Does what a user must after an engine upgrade: rebuilds the programs, and submits the jobs that the status lists. */

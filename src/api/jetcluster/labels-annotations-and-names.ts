@@ -117,6 +117,8 @@ export const childNames = (name: string) => ({
   archivePolicy: `${name}-archive`,
   /** The fixed name acts as a lock, so that only one Job saves or restores at a time. */
   archiveJob: `${name}-archive`,
+  /** `kubectl jet` creates it to restore one map or job. Its name is a lock too. */
+  partialRestoreJob: `${name}-restore`,
   backupCronJob: `${name}-backup`,
 });
 

@@ -31,6 +31,10 @@ export const eventReasons = {
     meaning: "An archive Job was created to fetch, check or restore an archive.",
     advice: "If it repeats, see [RestoreFailed](#restorefailed).",
   },
+  RestoreCanceled: {
+    meaning: "Warning: a save or restore of the whole cluster has interrupted the restore of one map or job.",
+    advice: "[Repeat it](backup-and-recovery.md#restoring-one-map).",
+  },
   RestoreCompleted: { meaning: "The archive has been restored, and jobs are about to resume." },
   ChangeClusterState: { meaning: "The operator changed Hazelcast's cluster state for a stop or start." },
   SuspendJob: { meaning: "The operator suspended a job." },

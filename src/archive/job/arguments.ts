@@ -145,7 +145,7 @@ const addressFlag = matchingFlag(/^(\[[0-9a-f:]+\]|[0-9.]+):\d{1,5}$/, "must be 
   },
 );
 
-const serviceFlag = matchingFlag(
+export const serviceFlag = matchingFlag(
   /^[a-z0-9]([-.a-z0-9]*[a-z0-9])?:\d{1,5}$/,
   "must be a DNS name with a port",
 ).transform((given): MemberService => {
@@ -162,7 +162,7 @@ function parseDeclaredNames(given: string): DeclaredNames | undefined {
 }
 
 const listFlag = z.array(textFlag).default([]);
-const optionalMembersFlag = z.array(addressFlag).default([]);
+export const optionalMembersFlag = z.array(addressFlag).default([]);
 
 const commonFlags = {
   directory: directoryFlag,
@@ -209,8 +209,8 @@ function withOwnerAndMembers<Values extends FlagValues<typeof commonFlags>>({
   return { ...values, owner: { namespace, name }, members: member };
 }
 
-function requireMembers(
-  command: Task["kind"],
+export function requireMembers(
+  command: string,
   { member, membersOf }: { readonly member: readonly MemberAddress[]; readonly membersOf?: MemberService },
 ): void {
   if (member.length > 0 || membersOf) return;

@@ -151,7 +151,7 @@ function parseTakeOver(given: string): TakeOver | undefined {
 
 const ownerFlag = parsedFlag(parseOwner, "must have the form NAMESPACE/NAME");
 
-const accessFlags = {
+export const accessFlags = {
   endpoint: parsedFlag(parseEndpoint, "must be a URL with http or https").exactOptional(),
   region: z.string().exactOptional(),
   "path-style": booleanFlag,
@@ -180,7 +180,7 @@ function toCommon({ location, specField, json, ...access }: FlagValues<typeof co
   return { location, specField, json, access: toAccess(access) };
 }
 
-function toAccess({ ca, ...access }: FlagValues<typeof accessFlags>): StorageAccess {
+export function toAccess({ ca, ...access }: FlagValues<typeof accessFlags>): StorageAccess {
   return { ...access, ...(ca !== undefined && { caFile: ca }) };
 }
 

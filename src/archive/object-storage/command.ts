@@ -17,6 +17,8 @@ import type { Manifest } from "../format/manifest.ts";
 import { fetchJar } from "../jar/fetch-jar.ts";
 import { type ArchiveJobResult, buildJobResult } from "../job/build-job-result.ts";
 import { formatTerminationMessage, writeTerminationMessage } from "../job/termination-message.ts";
+import { isPartialCommand } from "../partial/arguments.ts";
+import { runPartialCommand } from "../partial/command.ts";
 import { createThrottle } from "../save/throttle.ts";
 import { generationDirectory, listGenerations } from "../volume/generation-directories.ts";
 import type { ArchiveName } from "../volume/verified-generations.ts";
@@ -86,6 +88,7 @@ export interface StorageOptions {
  * @returns the exit code: 0 on success, 1 on failure, 2 for invalid arguments, 143 if `signal` interrupted it
  */
 export async function runStorageCommand(argv: readonly string[], options: StorageOptions): Promise<number> {
+  if (isPartialCommand(argv[0])) return runPartialCommand(argv, options);
   const { output, signal, terminationMessagePath } = options;
   const reportTermination = async (text: string) => {
     if (terminationMessagePath !== undefined) await writeTerminationMessage(terminationMessagePath, text, output);

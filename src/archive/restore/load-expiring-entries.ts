@@ -15,9 +15,10 @@ export async function loadExpiring(
   maps: ClusterMaps,
   { name, files }: ArchivedStructure,
   { generation, signal, meter, renew = (data) => data }: LoadOptions,
+  target = name,
 ): Promise<void> {
   const { directory, manifest, digests } = generation;
-  const expiry = maps.expiry(name);
+  const expiry = maps.expiry(target);
   for (const file of files) {
     const path = join(directory, file.path);
     for await (using entries of readMapFile(path, { nonce: manifest.generation.nonce, map: name, ...file }, digests)) {

@@ -83,7 +83,7 @@ interface Written {
   readonly partitions: ReadonlySet<number>;
 }
 
-async function writeFiles(
+export async function writeFiles(
   maps: ClusterMaps,
   map: ArchivedMap,
   options: LoadOptions,

@@ -119,7 +119,7 @@ export interface VerifiedGeneration extends Pick<Generation, "directory" | "dige
  * Returns the directory that contains the generation. Backups have their own directory, and the recorded name does not
  * show whether a generation is a backup.
  */
-async function findParentDirectory(volume: string, { number, nonce }: ArchiveName): Promise<string> {
+export async function findParentDirectory(volume: string, { number, nonce }: ArchiveName): Promise<string> {
   for (const backups of await findBackupDirectories(volume)) {
     if ((await listDirectories(backups)).includes(`generation-${number}-${nonce}`)) return backups;
   }

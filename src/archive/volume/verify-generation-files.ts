@@ -90,7 +90,7 @@ export async function requireVerified(
 
 type FileOptions = VerifyOptions & Pick<Generation, "digests">;
 
-async function findFileProblem(
+export async function findFileProblem(
   path: string,
   expected: ExpectedFile,
   options: FileOptions,

@@ -3,7 +3,11 @@
 import type { V1ContainerState, V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
 import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import { childNames } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import {
+  archiveContainerName,
+  childNames,
+  progressLinePrefix,
+} from "../../api/jetcluster/labels-annotations-and-names.ts";
 import { belongsTo } from "../../jetcluster/core/model/pods/belongs-to-jetcluster.ts";
 import type { LogQuery } from "../../kube/client/pod-logs.ts";
 import { NotFoundError } from "../../kube/errors.ts";
@@ -52,7 +56,6 @@ export interface JobRef {
   readonly uid: string;
 }
 
-/** @param job must have a `generateName` */
 export async function createJob({ client, namespace }: Session, job: V1Job): Promise<JobRef> {
   const collection = { resource: resources.jobs, namespace, name: "" };
   const { metadata } = await client.create<V1Job>(collection, job, { fieldManager: "kubectl-jet" });
@@ -86,3 +89,15 @@ export async function readLog({ logs, namespace }: Session, pod: V1Pod, query: L
   }
   return lines;
 }
+
+/** Progress is optional, so a log that cannot be read does not fail the command. */
+export async function readProgressLine(session: Session, pod: V1Pod): Promise<string | undefined> {
+  const lines = await readLog(session, pod, { container: archiveContainerName, tailLines: 5 }).catch(() => []);
+  return lines.findLast((line) => line.startsWith(progressLinePrefix))?.slice(progressLinePrefix.length);
+}
+
+export const tooOldMessage = "the operator is too old for this command; upgrade it";
+
+/** Whether the archive program has rejected a command or a flag that it does not know. */
+export const isUnknownToImage = (message: string) =>
+  /command "(inventory|contents|restore-one)"|Unknown option '--/.test(message);

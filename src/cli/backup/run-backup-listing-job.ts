@@ -1,10 +1,12 @@
 import type { V1Container, V1CronJob, V1Job, V1Pod, V1PodSpec } from "@kubernetes/client-node";
+import { parseStoredJson } from "../../api/common/parse-stored-json.ts";
 import { type InventoryItem, readInventory } from "../../api/jetcluster/archive-inventory-schema.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { archiveContainerName, label } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import { type BackupContents, backupContents } from "../../api/jetcluster/partial-restore-reports.ts";
 import type { ObjectStorage } from "../../api/jetcluster/spec/object-storage.ts";
 import { storageOf } from "../../api/jetcluster/spec/object-storage.ts";
-import { archiveDirectory } from "../../jetcluster/core/desired/archive/archive-pod.ts";
+import { type ArchiveStep, archiveDirectory } from "../../jetcluster/core/desired/archive/archive-pod.ts";
 import {
   storageArguments,
   storageFiles,
@@ -12,18 +14,23 @@ import {
   withStorageEnv,
 } from "../../jetcluster/core/desired/archive/storage-arguments-and-mounts.ts";
 import { archiveJobFacts } from "../../jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
-import type { RestoreSourceKind } from "../../jetcluster/core/model/archive/restore-request-annotation.ts";
+import type {
+  RestoreRequest,
+  RestoreSourceKind,
+} from "../../jetcluster/core/model/archive/restore-request-annotation.ts";
 import type { Session } from "../api-server-session.ts";
 import { Refused } from "../errors.ts";
 import { namespacedName } from "../fetch-clusters.ts";
 import {
   containerState,
   createJob,
+  isUnknownToImage,
   type JobRef,
   podStartMillis,
   readBackupCronJob,
   readJob,
   readLog,
+  tooOldMessage,
 } from "./helper-kubernetes-job.ts";
 import { poll } from "./poll-and-print-progress.ts";
 
@@ -60,10 +67,59 @@ export async function findCopies(
     manifest.spec.activeDeadlineSeconds = limitMillis / 1_000;
     manifest.spec.template.spec?.containers[0]?.args?.push(`--verify=${verify}`);
   }
+  const logs = await runListing(session, manifest, places, limitMillis);
+  return places.flatMap((place, index) =>
+    findListing(place, logs[index], readInventory).inventory.map((item) => ({ ...item, place })),
+  );
+}
+
+/** Lists the maps and jobs of one backup. */
+export async function readContents(
+  session: Session,
+  cluster: JetCluster,
+  copy: RestoreRequest,
+): Promise<BackupContents> {
+  const manifest = jobForCopy(cluster, await readBackupCronJob(session, cluster), copy, {
+    name: copy.source,
+    args: ["contents"],
+  });
+  const [log] = await runListing(session, manifest, [copy.source], deadlineMillis);
+  return findListing(copy.source, log, (line) => parseStoredJson(backupContents, line));
+}
+
+/** Builds a Job that has the listing's access to one copy, and runs another command of the archive program on it. */
+export function jobForCopy(
+  cluster: JetCluster,
+  cronJob: V1CronJob,
+  copy: RestoreRequest,
+  { name, args }: ArchiveStep,
+): V1Job {
+  const { source, number, nonce, digest } = copy;
+  const job = inventoryJob(
+    cluster,
+    cronJob,
+    [source],
+    source === "bucket" ? storageOf(cluster.spec.backup?.to) : undefined,
+  );
+  for (const container of job.spec?.template.spec?.containers ?? []) {
+    const [, ...place] = container.args ?? [];
+    container.name = name;
+    container.args = [...args, ...place, `--generation=${number}`, `--nonce=${nonce}`, `--digest=${digest}`];
+  }
+  return job;
+}
+
+/** @returns the log for each place */
+async function runListing(
+  session: Session,
+  manifest: V1Job,
+  places: readonly RestoreSourceKind[],
+  limitMillis: number,
+): Promise<string[][]> {
   const job = await createJob(session, manifest);
   try {
     const pod = await waitForFinishedPod(session, job, places, limitMillis);
-    return (await Promise.all(places.map((place) => readCopies(session, pod, place)))).flat();
+    return await Promise.all(places.map((container) => readLog(session, pod, { container })));
   } finally {
     // If the deletion fails, the Job is removed when its time to live expires.
     await session.client.delete(job, { uid: job.uid, propagationPolicy: "Background" }).catch(() => {});
@@ -185,14 +241,18 @@ function rejectDeletedVolume(problem = ""): void {
 }
 
 function unreadablePlaceError(place: RestoreSourceKind, cause = "the container failed"): Refused {
-  if (cause.includes('command "inventory"')) return new Refused("the operator is too old for this command; upgrade it");
+  if (isUnknownToImage(cause)) return new Refused(tooOldMessage);
   const other =
     place === "bucket" ? ". To use only the volume, add --from=volume" : ". To use only a bucket, add --from=bucket";
   return new Refused(`the ${place} cannot be read: ${cause.trim()}${other}`);
 }
 
-async function readCopies(session: Session, pod: V1Pod, place: RestoreSourceKind): Promise<FoundCopy[]> {
-  const [found] = (await readLog(session, pod, { container: place })).flatMap((line) => readInventory(line) ?? []);
+function findListing<T>(
+  place: RestoreSourceKind,
+  log: readonly string[] | undefined,
+  parse: (line: string) => T | undefined,
+): T {
+  const found = log?.map(parse).find(Boolean);
   if (!found) throw unreadablePlaceError(place, "the pod's log does not contain the listing");
-  return found.inventory.map((item) => ({ ...item, place }));
+  return found;
 }

@@ -16,6 +16,7 @@ import {
   createProxy,
   type DistributedObject,
   distributedObjects,
+  emptyMap,
   flushMap,
   mapExpiresOrEvicts,
   mapKeys,
@@ -111,6 +112,8 @@ export interface ClusterMaps {
   heaps(): Promise<readonly MemberHeap[]>;
   /** Creates the map's proxy on every member, so that its configuration applies and its name is listed. */
   createProxy(name: string): Promise<void>;
+  /** Removes the entries and keeps the map. Only `Clear` deletes them in a MapStore too. */
+  empty(name: string, how: "Clear" | "Evict"): Promise<void>;
   /** Destroys the map and its entries on every member. */
   remove(name: string): Promise<void>;
   /** Fetches the Compact schema with this ID. Undefined if no member knows it, which is always the case on 4.x. */
@@ -240,6 +243,7 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
     async createProxy(name) {
       await Promise.all(channels.all.map((channel) => channel.request(createProxy({ service: mapService, name }))));
     },
+    empty: (name, how) => channels.any.request(emptyMap(name, how)),
     remove: (name) => channels.any.request(destroyProxy({ service: mapService, name })),
     async schema(id) {
       return isPlatform(channels.any.peer.serverVersion) ? await channels.any.request(fetchSchema(id)) : undefined;

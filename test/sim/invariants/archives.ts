@@ -1,9 +1,9 @@
-import { annotation } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { annotation, childNames } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { resources } from "../../../src/kube/resource-types.ts";
 import { executionRecordsIn } from "../model/archive-program.ts";
 import { executionRecordsMap } from "../model/maps.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";
-import { offeredCopy, storedLedger } from "../stored-cluster.ts";
+import { clusterName, offeredCopy, storedLedger } from "../stored-cluster.ts";
 import { newlyRecordedArchive, opensGate, scalesToZero } from "./archive-ground-truth.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
 
@@ -62,9 +62,15 @@ const oneProgramPerVolume: Invariant = {
   name: "oneProgramPerVolume",
   message: "two archive programs never use one volume at the same time",
   stepped(world, program) {
-    const there = world.archivePods.programs.filter((each) => each.alive && each.volume === program.volume);
+    const isCanceled =
+      world.api.get(resources.jobs, childNames(clusterName).partialRestoreJob)?.metadata.deletionTimestamp !==
+      undefined;
+    // The restore of one map only reads, so it may overlap with a backup, and with anything while it is being canceled.
+    const there = world.archivePods.programs
+      .filter((each) => each.alive && each.volume === program.volume)
+      .filter(({ task }) => !(task.kind === "restore-one" && isCanceled));
     // The CronJob and users start backups independently of each other, so backups may overlap.
-    if (there.every(({ task }) => task.kind === "backup")) return undefined;
+    if (there.every(({ task }) => task.kind === "backup" || task.kind === "restore-one")) return undefined;
     return there.length > 1 ? `${there.map(({ task }) => task.kind).join(" and ")} at once` : undefined;
   },
 };

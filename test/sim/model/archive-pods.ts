@@ -7,6 +7,7 @@ import { jobLabel } from "../../../src/api/jetjob/labels-annotations-and-names.t
 import { UsageError } from "../../../src/archive/command-line/parse-command-line.ts";
 import { parseTask, type Task } from "../../../src/archive/job/arguments.ts";
 import { parseStorageTask } from "../../../src/archive/object-storage/arguments.ts";
+import { parsePartialTask, type RestoreOneTask } from "../../../src/archive/partial/arguments.ts";
 import { resources } from "../../../src/kube/resource-types.ts";
 import type { ApiServer, StoredObject } from "./api-server.ts";
 import type { ArchiveProgram } from "./archive-program.ts";
@@ -30,7 +31,7 @@ export function isMemberPod(pod: StoredObject): boolean {
   return !isArchivePod(pod) && pod.metadata.labels?.[jobLabel.job] === undefined;
 }
 
-type NewProgram = (task: Task | DownloadTask, volume: ArchiveVolume) => ArchiveProgram;
+type NewProgram = (task: Task | DownloadTask | RestoreOneTask, volume: ArchiveVolume) => ArchiveProgram;
 
 interface Running {
   readonly pod: StoredObject;
@@ -253,10 +254,14 @@ function statusWithUpload(copied: ContainerExit, now: number, upload: () => Cont
 }
 
 /** Parses the arguments as the real program does. Returns its usage error message if they are invalid. */
-function parseProgramArguments(subcommand: string, argv: readonly string[]): Task | DownloadTask | string {
+function parseProgramArguments(
+  subcommand: string,
+  argv: readonly string[],
+): Task | DownloadTask | RestoreOneTask | string {
   try {
     if (["download", "search", "search-newer"].includes(subcommand))
       return parseStorageTask([subcommand, ...argv]) as DownloadTask;
+    if (subcommand === "restore-one") return parsePartialTask([subcommand, ...argv]) as RestoreOneTask;
     return parseTask(subcommand as Task["kind"], argv);
   } catch (error) {
     if (error instanceof UsageError) return error.message;

@@ -1,6 +1,7 @@
 import { beginRequestPath, hurryRequestPath } from "../../../src/api/jetcluster/archive-pod-requests.ts";
 import type { BackupTask, RestoreTask, SaveTask, Task } from "../../../src/archive/job/arguments.ts";
 import { timeForJournals } from "../../../src/archive/job/journal-limits.ts";
+import type { RestoreOneTask } from "../../../src/archive/partial/arguments.ts";
 import { quorumAfterRestore } from "../../../src/hazelcast/majority-arithmetic.ts";
 import { successResult } from "./archive-result.ts";
 import { type ArchiveVolume, type StoredGeneration, VolumeError } from "./archive-volume.ts";
@@ -11,6 +12,7 @@ import { recordsChanged, scanJobRecords } from "./job-coordinator.ts";
 import type { Job } from "./jobs.ts";
 import { clientsMap, type Entries, executionRecordsMap, recordsMap, snapshotMapName } from "./maps.ts";
 import { isInCluster } from "./member.ts";
+import { restoreOne } from "./partial-restore.ts";
 import { ProgramAborted } from "./program-aborted.ts";
 import type { ProgramMutation } from "./program-mutation.ts";
 import { copyRunning } from "./running-copy.ts";
@@ -53,7 +55,7 @@ const takeoverTimeoutMillis = 60_000;
  * own, before which anything may happen. A `kill` ends it where it is.
  */
 export class ArchiveProgram {
-  readonly task: Task | DownloadTask;
+  readonly task: Task | DownloadTask | RestoreOneTask;
   readonly volume: ArchiveVolume;
   onReady: () => void = () => {};
   /** The generation that is being restored. */
@@ -66,7 +68,7 @@ export class ArchiveProgram {
   #isHurried = false;
   #wasAskedToBegin = false;
 
-  constructor(task: Task | DownloadTask, volume: ArchiveVolume, parts: ProgramParts) {
+  constructor(task: Task | DownloadTask | RestoreOneTask, volume: ArchiveVolume, parts: ProgramParts) {
     this.task = task;
     this.volume = volume;
     this.#parts = parts;
@@ -112,7 +114,7 @@ export class ArchiveProgram {
     }
   }
 
-  async #work(task: Task | DownloadTask) {
+  async #work(task: Task | DownloadTask | RestoreOneTask) {
     if (task.kind === "download") {
       const downloaded = await this.#parts.bucket.download(task, this.volume, (name) => this.#step(name));
       return downloaded ? successResult(downloaded) : { noBackup: true };
@@ -123,6 +125,14 @@ export class ArchiveProgram {
       return searchCopies(task, this.volume, this.#parts.bucket, (name) => this.#step(name));
     }
     if (task.kind === "copy-snapshot") throw new Error("the archive Job of a JetCluster never copies a snapshot");
+    if (task.kind === "restore-one") {
+      this.onReady();
+      return restoreOne(
+        task,
+        () => this.#requireSingleView().subcluster,
+        (name, millis) => this.#step(name, millis),
+      );
+    }
     if (task.kind === "backup") return this.#backUp(task);
     return task.kind === "save" ? this.#save(task) : this.#restore(task);
   }
@@ -425,7 +435,8 @@ export class ArchiveProgram {
    */
   get #hosts(): readonly string[] {
     const { task } = this;
-    if (task.kind !== "backup" && "members" in task) return task.members.map(({ host }) => host);
+    if (task.kind !== "backup" && task.kind !== "restore-one" && "members" in task)
+      return task.members.map(({ host }) => host);
     return this.#parts.engine.joined.map(({ address }) => address);
   }
 

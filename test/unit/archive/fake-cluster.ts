@@ -235,6 +235,10 @@ export class FakeCluster {
         called();
         this.proxies.add(name);
       },
+      empty: async (name) => {
+        called();
+        this.map(name).clear();
+      },
       remove: async (name) => {
         called();
         this.contents.delete(name);

@@ -4,7 +4,7 @@ import type { BlockingProblem } from "../reason-types.ts";
 export const savedStateReasons = {
   ArchiveBusy: {
     resolution: "Transient",
-    meaning: "A previous archive Job or its pod still uses the volume.",
+    meaning: "A previous archive Job or its pod still uses the volume, or one map or job is being restored.",
     advice: "If the pod's node is unreachable, bring the node back.",
   },
   ArchiveImageMissing: {

@@ -1,11 +1,7 @@
 import type { V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
 import { findCondition } from "../../../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
-import {
-  archiveContainerName,
-  progressLinePrefix,
-  uploadContainerName,
-} from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { archiveContainerName, uploadContainerName } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { ArchiveJobFacts } from "../../../jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import type { ArchiveResult } from "../../../jetcluster/core/model/archive/parse-archive-job-result.ts";
 import { backupFacts } from "../../../jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
@@ -20,7 +16,7 @@ import {
   podStartMillis,
   readBackupCronJob,
   readJob,
-  readLog,
+  readProgressLine,
 } from "../../backup/helper-kubernetes-job.ts";
 import { createProgressPrinter, poll, type ShowProgress } from "../../backup/poll-and-print-progress.ts";
 import { defineCommand } from "../../command-definition.ts";
@@ -88,7 +84,9 @@ function waitUntilReadyForBackup(
     const cause = isObserved
       ? findCondition(cluster, "Ready")?.message
       : "The operator has not processed the spec yet.";
-    const later = cluster.status?.operation ? "its operation has ended" : "it is Ready";
+    const later = cluster.status?.operation
+      ? "its operation has ended"
+      : "it is Ready and no map or job is being restored";
     throw new Refused(`${namespacedName(cluster)} cannot be backed up now; try again when ${later}. ${cause ?? ""}`);
   });
 }
@@ -179,11 +177,7 @@ async function readProgress(
   backup: ArchiveJobFacts,
   pod: V1Pod | undefined,
 ): Promise<string | undefined> {
-  if (pod && containerState(pod, archiveContainerName)?.running) {
-    // Progress is optional, so a log that cannot be read must not fail the command.
-    const lines = await readLog(session, pod, { container: archiveContainerName, tailLines: 5 }).catch(() => []);
-    return lines.findLast((line) => line.startsWith(progressLinePrefix))?.slice(progressLinePrefix.length);
-  }
+  if (pod && containerState(pod, archiveContainerName)?.running) return await readProgressLine(session, pod);
   if (backup.result) return "Uploading the backup to the bucket.";
   if (backup.problem !== undefined) return `An attempt failed and will be retried: ${backup.problem}`;
   return backup.unstarted?.why === undefined ? undefined : `Waiting for the pod: ${backup.unstarted.why}`;

@@ -1,11 +1,19 @@
+import type { BackupContents } from "../../../api/jetcluster/partial-restore-reports.ts";
 import {
   fullBackupId,
   type RestoreSourceKind,
 } from "../../../jetcluster/core/model/archive/restore-request-annotation.ts";
 import { formatSize } from "../../../lib/format-numbers.ts";
 import { printableText } from "../../../terminal/escape-control-characters.ts";
-import { buildCatalog, type CatalogEntry, fromOption, parsePlace } from "../../backup/backup-catalog-and-ids.ts";
-import { type FoundCopy, findCopies } from "../../backup/run-backup-listing-job.ts";
+import {
+  buildCatalog,
+  type CatalogEntry,
+  checkBackupId,
+  fromOption,
+  resolveId,
+} from "../../backup/backup-catalog-and-ids.ts";
+import { bucketOfOption, parseSource, withSourceBucket } from "../../backup/choose-backup-source.ts";
+import { type FoundCopy, findCopies, readContents } from "../../backup/run-backup-listing-job.ts";
 import { defineCommand } from "../../command-definition.ts";
 import { namespacedName, readCluster } from "../../fetch-clusters.ts";
 import { formatJson, formatTable } from "../../terminal-output-formatting.ts";
@@ -23,22 +31,42 @@ const stateNotes: Record<FoundCopy["state"], string> = {
 export const backupList = defineCommand({
   name: "backup list",
   description: "lists the backups and stop archives on the volume and in the bucket",
-  details: "Runs a short-lived Job that reads the manifests. Fails if the volume or the bucket cannot be read.",
-  positionals: [{ name: "NAME", required: true }],
-  options: { from: fromOption },
-  examples: ["kubectl jet backup list orders", "kubectl jet backup list orders --from=volume -o json"],
+  details: `With an ID, lists the maps and jobs of that backup.
+Runs a short-lived Job that reads the manifests. Fails if the volume or the bucket cannot be read.`,
+  positionals: [
+    { name: "NAME", required: true },
+    { name: "ID", required: false, matches: (word) => /^(backup|archive)-\d/.test(word) },
+  ],
+  options: { from: fromOption, "bucket-of": bucketOfOption },
+  examples: [
+    "kubectl jet backup list orders",
+    "kubectl jet backup list orders backup-7",
+    "kubectl jet backup list orders --from=volume -o json",
+  ],
   accepts: { json: true },
-  async run({ connect, positionals: [word = ""], optionValues, terminal, json }) {
-    const place = parsePlace(optionValues.from);
+  async run({ connect, positionals: [word = "", id], optionValues, terminal, json }) {
+    if (id !== undefined) checkBackupId(id);
+    const source = await parseSource(optionValues, terminal);
     const session = connect();
-    const cluster = await readCluster(session, word);
-    const catalog = buildCatalog(await findCopies(session, cluster, place));
+    const cluster = withSourceBucket(await readCluster(session, word), source);
+    const { namespace, name } = cluster.metadata;
+    const catalog = buildCatalog(await findCopies(session, cluster, source.place));
+    if (id !== undefined) {
+      const copy = resolveId(catalog, id);
+      const contents = await readContents(session, cluster, copy);
+      await terminal.print(
+        json
+          ? formatJson({ namespace, name, id: fullBackupId(copy), ...contents })
+          : formatTable(terminal, contentRows(contents)),
+      );
+      return 0;
+    }
     if (json) {
-      const { namespace, name } = cluster.metadata;
       await terminal.print(formatJson({ namespace, name, backups: catalog.map(toJson) }));
       return 0;
     }
-    if (catalog.length === 0) terminal.printError(`No backups or archives of ${namespacedName(cluster)} were found.\n`);
+    const owner = source.otherBucket ? "the other cluster" : namespacedName(cluster);
+    if (catalog.length === 0) terminal.printError(`No backups or archives of ${owner} were found.\n`);
     else await terminal.print(formatTable(terminal, [columns, ...catalog.map(toRow)]));
     if (catalog.some(({ copies }) => copies.some(({ doubtful }) => doubtful)))
       terminal.printError(
@@ -76,4 +104,18 @@ function toRow({ shortId, copies, content }: CatalogEntry): string[] {
     formatSize(storedBytes),
   ];
   return cells.map(printableText);
+}
+
+function contentRows({ maps, jobs }: BackupContents): string[][] {
+  const rows = [
+    ...maps.map(({ name, entries, bytes }) => ["map", name, `${entries}`, formatSize(bytes), ""]),
+    ...jobs.map(({ name, snapshotAt = "none", stateBytes }) => [
+      "job",
+      name,
+      "",
+      stateBytes === undefined ? "" : formatSize(stateBytes),
+      snapshotAt,
+    ]),
+  ];
+  return [["KIND", "NAME", "ENTRIES", "SIZE", "SNAPSHOT"], ...rows.map((row) => row.map(printableText))];
 }

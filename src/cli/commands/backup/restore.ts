@@ -25,7 +25,9 @@ import {
   parsePlace,
   resolveId,
 } from "../../backup/backup-catalog-and-ids.ts";
+import { parseSource } from "../../backup/choose-backup-source.ts";
 import { ignoreNotFound } from "../../backup/helper-kubernetes-job.ts";
+import { parsePart, partOptions } from "../../backup/parse-restored-part.ts";
 import { createProgressPrinter, poll, type ShowProgress } from "../../backup/poll-and-print-progress.ts";
 import { findCopies } from "../../backup/run-backup-listing-job.ts";
 import { defineCommand } from "../../command-definition.ts";
@@ -33,11 +35,13 @@ import { Refused } from "../../errors.ts";
 import { namespacedName, readCluster } from "../../fetch-clusters.ts";
 import { annotationPatch, editCluster, pausedNotice } from "../../patch-cluster.ts";
 import { formatJson } from "../../terminal-output-formatting.ts";
+import { restorePart } from "./restore-part.ts";
 
 export const backupRestore = defineCommand({
   name: "backup restore",
-  description: "stops the cluster and starts it from a backup or a stop archive",
-  details: `The stop saves the current state as an archive, which you can restore to undo this command.
+  description: "restores the whole cluster, one map or one job's state from a backup",
+  details: `With --map or --job, the cluster keeps running. Otherwise it stops, and starts from the backup or stop archive.
+The stop saves the current state as an archive, which you can restore to undo this command.
 Clients are disconnected, and jobs repeat the work that they did after the backup, if their sources still have the input.
 If the command fails or is interrupted, run it again to continue.`,
   positionals: [
@@ -51,11 +55,21 @@ If the command fails or is interrupted, run it again to continue.`,
       description: "delete a stopped cluster's PVC with all its copies; needs --from=bucket",
     },
     "suspend-jobs": { type: "boolean", description: "keep all jobs suspended until you accept resume-jobs" },
+    ...partOptions,
   },
-  examples: ["kubectl jet backup restore orders backup-7", "kubectl jet backup restore orders backup-7 --from=bucket"],
+  examples: [
+    "kubectl jet backup restore orders backup-7",
+    "kubectl jet backup restore orders backup-7 --from=bucket",
+    "kubectl jet backup restore orders backup-7 --map=stock --as=stock-before",
+    "kubectl jet backup restore staging backup-7 --job=fraud --bucket-of=orders.yaml",
+  ],
   accepts: { json: true },
-  async run({ connect, positionals: [word = "", id = ""], optionValues, terminal, json }) {
+  async run(call) {
+    const { connect, optionValues, terminal, json } = call;
+    const [word = "", id = ""] = call.positionals;
     checkBackupId(id);
+    const part = parsePart(optionValues);
+    if (part) return await restorePart(call, part, await parseSource(optionValues, terminal));
     const place = parsePlace(optionValues.from);
     const session = connect();
     const cluster = await readCluster(session, word);

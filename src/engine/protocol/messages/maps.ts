@@ -51,6 +51,11 @@ export function flushMap(name: string): Message<undefined> {
   return { type: 0x010a00, fields: [Buffer.from(name)], read: () => undefined };
 }
 
+/** Removes all entries that are not locked. `Clear` also deletes them in a MapStore, and `Evict` does not. */
+export function emptyMap(name: string, how: "Clear" | "Evict"): Message<undefined> {
+  return { type: how === "Clear" ? 0x012d00 : 0x011f00, fields: [Buffer.from(name)], read: () => undefined };
+}
+
 /** Counts the entries in all partitions. Does not create a proxy. */
 export function mapSize(name: string): Message<number> {
   const read = (fixed: Buffer) => bytesAt([fixed], 0, offset.responseFixed + 4).readInt32LE(offset.responseFixed);

@@ -19,11 +19,16 @@ export function archiveFacts(caches: Caches, cluster: JetCluster, withoutImage =
   const claim = caches.persistentVolumeClaims.get(metadata.namespace, names.archiveClaim);
   const job = caches.jobs.get(metadata.namespace, names.archiveJob);
   if (!claim && !job && !usesArchive({ cluster })) return undefined;
+  const restore = caches.jobs.get(metadata.namespace, names.partialRestoreJob);
   return {
     withoutImage,
     claim: claim && archiveClaimFacts(claim, metadata.uid),
     work:
       job && belongsTo(metadata, job) ? archiveJobFacts(job, caches.pods.ownedBy(job.metadata?.uid ?? "")) : undefined,
+    ...(restore &&
+      belongsTo(metadata, restore) && {
+        partialRestore: archiveJobFacts(restore, caches.pods.ownedBy(restore.metadata?.uid ?? "")),
+      }),
     ...observeBackups(caches, cluster),
   };
 }

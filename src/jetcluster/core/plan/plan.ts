@@ -13,6 +13,7 @@ import { lockHolderKnown } from "./checks/jet-jobs-and-lock.ts";
 import { ledgerReadable, namesFree, notPaused, statefulSetNotDeleting } from "./checks/preconditions.ts";
 import { continueOperation } from "./continue-operation.ts";
 import { grantJobLock, releaseJobLock, withJobLockRespected } from "./jobs/grant-and-release-job-lock.ts";
+import { afterPartialRestore } from "./jobs/respect-partial-restore.ts";
 import { resumeNextWaitingJob } from "./jobs/resume-jobs-after-member-loss.ts";
 import { leaveHeldJobsToJetJobs, resumeJobsOnHold } from "./jobs/resume-jobs-on-hold.ts";
 import { trackJetJobsToResubmit } from "./jobs/track-jet-jobs-to-resubmit.ts";
@@ -83,12 +84,12 @@ const rules: readonly Rule[] = [
     restoreAfterTotalLoss,
     restoreAfterPartialLoss,
     checkRequestedBackup,
-    withJobLockRespected(stopIfRequested),
+    withJobLockRespected(afterPartialRestore(stopIfRequested)),
     blockOnTotalLoss,
     leaveHeldJobsToJetJobs,
     resumeJobsOnHold,
     resumeNextWaitingJob,
-    withJobLockRespected(applySpecChanges),
+    withJobLockRespected(afterPartialRestore(applySpecChanges)),
     // The cluster matches the spec. Let a JetJob replace its job, clean up, and report a change that waits for a maintenance window.
     grantJobLock,
     requires(healthy),

@@ -65,6 +65,7 @@ function isCopying({ context }: Assessment): boolean {
 }
 
 function isPaused({ ledger, context }: Assessment): boolean {
+  if (context.archive?.partialRestore?.phase === "Ready") return true;
   return Boolean((ledger && !isLedgerIdle(ledger)) || ledger?.jobLock || nextLockRequest(context));
 }
 

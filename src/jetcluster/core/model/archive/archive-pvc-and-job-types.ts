@@ -38,6 +38,8 @@ export interface ArchiveFacts {
   readonly work: ArchiveJobFacts | undefined;
   /** The running and finished Jobs that back up the running cluster. */
   readonly backups?: readonly ArchiveJobFacts[];
+  /** The Job with which `kubectl jet` restores one map or job. Its phase is Ready while its pod runs. */
+  readonly partialRestore?: ArchiveJobFacts;
   /** When the backup CronJob was created. Kubernetes makes up for no run from before that. */
   readonly scheduledSince?: Millis;
 }

@@ -32,13 +32,16 @@ export function backupSource(context: ClusterContext): BackupSource | undefined 
   const isLost = hasLoss(context, "Total") || partial?.certain || findLoss(context, "BeforeStop")?.certain;
   // Backups already pause for a request, so that none starts as the lock is granted and none keeps a JetJob waiting.
   const isJobBeingReplaced = ledger.jobLock !== undefined || nextLockRequest(context) !== undefined;
+  // A backup would hold half of the map, and could displace the one that the map comes from.
+  const isRestoringPart = context.archive?.partialRestore?.phase === "Ready";
   return {
     ...prefixTakeOver(context),
     ...(ledger.jobsOnHold && { held: ledger.jobsOnHold }),
     clusterName: runningClusterName(context),
     mapStores: statefulSet?.mapStores ?? mapStoresFromSpec(cluster.spec),
     ...(context.config?.running && { declared: context.config.running.declared }),
-    clusterId: isRunningNormally(ledger) && !isLost && !isJobBeingReplaced ? ledger.clusterId : undefined,
+    clusterId:
+      isRunningNormally(ledger) && !isLost && !isJobBeingReplaced && !isRestoringPart ? ledger.clusterId : undefined,
     ...(partial && { mayBeIncomplete: true }),
     ...((partial || isLossRecorded(ledger)) && { doubtful: true }),
     retainedNonce: lastGoodCopy(ledger)?.nonce,

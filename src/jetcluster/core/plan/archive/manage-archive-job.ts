@@ -37,7 +37,7 @@ export function attemptNonce({ uid, epoch }: Pick<Ledger, "uid" | "epoch">): str
  * may use the volume at a time.
  */
 export function startArchiveJob(context: ClusterContext, work: ArchiveAttempt, message: string): Step {
-  const backupDeletion = work.kind === "image" ? undefined : deleteBackupJob(context);
+  const backupDeletion = work.kind === "image" ? undefined : freeVolume(context);
   if (backupDeletion) return backupDeletion;
   const existing = context.archive?.work;
   if (!existing) {
@@ -72,6 +72,19 @@ export function deleteArchiveJob(context: ClusterContext, message: string): Step
   return planEffect(context, { kind: "DeleteArchiveJob", name: existing.name, uid: existing.uid }, message);
 }
 
+function freeVolume(context: ClusterContext): Step | undefined {
+  return cancelPartialRestore(context) ?? deleteBackupJob(context);
+}
+
+/** Nothing waits for the pod to go, because it only reads the volume, and its node may be lost. */
+function cancelPartialRestore(context: ClusterContext): Step | undefined {
+  const restore = context.archive?.partialRestore;
+  if (!restore || restore.deleting || restore.phase === "Succeeded" || restore.phase === "Failed") return undefined;
+  const { name, uid } = restore;
+  const message = `canceling the restore of one map or job (${name}), which may be incomplete: the archive's volume is needed`;
+  return planEffect(context, { kind: "DeleteArchiveJob", name, uid }, message, "RestoreCanceled");
+}
+
 /**
  * Deletes a backup Job that is using the volume. The pending task matters more than what the backup has copied so far.
  */
@@ -94,7 +107,7 @@ export function deleteUnwantedArchiveJob(context: LedgerContext): Step | undefin
   const { operation, stopped } = context.ledger;
   const { run, phase } = context.archive?.work ?? {};
   // The user can start a backup at any time, even after the volume was freed for the archive Job.
-  const late = phase === "Starting" || phase === "Ready" ? deleteBackupJob(context) : undefined;
+  const late = phase === "Starting" || phase === "Ready" ? freeVolume(context) : undefined;
   if (late?.kind === "effect") return late;
   const outdated = deleteOutdatedArchiveJob(context);
   if (outdated) return outdated;

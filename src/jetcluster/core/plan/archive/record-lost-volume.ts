@@ -35,7 +35,7 @@ export function recordLostVolume(context: LedgerContext): Step | undefined {
  * gives the user the time to retain its volume.
  */
 function releaseVolume(context: LedgerContext): Step | undefined {
-  const { claim, work, backups = [] } = context.archive ?? {};
+  const { claim, work, partialRestore, backups = [] } = context.archive ?? {};
   const { cluster, ledger } = context;
   const isInBucket = cluster.spec.backup?.to && (ledger.stopped ?? lastGoodCopy(ledger)?.location);
   const { clusterId } = currentIdentity(context);
@@ -43,7 +43,11 @@ function releaseVolume(context: LedgerContext): Step | undefined {
     clusterId !== undefined && clusterId === ledger.clusterId && !(isLossRecorded(ledger) && hasGoodCopy(ledger));
   // A backup that has begun may still reach the bucket.
   const idleBackups = backups.filter(({ phase, unstarted }) => phase !== "Starting" || unstarted);
-  const user = [...idleBackups, ...(work && !isImageCheck(work) ? [work] : [])].find(({ deleting }) => !deleting);
+  const idleRestore =
+    partialRestore?.phase === "Succeeded" || partialRestore?.phase === "Failed" ? [partialRestore] : [];
+  const user = [...idleBackups, ...idleRestore, ...(work && !isImageCheck(work) ? [work] : [])].find(
+    ({ deleting }) => !deleting,
+  );
   if (!claim || !user || !(isInBucket || isInMembers)) return undefined;
   const { name, uid } = user;
   return planEffect(context, { kind: "DeleteArchiveJob", name, uid }, `deleting ${name}, which holds a deleted PVC`);

@@ -2,7 +2,7 @@
 
 import { minMapBackupCount } from "../../../../api/jetcluster/maps/min-partition-backup-count.ts";
 import type { MemoryUsage } from "../../../../api/jetcluster/memory-status.ts";
-import { maxHeapShare } from "../../../../hazelcast/heap-capacity.ts";
+import { heapBytesPerEntry, maxHeapShare } from "../../../../hazelcast/heap-capacity.ts";
 import type { Archive } from "../../ledger/archive-record-schema.ts";
 import {
   describeHeapNeed,
@@ -97,8 +97,6 @@ export function fitsAfterRestore(
 function isSmallerHeap(heapBytes: number, usage: MemoryUsage): boolean {
   return heapBytes < 0.98 * smallestHeapBytes(usage);
 }
-
-const heapBytesPerEntry = 110;
 
 /** A lower bound, because an archive's record says nothing about indexes or the working state of jobs. */
 function usageOfArchive({ cluster: { spec } }: ClusterContext, { bytes, entries }: Archive): MemoryUsage {

@@ -64,7 +64,7 @@ export function withJobLockRespected(rule: (context: LedgerContext) => Step | un
  * The holder makes progress only in a cluster in which its job can be replaced and run, so the lock must not hold back a change
  * that may bring this about. The gates of each operation decide whether it is safe in an unhealthy cluster.
  */
-function overridesLock(context: LedgerContext, step: Step): boolean {
+export function overridesLock(context: LedgerContext, step: Step): boolean {
   if (context.deleting || heldPods(context).length > 0) return true;
   if (hasLoss(context, "Total") || !canReplaceJobs(context) || cannotReadJobs(context)) return true;
   const addsMembers = step.kind === "effect" && step.effect.kind === "Scale" && step.effect.to > step.effect.from;

@@ -104,7 +104,7 @@ export interface Blocker {
 }
 
 /** The reasons of the warning events for effects that lose data or leave a job behind. */
-export type Warning = "BackupFailed" | "DataDropped" | "JobLeftBehind" | "StateNotSaved";
+export type Warning = "BackupFailed" | "DataDropped" | "JobLeftBehind" | "RestoreCanceled" | "StateNotSaved";
 
 export type Step =
   | {

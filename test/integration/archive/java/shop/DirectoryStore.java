@@ -22,6 +22,11 @@ public final class DirectoryStore extends MapStoreAdapter<Object, Object> implem
     public void destroy() {}
 
     @Override
+    public void delete(Object key) {
+        directory.resolve(String.valueOf(key)).toFile().delete();
+    }
+
+    @Override
     public void store(Object key, Object value) {
         try {
             Files.writeString(directory.resolve(String.valueOf(key)), "stored");

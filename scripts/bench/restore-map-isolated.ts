@@ -1,0 +1,46 @@
+/** The part of `npm run bench -- restore-map` that runs in its own network namespace. Its only argument is the task as JSON. */
+
+import { randomBytes } from "node:crypto";
+import { mkdtempSync } from "node:fs";
+import { join } from "node:path";
+import process from "node:process";
+import { port } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { streamCounts } from "../../src/archive/job/concurrency-limits.ts";
+import { run } from "../../test/cluster/run.ts";
+import { clusterName } from "../../test/integration/engine/members.ts";
+import { runArchiveJob } from "./archive-job.ts";
+import { network, startBenchCluster } from "./bench-cluster.ts";
+import { entryBytes } from "./entries.ts";
+import type { RestoreMapTask } from "./restore-map.ts";
+
+const task = JSON.parse(process.argv[2] ?? "") as RestoreMapTask;
+const valueBytes = 1_000;
+
+// Use pod-like addresses, because the code under test rejects loopback addresses.
+await run(["ip", "address", "add", `${network}.1/24`, "dev", "lo"]);
+await using cluster = await startBenchCluster(1);
+
+console.log(
+  `One member, values of ${valueBytes} B, with --replace.\n\n| MB in the map | peak memory, MB | s |\n|---|---|---|`,
+);
+for (const megabytes of task.megabytes) {
+  const end = Math.round((1e6 * megabytes) / entryBytes({ valueBytes }));
+  await cluster.plainClient({ kind: "write", by: "raw", streams: streamCounts.restore, valueBytes, first: 0, end });
+  const paths = { program: task.directory, volume: mkdtempSync(join(task.directory, "volume-")) };
+  const nonce = randomBytes(8).toString("hex");
+  const save = { kind: "save", nonce, clusterName, size: 1, members: cluster.hosts, mapStores: {} } as const;
+  const { generation, digest, clusterId } = await runArchiveJob(save, paths, {});
+  const args = [
+    ...["restore-one", paths.volume, `--generation=${generation}`, `--nonce=${nonce}`, `--digest=${digest}`],
+    ...[`--cluster-name=${clusterName}`, `--cluster-id=${clusterId}`, `--member=${cluster.hosts[0]}:${port.member}`],
+    ...["--part=map", "--name=bench", "--target=bench", "--replace"],
+  ];
+  for (let round = 0; round < task.rounds; round++) {
+    await cluster.rest();
+    const startedAt = performance.now();
+    const { peakBytes } = await runArchiveJob(save, paths, { args });
+    console.log(
+      `| ${megabytes} | ${Math.round(peakBytes / 1e6)} | ${((performance.now() - startedAt) / 1_000).toFixed(1)} |`,
+    );
+  }
+}

@@ -1,0 +1,101 @@
+/**
+ * Fetches single files of a backup into the pod's temporary directory. Once they are verified there, neither retention
+ * nor an outage of the bucket can interrupt the restore.
+ */
+
+import { copyFile, mkdtemp, rm, statfs } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { formatShortSize } from "../../lib/format-numbers.ts";
+import { inParallel } from "../async/parallel.ts";
+import { ArchiveError, ioError, WrongFileError } from "../format/errors.ts";
+import { FileDigests } from "../format/file-digests.ts";
+import type { ArchivedFile, ArchivedMap, Manifest } from "../format/manifest.ts";
+import { streamCounts } from "../job/concurrency-limits.ts";
+import { downloadManifestText, objectKey } from "../object-storage/bucket-generations-and-owner.ts";
+import { downloadFile } from "../object-storage/download-file.ts";
+import { openBucket } from "../object-storage/open-bucket.ts";
+import { findGeneration, parseGenerationManifest } from "../volume/generation-directories.ts";
+import { findParentDirectory, type VerifiedGeneration } from "../volume/verified-generations.ts";
+import { findFileProblem } from "../volume/verify-generation-files.ts";
+import type { SourceCopy } from "./arguments.ts";
+
+export type Collection = Pick<ArchivedMap, "name" | "entries" | "bytes" | "files">;
+
+/** It has the whole manifest, but only the files that were fetched. */
+export interface LocalCopy extends VerifiedGeneration {
+  /** @throws ArchiveError if a file is missing or damaged */
+  fetch(collections: readonly Collection[]): Promise<void>;
+}
+
+interface Origin {
+  readonly manifest: Manifest;
+  /** The generation's directory or URL, for errors. */
+  readonly location: string;
+  copy(file: ArchivedFile, to: string, signal: AbortSignal): Promise<void>;
+}
+
+/** @throws ArchiveError */
+export async function openLocalCopy(
+  source: SourceCopy,
+  cleanup: AsyncDisposableStack,
+  signal: AbortSignal,
+): Promise<LocalCopy> {
+  const { manifest, location, copy } = await openOrigin(source, cleanup, signal);
+  const directory = await mkdtemp(join(tmpdir(), "restore-"));
+  cleanup.defer(() => rm(directory, { recursive: true, force: true }));
+  const digests = new FileDigests();
+  const fetch = async (collections: readonly Collection[]) => {
+    const files = collections.flatMap(({ name: map, files }) =>
+      files.map((file) => ({ ...file, map, nonce: source.nonce })),
+    );
+    await requireDiskSpace(directory, files);
+    const tasks = files.map((file) => async (stop: AbortSignal) => {
+      const path = join(directory, file.path);
+      await copy(file, path, stop);
+      const problem = await findFileProblem(path, file, { digests, signal: stop, wasVerified: true });
+      if (problem !== undefined) throw new ArchiveError(`${location}${file.path}`, problem.replace(`${path}: `, ""));
+    });
+    await inParallel(tasks, streamCounts.restore, signal);
+  };
+  return { manifest, directory, digests, fetch };
+}
+
+async function openOrigin(source: SourceCopy, cleanup: AsyncDisposableStack, signal: AbortSignal): Promise<Origin> {
+  const { place } = source;
+  if (typeof place === "string") {
+    const { directory, manifest } = await findGeneration(await findParentDirectory(place, source), source);
+    const copy = ({ path }: ArchivedFile, to: string) =>
+      copyFile(join(directory, path), to).catch((error: unknown) =>
+        Promise.reject(ioError(join(directory, path), "cannot be read", error)),
+      );
+    return { manifest, location: `${directory}/`, copy };
+  }
+  const bucket = cleanup.use(await openBucket(place, source.access));
+  const location = bucket.objectUrl(objectKey(place, source, ""));
+  const text = await downloadManifestText({ bucket, prefix: place.prefix }, source, signal);
+  const { manifest, digest } = parseGenerationManifest(source, location, text);
+  if (digest !== source.digest)
+    throw new WrongFileError(location, "the digest", { found: digest, expected: source.digest });
+  return {
+    manifest,
+    location,
+    copy: ({ path, storedBytes }, to, stop) =>
+      downloadFile(bucket, objectKey(place, source, path), to, storedBytes, stop),
+  };
+}
+
+/** With less free space than this, a kubelet with default settings evicts pods, which may be members. */
+const evictionShare = 0.15;
+const negligibleShare = 0.01;
+
+async function requireDiskSpace(directory: string, files: readonly ArchivedFile[]): Promise<void> {
+  const needed = files.reduce((sum, { storedBytes }) => sum + storedBytes, 0);
+  const { bavail, blocks, bsize } = await statfs(directory);
+  const room = Math.floor(bsize * Math.max(bavail - evictionShare * blocks, negligibleShare * bavail));
+  if (needed <= room) return;
+  throw new Error(
+    `the files need ${formatShortSize(needed)} of temporary space, but the pod's node can spare ${formatShortSize(room)}; ` +
+      "request that much ephemeral-storage in spec.losslessRestart.archive.resources, or free space on the node",
+  );
+}

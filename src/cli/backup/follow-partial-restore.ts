@@ -1,0 +1,65 @@
+/** Waits for the Job that restores one map or job, and tells what a failure means for the data. */
+
+import type { V1Job, V1Pod } from "@kubernetes/client-node";
+import { parseStoredJson } from "../../api/common/parse-stored-json.ts";
+import { archiveContainerName } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import {
+  type PartialRestoreResult,
+  partialRestoreResult,
+  unchangedExitCode,
+} from "../../api/jetcluster/partial-restore-reports.ts";
+import { archiveJobFacts } from "../../jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
+import type { Session } from "../api-server-session.ts";
+import {
+  containerState,
+  isUnknownToImage,
+  type JobRef,
+  podStartMillis,
+  readJob,
+  readProgressLine,
+  tooOldMessage,
+} from "./helper-kubernetes-job.ts";
+import { poll, type ShowProgress } from "./poll-and-print-progress.ts";
+
+type Outcome =
+  | ({ readonly kind: "Restored" } & PartialRestoreResult)
+  | { readonly kind: "Unchanged" | "Interrupted"; readonly cause: string };
+
+/** Deletes the Job when it has an outcome, which frees its name for the next restore. */
+export async function followRestore(session: Session, ref: JobRef, show: ShowProgress): Promise<Outcome> {
+  const outcome = await poll<Outcome>(session, async (waitedMillis) => {
+    const found = await readJob(session, ref);
+    if (found?.job.metadata?.uid !== ref.uid)
+      return {
+        kind: "Interrupted",
+        cause: `the Job ${ref.name} was deleted, which the operator does when it must save or restore the cluster`,
+      };
+    const ended = readOutcome(found.job, found.pods);
+    if (ended) return ended;
+    const [pod] = found.pods;
+    if (pod && containerState(pod, archiveContainerName)?.running) {
+      show((await readProgressLine(session, pod)) ?? "Verifying the files and checking the cluster.");
+      return undefined;
+    }
+    const { problem } = archiveJobFacts(found.job, found.pods);
+    show(problem && `Waiting for the pod: ${problem}`);
+    if (waitedMillis < podStartMillis) return undefined;
+    const cause = `its pod is not running: ${problem ?? "it may be waiting for a volume, a Secret or a quota"}`;
+    // A pod that is gone may have run.
+    return { kind: found.job.status?.failed || found.job.status?.terminating ? "Interrupted" : "Unchanged", cause };
+  });
+  // If the deletion fails, the next restore repeats it.
+  await session.client.delete(ref, { uid: ref.uid, propagationPolicy: "Background" }).catch(() => {});
+  return outcome;
+}
+
+/** @returns undefined if the restore has not ended */
+function readOutcome(job: V1Job, pods: readonly V1Pod[]): Outcome | undefined {
+  const { phase, problem: cause = "its result is unavailable" } = archiveJobFacts(job, pods);
+  if (phase !== "Succeeded" && phase !== "Failed") return undefined;
+  const { exitCode, message = "" } = containerState(pods[0], archiveContainerName)?.terminated ?? {};
+  const result = exitCode === 0 ? parseStoredJson(partialRestoreResult, message) : undefined;
+  if (result) return { kind: "Restored", ...result };
+  if (exitCode === 2) return { kind: "Unchanged", cause: isUnknownToImage(message) ? tooOldMessage : cause };
+  return { kind: exitCode === unchangedExitCode ? "Unchanged" : "Interrupted", cause };
+}

@@ -1,0 +1,57 @@
+/** The options of `kubectl jet backup restore` that select one map or job. */
+
+import { isInternal } from "../../hazelcast/data-structure-config.ts";
+import type { Options, OptionValues } from "../command-definition.ts";
+import { UsageError } from "../errors.ts";
+import { bucketOfOption } from "./choose-backup-source.ts";
+
+export const partOptions = {
+  map: { type: "string", value: "MAP", description: "restore only this map, into the running cluster" },
+  job: { type: "string", value: "JOB", description: "restore only this job's state, as a snapshot for spec.startFrom" },
+  as: { type: "string", value: "OTHER", description: "the map to write to, or the JetJob to name the snapshot after" },
+  replace: { type: "boolean", description: "discard the entries that the map has now" },
+  "allow-side-effects": { type: "boolean", description: "let the map's MapStore or event journal see the writes" },
+  "bucket-of": bucketOfOption,
+} as const satisfies Options;
+
+export interface RestoredPart {
+  readonly kind: "map" | "job";
+  readonly name: string;
+  readonly as: string;
+  /** The flags that the archive program gets unchanged. */
+  readonly flags: readonly string[];
+}
+
+const mapFlags = ["replace", "allow-side-effects"] as const;
+type Values = OptionValues<typeof partOptions> & { readonly "new-volume"?: true; readonly "suspend-jobs"?: true };
+
+/**
+ * @returns undefined if the whole cluster is to be restored
+ * @throws UsageError
+ */
+export function parsePart(values: Values): RestoredPart | undefined {
+  const reject = (flags: readonly (keyof Values)[], problem: string) => {
+    const given = flags.find((flag) => values[flag] !== undefined);
+    if (given) throw new UsageError(`--${given} ${problem}`);
+  };
+  const name = values.map ?? values.job;
+  if (values.map === undefined) reject(mapFlags, "needs --map");
+  else reject(["job"], "cannot be combined with --map; run the command once for each");
+  if (name === undefined) {
+    reject(["as", "bucket-of"], "needs --map or --job");
+    return undefined;
+  }
+  const kind = values.map === undefined ? "job" : "map";
+  reject(["new-volume", "suspend-jobs"], `applies to the whole cluster, and cannot be combined with --${kind}`);
+  const { as = name } = values;
+  if (name === "" || as === "") throw new UsageError(`--${name === "" ? kind : "as"} must not be empty`);
+  if (kind === "map" && isInternal(as))
+    throw new UsageError(
+      `invalid map "${as}": names that begin with __ or hz: belong to Hazelcast; set another with --as`,
+    );
+  if (kind === "job" && !/^[!-~]{1,200}$/.test(as))
+    throw new UsageError(
+      `a snapshot cannot be named after "${as}"; set --as to at most 200 ASCII characters without spaces`,
+    );
+  return { kind, name, as, flags: mapFlags.filter((flag) => values[flag]).map((flag) => `--${flag}`) };
+}

@@ -1,0 +1,153 @@
+/** Implements `kubectl jet backup restore` with `--map` or `--job`, which leaves the cluster running. */
+
+import type { V1Job } from "@kubernetes/client-node";
+import { findCondition } from "../../../api/common/condition-and-blocker-entries.ts";
+import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
+import { archiveContainerName, childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import {
+  fullBackupId,
+  type RestoreRequest,
+} from "../../../jetcluster/core/model/archive/restore-request-annotation.ts";
+import { belongsTo } from "../../../jetcluster/core/model/pods/belongs-to-jetcluster.ts";
+import { resources } from "../../../kube/resource-types.ts";
+import { shellQuote } from "../../../lib/shell-quote.ts";
+import { printableText } from "../../../terminal/escape-control-characters.ts";
+import type { Session } from "../../api-server-session.ts";
+import { buildCatalog, resolveId } from "../../backup/backup-catalog-and-ids.ts";
+import { type BackupSource, withSourceBucket } from "../../backup/choose-backup-source.ts";
+import { followRestore } from "../../backup/follow-partial-restore.ts";
+import { createJob, ignoreNotFound, readBackupCronJob } from "../../backup/helper-kubernetes-job.ts";
+import type { RestoredPart } from "../../backup/parse-restored-part.ts";
+import { partialRestoreJob, targetName } from "../../backup/partial-restore-job.ts";
+import { createProgressPrinter, poll, type ShowProgress } from "../../backup/poll-and-print-progress.ts";
+import { findCopies } from "../../backup/run-backup-listing-job.ts";
+import type { Invocation } from "../../command-definition.ts";
+import { Refused } from "../../errors.ts";
+import { namespacedName, readCluster } from "../../fetch-clusters.ts";
+import { formatJson } from "../../terminal-output-formatting.ts";
+
+type Call = Omit<Invocation, "optionValues">;
+
+interface PartContext {
+  readonly session: Session;
+  readonly cluster: JetCluster;
+  readonly part: RestoredPart;
+  readonly show: ShowProgress;
+}
+
+export async function restorePart(call: Call, part: RestoredPart, source: BackupSource): Promise<number> {
+  const [word = "", id = ""] = call.positionals;
+  const session = call.connect();
+  const show = createProgressPrinter(call.terminal);
+  const cluster = withSourceBucket(await readCluster(session, word), source);
+  const context = { session, cluster, part, show };
+  await reportEarlierRestore(context);
+  requireRunning(session, cluster);
+  show(`Looking for ${id}.`);
+  const copies = await findCopies(session, cluster, source.place);
+  const copy = resolveId(buildCatalog(copies), id);
+  if (copies.some(({ nonce, doubtful }) => nonce === copy.nonce && doubtful))
+    show(`${id} was made after a possible loss, so it may be incomplete.`);
+  const job = await createJob(session, await jobWhenIdle(context, copy));
+  show(`Started the Job ${job.name}. It continues if you interrupt this command.`);
+  const outcome = await followRestore(session, job, show);
+  if (outcome.kind !== "Restored") {
+    const advice =
+      part.kind === "map"
+        ? `The map "${part.as}" may be incomplete. Repeat the command with --replace.`
+        : "No job was changed. Repeat the command.";
+    throw new Refused(
+      outcome.kind === "Unchanged"
+        ? `${outcome.cause}. Nothing was changed.`
+        : `the restore was interrupted: ${outcome.cause}. ${advice}`,
+    );
+  }
+  for (const warning of outcome.warnings) show(warning);
+  if (part.kind === "job" && (source.otherBucket || part.as !== part.name))
+    show(
+      "While the original job runs, give the copy's sinks another broker or database, because the state names the original's transactions.",
+    );
+  await call.terminal.print(formatResult(call, context, copy, outcome.entries));
+  return 0;
+}
+
+/** Only one restore runs at a time, and the outcome of one whose command was interrupted has not been shown yet. */
+async function reportEarlierRestore({ session, cluster, show }: PartContext): Promise<void> {
+  const ref = {
+    resource: resources.jobs,
+    namespace: session.namespace,
+    name: childNames(cluster.metadata.name).partialRestoreJob,
+  };
+  const job = await ignoreNotFound(session.client.get<V1Job>(ref));
+  if (!job) return;
+  if (!belongsTo(cluster.metadata, job))
+    throw new Refused(`the restore needs the name of the Job ${ref.name}, which does not belong to this cluster`);
+  if (job.metadata?.deletionTimestamp)
+    throw new Refused(`an earlier restore was canceled; try again when the Job ${ref.name} is gone`);
+  const { args = [] } = job.spec?.template.spec?.containers.find(({ name }) => name === archiveContainerName) ?? {};
+  const target = args
+    .find((each) => each.startsWith("--target="))
+    ?.slice("--target=".length)
+    .replaceAll("$$", "$");
+  show(`Following an earlier restore into "${target}".`);
+  const outcome = await followRestore(session, { ...ref, uid: job.metadata?.uid ?? "" }, show);
+  if (outcome.kind === "Restored") {
+    show(`The earlier restore has written ${outcome.entries} entries. ${outcome.warnings.join(" ")}`);
+  } else
+    show(
+      `The earlier restore ${outcome.kind === "Unchanged" ? "changed nothing" : `may have left "${target}" incomplete`}: ${outcome.cause}`,
+    );
+}
+
+function requireRunning(session: Session, cluster: JetCluster): void {
+  const { namespace, name } = cluster.metadata;
+  const refusal = (problem: string, command: string) =>
+    new Refused(`${namespacedName(cluster)} ${problem}: ${session.plugin(`${command} ${name} -n ${namespace}`)}`);
+  if (cluster.spec.suspend || cluster.spec.replicas === 0)
+    throw refusal("is stopped or stopping, and --map and --job need a running cluster", "start");
+  if (findCondition(cluster, "StateLost")?.status === "True")
+    throw refusal("has lost state, so decide first how it continues", "why");
+}
+
+const idleMillis = 120_000;
+
+function jobWhenIdle({ session, cluster, part, show }: PartContext, copy: RestoreRequest): Promise<V1Job> {
+  return poll(session, async (waitedMillis) => {
+    const now = await readCluster(session, cluster.metadata.name);
+    requireRunning(session, now);
+    const job = partialRestoreJob(cluster, await readBackupCronJob(session, cluster), copy, part);
+    if (job && !now.status?.operation) return job;
+    if (waitedMillis >= idleMillis)
+      throw new Refused(`${namespacedName(cluster)} is busy; try again when its operation or JetJob rollout has ended`);
+    show("Waiting until the cluster has no operation or JetJob rollout.");
+    return undefined;
+  });
+}
+
+function formatResult(
+  { json, now, positionals }: Call,
+  { session, cluster, part }: PartContext,
+  copy: RestoreRequest,
+  entries: number,
+): string {
+  const { namespace, name } = cluster.metadata;
+  const common = { namespace, name, id: fullBackupId(copy), source: copy.source };
+  const target = targetName(part, copy);
+  const summary = printableText(
+    `${namespacedName(cluster)}: restored the ${part.kind} ${part.name} of ${positionals[1]} from the ${copy.source}`,
+  );
+  if (part.kind === "map")
+    return json
+      ? formatJson({ ...common, map: target, entries })
+      : `${summary} into ${printableText(target)} (${entries} entries)\n`;
+  // A JetJob applies each value of startFrom only once.
+  const startFrom = { snapshot: target, token: `restored-${now}` };
+  if (json) return formatJson({ ...common, job: part.name, startFrom });
+  const patch = shellQuote(JSON.stringify({ spec: { startFrom: { ...startFrom, empty: null } } }));
+  return `${summary} as a snapshot
+To replace a JetJob's state with it, add this to its spec:
+  startFrom: {snapshot: ${JSON.stringify(target)}, token: ${startFrom.token}}
+or run:
+  ${session.kubectl(`kubectl patch jetjob ${shellQuote(part.as)} -n ${namespace} --type=merge -p ${patch}`)}
+`;
+}

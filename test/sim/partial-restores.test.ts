@@ -1,0 +1,119 @@
+/** Runs the plugin's Job that restores one map against the operator's own work. */
+
+import type { V1CronJob } from "@kubernetes/client-node";
+import { describe, expect, test } from "vitest";
+import { childNames } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { partialRestoreJob } from "../../src/cli/backup/partial-restore-job.ts";
+import { resources } from "../../src/kube/resource-types.ts";
+import { archiveActions } from "./archive-user-actions.ts";
+import { backupActions } from "./backup-user-actions.ts";
+import { noFaults } from "./faults.ts";
+import { invariants } from "./invariants/all.ts";
+import type { StoredObject } from "./model/api-server.ts";
+import { finishedConditionType } from "./model/job-controller.ts";
+import { mutateObservation } from "./mutants.ts";
+import { firstSeed } from "./settings.ts";
+import { clusterName } from "./stored-cluster.ts";
+import { allGone, allJobsRun, deleteCluster, deletePods, edit, isSteady, isStopped, submit } from "./user-actions.ts";
+import { World, type WorldOptions } from "./world.ts";
+
+const names = childNames(clusterName);
+
+function outcome({ api }: World): string | undefined {
+  const job = api.get(resources.jobs, names.partialRestoreJob);
+  return job && !job.metadata.deletionTimestamp ? finishedConditionType(job) : "Deleted";
+}
+
+const hasEnded = (world: World) => outcome(world) !== undefined;
+const hasFinished = (kind: string) => (world: World) => world.ledger?.lastOperation?.kind === kind;
+
+const ignoresRestore = mutateObservation((observation) => {
+  if (!observation.archive) return observation;
+  const { partialRestore: _, ...archive } = observation.archive;
+  return { ...observation, archive };
+});
+
+async function until(world: World, holds: (world: World) => boolean): Promise<void> {
+  for (let step = 0; step < 1_800 && !holds(world) && !world.violation; step++) await world.timeline.advance(500);
+  if (world.violation) throw new Error(JSON.stringify(world.violation));
+  expect(holds(world)).toBe(true);
+}
+
+async function duringRestore(
+  options: Partial<WorldOptions> = {},
+  source: "volume" | "bucket" = "volume",
+): Promise<World> {
+  const spec = { backup: { schedule: "* * * * *", to: { s3: { bucket: "backups" } } } };
+  const world = new World({ seed: firstSeed, spec, faults: noFaults, invariants, ...options });
+  world.startOperator();
+  await until(world, isSteady);
+  submit("counts", { protected: false }).act(world);
+  archiveActions.writers().act(world);
+  await until(world, (now) => allJobsRun(now) && backupActions.backedUp(now));
+  const { generation: number, nonce, digest } = world.ledger!.archive!;
+  const cronJob = world.api.get(resources.cronJobs, names.backupCronJob) as unknown as V1CronJob;
+  const part = { kind: "map", name: "stock", as: "stock", flags: [] } as const;
+  const job = partialRestoreJob(world.cluster!, cronJob, { source, kind: "backup", number, nonce, digest }, part);
+  world.bucket.lacksSecret = source === "bucket";
+  world.api.create("person", resources.jobs, job as unknown as StoredObject);
+  await world.timeline.advance(10_000);
+  return world;
+}
+
+describe.each([
+  { name: "a stop", change: { suspend: true }, isDone: isStopped },
+  { name: "a scale-up", change: { replicas: 5 }, isDone: hasFinished("Grow") },
+  { name: "a rolling update", change: { jvm: { heapPercent: 50 } }, isDone: hasFinished("Roll") },
+])("$name", ({ change, isDone }) => {
+  async function run(world: World) {
+    edit(change).act(world);
+    await until(world, (now) => hasEnded(now) && isDone(now));
+    return outcome(world);
+  }
+
+  test("follows the restore, also after an operator restart", async () => {
+    const world = await duringRestore();
+    world.operators.at(-1)?.kill();
+    world.startOperator();
+    expect(await run(world)).toBe("Complete");
+  });
+
+  test("collides with it if the planner ignores the restore", async () => {
+    expect(await run(await duringRestore({ plan: ignoresRestore })).catch(String)).toMatch(
+      /^Failed|oneProgramPerVolume/,
+    );
+  });
+});
+
+test("scheduled backups pause until the restore has ended", async () => {
+  const world = await duringRestore();
+  await until(world, backupActions.copying);
+  expect(world.archivePods.programs.map(({ task }) => task.kind)).toEqual(["backup"]);
+});
+
+test("a restore whose pod cannot start does not hold up a stop", async () => {
+  const world = await duringRestore({}, "bucket");
+  edit({ suspend: true }).act(world);
+  await until(world, isStopped);
+  expect(outcome(world)).toBe("Deleted");
+});
+
+test.each(["runs", "is lost"])("deleted pods are saved in time while the restore's node %s", async (node) => {
+  const world = await duringRestore();
+  if (node === "is lost") world.archivePods.loseNode();
+  deletePods(world, world.pods);
+  await until(world, (now) => hasFinished("Start")(now) && allJobsRun(now));
+  expect([outcome(world), world.ledger?.archive?.live, world.ledger?.stateLost]).toEqual([
+    expect.stringMatching(/Deleted|Failed/),
+    undefined,
+    undefined,
+  ]);
+});
+
+test("a deletion does not wait for the restore", async () => {
+  const world = await duringRestore();
+  deleteCluster().act(world);
+  await until(world, hasEnded);
+  expect(outcome(world)).toBe("Deleted");
+  await until(world, allGone);
+});

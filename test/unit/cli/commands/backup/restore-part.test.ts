@@ -1,0 +1,115 @@
+import type { V1Job } from "@kubernetes/client-node";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { parsePartialTask } from "../../../../../src/archive/partial/arguments.ts";
+import { naming } from "../../../../naming.ts";
+import { type ApiServer, apiServer } from "../../fake-api-server.ts";
+import {
+  currentJob,
+  finishListing,
+  install,
+  inventoryItem,
+  setPod,
+  terminatedState,
+  withBucket,
+  writes,
+} from "../backup-fixture.ts";
+
+let api: ApiServer;
+beforeEach(async () => {
+  api = await apiServer();
+  install(api);
+});
+afterEach(() => api.stop());
+
+const ends = (exitCode: number, message: string) => () => setPod(api, { archive: terminatedState(exitCode, message) });
+const succeeds = ends(0, '{"entries":7,"warnings":["A warning."]}');
+
+async function restore(finish: () => unknown, ...options: string[]) {
+  let job: V1Job | undefined;
+  api.whileWaiting = () => {
+    if (currentJob(api)?.metadata?.name !== "orders-restore")
+      return finishListing(api, [inventoryItem("backup", 3)], [inventoryItem("backup", 3)]);
+    job = currentJob(api);
+    finish();
+  };
+  const result = await api.plugin("backup", "restore", "orders", "backup-3", "-n", "shop", ...options);
+  const pod = job?.spec?.template.spec;
+  // This undoes the escaping, as the kubelet does.
+  const args = pod?.containers[0]?.args?.map((each) => each.replaceAll("$$", "$"));
+  return { ...result, job, pod, task: args && parsePartialTask(args) };
+}
+
+test("restores a map with any name, without changing the JetCluster", async () => {
+  const name = "--a $$(HOME) s3://b";
+  const result = await restore(succeeds, `--map=${name}`, "--as=copy", "--replace");
+  expect(result).toMatchObject({ code: 0, printed: naming("copy", "7 entries"), errors: naming("A warning.") });
+  expect(result.task).toMatchObject({
+    name,
+    target: "copy",
+    replace: true,
+    clusterId: "cluster-id",
+    source: { place: "/archive", number: 3 },
+  });
+  expect(writes(api).filter((request) => !request.includes("/jobs"))).toEqual([]);
+  expect(api.objects["jobs"]).toEqual([]);
+});
+
+test("restores a job from the bucket of another cluster, without the volume", async () => {
+  install(api, { backup: {} });
+  api.input = JSON.stringify({
+    apiVersion: "jet-operator.io/v1beta1",
+    kind: "JetCluster",
+    metadata: { name: "main", namespace: "live" },
+    spec: withBucket,
+  });
+  const { task, pod, printed } = await restore(succeeds, "--job=fraud", "--as=trial", "--bucket-of=-");
+  const target = "trial.backup-3-3333333333333333";
+  expect(task).toMatchObject({ part: "job", name: "fraud", target, source: { place: { prefix: "live/main/" } } });
+  expect(pod?.volumes?.map(({ name }) => name)).toEqual(["tmp", "credentials"]);
+  expect(printed).toEqual(naming(`startFrom: {snapshot: "${target}"`, "patch jetjob trial"));
+});
+
+test.each([
+  ["a refusal", ends(3, "no map"), ["no map", "Nothing was changed"]],
+  ["an older image", ends(2, "Unknown option '--cluster-name'"), ["too old", "Nothing was changed"]],
+  ["a pod that never starts", () => {}, ["not running", "Nothing was changed"]],
+  ["a killed pod", ends(137, ""), ["may be incomplete", "--replace"]],
+  ["a deleted Job", () => api.objects["jobs"]?.pop(), ["was deleted", "may be incomplete"]],
+])("says what %s means for the map", async (_, finish, words) => {
+  expect(await restore(finish, "--map=stock")).toMatchObject({ code: 1, errors: naming(...words) });
+  expect(api.objects["jobs"]).toEqual([]);
+});
+
+test("reports the failure of a restore that no command has waited for", async () => {
+  const { job } = await restore(ends(1, "a member left"), "--map=stock");
+  api.objects["jobs"] = [job as never];
+  expect(await restore(succeeds, "--map=prices")).toMatchObject({
+    code: 0,
+    errors: naming('left "stock" incomplete', "a member left"),
+  });
+});
+
+test.each([
+  [{ ...withBucket, suspend: true }, "stopped"],
+  [withBucket, "busy"],
+])("starts no restore unless the cluster runs normally", async (spec, cause) => {
+  install(api, spec, "busy");
+  expect(await restore(succeeds, "--map=stock")).toMatchObject({ code: 1, errors: naming(cause), job: undefined });
+});
+
+test.each([
+  "--map=",
+  "--job=",
+  "--as=other",
+  "--replace",
+  "--bucket-of=-",
+  "--map=a --job=b",
+  "--job=a --replace",
+  "--job=ä",
+  "--map=a --as=__jet.records",
+  "--map=a --suspend-jobs",
+  "--map=a --new-volume",
+  "--map=a --bucket-of=- --from=volume",
+])("rejects %s instead of restoring the whole cluster", async (options) => {
+  expect([(await restore(succeeds, ...options.split(" "))).code, api.requests]).toEqual([2, []]);
+});
