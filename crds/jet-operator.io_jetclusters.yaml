@@ -915,14 +915,16 @@ spec:
                                             maxLength: 253
                 restoreFrom:
                   type: object
-                  description: The backup that a new cluster starts from. It may come from a cluster with any name, namespace and size. If `version` is unset, the backup's engine version is used. This field only applies at creation and can be removed later.
+                  description: The backup or running cluster that a new cluster starts from. The source may have any name, namespace and size. If `version` is unset, its engine version is used if that is supported. This field only applies at creation and can be removed later.
                   x-kubernetes-validations:
                     - rule: self == oldSelf
                       message: "restoreFrom cannot be changed: a cluster is restored only when it is created; create another one instead"
                     - rule: "!(has(self.name) && has(self.ifNoBackup) && self.ifNoBackup == 'StartEmpty')"
                       message: "ifNoBackup: StartEmpty cannot be combined with name, because a named backup must exist; remove one of them"
-                    - rule: has(self.s3) != has(self.azure)
-                      message: set exactly one of s3 and azure
+                    - rule: "[has(self.s3), has(self.azure), has(self.cluster)].exists_one(isSet, isSet)"
+                      message: set exactly one of s3 and azure, or set only cluster
+                    - rule: "!has(self.cluster) || !(has(self.name) || has(self.ifNoBackup) || has(self.suspendJobs))"
+                      message: cluster cannot be combined with name, ifNoBackup or suspendJobs; its jobs always arrive suspended
                     - rule: "!has(self.suspendJobs) || !self.suspendJobs || has(self.name) && (self.name == 'latest' || self.name.startsWith('backup-'))"
                       message: "suspendJobs needs name: latest, or an ID such as name: backup-7"
                   properties:
@@ -1189,6 +1191,27 @@ spec:
                                         pattern: ^[-._a-zA-Z0-9]+$
                                         minLength: 1
                                         maxLength: 253
+                    cluster:
+                      type: object
+                      description: "A running cluster to copy, which is only read. It needs `suspend: true` (see docs/guide/migration.md)."
+                      required:
+                        - address
+                        - clusterName
+                      properties:
+                        address:
+                          type: string
+                          description: The host of one member, or a Service. The port defaults to 5701.
+                          minLength: 1
+                          maxLength: 260
+                          x-kubernetes-validations:
+                            - rule: self.matches(r'^(?:\[([0-9a-fA-F:]+)\]|(\w[-.\w]*))(?::([1-9][0-9]{0,4}))?$')
+                              message: must be one HOST or HOST:PORT
+                              messageExpression: "'must be one HOST or HOST:PORT, with an IPv6 address in brackets; it is \"' + self + '\"'"
+                        clusterName:
+                          type: string
+                          description: The name that its clients use. Hazelcast's default is `dev`.
+                          minLength: 1
+                          maxLength: 253
                     name:
                       type: string
                       description: The ID, number or directory name of the backup, such as `backup-7`. Unset or `latest` means the newest complete backup.
@@ -4853,6 +4876,57 @@ spec:
                       type: string
                       description: The newer copies that were not restored, and why.
                       maxLength: 4096
+                migration:
+                  type: object
+                  description: The result of copying spec.restoreFrom.cluster.
+                  required:
+                    - version
+                    - copiedSince
+                    - seconds
+                    - runningJobs
+                    - notCopied
+                    - warnings
+                  properties:
+                    version:
+                      type: string
+                      description: The source's engine version.
+                      maxLength: 1024
+                    copiedSince:
+                      type: string
+                      description: When the copy began.
+                      format: date-time
+                      maxLength: 64
+                    seconds:
+                      type: integer
+                      description: How long it took.
+                      minimum: 0
+                      format: int64
+                    runningJobs:
+                      type: integer
+                      description: The number of jobs that were not suspended.
+                      minimum: 0
+                      format: int64
+                    clients:
+                      type: integer
+                      description: The number of connected clients. Absent if unknown.
+                      minimum: 0
+                      format: int64
+                    notCopied:
+                      type: array
+                      description: What was left out, as `kind/name`.
+                      maxItems: 1000
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: string
+                        maxLength: 4096
+                    warnings:
+                      type: array
+                      description: What to check before you rely on the copy.
+                      maxItems: 1000
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: string
+                        maxLength: 4096
                 lastBackupFailure:
                   type: object
                   description: Set until a later backup or a restore resolves it.
@@ -4973,3 +5047,7 @@ spec:
               message: "config.hazelcastJet.instance.lossless-restart-enabled is managed by the operator and is accepted only if it is true in HotRestart mode and false otherwise: use spec.losslessRestart"
               reason: FieldValueForbidden
               fieldPath: .spec.config.hazelcastJet.instance['lossless-restart-enabled']
+            - rule: "!has(self.spec.restoreFrom) || !has(self.spec.restoreFrom.cluster) || self.spec.suspend || oldSelf.hasValue() && (!oldSelf.value().spec.suspend || has(self.status) && has(self.status.archive))"
+              optionalOldSelf: true
+              message: must be true until restoreFrom.cluster has been copied, which needs an operator newer than 0.4.0; if you need no copy, remove restoreFrom
+              fieldPath: .spec.suspend

@@ -6,6 +6,7 @@ import { benchCompact } from "./bench/compact/compact.ts";
 import { benchDowntime } from "./bench/downtime/downtime.ts";
 import { benchJobUpgrade } from "./bench/job-upgrade/job-upgrade.ts";
 import { benchKafkaLag } from "./bench/kafka-lag.ts";
+import { benchMigration } from "./bench/migration.ts";
 import { benchRestoreMap } from "./bench/restore-map.ts";
 import { benchScale } from "./bench/scale/scale.ts";
 import { benchStatus } from "./bench/status.ts";
@@ -22,6 +23,7 @@ import { abortOnTerminationSignal, StageFailed } from "./stages.ts";
  * - `npm run bench -- job-upgrade [--megabytes=…] [--rounds=…] [--members=…] [--json=FILE]`
  * - `npm run bench -- kafka-lag [--rounds=…]`
  * - `npm run bench -- restore-map [--rounds=…] [--megabytes=…]`
+ * - `npm run bench -- migration [--rounds=…] [--entries=…]`
  * - `npm run bench -- scale [--clusters=…] [--jobs=…] [--against=COMMIT] [--memory=MiB] [--rest=SECONDS] [--json=FILE]
  * [--profile=DIRECTORY]`
  * - `npm run bench -- status [--against=COMMIT] [--rounds=…]`
@@ -36,6 +38,7 @@ const benchmarks: Readonly<Record<string, typeof benchArchive>> = {
   "job-upgrade": benchJobUpgrade,
   "kafka-lag": benchKafkaLag,
   "restore-map": benchRestoreMap,
+  migration: benchMigration,
   scale: benchScale,
   status: benchStatus,
   submit: benchSubmit,

@@ -124,6 +124,10 @@ function downloadStage(parts: readonly SelectedPart[]): Stage {
       const onlyStory = parts.every(({ files }) => files.every((file) => tierOf(file) === "quick"));
       await (onlyStory ? prepareMainStory : prepareAllTests)((line) => console.log(line));
       if (parts.some(needsOlderSqlEngines)) await prepareSqlEngines(console.log);
+      if (parts.some(({ files }) => files.includes("test/integration/archive/migration.test.ts"))) {
+        const { plainEngineJar, sourceVersions } = await import("../test/migration/shop.ts");
+        await Promise.all(sourceVersions.map(plainEngineJar));
+      }
       if (parts.some(({ files }) => files.some(needsBrowser))) {
         const { installChromium } = await import("../test/browser/chromium.ts");
         await installChromium(console.log);

@@ -59,7 +59,9 @@ export async function runArchiveJob(
 
 function jobContainer(task: ArchiveTask): Partial<V1Container> {
   const losslessRestart = { mode: "Archive", archive: { storage: { size: "1Gi" }, keep: 1 } } as const;
-  const pod = archiveJob(desiredContext({ spec: { losslessRestart } }), task).spec?.template.spec;
+  // A `fetch` task migrates from its first member.
+  const restoreFrom = { cluster: { address: task.members[0] ?? "none", clusterName: task.clusterName } };
+  const pod = archiveJob(desiredContext({ spec: { losslessRestart, restoreFrom } }), task).spec?.template.spec;
   return pod?.containers[0] ?? {};
 }
 

@@ -37,13 +37,17 @@ export interface BenchCluster extends AsyncDisposable {
 }
 
 /** @param classPath entries for the members' class path in addition to the engine */
-export async function startBenchCluster(size = 3, classPath: readonly string[] = []): Promise<BenchCluster> {
+export async function startBenchCluster(
+  size = 3,
+  classPath: readonly string[] = [],
+  subnet = network,
+): Promise<BenchCluster> {
   const cluster = await startCluster({
     version: engineVersion,
     size,
     classPath,
     heap: "4g",
-    network,
+    network: subnet,
     // Use the JVM's default compilers and garbage collector, and a heap that does not have to grow.
     javaOptions: ["-Xms4g"],
     // The ratios are valid on a busy machine too, where three members can take longer to start than the tests allow.

@@ -24,6 +24,9 @@ export const fullOnlyFiles = [
   ...paths("e2e", ["rig/kubernetes", "rig/up-and-down", "rig/network", "rig/images"]),
   // These take every feature of the engine through every operation.
   ...testFiles("e2e").filter((file) => file.startsWith("test/e2e/matrix/")),
+  // These start plain members of several old engines.
+  ...paths("integration", ["archive/migration"]),
+  ...paths("e2e", ["backup/migration"]),
   // This waits for a dozen windows of load samples.
   ...paths("e2e", ["jobs/autoscaling"]),
   // These test the fake Enterprise member, which contains no code of the operator.

@@ -76,6 +76,8 @@ function summaryRows(cluster: JetCluster, now: number): [string, string][] {
           `${formatShortSize(archive.bytes)}, ${archive.jobs} jobs`,
     ],
     ["Backups", spec.backup && backupText(cluster, now)],
+    ["Migration", status.migration && migrationText(status.migration)],
+    ["Not copied", status.migration?.notCopied.join(", ") || undefined],
     ["Last restore", status.lastRestore && restoreText(status.lastRestore, now)],
     ["Operation", operation && operationText(operation, now)],
     [
@@ -147,4 +149,10 @@ function restoreText(
   now: number,
 ): string {
   return `${from} with the state of ${stateAt}, ${formatAge(restoredAt, now)} ago${automatic ? ", automatic" : ""}${skipped ? `; skipped: ${skipped}` : ""}`;
+}
+
+function migrationText(report: NonNullable<JetClusterStatus["migration"]>): string {
+  const { version, copiedSince, seconds, runningJobs, clients = "unknown", warnings } = report;
+  const copy = `copied from ${version} at ${copiedSince} in ${seconds} s`;
+  return [copy, `running jobs: ${runningJobs}`, `clients: ${clients}`, ...warnings].join("; ");
 }

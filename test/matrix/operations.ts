@@ -10,6 +10,7 @@ import { importEngineImage, newestEngine } from "../e2e/support/members/engines.
 import { condition, startMillis, type TestedCluster } from "../e2e/support/members/jet-clusters.ts";
 import { runPlugin } from "../e2e/support/operator/plugin-from-source.ts";
 import type { Passage } from "./cells.ts";
+import { migrate } from "./migration.ts";
 import type { SmallRows } from "./small-rows.ts";
 
 /** The operator has refused an operation for lack of memory, and the request has been withdrawn. */
@@ -35,6 +36,7 @@ export const operations: readonly Operation[] = [
   { name: "job-restore", passage: "Live", run: restoreJobs },
   { name: "restore", passage: "Backup", run: restore },
   { name: "suspended-restore", passage: "Backup", run: restoreSuspended },
+  { name: "migration", passage: "Live", run: migrate },
   { name: "stop-and-start", passage: "Archive", run: stopAndStart },
   { name: "delete-pods", passage: "Archive", run: deletePods },
   { name: "engine-upgrade", passage: "Archive", run: upgrade },

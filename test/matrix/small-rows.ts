@@ -87,6 +87,12 @@ export class SmallRows implements Disposable {
     return (await this.#check()).map((finding) => judge(finding, passage, named));
   }
 
+  /** Checks a second cluster that was copied from this one. The outside writers stay with the original, and so do their rows. */
+  async checkCopy(cluster: TestedCluster, named: ReadonlySet<string>): Promise<Cell[]> {
+    const jobs = this.#jobs.filter(({ rows }) => !rows.includes("outside-writer"));
+    return (await this.#check(cluster, jobs)).map((finding) => judge(finding, "Backup", named));
+  }
+
   suspendAndResume(): Promise<void> {
     return suspendAndResume(this.#jobs, this.#target);
   }
@@ -137,8 +143,8 @@ export class SmallRows implements Disposable {
     await whileConnected(client, cluster, () => Promise.all(jobs.map((job) => ensureStarted(job, this.#target))));
   }
 
-  async #check(): Promise<Finding[]> {
-    const { client, cluster } = this.#target;
+  async #check(cluster = this.#target.cluster, jobs = this.#jobs): Promise<Finding[]> {
+    const { client } = this.#target;
     const supported = await client.call("rows", {});
     const checkData = async ({ name: row, item = "" }: Row): Promise<Finding[]> => {
       if (!supported.some(({ name }) => name === row))
@@ -154,7 +160,7 @@ export class SmallRows implements Disposable {
         ...finding,
         row: `${finding.row} (${job.submission})`,
       }));
-    const checkAll = () => Promise.all([...this.#data.map(checkData), ...this.#jobs.map(checkJob)]);
+    const checkAll = () => Promise.all([...this.#data.map(checkData), ...jobs.map(checkJob)]);
     return (await whileConnected(client, cluster, checkAll)).flat();
   }
 }

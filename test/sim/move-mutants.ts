@@ -63,6 +63,12 @@ export const moveMutants: readonly Mutant[] = [
     workloads: ["bucket: jobs stay suspended"],
   },
   {
+    name: "a migration resumes the jobs of a rehearsal",
+    caughtBy: "resumeOnQuorum",
+    plan: mutateLedger(({ jobsOnHold: _, ...ledger }) => ledger),
+    workloads: ["migration: jobs stay suspended"],
+  },
+  {
     name: "a cluster starts empty when its bucket denies access",
     caughtBy: "restoreIsComplete",
     plan: mutateObservation((observation) => {

@@ -41,7 +41,15 @@ const setBucketAccessDenied = (refuses: boolean) =>
     bucket.refuses = refuses;
   });
 
-/** Workloads that move state to another minor version of the engine, or from a bucket to a new cluster. */
+const migrated = { ...archived, suspend: true, restoreFrom: { cluster: { address: "old", clusterName: "dev" } } };
+const startAfterCopy = edit({ suspend: false }, { when: ({ cluster }) => cluster?.status?.migration !== undefined });
+const letJobsRun: UserAction = {
+  ...immediateAction("lets the jobs run", acceptResume),
+  when: isSteady,
+  pause: [60_000, 120_000],
+};
+
+/** Workloads that move state to another minor version of the engine, or from a bucket or an unmanaged cluster to a new cluster. */
 export const moveWorkloads: readonly Workload[] = [
   {
     name: "bucket: a new cluster of another size",
@@ -54,11 +62,7 @@ export const moveWorkloads: readonly Workload[] = [
       ...archived,
       restoreFrom: { azure: { account: "shop", container: "backups" }, name: "latest", suspendJobs: true },
     },
-    acts: [
-      hasBackup(["mine"]),
-      edit({ jvm: { heapPercent: 50 } }, { when: isSteady }),
-      { ...immediateAction("lets the jobs run", acceptResume), when: isSteady, pause: [60_000, 120_000] },
-    ],
+    acts: [hasBackup(["mine"]), edit({ jvm: { heapPercent: 50 } }, { when: isSteady }), letJobsRun],
   },
   {
     name: "bucket: access is denied at first, and the cluster has a newer engine",
@@ -106,6 +110,23 @@ export const moveWorkloads: readonly Workload[] = [
       }),
       edit({ version: "5.7.0" }),
       edit({ version: "5.5.0" }, { when: isStarting, pause: [10_000, 60_000] }),
+    ],
+  },
+  {
+    name: "migration: jobs stay suspended until the user resumes them",
+    spec: migrated,
+    acts: [hasBackup(["mine"]), startAfterCopy, letJobsRun],
+  },
+  {
+    name: "migration: the source cannot be reached at first, and the cluster has a newer engine",
+    spec: { ...migrated, version: "5.7.0" },
+    acts: [
+      hasBackup([]),
+      setBucketAccessDenied(true),
+      { ...setBucketAccessDenied(false), pause: [20_000, 50_000] },
+      followStatusInstructions,
+      startAfterCopy,
+      letJobsRun,
     ],
   },
 ];

@@ -11,7 +11,7 @@ describe("minor version upgrades and restores from a bucket in the simulation", 
   test("every workload ends with all jobs and maps when there are no faults", async () => {
     const counters = new Counters();
     await expectLaneToPass(counters, "calm moves", () => faultFreeLane(firstSeed, moveWorkloads));
-    expect(counters.of(jobResubmittedCounter)).toBe(2 + 3 + 3 + 3);
+    expect(counters.of(jobResubmittedCounter)).toBe(2 + 3 + 3 + 3 + 2);
   });
 
   test("tolerates an operator crash at any write", async () => {

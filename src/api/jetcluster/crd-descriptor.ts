@@ -3,6 +3,7 @@ import { ageColumn, nameRule, readyReasonColumn } from "../common/shared-descrip
 import { maxNameLength } from "../common/validation-limits.ts";
 import { jetClusterSpec, jetClusterStatus } from "./jet-cluster.ts";
 import { jetClusterKind } from "./labels-annotations-and-names.ts";
+import { suspendedUntilCopied } from "./migration.ts";
 import { referencePage } from "./reference-page-text.ts";
 import { ownedKeyAgreementRules } from "./spec/engine-config.ts";
 
@@ -42,7 +43,7 @@ export const jetClusterDescriptor: KindDescriptor = {
     "A Hazelcast Jet cluster. The operator keeps the number of members odd and preserves the state of streaming jobs.",
   spec: jetClusterSpec,
   status: jetClusterStatus,
-  rules: [validName, ...ownedKeyAgreementRules],
+  rules: [validName, ...ownedKeyAgreementRules, suspendedUntilCopied],
   printerColumns,
   scale: {
     specReplicasPath: ".spec.replicas",

@@ -14,6 +14,7 @@ import {
 import { statusLimit } from "../common/validation-limits.ts";
 import { autoscalingStatus } from "./autoscaling-status.ts";
 import { memoryStatus } from "./memory-status.ts";
+import { migrationStatus } from "./migration.ts";
 
 const count = () => z.int().min(0).max(2_147_483_647);
 
@@ -340,6 +341,7 @@ export const status = z
       })
       .describe("The last restore of an earlier state. A start after a stop does not count.")
       .exactOptional(),
+    migration: migrationStatus.exactOptional(),
     lastBackupFailure: z
       .object({
         since: time().describe("When backups began to fail."),

@@ -53,8 +53,8 @@ export const archiveErrors = {
     advice: "Remove the `map-store`, or list the map in `spec.losslessRestart.archive.maps.include`.",
   },
   NoMembers: {
-    meaning: "A backup started while no member was running.",
-    advice: "Start the cluster. The next backup then runs as scheduled.",
+    meaning: "A backup started while no member was running, or a member of a migration's source cannot be read.",
+    advice: "Start the cluster, or correct what the message names. The copy is then repeated.",
   },
   NotAllWritten: {
     meaning: "After the restore, a data structure does not have the expected number of entries.",

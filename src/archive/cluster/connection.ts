@@ -13,6 +13,8 @@ export interface ClusterAccess {
   /** The addresses that may be connected to. By default, pod addresses are allowed and loopback is rejected. */
   readonly addresses?: AddressPolicy;
   readonly limits?: Partial<CopyLimits>;
+  /** See `ClusterMapsOptions`. */
+  readonly isUnmanaged?: true;
 }
 
 /** An open connection to a cluster. */

@@ -8,6 +8,7 @@ import type { JobId } from "../../engine/jobs/job-id.ts";
 export class ArchiveRefusedError extends Error {
   /** The code under which docs/guide/troubleshooting.md explains the problem. */
   readonly reason: RefusalReason;
+  readonly observed: string;
   readonly remedy: string;
   /** The affected job, if the problem concerns a single job. */
   readonly job: JobId | undefined;
@@ -16,6 +17,7 @@ export class ArchiveRefusedError extends Error {
     super(`${observed}; ${remedy}`);
     this.name = "ArchiveRefusedError";
     this.reason = reason;
+    this.observed = observed;
     this.remedy = remedy;
     this.job = job;
   }

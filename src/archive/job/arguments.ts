@@ -3,6 +3,7 @@
 import { randomBytes } from "node:crypto";
 import * as z from "zod";
 import { type MapStores, readMapStores } from "../../api/jetcluster/maps/detect-map-stores.ts";
+import { sourceAddressPattern } from "../../api/jetcluster/migration.ts";
 import type { MemberAddress } from "../../engine/allowed-address-policy.ts";
 import type { JobId } from "../../engine/jobs/job-id.ts";
 import { type DeclaredNames, declaredNames } from "../../hazelcast/data-structure-config.ts";
@@ -112,6 +113,12 @@ export interface BackupTask extends ArchivingTask {
   readonly keepDays?: number;
 }
 
+/** The arguments for copying a cluster that the operator does not manage. `declared` describes the new cluster. */
+export interface MigrateTask extends Omit<ArchivingTask, "members" | "size" | "keep" | "mapStores" | "snapshots"> {
+  readonly kind: "migrate";
+  readonly address: MemberService;
+}
+
 export interface RestoreTask extends Common {
   /** `check` only reads and verifies the archive. */
   readonly kind: "restore" | "check";
@@ -136,7 +143,7 @@ export interface CopySnapshotTask extends SnapshotCopyRequest {
   readonly membersOf?: MemberService;
 }
 
-export type Task = SaveTask | BackupTask | RestoreTask | CopySnapshotTask;
+export type Task = SaveTask | BackupTask | MigrateTask | RestoreTask | CopySnapshotTask;
 
 const addressFlag = matchingFlag(/^(\[[0-9a-f:]+\]|[0-9.]+):\d{1,5}$/, "must be an IP address with a port").transform(
   (given): MemberAddress => {
@@ -152,6 +159,11 @@ export const serviceFlag = matchingFlag(
   const [name = "", port] = given.split(":");
   return { name, port: Number(port) };
 });
+
+const sourceAddressFlag = parsedFlag((given): MemberService | undefined => {
+  const [, ipv6, name = ipv6, port = "5701"] = given.match(sourceAddressPattern) ?? [];
+  return name === undefined || Number(port) > 65_535 ? undefined : { name, port: Number(port) };
+}, "must be HOST or HOST:PORT, with a port of at most 65535");
 
 function parseDeclaredNames(given: string): DeclaredNames | undefined {
   try {
@@ -256,6 +268,10 @@ const jobCommands: CommandTable<Task> = {
         requireMembers("backup", values);
         return { kind: "backup", ...withOwnerAndMembers(values), size: values.size ?? values.member.length };
       },
+    }),
+    migrate: defineCommand({
+      flags: { ...archivingFlags, member: optionalMembersFlag, address: sourceAddressFlag },
+      toTask: (values) => ({ kind: "migrate", ...withOwnerAndMembers(values) }),
     }),
     restore: defineCommand({
       flags: {

@@ -21,7 +21,11 @@ import { copyAndVerify, type TaskContext } from "./save-task.ts";
  * cluster should start from.
  * @throws ArchiveError, ArchiveRefusedError, ClusterNotWholeError, EngineError, MalformedError, NoAnswerError
  */
-export async function runBackupTask(task: BackupTask, options: TaskContext): Promise<ArchiveJobResult> {
+export async function runBackupTask(
+  task: BackupTask,
+  options: TaskContext,
+  copyCluster = copyRunningCluster,
+): Promise<ArchiveJobResult> {
   const { directory: volume, owner, bytesPerSecond, clusterId, snapshots } = task;
   const journalMillis = (since: number) => timeForJournals(task, since);
   const directory = await openBackups(volume, owner);
@@ -34,10 +38,7 @@ export async function runBackupTask(task: BackupTask, options: TaskContext): Pro
   const saved = await copyAndVerify(backupTask, options, {
     ...{ files, older },
     async copy(request, generation) {
-      const copied = await copyRunningCluster(
-        { ...request, bytesPerSecond, clusterId, snapshots, journalMillis },
-        generation,
-      );
+      const copied = await copyCluster({ ...request, bytesPerSecond, clusterId, snapshots, journalMillis }, generation);
       const manifest = await dropOversizedJournals(copied, generation.directory, task.keep);
       await requireSpaceForStop(volume, totalStoredBytes(manifest));
       return manifest;

@@ -93,8 +93,8 @@ export function truncateToBytes(names: readonly string[], bytes = 2_000): string
  * Shortens a list to the space that the job names leave in the termination message. If items are cut, a final item says
  * how many.
  */
-export function shortList(items: readonly string[]): string[] {
-  const shown = truncateToBytes(items, 600);
+export function shortList(items: readonly string[], bytes = 600): string[] {
+  const shown = truncateToBytes(items, bytes);
   return shown.length < items.length ? [...shown, `and ${items.length - shown.length} more`] : shown;
 }
 

@@ -3,6 +3,7 @@ import { createEngineRest } from "../../engine/rest/client.ts";
 import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 import type { Output } from "../command/inspect-volume.ts";
 import { UsageError } from "../command-line/parse-command-line.ts";
+import { runMigrateTask } from "../migration/migrate-task.ts";
 import { type BackupTask, parseTask, type Task } from "./arguments.ts";
 import { runBackupTask } from "./backup-task.ts";
 import { runCopySnapshotTask } from "./copy-snapshot-task.ts";
@@ -54,6 +55,7 @@ async function runTask(given: Task, { output, signal, addresses }: ArchiveJobOpt
   if (given.kind === "copy-snapshot") return await runCopySnapshotTask(given, { output, signal, addresses });
   const log = given.kind === "backup" ? progressLog(output.printError) : undefined;
   await using health = await serveHealth(given.healthPort, log);
+  if (given.kind === "migrate") return await runMigrateTask(given, { health, output, signal, addresses });
   const task = given.kind === "backup" ? await withResolvedMembers(given, addresses, signal) : given;
   const access = { clusterName: task.clusterName, members: task.members, ...(addresses && { addresses }) };
   const options = { access, health, signal };

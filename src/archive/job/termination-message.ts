@@ -5,7 +5,7 @@ import type { Output } from "../command/inspect-volume.ts";
 import { ArchiveError } from "../format/errors.ts";
 
 /** The kubelet limits the size of a termination message. */
-const maxTerminationMessageLength = 4_000;
+export const maxTerminationMessageLength = 4_000;
 
 /**
  * Writes the pod's termination message. A failure is only logged, because the operator then has less information but no

@@ -70,7 +70,7 @@ function requireSuspendedArchivedJob({ id, name, status, light }: Job, archivedI
   }
 }
 
-async function readAllEntries(maps: ClusterMaps, name: string): Promise<RawEntry[]> {
+export async function readAllEntries(maps: ClusterMaps, name: string): Promise<RawEntry[]> {
   const reader = maps.reader(name);
   const entries: RawEntry[] = [];
   if ((await maps.size(name)) === 0) return entries;

@@ -2,7 +2,7 @@ import type { IndexDefinition, RestorableConfig, StructureConfig } from "../../h
 import { type AddressPolicy, type MemberAddress, podAddressPolicy } from "../allowed-address-policy.ts";
 import { type JobId, parseJobId } from "../jobs/job-id.ts";
 import { type JobStatus, readJobStatus } from "../jobs/list-jobs.ts";
-import { createHeapClient } from "../metrics/heap-client.ts";
+import { createHeapClient, type HeapClient } from "../metrics/heap-client.ts";
 import { type SessionRequest, withSession } from "../protocol/authenticated-session.ts";
 import { NoAnswerError } from "../protocol/errors.ts";
 import { partitionForKey } from "../protocol/hazelcast-serialization.ts";
@@ -59,6 +59,8 @@ export interface ClusterMapsOptions {
   /** Defaults to the policy for pod addresses, which rejects loopback. */
   readonly addresses?: AddressPolicy;
   readonly limits?: Partial<CopyLimits>;
+  /** The cluster belongs to someone else, so reads force no garbage collection and touch none of Jet's maps. Its partitions must be assigned. */
+  readonly isUnmanaged?: true;
 }
 
 /**
@@ -260,10 +262,15 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
         memberConfig: cachedMemberConfig,
       },
       currentOwner: ownerLookup(cluster, channels),
-      requireHeap: createHeapCheck(createHeapClient(cluster.addresses), cluster.clusterName, cluster.signal),
+      requireHeap: createHeapCheck(heapClient(cluster), cluster.clusterName, cluster.signal),
       streaming: { ...cluster, batchBytes },
     }),
   };
+}
+
+function heapClient({ addresses, isUnmanaged }: Cluster): HeapClient {
+  const heaps = createHeapClient(addresses);
+  return isUnmanaged ? { ...heaps, sampleWithoutGarbage: heaps.sample } : heaps;
 }
 
 /** Reading the partition table takes a new connection to every member, which is too slow for each of many queues. */
@@ -325,7 +332,8 @@ function sessionRequest({ clusterName, limits, signal }: Cluster, address: Membe
 }
 
 function readView(cluster: Cluster): Promise<ClusterView> {
-  return readClusterView(cluster.members.map((address) => sessionRequest(cluster, address)));
+  const requests = cluster.members.map((address) => sessionRequest(cluster, address));
+  return readClusterView(requests, cluster.isUnmanaged && ping);
 }
 
 function routeChannels(all: readonly Channel[], owners: readonly string[]): Channels {

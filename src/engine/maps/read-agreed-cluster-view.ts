@@ -1,6 +1,7 @@
 import type { MemberAddress } from "../allowed-address-policy.ts";
 import { type ProtocolSession, type SessionRequest, withSession } from "../protocol/authenticated-session.ts";
 import { MalformedError, withLocation } from "../protocol/errors.ts";
+import type { Message } from "../protocol/message.ts";
 import { membersEvent, membersListener, readMembers } from "../protocol/messages/cluster-and-jobs.ts";
 import { mapSize, partitionsEvent, readPartitions } from "../protocol/messages/maps.ts";
 import { readClusterMetadata } from "../read-cluster-state-and-version.ts";
@@ -24,10 +25,14 @@ export class ClusterNotWholeError extends Error {}
 
 /**
  * Queries every member, each over a new connection, and checks that their views agree.
+ * @param trigger makes a cluster that was never used assign its partitions, without creating a proxy
  * @throws ClusterNotWholeError, NoAnswerError, MalformedError, EngineError
  */
-export async function readClusterView(requests: readonly SessionRequest[]): Promise<ClusterView> {
-  const views = await Promise.all(requests.map(readViewFromMember));
+export async function readClusterView(
+  requests: readonly SessionRequest[],
+  trigger: Message<unknown> = mapSize("__jet.records"),
+): Promise<ClusterView> {
+  const views = await Promise.all(requests.map((request) => readViewFromMember(request, trigger)));
   const [first, ...others] = views;
   if (!first) throw new ClusterNotWholeError("no member address was given");
   for (const [index, other] of others.entries()) {
@@ -43,20 +48,22 @@ export async function readClusterView(requests: readonly SessionRequest[]): Prom
   return views.every(({ state }) => state === first.state) ? first : { ...first, state: "IN_TRANSITION" };
 }
 
-function readViewFromMember(request: SessionRequest): Promise<MemberClusterView> {
+function readViewFromMember(request: SessionRequest, trigger: Message<unknown>): Promise<MemberClusterView> {
   const { host, port } = request.address;
-  return withSession(request, (session) => queryView(session, request.address)).catch((error: unknown) =>
+  return withSession(request, (session) => queryView(session, request.address, trigger)).catch((error: unknown) =>
     Promise.reject(withLocation(`member ${host}:${port}`, error)),
   );
 }
 
 type MemberClusterView = ClusterView & { readonly uuid: string };
 
-async function queryView(session: ProtocolSession, address: MemberAddress): Promise<MemberClusterView> {
+async function queryView(
+  session: ProtocolSession,
+  address: MemberAddress,
+  trigger: Message<unknown>,
+): Promise<MemberClusterView> {
   const { memberUuid: uuid, clusterId, partitionCount } = session.peer;
-  // A cluster that was never used has not assigned its partitions. This request triggers the assignment without
-  // creating a proxy.
-  await session.request(mapSize("__jet.records"));
+  await session.request(trigger);
   const { state, memberVersion, jetVersion } = await readClusterMetadata({ ...session, address });
   await session.request(membersListener);
   const members = readMembers(await session.event(membersEvent)).map(({ uuid }) => uuid);

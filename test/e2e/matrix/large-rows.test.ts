@@ -46,9 +46,9 @@ async function runOperations(setup: Setup, row: string, megabytes: number, fille
   let data = filled;
   // Scaling comes last. After a refused scale-down, the size would no longer be near the limit.
   const order = ({ name }: Operation) => Number(name.startsWith("scale-"));
-  // Without jobs, the two restores are the same.
+  // Without jobs, the two restores are the same, and so is that of a migration.
   const operations = operationsFor(setup.version).filter(
-    ({ name }) => name !== "suspended-restore" && !name.startsWith("job-"),
+    ({ name }) => name !== "suspended-restore" && name !== "migration" && !name.startsWith("job-"),
   );
   for (const operation of operations.toSorted((a, b) => order(a) - order(b))) {
     const column = `${operation.name} with ${megabytes} MB in ${row}`;

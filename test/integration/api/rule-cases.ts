@@ -272,6 +272,16 @@ const individualRuleCases: readonly RejectedCase[] = [
     message: "ifNoBackup: StartEmpty cannot be combined with name",
     spec: { restoreFrom: { ...s3(), name: "7", ifNoBackup: "StartEmpty" } },
   },
+  ...[
+    { at: "spec.restoreFrom.cluster.address", message: "must be one HOST", address: "a:5701,b:5701" },
+    { at: "spec.restoreFrom", message: "cluster cannot be combined", more: { ifNoBackup: "StartEmpty" } },
+    { at: "spec.restoreFrom", message: "set exactly one", more: s3() },
+    { at: "spec.suspend", message: "must be true until", suspend: false },
+  ].map(({ at, message, address = "[fd00::1]:5702", more, suspend = true }) => ({
+    at,
+    message,
+    spec: { suspend, restoreFrom: { cluster: { address, clusterName: "dev" }, ...more } },
+  })),
   ...["daily", "@reboot", "@every 0m", "0 0 2 * * *", "TZ=UTC 0 2 * * *"].map((schedule) => ({
     at: "spec.backup.schedule",
     message: "must be minute, hour, day of month",

@@ -49,4 +49,24 @@ test("a rejected change leaves the object unchanged, and the next valid change i
   expect((await api.send({ method: "PATCH", path: "steady", body: { spec: specWithReplicas(5) } })).status).toBe(200);
 });
 
+test("a migrating cluster can start only after the copy, because an older operator would start it empty", async () => {
+  await api.make("moving", { suspend: true, restoreFrom: { cluster: { address: "old.shop", clusterName: "dev" } } });
+  const patch = async (path: string, body: Record<string, unknown>) =>
+    (await api.send({ method: "PATCH", path, body })).status;
+  expect(await patch("moving", { spec: { suspend: false } })).toBe(422);
+  expect(await patch("moving", { spec: { suspend: null } })).toBe(422);
+  const archive = {
+    generation: 1,
+    digest: "d",
+    verifiedAt: "2026-01-01T00:00:00Z",
+    version: "5.3.8",
+    entries: 1,
+    bytes: 1,
+    jobs: 0,
+  };
+  expect(await patch("moving/status", { status: { archive } })).toBe(200);
+  expect(await patch("moving", { spec: { suspend: false } })).toBe(200);
+  expect(await patch("moving/status", { status: { archive: null } })).toBe(200);
+});
+
 const specWithReplicas = (replicas: number) => ({ replicas });

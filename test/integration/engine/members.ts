@@ -263,7 +263,7 @@ function hazelcastYaml({
  * Reads a member's output. Lines that start with `> ` are responses from TestMember. All other lines are the engine's
  * log, which is kept for error messages.
  */
-function attachConsole(child: ChildProcess) {
+export function attachConsole(child: ChildProcess) {
   const log: string[] = [];
   const responses: string[] = [];
   let waiting: { resolve(response: string): void; reject(error: Error): void } | undefined;
@@ -301,7 +301,7 @@ function attachConsole(child: ChildProcess) {
   };
 }
 
-async function killAndWait(child: ChildProcess): Promise<void> {
+export async function killAndWait(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
   const gone = new Promise<void>((resolve) => child.once("exit", () => resolve()));
   child.kill("SIGKILL");

@@ -18,6 +18,7 @@ import type { ProgramMutation } from "./program-mutation.ts";
 import { copyRunning } from "./running-copy.ts";
 import { searchCopies } from "./search-copies.ts";
 import { currentMaster, type Subcluster } from "./subcluster.ts";
+import { copyUnmanagedCluster } from "./unmanaged-cluster.ts";
 
 /** Callbacks that run before each step. Each of them may kill the program. */
 interface ProgramWatcher {
@@ -132,6 +133,10 @@ export class ArchiveProgram {
         () => this.#requireSingleView().subcluster,
         (name, millis) => this.#step(name, millis),
       );
+    }
+    if (task.kind === "migrate") {
+      this.onReady();
+      return copyUnmanagedCluster(task, this.volume, this.#parts.bucket, (name) => this.#step(name));
     }
     if (task.kind === "backup") return this.#backUp(task);
     return task.kind === "save" ? this.#save(task) : this.#restore(task);

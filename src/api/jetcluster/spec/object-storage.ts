@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { dataKey, listMap, objectName, type Rule, rules, text } from "../../common/reusable-field-schemas.ts";
+import { sourceCluster } from "../migration.ts";
 
 const endpointRule = {
   rule: "isURL(self) && url(self).getScheme() in ['http', 'https'] && url(self).getHost() != '' && !self.contains('@')",
@@ -170,9 +171,20 @@ const suspensionNeedsId = {
   message: "suspendJobs needs name: latest, or an ID such as name: backup-7",
 };
 
+const oneSource = {
+  rule: "[has(self.s3), has(self.azure), has(self.cluster)].exists_one(isSet, isSet)",
+  message: "set exactly one of s3 and azure, or set only cluster",
+};
+
+const clusterHasNoBackups = {
+  rule: "!has(self.cluster) || !(has(self.name) || has(self.ifNoBackup) || has(self.suspendJobs))",
+  message: "cluster cannot be combined with name, ifNoBackup or suspendJobs; its jobs always arrive suspended",
+};
+
 export const restoreFrom = z
   .object({
     ...stores,
+    cluster: sourceCluster.exactOptional(),
     name: text(64)
       .meta({
         description:
@@ -202,10 +214,10 @@ export const restoreFrom = z
   })
   .meta({
     description:
-      "The backup that a new cluster starts from. It may come from a cluster with any name, " +
-      "namespace and size. If `version` is unset, the backup's engine version is used. " +
+      "The backup or running cluster that a new cluster starts from. The source may have any name, " +
+      "namespace and size. If `version` is unset, its engine version is used if that is supported. " +
       "This field only applies at creation and can be removed later.",
-    ...rules(restoreFromImmutable, namedBackupRequired, oneStore, suspensionNeedsId),
+    ...rules(restoreFromImmutable, namedBackupRequired, oneSource, clusterHasNoBackups, suspensionNeedsId),
   });
 
 export type ObjectStorage = z.output<typeof s3> | z.output<typeof azure>;

@@ -191,6 +191,9 @@ export class EntryList {
 
 const emptyBuffer = Buffer.alloc(0);
 
+/** Makes a cluster that was never used assign its partitions. It has no effect on any other. */
+export const assignPartitions: Message<undefined> = { type: 0x001000, read: () => undefined };
+
 /**
  * The partition table event. It arrives with the member list once partitions have been assigned, and again on every
  * change.

@@ -1,4 +1,5 @@
 import * as z from "zod";
+import { migrationStatus } from "../../../api/jetcluster/migration.ts";
 import { archiveSchema } from "./archive-record-schema.ts";
 import { jobRecordsSchema, type SuspendedJob, suspendedJobSchema } from "./job-record-schemas.ts";
 import type { LossRecord } from "./loss-record.ts";
@@ -161,6 +162,7 @@ export const ledgerSchema = z.object({
    * It has the IDs of the jobs that would otherwise have been resumed, and that no JetJob manages.
    */
   jobsOnHold: z.array(z.string()).optional(),
+  migration: migrationStatus.optional(),
   usesAzure: z.literal(true).optional(),
   /** The last restore that went back in time. A start from the archive of the preceding stop does not count. */
   restored: restoredSchema.optional(),

@@ -113,6 +113,7 @@ export function buildStatus(assessment: Assessment): JetClusterStatus {
     ...operationStatus(assessment),
     ...notKeptStatus(assessment),
     ...archiveStatus(assessment),
+    ...(assessment.ledger?.migration && { migration: assessment.ledger.migration }),
     ...backupInBucketStatus(assessment),
     ...lastBackupFailureStatus(assessment),
     ...(blockedBy.length > 0 && { blockedBy }),

@@ -6,6 +6,7 @@ import {
   port,
 } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { MapStores } from "../../../../api/jetcluster/maps/detect-map-stores.ts";
+import type { SourceCluster } from "../../../../api/jetcluster/migration.ts";
 import { storageOf } from "../../../../api/jetcluster/spec/object-storage.ts";
 import type { DeclaredNames } from "../../../../hazelcast/data-structure-config.ts";
 import type { ArchiveJobKind } from "../../model/archive/archive-pvc-and-job-types.ts";
@@ -59,7 +60,7 @@ export interface ArchiveTask {
   readonly snapshots?: "Any";
   /**
    * For a save: the data structure configurations in the members' configuration file. All others were added at run
-   * time.
+   * time. A migration reports all others as not copied.
    */
   readonly declared?: DeclaredNames;
   /** For a save: drop the entries that write-behind MapStores cannot write. */
@@ -137,6 +138,7 @@ function buildStep(context: DesiredContext, task: ArchiveTask): ArchiveStep {
     return downloadStep(context, task.requested) ?? { name: archiveContainerName, args };
   }
   const { restoreFrom } = context.cluster.spec;
+  if (task.kind === "fetch" && restoreFrom?.cluster) return migrateStep(context, task, restoreFrom.cluster);
   const storage = storageOf(restoreFrom);
   if (task.kind !== "fetch" || !restoreFrom || !storage)
     return { name: archiveContainerName, args: taskArguments(context, task) };
@@ -151,6 +153,27 @@ function buildStep(context: DesiredContext, task: ArchiveTask): ArchiveStep {
     ...(restoreFrom.ifNoBackup === "StartEmpty" ? ["--allow-empty"] : []),
   ];
   return { name: archiveContainerName, args, storage };
+}
+
+function migrateStep(context: DesiredContext, task: ArchiveTask, source: SourceCluster): ArchiveStep {
+  const { metadata, spec } = context.cluster;
+  const { include = [], exclude } = spec.losslessRestart.archive.maps;
+  const args = [
+    "migrate",
+    `--address=${source.address}`,
+    `--cluster-name=${source.clusterName}`,
+    `--directory=${archiveDirectory}`,
+    `--nonce=${task.nonce}`,
+    `--namespace=${metadata.namespace}`,
+    `--name=${metadata.name}`,
+    `--uid=${metadata.uid}`,
+    `--health-port=${port.archiveHealth}`,
+    `--declared=${JSON.stringify(task.declared ?? {})}`,
+    ...include.map((name) => `--include=${name}`),
+    ...exclude.map((name) => `--exclude=${name}`),
+    ...journalArguments(context),
+  ];
+  return { name: archiveContainerName, args };
 }
 
 function searchStep(

@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { parseStoredJson } from "../../../../api/common/parse-stored-json.ts";
+import { migrationStatus } from "../../../../api/jetcluster/migration.ts";
 import { memoizeParser } from "../../../../lib/memoize-parser.ts";
 
 const archiveResultSchema = z.object({
@@ -46,6 +47,7 @@ const archiveResultSchema = z.object({
   otherWriter: z.string().optional(),
   /** The number of objects in the archive's SQL catalog. */
   sqlObjects: z.int().min(0).optional(),
+  migration: migrationStatus.optional(),
 });
 
 /**

@@ -10,6 +10,7 @@ import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.t
 import { archiveImageKnown } from "../checks/archive/archive-volume-usable.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, blocked, type Step, waitFor } from "../step/step.ts";
+import { bootstrapFromCluster } from "./bootstrap-from-cluster.ts";
 import {
   archiveJobNotReady,
   attemptNonce,
@@ -31,11 +32,12 @@ export function bootstrapFromBackup(
   start: ReopenOptions,
 ): Step | undefined {
   const { spec } = context.cluster;
-  const storage = storageOf(spec.restoreFrom);
-  if (!storage) return undefined;
+  if (!spec.restoreFrom) return undefined;
   const blocker = archiveImageKnown(context) ?? (other && conflictingRestoreSources(context, other));
   if (blocker) return blocked(blocker);
-  if (startsWithoutBackup(context)) return undefined;
+  if (spec.restoreFrom.cluster) return bootstrapFromCluster(context, spec.restoreFrom.cluster, start);
+  const storage = storageOf(spec.restoreFrom);
+  if (!storage || startsWithoutBackup(context)) return undefined;
   const task = downloadTask(context);
   const { size } = task;
   const work = findArchiveJob(context, task);

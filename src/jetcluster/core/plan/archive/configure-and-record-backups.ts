@@ -1,6 +1,7 @@
 /** Provides the settings for the backup CronJob, and records its newest good backup in the ledger. */
 
 import { mapStoresFromSpec } from "../../../../api/jetcluster/maps/detect-map-stores.ts";
+import { storageOf } from "../../../../api/jetcluster/spec/object-storage.ts";
 import { longestPauseSeconds } from "../../../../lib/cron.ts";
 import { formatCount } from "../../../../lib/format-numbers.ts";
 import type { BackupSource } from "../../desired/desired-state-inputs.ts";
@@ -59,7 +60,7 @@ function isRunningNormally(ledger: Ledger): boolean {
  */
 function prefixTakeOver({ cluster: { spec }, ledger }: ClusterContext): Pick<BackupSource, "takeOver"> {
   const { autoRestore, schedule } = spec.backup ?? {};
-  if (!spec.restoreFrom || !autoRestore || !ledger?.restored) return {};
+  if (!storageOf(spec.restoreFrom) || !autoRestore || !ledger?.restored) return {};
   const pause = schedule === undefined ? undefined : longestPauseSeconds(schedule);
   return { takeOver: { nonce: ledger.restored.nonce, afterSeconds: pause ? 1.5 * pause : autoRestore.maxAgeSeconds } };
 }

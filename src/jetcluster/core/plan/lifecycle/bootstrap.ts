@@ -35,7 +35,7 @@ import { type Blocker, blocked, done, type Step, waitOrBlocked } from "../step/s
 /** Creates the first StatefulSet, or recreates a deleted one at its former size. */
 export function bootstrap(context: ClusterContext): Step | undefined {
   if (context.statefulSet) return undefined;
-  if (isStopRequested(context)) return done;
+  if (isStopRequested(context) && !awaitsMigration(context)) return done;
   const foreign = checkForeignVolumes(context);
   if (foreign) return blocked(foreign);
   const start = {
@@ -61,6 +61,13 @@ export function bootstrap(context: ClusterContext): Step | undefined {
       ? `the StatefulSet was deleted: creating it again with the ${formatCount(replicas, "member")} that it had`
       : `forming a cluster of ${formatCount(replicas, "member")}${because}`;
   return planEffect(context, { kind: "CreateStatefulSet", replicas, ledger }, message);
+}
+
+/** A source is copied while the spec is suspended. The schema allows the start only once a ledger names the copy. */
+function awaitsMigration(context: ClusterContext): boolean {
+  if (!context.cluster.spec.restoreFrom?.cluster || !usesArchive(context)) return false;
+  const recovered = recoverState(context);
+  return !recovered || recovered.ofPredecessor || recovered.stopped;
 }
 
 /**

@@ -125,7 +125,9 @@ function readyWithoutMembers(assessment: Assessment): ConditionResult {
       message: describeOperationProgress(assessment) ?? "Scaled to zero.",
     };
   }
-  if (assessment.cluster.spec.suspend || assessment.cluster.spec.replicas === 0) {
+  const { suspend, replicas, restoreFrom } = assessment.cluster.spec;
+  const isCopying = restoreFrom?.cluster && !assessment.ledger && assessment.step.kind !== "done";
+  if ((suspend || replicas === 0) && !isCopying) {
     return { type, status: "False", reason: "Suspended", message: "Stopped on request." };
   }
   const first = assessment.blockers[0];

@@ -9,6 +9,9 @@ import type {
 import { archiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
 import { attemptNonce } from "../../../../../../src/jetcluster/core/plan/archive/manage-archive-job.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
+import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
+import { naming } from "../../../../../naming.ts";
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
 import { type Case, clusterUid, formedLedger, now, observe } from "../../observation-fixture.ts";
 
@@ -141,5 +144,37 @@ test("warns about the newer backups that the download has skipped", () => {
   expect(planWith(fetching({ phase: "Succeeded", result: { ...result, skipped: "backup-8" } }))).toMatchObject({
     warning: "BackupFailed",
     effect: { ledger: { skippedCopies: "backup-8" } },
+  });
+});
+
+describe("a running cluster as the source", () => {
+  const moving = { ...archiveMode, suspend: true, restoreFrom: { cluster: { address: "old", clusterName: "dev" } } };
+  const copied = (more: object) =>
+    planWith(fetching({ phase: "Succeeded", result: { ...result, ...more } }), { spec: moving });
+
+  test.for([
+    ["5.3.8", "5.3.8"],
+    ["5.1.7", "5.7.0"],
+    ["4.2.8", "5.7.0"],
+  ])("of %s gives a stopped cluster of %s", ([source, version]) => {
+    expect(copied({ version: source })).toMatchObject({ effect: { replicas: 0, ledger: { version, jobsOnHold: [] } } });
+  });
+
+  test("is reported as not copied, and not as a cluster that was stopped on request", () => {
+    const archive = fetching({ phase: "Failed", endedAt: now, problem: "NoMembers: refused" });
+    const observation = observe({ spec: moving, archive, metadata: { finalizers: [finalizer] } });
+    const { conditions } = buildStatus(assess(observation, plan(observation)));
+    for (const type of ["Ready", "Stalled"]) {
+      expect(conditions).toContainEqual(
+        expect.objectContaining({ type, reason: "RestoreFailed", message: naming("old", "NoMembers") }),
+      );
+    }
+  });
+
+  test("is not copied over the volume of a rehearsal", () => {
+    const stamp = toClaimRecord({ ...formedLedger(3), uid: "rehearsal", archive: savedArchive }, "orders");
+    expect(planWith({ claim: { ...claim, stamp }, work: undefined }, { spec: moving })).toMatchObject({
+      by: [{ check: "ForeignVolumes" }],
+    });
   });
 });

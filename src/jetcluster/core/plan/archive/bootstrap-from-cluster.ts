@@ -1,0 +1,65 @@
+import { versionPattern } from "../../../../api/common/validation-limits.ts";
+import { childNames } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { SourceCluster } from "../../../../api/jetcluster/migration.ts";
+import { type ReopenOptions, reopenStopped } from "../../ledger/rebuild-transitions.ts";
+import { formatProgress } from "../../model/archive/archive-job-progress.ts";
+import { earlierArchiveRecord } from "../../model/archive/build-archive-record.ts";
+import { findArchiveJob } from "../../model/archive/find-archive-job.ts";
+import type { ClusterContext } from "../../model/cluster-context.ts";
+import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
+import { planEffect } from "../step/build-effect-step.ts";
+import { type Blocker, blocked, type Step, waitFor } from "../step/step.ts";
+import {
+  archiveJobNotReady,
+  attemptNonce,
+  deleteArchiveJob,
+  deleteOutdatedArchiveJob,
+  mayRetry,
+  startArchiveJob,
+} from "./manage-archive-job.ts";
+
+/**
+ * Copies a running cluster to the volume, and creates the new cluster as if it had been stopped with that copy. The
+ * spec is suspended meanwhile, so members start only when the user asks (docs/decisions/0090).
+ */
+export function bootstrapFromCluster(context: ClusterContext, source: SourceCluster, start: ReopenOptions): Step {
+  const { metadata, spec } = context.cluster;
+  const size = Math.max(1, desiredReplicas(spec));
+  const declared = context.config?.desired?.declared ?? {};
+  const task = { kind: "fetch", size, declared, nonce: attemptNonce({ uid: metadata.uid, epoch: 0 }) } as const;
+  const work = findArchiveJob(context, task);
+  if (!work) return startArchiveJob(context, task, `copying the cluster at ${source.address}`);
+  if (work.phase === "Starting") return deleteOutdatedArchiveJob(context) ?? waitFor(archiveJobNotReady(context));
+  if (work.phase === "Ready") return waitFor(copyInProgress(context, source));
+  if (work.phase === "Failed" && !mayRetry(context, work)) return blocked(copyFailed(context, source, work.problem));
+  const { result } = work;
+  if (!result) return deleteArchiveJob(context, "copying the source again") ?? waitFor(archiveJobNotReady(context));
+  const archive = earlierArchiveRecord(context, result);
+  const version = spec.version ?? (result.version.match(versionPattern) ? result.version : context.engine.version);
+  const ledger = {
+    ...reopenStopped({ size, quorumBase: size, epoch: 0, version, archive }, true, start),
+    pendingRestore: { nonce: archive.nonce },
+    jobsOnHold: [],
+    migration: result.migration,
+  };
+  const message = `the cluster at ${source.address} is copied: check status.migration, and then set spec.suspend to false`;
+  return planEffect(context, { kind: "CreateStatefulSet", replicas: 0, ledger }, message);
+}
+
+const needed = "a complete copy of the source on the archive volume";
+
+function copyInProgress({ archiveProgress }: ClusterContext, { address }: SourceCluster): Blocker {
+  const observed = [`reading the cluster at ${address}`, formatProgress(archiveProgress) ?? []].flat().join(": ");
+  return { check: "Restoring", observed, needed, remedy: "wait, and keep the source's members unchanged" };
+}
+
+function copyFailed({ cluster }: ClusterContext, { address }: SourceCluster, problem = "the Job failed"): Blocker {
+  return {
+    check: "RestoreFailed",
+    observed: `the cluster at ${address} cannot be copied: ${problem}`,
+    needed,
+    remedy:
+      "the operator retries every minute: fix the reported cause. To change restoreFrom or the volume's size, delete this JetCluster " +
+      `and the PVC ${childNames(cluster.metadata.name).archiveClaim}, and create the JetCluster again`,
+  };
+}

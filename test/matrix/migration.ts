@@ -1,0 +1,35 @@
+import { label } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { condition, type TestedCluster, testedCluster } from "../e2e/support/members/jet-clusters.ts";
+import { runPlugin } from "../e2e/support/operator/plugin-from-source.ts";
+import { failures } from "./cells.ts";
+import type { SmallRows } from "./small-rows.ts";
+
+/** Migrates to a second JetCluster and checks the rows there. The column's own check then shows that the source is unchanged. */
+export async function migrate(source: TestedCluster, rows?: SmallRows): Promise<void> {
+  const copy = testedCluster(source.namespace, `${source.name}-copy`);
+  const { spec } = await source.read();
+  const clients = [...spec.network.clients, { podSelector: { matchLabels: { [label.archiveOf]: copy.name } } }];
+  await source.api.request("PATCH", source.path, { spec: { network: { clients } } }, "application/merge-patch+json");
+  await copy.apply({
+    ...spec,
+    suspend: true,
+    restoreFrom: { cluster: { address: source.name, clusterName: source.name } },
+  });
+  try {
+    const { status } = await copy.waitFor("the copy", (now) => now.status?.migration !== undefined);
+    await runPlugin(copy.namespace, "start", copy.name);
+    const started = await copy.waitFor("the start", (now) => condition(now, "Ready")?.status === "True");
+    if (started.status?.jobs?.some((job) => job.status === "RUNNING"))
+      throw new Error("a job runs before it was resumed");
+    await runPlugin(copy.namespace, "accept", copy.name, "resume-jobs");
+    await copy.waitFor(
+      "all jobs to run",
+      (now) => now.status?.jobs?.some((job) => job.status === "SUSPENDED") !== true,
+    );
+    const named = new Set(status?.migration?.notCopied.map((item) => item.replace(/^job state\//, "job/")));
+    const failed = failures((await rows?.checkCopy(copy, named)) ?? []);
+    if (failed.length > 0) throw new Error(`in the copy, which names ${[...named].join(", ")}: ${failed.join("; ")}`);
+  } finally {
+    await copy.remove();
+  }
+}

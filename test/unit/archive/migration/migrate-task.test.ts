@@ -1,0 +1,58 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { parseTask } from "../../../../src/archive/job/arguments.ts";
+import { truncateToBytes } from "../../../../src/archive/job/build-job-result.ts";
+import { maxTerminationMessageLength } from "../../../../src/archive/job/termination-message.ts";
+import { withReport } from "../../../../src/archive/migration/migrate-task.ts";
+import { readArchiveResult } from "../../../../src/jetcluster/core/model/archive/parse-archive-job-result.ts";
+
+const flags = [
+  "--directory=/archive",
+  "--namespace=a",
+  "--name=b",
+  "--uid=u",
+  "--nonce=0123456789abcdef",
+  "--health-port=1",
+  "--cluster-name=dev",
+];
+const parse = (address: string) => parseTask("migrate", [...flags, `--address=${address}`]);
+
+test("reads any host with or without a port", () => {
+  const hosts = fc.oneof(
+    fc.domain(),
+    fc.ipV4(),
+    fc.ipV6().filter((host) => !host.includes(".")),
+  );
+  const property = fc.property(hosts, fc.option(fc.integer({ min: 1, max: 65_535 })), (name, port) => {
+    const address = `${name.includes(":") ? `[${name}]` : name}${port ? `:${port}` : ""}`;
+    expect(parse(address)).toMatchObject({ address: { name, port: port ?? 5701 } });
+  });
+  fc.assert(property, { seed: 1 });
+});
+
+test.for(["old:0", "old:65536", "fd00::1", "tcp://old", "a,b"])("refuses the address %s", (address) => {
+  expect(() => parse(address)).toThrow(address);
+});
+
+test("the report fits into the termination message, however much is left out", () => {
+  const names = Array.from({ length: 2_000 }, (_, index) => `größe "${index}"`);
+  const result = {
+    ...{
+      generation: 1,
+      nonce: "n",
+      digest: "d",
+      clusterId: "c",
+      version: "5.3.8",
+      savedAt: "2026-01-01T00:00:00.000Z",
+    },
+    ...{ entries: 1, bytes: 1, jobs: 2_000, quorum: 0, names: truncateToBytes(names), storedBytes: 1, millis: 1 },
+  };
+  const omitted = names.map((name) => ({ kind: "map", name, reason: "" }));
+  const message = JSON.stringify(
+    withReport(result, { jobs: [], clients: undefined, omitted, warnings: ["a warning"] }),
+  );
+  expect(Buffer.byteLength(message)).toBeLessThanOrEqual(maxTerminationMessageLength);
+  const { notCopied = [], clients } = readArchiveResult(message)?.migration ?? {};
+  expect(notCopied.at(-1)).toBe(`and ${names.length + 1 - notCopied.length} more`);
+  expect(clients).toBeUndefined();
+});
