@@ -1,12 +1,13 @@
 /** Finds out whether the pods of a stop or a backup could pull the operator's image in the cluster's namespace. */
 
-import type { V1CronJob, V1Deployment, V1Pod, V1PodSpec } from "@kubernetes/client-node";
+import type { V1CronJob, V1Deployment, V1Node, V1Pod, V1PodSpec } from "@kubernetes/client-node";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { childNames, label } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import { usesArchive } from "../../api/jetcluster/spec/lossless-restart.ts";
 import { archivePod, shortLivedPodAnnotations } from "../../jetcluster/core/desired/archive/archive-pod.ts";
 import { pick, podAdmission } from "../../jetcluster/core/desired/pod/shared-scheduling-and-security.ts";
 import { belongsTo } from "../../jetcluster/core/model/pods/belongs-to-jetcluster.ts";
+import { ForbiddenError } from "../../kube/errors.ts";
 import { resources } from "../../kube/resource-types.ts";
 import type { Session } from "../api-server-session.ts";
 import { ignoreNotFound } from "../backup/helper-kubernetes-job.ts";
@@ -37,9 +38,45 @@ export async function checkArchiveImage(
     return { result: "Passed", message: `The pods of stops and backups can run ${image}.` };
   } catch (error) {
     if (!(error instanceof PullFailed)) throw error;
+    const preloaded = imagePullPolicy !== "Always" && (await isPreloaded(session, image ?? "", stop));
+    if (preloaded)
+      return { result: "Passed", message: `${image} cannot be pulled, but every schedulable node has it.` };
     const remedy = "Add a pull Secret to spec.imagePullSecrets, or skip this item if every node has the image.";
-    return { result: "Failed", message: `Stops and backups cannot pull ${image}. ${remedy} ${error.message}` };
+    const result = preloaded === undefined ? "Skipped" : "Failed";
+    return { result, message: `Stops and backups cannot pull ${image}. ${remedy} ${error.message}` };
   }
+}
+
+/** @returns undefined if the user may not list the nodes. */
+async function isPreloaded(
+  { client }: Session,
+  image: string,
+  pod: V1PodSpec | undefined,
+): Promise<boolean | undefined> {
+  try {
+    const nodes = (await client.list<V1Node>(resources.nodes, {})).items.filter((node) => isSchedulable(node, pod));
+    const hasImage = ({ status }: V1Node) =>
+      status?.images?.some(({ names }) => names?.map(shortName).includes(shortName(image)));
+    return nodes.length > 0 && nodes.every(hasImage);
+  } catch (error) {
+    if (error instanceof ForbiddenError) return undefined;
+    throw error;
+  }
+}
+
+/** It ignores affinities and the values of taints, so it may count a node that the pod cannot use. */
+function isSchedulable({ metadata, spec }: V1Node, pod: V1PodSpec | undefined): boolean {
+  const isTolerated = (taint: string) => pod?.tolerations?.some(({ key }) => !key || key === taint);
+  return (
+    !spec?.unschedulable &&
+    (spec?.taints ?? []).every(({ key, effect }) => effect === "PreferNoSchedule" || isTolerated(key)) &&
+    Object.entries(pod?.nodeSelector ?? {}).every(([key, value]) => metadata?.labels?.[key] === value)
+  );
+}
+
+/** A node lists an image with the default registry and tag, and lists a digest without the tag. */
+function shortName(image: string): string {
+  return image.replace(/^(docker\.io\/)?(library\/)?/, "").replace(/:[^:/]+(?=@)|:latest$/, "");
 }
 
 async function readBackupPod({ client, namespace }: Session, { metadata }: JetCluster): Promise<V1PodSpec | undefined> {

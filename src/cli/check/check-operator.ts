@@ -4,7 +4,7 @@ import { resources } from "../../kube/resource-types.ts";
 import type { Session } from "../api-server-session.ts";
 import type { Finding } from "./checklist.ts";
 
-/** The operator often belongs to another team, so a user who cannot see it does not fail the check. */
+/** The operator often belongs to another team, and the members run without it, so only an outage fails the check. */
 export async function checkOperator(session: Session, now: number): Promise<Finding> {
   const operator = operatorOf(await findOperators(session, now), session.namespace);
   if (!operator) return { result: "Skipped", message: "You cannot see the Deployment of this namespace's operator." };
@@ -12,7 +12,7 @@ export async function checkOperator(session: Session, now: number): Promise<Find
   const { metadata, spec } = operator.deployment;
   if ((spec?.replicas ?? 1) < 2)
     return {
-      result: "Failed",
+      result: "Skipped",
       message: "No second operator stands by for a node failure. Set the chart value replicas to 2.",
     };
   const labelSelector = Object.entries(spec?.selector.matchLabels ?? {})
@@ -25,7 +25,7 @@ export async function checkOperator(session: Session, now: number): Promise<Find
   return new Set(ready.map((pod) => pod.spec?.nodeName)).size > 1
     ? { result: "Passed", message: "A second operator stands by on another node." }
     : {
-        result: "Failed",
+        result: "Skipped",
         message: "The operator has no ready pod on a second node. Check its pods, or set the chart value affinity.",
       };
 }

@@ -94,9 +94,9 @@ async function checkItem(
   { now, ...probe }: ProbeOptions & { readonly now: number },
 ): Promise<Finding> {
   if (item === "network") return checkMemberPort(session, cluster, probe);
-  if (item === "operator") return checkOperator(session, now);
+  if (item === "operator") return checkOperator(session, now).catch(toSkipped);
   if (item === "pings") return checkPings(session, cluster);
-  if (item === "image") return checkArchiveImage(session, cluster, probe.timeoutMillis);
+  if (item === "image") return checkArchiveImage(session, cluster, probe.timeoutMillis).catch(toSkipped);
   if (item !== "jetjobs") return checkClusterItem(cluster, clusterItems[item]);
   const jobs = await ignoreNotFound(session.client.list<JetJob>(jetJobResource, { namespace: session.namespace }));
   return checkJetJobs(jobs?.items.filter(({ spec }) => spec.cluster === cluster.metadata.name) ?? []);
@@ -107,4 +107,9 @@ function toUnknown(error: unknown): Finding {
   const message = error instanceof Refused ? error.message : apiErrorMessage(error);
   if (message === undefined) throw error;
   return { result: "Unknown", message: message.replace(/^./, (first) => first.toUpperCase()) };
+}
+
+/** The items about the operator need permissions that the owner of a healthy cluster may not have. */
+function toSkipped(error: unknown): Finding {
+  return { ...toUnknown(error), result: "Skipped" };
 }

@@ -2,10 +2,15 @@ import type { V1Pod } from "@kubernetes/client-node";
 import { expect, onTestFinished, test } from "vitest";
 import { naming } from "../../../naming.ts";
 import { install } from "../commands/backup-fixture.ts";
-import { apiServer } from "../fake-api-server.ts";
+import { apiServer, sendError } from "../fake-api-server.ts";
 
 /** Checks a cluster on a node that has the image, and whose registry wants a Secret or the ServiceAccount `members`. */
-async function check(spec: object, operatorArgs: readonly string[] = []) {
+async function check(
+  spec: object,
+  operatorArgs: readonly string[] = [],
+  nodes: readonly object[] = [],
+  forbidden?: RegExp,
+) {
   const api = await apiServer();
   onTestFinished(() => api.stop());
   install(api, spec);
@@ -16,6 +21,12 @@ async function check(spec: object, operatorArgs: readonly string[] = []) {
     labels: { "app.kubernetes.io/part-of": "jet-operator" },
   };
   api.objects["deployments"] = [{ metadata, spec: { template: { spec: { containers: [{ args: operatorArgs }] } } } }];
+  api.objects["nodes"] = nodes.map((node) => ({ metadata, ...node }));
+  if (forbidden)
+    api.instead = ({ url = "" }, response) => {
+      if (forbidden.test(url)) sendError(response, 403, "Forbidden", "forbidden");
+      return forbidden.test(url);
+    };
   api.whileWaiting = () => {
     const pod = api.objects["pods"]?.[0] as V1Pod;
     const { containers, imagePullSecrets, serviceAccountName, volumes } = pod.spec!;
@@ -45,5 +56,18 @@ test("also tries the ServiceAccount of backups", async () => {
 test("takes the image from the operator's Deployment if there are no backups", async () => {
   expect(await check({}, ["--archive-image=jet:1"])).toMatch(/^Failed.*jet:1/);
   expect(await check({}, ["--archive-image=jet:1", "--archive-image-pull-policy=Never"])).toMatch(/^Passed/);
-  expect(await check({})).toMatch(/^Unknown/);
+  expect(await check({})).toMatch(/^Skipped/);
+});
+
+test.each([/deployments/, /nodes/])("is skipped for a user who cannot list %s", async (forbidden) => {
+  expect(await check({}, ["--archive-image=jet:1"], [], forbidden)).toMatch(/^Skipped/);
+});
+
+test("passes an image that is preloaded on every schedulable node, unless the pods always pull it", async () => {
+  const args = ["--archive-image=jet:1"];
+  const loaded = { status: { images: [{ names: ["docker.io/library/jet:1"] }] } };
+  const unused = [{ spec: { unschedulable: true } }, { spec: { taints: [{ key: "gpu", effect: "NoSchedule" }] } }];
+  expect(await check({}, args, [loaded, ...unused])).toMatch(/^Passed/);
+  expect(await check({}, args, [loaded, {}])).toMatch(/^Failed/);
+  expect(await check({}, [...args, "--archive-image-pull-policy=Always"], [loaded])).toMatch(/^Failed/);
 });

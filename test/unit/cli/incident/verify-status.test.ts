@@ -80,8 +80,8 @@ test("a user who may read only JetClusters gets the status as it is", async () =
 });
 
 test.each([
-  [["a"], /Failed.*replicas to 2/],
-  [["a", "a"], /Failed.*second node/],
+  [["a"], /Skipped.*replicas to 2/],
+  [["a", "a"], /Skipped.*second node/],
   [["a", "b"], /Passed/],
 ])("check judges operators on the nodes %j", async (nodes, result) => {
   editDeployment('"replicas":1', `"replicas":${nodes.length}`);
@@ -94,4 +94,8 @@ test.each([
   }));
   const { printed } = await api.plugin("check", "orders", "--skip=network");
   expect(/^operator\t.*/m.exec(printed)?.[0]).toMatch(result);
+});
+
+test("check fails for an outage of the only operator", async () => {
+  expect((await api.plugin("check", "orders", "--skip=network")).printed).toMatch(/^operator\tFailed/m);
 });
