@@ -1,9 +1,10 @@
+import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import { jetClusterResource } from "../../api/jetcluster/group-version-resource.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { buildInitialObservation } from "../../jetcluster/core/forecast/build-initial-observation.ts";
 import { type Forecast, forecast } from "../../jetcluster/core/forecast/predict-operator-steps.ts";
-import { describeStorageClassChange } from "../../jetcluster/core/messages/storage-class-change.ts";
 import { clusterContext } from "../../jetcluster/core/model/cluster-context.ts";
+import { describeStorageClassChange } from "../../jetcluster/core/status/storage-class-change.ts";
 import { sameJson } from "../../lib/same-json.ts";
 import { findObstacles, type Obstacle } from "../../views/blockers-and-risks.ts";
 import {
@@ -86,7 +87,7 @@ async function planCluster(
     throw new Refused(`${namespacedName(live)} is being deleted, so an edit has no effect`);
   const objects = await readClusterObjects(session.client, cluster);
   const observation = buildInitialObservation(cluster, objects, inferOperatorSettings(live, objects), now);
-  const classChange = describeStorageClassChange(clusterContext(observation));
+  const classChange = describeStorageClassChange(clusterContext(observation), findCondition(cluster, "StateLost"));
   const notes = classChange === undefined ? [] : [createCommandRewriter(session, cluster)(classChange)];
   const result = { live, cluster, found: forecast(observation), notes };
   return { ...result, ...obstacles(session, result) };

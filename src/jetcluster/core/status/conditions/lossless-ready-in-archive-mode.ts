@@ -3,7 +3,6 @@ import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
 import { formatDuration, formatSize } from "../../../../lib/format-numbers.ts";
 import { parseQuantity } from "../../../../lib/quantity.ts";
 import type { Archive } from "../../ledger/archive-record-schema.ts";
-import { describeStorageClassChange } from "../../messages/storage-class-change.ts";
 import type { ArchiveFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { requiredArchiveCapacity } from "../../model/archive/estimate-archive-size.ts";
 import type { StateSize } from "../../model/archive/state-size-types.ts";
@@ -13,7 +12,9 @@ import { previousCondition } from "../carry-over-previous-status.ts";
 import type { Assessment } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 import { failedAttempt } from "../failed-save-or-backup.ts";
+import { describeStorageClassChange } from "../storage-class-change.ts";
 import { lossAtStop } from "./all-state-kept.ts";
+import { stateLost } from "./state-lost.ts";
 
 const type = "LosslessReady";
 
@@ -25,7 +26,7 @@ export function archiveReady(assessment: Assessment): ConditionResult {
   const result = assessVolume(assessment);
   // A message that is carried over from the previous status may end with steps that are no longer safe.
   const message = result.message.replace(/ The StorageClass \S+ applies once .*/, "");
-  const change = describeStorageClassChange(assessment.context);
+  const change = describeStorageClassChange(assessment.context, stateLost(assessment));
   return { ...result, message: change === undefined ? message : `${message} ${change}` };
 }
 

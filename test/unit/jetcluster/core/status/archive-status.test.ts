@@ -329,6 +329,12 @@ test("the steps to another StorageClass are offered only while the members hold 
   const { at } = savedArchive;
   for (const state of [{ stopped: { lossless: true, at } }, { loss: { kind: "Total" as const, at, jobs: [] } }])
     expect(message({ ledger: formedLedger(3, state) })).not.toContain("delete pvc");
+  const unrecorded: Case[] = [
+    { pod: { 0: { ready: false }, 1: { ready: false }, 2: { ready: false } } },
+    { ledger: formedLedger(3, { clusterId: "earlier" }) },
+    { ledger: formedLedger(3, { members: ["x", "y", "z"] }) },
+  ];
+  for (const state of unrecorded) expect(message(state)).toContain("only good copy");
   expect(message({ archive: { claim: { ...claim, storageClass: "fast" }, work: undefined } })).not.toContain(
     "StorageClass",
   );

@@ -2,9 +2,13 @@ import { usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
 import { isLedgerIdle, isLossRecorded } from "../ledger/ledger.ts";
 import type { ClusterContext } from "../model/cluster-context.ts";
 import { isStopRequested, needsFullRestart } from "../model/spec/stop-or-restart-needed.ts";
+import { isHealthy } from "../plan/checks/cluster-health.ts";
 
 /** A PVC keeps its class, so the user has to replace it. That is safe only while the members hold all state. */
-export function describeStorageClassChange(context: ClusterContext): string | undefined {
+export function describeStorageClassChange(
+  context: ClusterContext,
+  stateLost: { readonly status: string } | undefined,
+): string | undefined {
   const {
     cluster: { metadata, spec },
     ledger,
@@ -17,7 +21,11 @@ export function describeStorageClassChange(context: ClusterContext): string | un
   const pending = `The StorageClass ${wanted} applies once the claim ${claim.name} is replaced`;
   const isRunning =
     ledger && !ledger.stopped && isLedgerIdle(ledger) && !isStopRequested(context) && !needsFullRestart(context);
-  if (!isRunning || isLossRecorded(ledger))
+  // A loss is recorded only after the members have come back.
+  const isSameCluster =
+    context.jobs?.known && ledger?.clusterId !== undefined && context.jobs.clusterId === ledger.clusterId;
+  const isIntact = isSameCluster && isHealthy(context) && stateLost?.status === "False";
+  if (!isRunning || !isIntact || isLossRecorded(ledger))
     return `${pending}. Keep it until the cluster is ready, because it may hold the only good copy.`;
   const backUp = `kubectl jet backup create ${metadata.name} -n ${metadata.namespace}`;
   const steps = [...(spec.backup?.to ? [backUp] : []), `kubectl delete pvc ${claim.name} -n ${metadata.namespace}`];
