@@ -1,3 +1,4 @@
+import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import {
@@ -18,7 +19,7 @@ export interface PresentObstacle extends Obstacle {
 
 /**
  * Lists the obstacles that the object has now. The forecast of a change replaces the planner's current blockers, so that
- * `plan` passes the edit that corrects one. It does not cover the problems that only a condition reports.
+ * `plan` passes the edit that corrects one. An edit may also correct what only a condition reports, except for a confirmed loss.
  */
 export function presentObstacles(
   session: Session,
@@ -29,9 +30,13 @@ export function presentObstacles(
     ...(live.status?.blockedBy ?? []),
     ...stalledWithoutBlocker(live).map(({ reason }) => ({ check: reason })),
   ];
-  const replaced = [...unobservedSpecObstacles(live), ...(edit === "Changed" ? blockers : [])];
+  const loss = isJetJob(live) ? undefined : findCondition(live, "StateLost");
+  const remains = ({ check }: Obstacle) =>
+    edit === "Changed"
+      ? loss?.status === "True" && loss.reason === check && !blockers.some((each) => each.check === check)
+      : !unobservedSpecObstacles(live).some((each) => each.check === check);
   return (isJetJob(live) ? findJetJobObstacles(live) : findObstacles(live)).map((obstacle) => ({
     ...withConnectionFlags(session, live, obstacle),
-    remains: !replaced.some(({ check }) => check === obstacle.check),
+    remains: remains(obstacle),
   }));
 }

@@ -140,11 +140,6 @@ describe("plan", () => {
     expect(await planSteps({ replicas: 3 })).toEqual({ code: 0, ends: "Done", steps: [] });
   });
 
-  test("exits with 3 beside a problem that the edit leaves", async () => {
-    storeRunningCluster().status?.conditions?.push(condition("BackedUp", "False", "LastBackupFailed"));
-    expect(await planSteps({ replicas: 5 })).toMatchObject({ code: 3, ends: "Done" });
-  });
-
   test.each([
     [3, 3],
     [1, 0],
@@ -160,8 +155,20 @@ describe("plan", () => {
     expect(await planSteps({ replicas: 3 })).toEqual({ code, ends: "Done", steps: [] });
   });
 
+  test.each([
+    ["BackedUp", "False", 0],
+    ["JobsHealthy", "False", 0],
+    ["ExternalAccessReady", "False", 0],
+    ["StateLost", "Unknown", 0],
+    ["StateLost", "True", 3],
+  ] as const)("with %s=%s, an edit has the exit code %i", async (type, status, code) => {
+    storeRunningCluster().status!.conditions = [condition(type, status, "Problem", "")];
+    expect(await planSteps({ replicas: 3 })).toMatchObject({ code: 3 });
+    expect(await planSteps({ replicas: 4 })).toMatchObject({ code });
+  });
+
   test("prints the steps to another StorageClass, for the same Kubernetes context", async () => {
-    storeRunningCluster();
+    storeRunningCluster().status!.conditions = [condition("StateLost", "False", "StateKept", "")];
     const losslessRestart = { archive: { storage: { storageClassName: "fast" } } };
     const { printed } = await plan(manifest({ replicas: 3, losslessRestart }), "--context=test");
     expect(printed).toContain("kubectl --context=test delete pvc orders-archive -n shop");

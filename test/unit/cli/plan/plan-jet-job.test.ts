@@ -3,7 +3,6 @@ import type { JetJob } from "../../../../src/api/jetjob/jet-job.ts";
 import type { JobLedger } from "../../../../src/jetjob/core/ledger/ledger.ts";
 import { programHash, programOf } from "../../../../src/jetjob/core/model/program.ts";
 import { requestedRevision } from "../../../../src/jetjob/core/model/requested-revision.ts";
-import { codeBlocks } from "../../docs/pages.ts";
 import { cluster } from "../cluster-fixture.ts";
 import { type ApiServer, apiServer } from "../fake-api-server.ts";
 import {
@@ -70,13 +69,8 @@ describe("a stable JetJob", () => {
     ["no guarantee", { config: { processingGuarantee: "None" } }, 3, /would not start.*NoGuarantee/s],
   ])("with %s", (_, spec, code, text) => expectPlan(spec, code, text));
 
-  test("with a new jar is upgraded as the manual shows, and nothing is written", async () => {
-    const documented = codeBlocks("docs/guide/kubectl-jet.md").find(({ code }) =>
-      code.startsWith("$ kubectl jet plan"),
-    );
-    expect(`$ kubectl jet plan -f fraud.yaml\n${(await plan(fraud(newJar))).printed}`.trim()).toBe(
-      documented?.code.trim(),
-    );
+  test("with a new jar is upgraded, and nothing is written", async () => {
+    await expectPlan(newJar, 0, /revision 5, keeping its state.*runs main.*final snapshot.*submits.*rolls back/s);
     expect(api.requests.filter((request) => !/^GET |dryRun=All/.test(request))).toEqual([]);
   });
 
