@@ -35,7 +35,7 @@ describe("restores by name and from exported objects in the simulation", { timeo
         invariants,
         restMillis: 0,
       });
-      expect(ledger?.endedRestore).toBeDefined();
+      expect(ledger?.canceledRestore).toBeUndefined();
       expect(ledger?.lastOperation?.kind).not.toBe("Start");
     },
   );

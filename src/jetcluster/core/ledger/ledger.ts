@@ -155,8 +155,8 @@ export const ledgerSchema = z.object({
   skippedCopies: z.string().optional(),
   /** The value of the restore annotation for which the members may stop, because its copy is intact and fits. */
   checkedRestore: z.string().optional(),
-  /** A value of the restore annotation that has outlasted its `spec.suspend`, and so has no bearing on a later stop. */
-  endedRestore: z.string().optional(),
+  /** A value of the restore annotation that an edit has canceled while its `spec.suspend` stayed. */
+  canceledRestore: z.string().optional(),
   /**
    * Set from a restore with suspended jobs until the user accepts `resume-jobs`. Meanwhile the operator starts no job.
    * It has the IDs of the jobs that would otherwise have been resumed, and that no JetJob manages.

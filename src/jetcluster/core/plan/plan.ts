@@ -1,6 +1,6 @@
 import { clusterContext } from "../model/cluster-context.ts";
 import type { Observation } from "../model/observation.ts";
-import { checkRequestedBackup, endCanceledRestore, selectBackup } from "./archive/apply-restore-request.ts";
+import { checkRequestedBackup, selectBackup, trackCanceledRestore } from "./archive/apply-restore-request.ts";
 import { recordBackupTarget, recordNewestBackup } from "./archive/configure-and-record-backups.ts";
 import { deleteUnwantedArchiveJob } from "./archive/manage-archive-job.ts";
 import { recordLostVolume } from "./archive/record-lost-volume.ts";
@@ -71,7 +71,7 @@ const rules: readonly Rule[] = [
     recordBackupTarget,
     recordLostVolume,
     forgetSearch,
-    endCanceledRestore,
+    trackCanceledRestore,
     followRecommendation,
     // Continue the operation in progress, or handle a stopped cluster.
     overrideClusterState,

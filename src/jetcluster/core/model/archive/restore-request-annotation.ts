@@ -56,12 +56,12 @@ export function currentRestoreRequest(metadata: Metadata): RestoreRequest | unde
   return request && restoreValue(metadata, request) === value ? request : undefined;
 }
 
-/** Returns the value of the restore annotation if an edit has canceled its request, and the ledger is not done with it. */
+/** Returns the value of the restore annotation if an edit has canceled its request, and the ledger does not show it as fulfilled. */
 export function canceledRestoreValue(metadata: Metadata, ledger: Ledger | undefined): string | undefined {
   const value = metadata.annotations?.[annotation.restore];
   if (!value?.startsWith(`${metadata.uid}/`) || !parseRestoreValue(value) || currentRestoreRequest(metadata))
     return undefined;
-  return value === ledger?.accepted || value === ledger?.endedRestore ? undefined : value;
+  return value === ledger?.accepted ? undefined : value;
 }
 
 /** Whether the user has chosen a copy by name, which takes precedence over any that the operator would choose. */

@@ -93,6 +93,10 @@ export function isStopWithdrawn(context: ClusterContext): boolean {
 /** Whether the only reason to stop is a `spec.suspend` that was set for a restore, which an edit has canceled since. */
 export function isStopForCanceledRestore(context: ClusterContext): boolean {
   const { cluster, ledger } = context;
-  if (!cluster.spec.suspend || canceledRestoreValue(cluster.metadata, ledger) === undefined) return false;
+  const { uid, generation = 0 } = cluster.metadata;
+  const value = canceledRestoreValue(cluster.metadata, ledger);
+  if (!cluster.spec.suspend || value === undefined) return false;
+  // Two edits that no operator has recorded may have been a start and a new stop.
+  if (!value.startsWith(`${uid}/${generation - 1}/`) && value !== ledger?.canceledRestore) return false;
   return !isStopRequested({ ...context, cluster: { ...cluster, spec: { ...cluster.spec, suspend: false } } });
 }

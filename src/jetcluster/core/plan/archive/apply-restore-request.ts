@@ -9,7 +9,6 @@ import { editCommand, patchCommand } from "../../messages/kubectl-commands.ts";
 import { earlierArchiveRecord } from "../../model/archive/build-archive-record.ts";
 import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/find-archive-job.ts";
 import {
-  canceledRestoreValue,
   currentRestoreRequest,
   fullBackupId,
   parseRestoreValue,
@@ -82,12 +81,20 @@ export function checkRequestedBackup(context: LedgerContext): Step | undefined {
   return step.kind === "effect" ? step : (resumeNextWaitingJob(context) ?? step);
 }
 
-/** An annotation that was left behind must not hold back the next stop. */
-export function endCanceledRestore(context: LedgerContext): Step | undefined {
-  const endedRestore = canceledRestoreValue(context.cluster.metadata, context.ledger);
-  if (endedRestore === undefined || context.cluster.spec.suspend) return undefined;
-  const ledger = { ...withNextEpoch(context.ledger), endedRestore };
-  return planEffect(context, { kind: "WriteLedger", ledger }, "the requested restore no longer applies");
+/** Records a cancellation for as long as its `spec.suspend` lasts, so that it holds back that stop and no later one. */
+export function trackCanceledRestore(context: LedgerContext): Step | undefined {
+  const { cluster, ledger } = context;
+  const isHeld = !ledger.stopped && isStopForCanceledRestore(context);
+  const value = cluster.metadata.annotations?.[annotation.restore];
+  const { canceledRestore, ...next } = withNextEpoch(ledger);
+  if (isHeld && value !== canceledRestore)
+    return planEffect(
+      context,
+      { kind: "WriteLedger", ledger: { ...next, canceledRestore: value } },
+      "an edit has canceled the requested restore",
+    );
+  if (canceledRestore === undefined || cluster.spec.suspend) return undefined;
+  return planEffect(context, { kind: "WriteLedger", ledger: next }, "the requested restore no longer applies");
 }
 
 function restoreCanceled({ cluster }: ClusterContext): Blocker {

@@ -319,7 +319,7 @@ test.each<Ledger["loss"]>([
 });
 
 describe("after an edit has canceled the restore", () => {
-  const checked = formedLedger(3, { checkedRestore: valueFor() });
+  const checked = formedLedger(3, { checkedRestore: valueFor(), canceledRestore: valueFor() });
   const canceled = (more: Case = {}) =>
     requested({ size: 3, ledger: checked, ...more, metadata: { generation: 2, ...more.metadata } });
 
@@ -340,6 +340,26 @@ describe("after an edit has canceled the restore", () => {
 
   test("a later stop ignores the annotation", () => {
     const ended = ledgerAfter(canceled({ spec: { ...spec, suspend: false } }))!;
-    expect(ledgerAfter(canceled({ ledger: ended }))?.operation?.kind).toBe("Stop");
+    expect(ledgerAfter(canceled({ ledger: ended, metadata: { generation: 4 } }))?.operation?.kind).toBe("Stop");
   });
+
+  test("further edits do not stop the cluster", () => {
+    const recorded = ledgerAfter(canceled({ ledger: formedLedger(3) }))!;
+    expect(planFor(canceled({ ledger: recorded, metadata: { generation: 5 } }))).toMatchObject({
+      by: [{ check: "RestoreFailed" }],
+    });
+  });
+});
+
+test.each<[string, Partial<Ledger>]>([
+  ["a completed restore", { accepted: valueFor() }],
+  ["a restore that was canceled under an older operator", { checkedRestore: valueFor() }],
+])("the annotation of %s neither holds back nor aborts a later stop", (_, fields) => {
+  const later = { size: 3, metadata: { generation: 3 } };
+  const stopping = ledgerAfter(requested({ ...later, ledger: formedLedger(3, fields) }));
+  expect(stopping?.operation?.kind).toBe("Stop");
+  const begun = { ...later, ledger: { ...stopping!, accepted: "another" } };
+  expect(planFor(requested(begun))).toEqual(
+    planFor(requested({ ...begun, metadata: { generation: 3, annotations: {} } })),
+  );
 });
