@@ -87,13 +87,21 @@ describe.each(seeds)("a member in a crash loop (seed %i)", { timeout: testTimeou
     expect(jobOf(world)?.status).toBe("SUSPENDED");
   });
 
-  test("lets a revision be suspended that is still being verified", async () => {
+  test("rolls back a revision that is suspended while it is being verified", async () => {
     const world = await beforeIncident({ seed });
     perform(world, upgrade("a", "slow"));
     await within(world, 120, () => world.jetJob("a")?.status?.rollout?.step === "Verifying");
+    jobOf(world)!.isBetweenSnapshots = true;
     beginLoop(world);
     perform(world, suspend("a"));
-    await within(world, 90, () => outcomeOf(world.jetJob("a")) === "Suspended");
+    await within(world, 60, isSuspended(world));
+    expect(jobOf(world)?.snapshot).toBeUndefined();
+    await within(world, 400, () => outcomeOf(world.jetJob("a")) === "Suspended");
+    expect(world.jetJob("a")?.status?.revision).toBe(1);
+    expect(countEvents(world, "Stable")).toBe(1);
+    perform(world, upgrade("a", "healthy"));
+    perform(world, unsuspend("a"));
+    await within(world, 400, isReadyAt(world, 3));
   });
 
   test("does not interrupt an upgrade with a long attempt to start", async () => {
@@ -141,20 +149,23 @@ describe.each(seeds)("a suspension in a split (seed %i)", { timeout: testTimeout
     expect(world.jetJob("a")?.status?.blockedBy).toMatchObject([{ check: "ClusterUnavailable" }]);
   });
 
-  test("is detected if a mutant sends it without a majority", async () => {
-    const planJob: JobWorldOptions["planJob"] = (plan) => (seen) =>
-      seen.jetJob.spec.suspend && seen.engine.known
-        ? { kind: "effect", effect: { kind: "Suspend", jobId: seen.engine.jobs[0]!.id }, message: "suspending" }
-        : plan(seen);
-    const world = await beforeIncident({ seed, planJob, only: "oneView" });
-    // The jobs of a minority are listed only while the cluster is changing.
-    restart().act(world.base);
-    await within(world, 60, () => world.base.ledger?.changing);
-    split(world, [[0], [1], [2]]);
-    await world.base.timeline.advance(40_000);
-    perform(world, suspend("a"));
-    await expect(within(world, 30, () => false)).rejects.toThrow(/^oneView/);
-  });
+  test.each(["Suspend", "SuspendForcefully"] as const)(
+    "is detected if a mutant sends %s without a majority",
+    async (kind) => {
+      const planJob: JobWorldOptions["planJob"] = (plan) => (seen) =>
+        seen.jetJob.spec.suspend && seen.engine.known
+          ? { kind: "effect", effect: { kind, jobId: seen.engine.jobs[0]!.id }, message: "suspending" }
+          : plan(seen);
+      const world = await beforeIncident({ seed, planJob, only: "oneView" });
+      // The jobs of a minority are listed only while the cluster is changing.
+      restart().act(world.base);
+      await within(world, 60, () => world.base.ledger?.changing);
+      split(world, [[0], [1], [2]]);
+      await world.base.timeline.advance(40_000);
+      perform(world, suspend("a"));
+      await expect(within(world, 30, () => false)).rejects.toThrow(/^oneView/);
+    },
+  );
 });
 
 describe.each(seeds)("a snapshot copy without a report (seed %i)", { timeout: testTimeoutMillis }, (seed) => {

@@ -91,7 +91,8 @@ function requireOneView({ base, wholeAt }: JobWorld, what: string): string | und
 
 const oneView: JobInvariant = {
   sent(world, { requests }, { kind }) {
-    const needsOnlyMajority = kind === "Suspend" && requests.some(({ spec }) => spec.suspend);
+    const needsOnlyMajority =
+      (kind === "Suspend" || kind === "SuspendForcefully") && requests.some(({ spec }) => spec.suspend);
     return needsOnlyMajority && world.base.truth.recently(world.majorityAt) ? undefined : requireOneView(world, kind);
   },
   copyCreated: (world) => requireOneView(world, "a copy"),

@@ -20,7 +20,7 @@ interface AcceptedJob {
   /** The spec asked for another program at that time, and this one had committed the last output. */
   readonly isRollback: boolean;
   readonly acceptedAt: number;
-  /** True once the job has had no snapshot at a failure or at its progress deadline. */
+  /** True once the job has had no snapshot at a failure, at a suspension or at its progress deadline. */
   missedFirstSnapshot?: boolean;
   hasCommitted?: boolean;
 }
@@ -89,10 +89,12 @@ export class JobHistory {
     for (const job of this.jobs) if (job.id === id) job.hasCommitted = true;
   }
 
-  lacksSnapshot({ id, cause }: Job, now: number): void {
+  lacksSnapshot({ id, cause, status }: Job, now: number): void {
     const job = this.jobs.findLast((each) => each.id === id);
     const deadlineMillis = this.jetJob.spec.upgrade.progressDeadlineSeconds * 1_000;
-    if (job && (cause !== undefined || now - job.acceptedAt > deadlineMillis)) job.missedFirstSnapshot = true;
+    const isInterrupted = status === "SUSPENDED" && this.requests.some(({ spec }) => spec.suspend);
+    if (job && (cause !== undefined || isInterrupted || now - job.acceptedAt > deadlineMillis))
+      job.missedFirstSnapshot = true;
   }
 
   /** Returns whether the mode `FromScratch` explains that this job starts without state. */

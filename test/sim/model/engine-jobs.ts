@@ -190,7 +190,7 @@ export function beginForcedSuspension({ timeline, random }: Engine, subcluster: 
   job.status = "COMPLETING";
   timeline.after(random.between(20, 1_500), () => {
     if (job.status !== "COMPLETING" || job.blocked || job.sinkOutage === "Unstoppable") return;
-    if (random.chance(0.25)) subcluster.jobs.takeLastSnapshot(job);
+    if (random.chance(0.25) && !job.isBetweenSnapshots) subcluster.jobs.takeLastSnapshot(job);
     subcluster.jobs.suspend(job, "operator", subcluster.members.length);
   });
 }

@@ -55,6 +55,8 @@ export interface Job {
    * execution only if the sink is `Retrying`.
    */
   sinkOutage?: "Retrying" | "Unstoppable" | undefined;
+  /** Set by a test in which no periodic snapshot may overtake a forced suspension. */
+  isBetweenSnapshots?: true;
   /** True if the job was restored from an archive and has not started yet. Its maps contain what the restore wrote. */
   restored: boolean;
   snapshot: { readonly id: number; readonly startedAt: number; readonly endedAt: number } | undefined;

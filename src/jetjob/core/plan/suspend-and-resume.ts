@@ -10,7 +10,7 @@ import { heldByCluster } from "./checks/cluster-available.ts";
 import { awaitTransition } from "./checks/job-in-transition.ts";
 import { snapshotsComplete, snapshotUndamaged } from "./checks/snapshots-complete.ts";
 import { lateRollback } from "./rollout/late-rollback.ts";
-import { awaitProof, hasProvenItself, verified } from "./rollout/verify.ts";
+import { awaitProof, hasProvenItself, interruptVerification, verified } from "./rollout/verify.ts";
 import { classRemedy } from "./step/class-remedies.ts";
 import { jobLogsCommand } from "./step/kubectl-commands.ts";
 import { act, inProgress, type JobStep, normal, record, waitFor, warning } from "./step/step.ts";
@@ -36,12 +36,16 @@ export function suspendOrResume(context: JobContext): JobStep | undefined {
 
 /**
  * Suspends the job in a cluster that is not available, because the job may be the cause. A suspension starts nothing
- * and deletes nothing, so a majority is enough. It is never forced, because a missing member also delays snapshots.
+ * and deletes nothing, so a majority is enough. A late snapshot never forces it, because a missing member also delays snapshots.
  */
 export function suspendOnMajority(context: JobContext): JobStep | undefined {
   const { jetJob, engine, active, owned } = context;
   if (!jetJob.spec.suspend || !engine.isMajority || !maySuspendEarly(context)) return undefined;
-  if (active !== owned || active?.status !== "RUNNING" || !active.details || active.snapshotDelay) return undefined;
+  if (!active || active !== owned) return undefined;
+  const { rollout } = context.ledger;
+  const interruption = rollout?.step === "Verifying" && interruptVerification({ ...context, rollout }, active);
+  if (interruption) return interruption;
+  if (active.status !== "RUNNING" || !active.details || active.snapshotDelay) return undefined;
   const blocker = snapshotsComplete(context, active);
   return blocker ? waitFor(blocker) : suspendJob(context, active, `suspending job ${active.id}`);
 }

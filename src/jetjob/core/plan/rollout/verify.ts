@@ -26,15 +26,36 @@ export function verify(context: RolloutContext, job: EngineJob): JobStep {
   }
   // A loss of members says nothing about the revision.
   if (context.cluster.heldJobs.includes(job.id)) return heldByCluster(context);
+  const interruption = interruptVerification(context, job);
+  if (interruption) return interruption;
   const deadline = jetJob.spec.upgrade.progressDeadlineSeconds;
   const { takesSnapshots = true, snapshotIntervalMillis = 0 } = job.details ?? {};
   const allowedMillis = deadline * 1_000 + (takesSnapshots ? snapshotIntervalMillis : stableRunMillis);
   const isLate = availableMillisSince(context, rollout.stepStartedAt) > allowedMillis;
   const late = `the job did not complete ${proofOfStability(job)} within ${deadline} s (spec.upgrade.progressDeadlineSeconds)`;
   const cause = (job.status === "SUSPENDED" ? job.error : undefined) ?? (isLate ? late : undefined);
-  if (cause === undefined) return awaitProof(job);
-  // Without a revision to go back to, the job stays and is restarted like any other.
-  return rollBack(context, rollout.fallback, cause) ?? record(context, finished(context), cause, warning("NotStable"));
+  return cause === undefined ? awaitProof(job) : giveUp(context, cause);
+}
+
+/** Without a revision to go back to, the job stays and is restarted like any other. */
+function giveUp(context: RolloutContext, cause: string): JobStep {
+  return (
+    rollBack(context, context.rollout.fallback, cause) ??
+    record(context, finished(context), cause, warning("NotStable"))
+  );
+}
+
+/**
+ * Applies `spec.suspend` to a revision that may be crashing the members, and then gives that revision up. A final
+ * snapshot would commit its output and count as proof that it is stable.
+ */
+export function interruptVerification(context: RolloutContext, job: EngineJob): JobStep | undefined {
+  const { jetJob, cluster, rollout } = context;
+  if (!jetJob.spec.suspend || !job.details || hasSnapshotOfWork(context, job)) return undefined;
+  if (job.status === "SUSPENDED" && !cluster.hold && !cluster.heldJobs.includes(job.id))
+    return giveUp(context, job.error ?? `the job was suspended before it completed ${proofOfStability(job)}`);
+  if (job.status !== "RUNNING" || rollout.kind === "Rollback" || !cluster.crashedMembers?.length) return undefined;
+  return suspendWithoutSnapshot(job);
 }
 
 function proofOfStability({ details }: EngineJob): string {
@@ -129,6 +150,9 @@ export function stopFailedRevision(context: RolloutContext, job: EngineJob): Job
     const change = { ...verified(context), ...withoutRejection(context), rollout: undefined };
     return record(context, change, message, warning("RollbackCanceled"));
   }
-  if (job.status !== "RUNNING") return undefined;
+  return job.status === "RUNNING" ? suspendWithoutSnapshot(job) : undefined;
+}
+
+function suspendWithoutSnapshot(job: EngineJob): JobStep {
   return act({ kind: "SuspendForcefully", jobId: job.id }, `suspending job ${job.id} without a snapshot`);
 }

@@ -173,6 +173,18 @@ describe("a failure of the new revision", () => {
   testRows([
     ["rolls back before the first snapshot", failing, {}, rollback],
     ["rolls back after the deadline", verifying, { seconds: 611 }, ["SuspendForcefully", ...rollback]],
+    [
+      "rolls back without a final snapshot if it is suspended after a crash",
+      verifying,
+      { spec: { suspend: true }, cluster: { crashedMembers: ["10.0.0.3"] } },
+      ["SuspendForcefully", "Cancel", "Submit 1 from fraud.r2", "Suspend", "done"],
+    ],
+    [
+      "keeps a first revision without snapshots suspended after a crash",
+      runUntil("wait Verifying", created),
+      { spec: { suspend: true }, cluster: { crashedMembers: ["10.0.0.3"] }, details: { takesSnapshots: false } },
+      ["SuspendForcefully", "done"],
+    ],
     ["rolls back a job that the members cannot load", verifying, { job: unloadable }, rollback.slice(1)],
     ["rolls back a rejected submission", sent, { observation: { refusal } }, rollback.slice(1)],
     ["does not roll back after a snapshot", failing, { details: { snapshot: snapshot(1) } }, ["wait JobFailed"]],
