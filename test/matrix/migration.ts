@@ -1,4 +1,5 @@
 import { label } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { clusterHost } from "../cluster/cluster.ts";
 import { condition, type TestedCluster, testedCluster } from "../e2e/support/members/jet-clusters.ts";
 import { runPlugin } from "../e2e/support/operator/plugin-from-source.ts";
 import { failures } from "./cells.ts";
@@ -7,14 +8,12 @@ import type { SmallRows } from "./small-rows.ts";
 /** Migrates to a second JetCluster and checks the rows there. The column's own check then shows that the source is unchanged. */
 export async function migrate(source: TestedCluster, rows?: SmallRows): Promise<void> {
   const copy = testedCluster(source.namespace, `${source.name}-copy`);
-  const { spec } = await source.read();
+  const { apiVersion, kind, spec } = await source.read();
   const clients = [...spec.network.clients, { podSelector: { matchLabels: { [label.archiveOf]: copy.name } } }];
   await source.api.request("PATCH", source.path, { spec: { network: { clients } } }, "application/merge-patch+json");
-  await copy.apply({
-    ...spec,
-    suspend: true,
-    restoreFrom: { cluster: { address: source.name, clusterName: source.name } },
-  });
+  const restoreFrom = { cluster: { address: source.name, clusterName: source.name } };
+  const manifest = { apiVersion, kind, metadata: { name: copy.name }, spec: { ...spec, suspend: true, restoreFrom } };
+  await clusterHost.kubectl(["create", "-n", copy.namespace, "-f", "-"], { input: JSON.stringify(manifest) });
   try {
     const { status } = await copy.waitFor("the copy", (now) => now.status?.migration !== undefined);
     await runPlugin(copy.namespace, "start", copy.name);
