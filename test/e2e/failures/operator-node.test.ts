@@ -20,8 +20,21 @@ afterAll(() => down({ purge: true }, console.log));
 test("another operator works within 90 seconds of a power failure, and the plugin distrusts the status until then", async () => {
   await down({ purge: true }, console.log);
   await up({ nodes: 2 }, console.log);
-  await clusterHost.kubectl(["cordon", first.name]);
+  // The installation reads the metrics, which the NetworkPolicy allows only on the API server's node.
+  await clusterHost.kubectl(["cordon", dead.name]);
   const operator = await installOperator({ name: "operator-node", watches: [namespace] });
+  await clusterHost.kubectl(["uncordon", dead.name]);
+  await clusterHost.kubectl(["cordon", first.name]);
+  await clusterHost.kubectl(["delete", "pod", "-n", operator.namespace, await operator.pod()]);
+  await clusterHost.kubectl([
+    "wait",
+    "pod",
+    "--all",
+    "-n",
+    operator.namespace,
+    "--for=condition=Ready",
+    "--timeout=2m",
+  ]);
   await clusterHost.kubectl(["uncordon", first.name]);
   const cluster = testedCluster(namespace, "shop");
   const observed = () =>
