@@ -8,6 +8,7 @@ import { recordVerifiedArchive } from "./archive/await-and-record-archive.ts";
 import { restoreAfterPartialLoss } from "./archive/restore-after-partial-loss.ts";
 import { restoreAfterTotalLoss } from "./archive/restore-after-total-loss.ts";
 import { isHealthy, membersAccountedFor } from "./checks/cluster-health.ts";
+import { passes } from "./checks/gates.ts";
 import { continueBootstrap } from "./lifecycle/bootstrap.ts";
 import { undoLatePassive } from "./lifecycle/reactivate-after-aborted-stop.ts";
 import { continueStart } from "./lifecycle/start.ts";
@@ -71,6 +72,6 @@ function mayRestoreDuringOperation(context: LedgerContext): boolean {
 
 /** A change that lacks a pod may never finish, and after a total loss it has no data to protect. */
 function restoreInsteadOfChange(context: LedgerContext): Step | undefined {
-  const lacksPod = context.ledger.changing && !isHealthy(context) && !membersAccountedFor(context);
+  const lacksPod = context.ledger.changing && !isHealthy(context) && passes(context, membersAccountedFor);
   return lacksPod ? restoreAfterTotalLoss(context) : undefined;
 }

@@ -18,7 +18,7 @@ import { deleteArchiveJob } from "./archive/manage-archive-job.ts";
 import { readyToSave } from "./checks/archive/save-with-absent-pods.ts";
 import { outdatedPods } from "./checks/choose-next-outdated-pod.ts";
 import { checkMajorityActive } from "./checks/cluster-health.ts";
-import { firstBlocker } from "./checks/gates.ts";
+import { firstBlocker, passes } from "./checks/gates.ts";
 import { jobsKnown, noPassivePending } from "./checks/job-status-and-quorum.ts";
 import { remainingMembersSafe } from "./checks/members-connected-and-safe.ts";
 import { allNodesReachable, evictionsBlocked, noRestartBehindStuckPods } from "./checks/pods-ready-or-terminated.ts";
@@ -154,9 +154,9 @@ function mayInterruptStart(context: ClusterContext, { lossless, archive, step }:
  */
 function mayInterruptStop(context: LedgerContext, { step }: StopOperation): boolean {
   if (!isInterruptibleStep[step]) return false;
-  if (usesArchive(context) && !readyToSave(context)) return false;
+  if (usesArchive(context) && passes(context, readyToSave)) return false;
   // The master may start no job until the cluster state has changed, and a rolling update waits for every job.
-  if (step === "Reactivating" && !checkMajorityActive(context)) return false;
+  if (step === "Reactivating" && passes(context, checkMajorityActive)) return false;
   return noPodRuns(context)
     ? !keepsStateOnMemberVolumes(context)
     : firstBlocker(context, [jobsKnown, noPassivePending]) === undefined;

@@ -23,7 +23,7 @@ import {
 } from "../checks/archive/before-and-during-save.ts";
 import { readyToSave, readyToSaveQuiesced } from "../checks/archive/save-with-absent-pods.ts";
 import { entriesWritten, unwrittenEntriesAcceptance } from "../checks/archive/unwritten-map-store-entries.ts";
-import { firstBlocker } from "../checks/gates.ts";
+import { firstBlocker, passes } from "../checks/gates.ts";
 import { noUnacceptedSnapshotLoss, snapshotLossAcceptance } from "../checks/job-snapshots-complete.ts";
 import { jobsKnown, noJobs, quorumsKnown } from "../checks/job-status-and-quorum.ts";
 import { evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
@@ -81,7 +81,7 @@ export function stopToArchive(context: LedgerContext, because: StopReason): Step
  */
 function prefersExistingArchive(context: ClusterContext): boolean {
   return (
-    noTotalLossSinceArchive(context) !== undefined &&
+    !passes(context, noTotalLossSinceArchive) &&
     firstBlocker(context, [readyToSaveQuiesced, jobsKnown, noJobs]) === undefined
   );
 }

@@ -19,6 +19,7 @@ import { doubtAboutCopy, partialLossSinceArchive } from "../../model/loss/partia
 import { runningClusterName } from "../../model/spec/stop-or-restart-needed.ts";
 import { backupBlocker } from "../checks/archive/archive-volume-usable.ts";
 import { checkMajorityActive, membersAccountedFor } from "../checks/cluster-health.ts";
+import { passes } from "../checks/gates.ts";
 import { nextLockRequest } from "../checks/jet-jobs-and-lock.ts";
 import { markersCounted } from "../checks/unacknowledged-data-loss.ts";
 import { planEffect } from "../step/build-effect-step.ts";
@@ -70,7 +71,11 @@ export function recordNewestBackup(context: LedgerContext): Step | undefined {
   const { ledger } = context;
   if (backupBlocker(context) || !isRunningNormally(ledger)) return undefined;
   // While members come and go, it is not known yet whether the backup lacks partitions.
-  if (ledger.changing && ((membersAccountedFor(context) && checkMajorityActive(context)) || markersCounted(context)))
+  if (
+    ledger.changing &&
+    ((!passes(context, membersAccountedFor) && !passes(context, checkMajorityActive)) ||
+      !passes(context, markersCounted))
+  )
     return undefined;
   const [newest] = (context.archive?.backups ?? [])
     .flatMap(({ phase, result }) => (result && terminalPhases.includes(phase) ? [result] : []))

@@ -32,6 +32,7 @@ import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { lossAcknowledgement } from "../../model/spec/risk-acceptance-annotation.ts";
 import { isStopRequested } from "../../model/spec/stop-or-restart-needed.ts";
 import { archiveVolumeExists } from "../checks/archive/archive-volume-usable.ts";
+import { passes } from "../checks/gates.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 import {
@@ -75,7 +76,7 @@ export function withoutSearch({ inherited: _, search: __, skippedCopies: ___, ..
 /** The search begins before the user decides, because the offer and the age limit of `autoRestore` depend on its result. */
 export function searchForNewerCopy(context: LedgerContext): Step | undefined {
   const { ledger, cluster } = context;
-  if (!mayHaveNewerCopy(context) || !stopPolicy(context).allowsRestore || archiveVolumeExists(context))
+  if (!mayHaveNewerCopy(context) || !stopPolicy(context).allowsRestore || !passes(context, archiveVolumeExists))
     return undefined;
   if (ledger.stopped ? isStopRequested(context) : lossAcknowledgement(context)) return undefined;
   const isAwaited = ledger.archive !== undefined && (ledger.stopped !== undefined || isRestoreWanted(context));

@@ -15,7 +15,7 @@ import { dataMemberCount, undividedView } from "../../model/membership/group-mem
 import { anyCannotJoin, cannotJoin, expectedPodSlots } from "../../model/pods/find-stuck-and-non-member-pods.ts";
 import type { PodSlot } from "../../model/pods/pod-state-per-ordinal.ts";
 import type { Blocker } from "../step/step.ts";
-import { firstBlocker, type Gate } from "./gates.ts";
+import { firstBlocker, type Gate, passes } from "./gates.ts";
 import {
   allMembersRespond,
   allPartitionsSafe,
@@ -67,7 +67,7 @@ export const healthyBeforeProbes: Gate = (context) =>
   ]);
 
 export function isHealthy(context: ClusterContext): boolean {
-  return healthy(context) === undefined;
+  return passes(context, healthy);
 }
 
 /**

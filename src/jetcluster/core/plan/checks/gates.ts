@@ -22,4 +22,9 @@ export function firstBlocker<Context extends ClusterContext>(
   return undefined;
 }
 
+/** Use this in a condition, where the gate's own result would be truthy exactly when its name is false. */
+export function passes<Context extends ClusterContext>(context: Context, gate: Gate<NoInfer<Context>>): boolean {
+  return gate(context) === undefined;
+}
+
 export const noActionNeeded = "no action needed: this resolves on its own";

@@ -9,7 +9,7 @@ import { jobsStrandedAtSize } from "../../model/jobs/job-status-queries.ts";
 import { areJetJobsLoading, areJetJobsUnknown, knownJetJobs } from "../../model/jobs/managed-jobs.ts";
 import type { Blocker } from "../step/step.ts";
 import { connectedMemberCount, isHealthy, majorityAloneForNow } from "./cluster-health.ts";
-import { type Gate, noActionNeeded } from "./gates.ts";
+import { type Gate, noActionNeeded, passes } from "./gates.ts";
 
 /** Holds back a decision that depends on the JetJobs for the moment that a new operator process needs to list them. */
 export const jetJobsLoaded: Gate = (context) => {
@@ -71,5 +71,5 @@ export function canReplaceJobs(context: ClusterContext): boolean {
   if (isHealthy(context)) return true;
   const present = connectedMemberCount(context);
   const keepsQuorum = majorityOf(present) >= majorityOf(context.ledger?.quorumBase ?? context.replicas);
-  return keepsQuorum && !majorityAloneForNow(context) && jobsStrandedAtSize(context, present).length === 0;
+  return keepsQuorum && passes(context, majorityAloneForNow) && jobsStrandedAtSize(context, present).length === 0;
 }

@@ -29,6 +29,7 @@ import { membersMissingFrom, undividedView, type View } from "../../model/member
 import { observationTime } from "../../model/observation.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
 import { membersAccountedFor } from "../checks/cluster-health.ts";
+import { passes } from "../checks/gates.ts";
 import { consumeEarlierAcceptance } from "../loss/detect-partial-loss.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
@@ -78,7 +79,7 @@ function currentJobRecords(context: LedgerContext, before: LedgerJobRecords): Le
   // cluster.
   if (!view) return views.views.length > 1 ? withSettled(before, undefined) : before;
   if (!isJobListFromRecordedCluster(context)) return before;
-  const isClusterHealthy = membersAccountedFor(context) === undefined;
+  const isClusterHealthy = passes(context, membersAccountedFor);
   const known = [...before.waiting, ...before.vanished.flatMap(({ waited }) => waited ?? [])];
   const again = known.map((job) =>
     suspendedAgain(job, context, isAnyMemberMissing(context.ledger.members ?? [], view)),

@@ -14,6 +14,7 @@ import { areMarkersMissing, type CountedMarkers } from "../../model/loss/partiti
 import { undividedView } from "../../model/membership/group-members-by-view.ts";
 import { userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
 import { majorityAlone } from "../checks/cluster-health.ts";
+import { passes } from "../checks/gates.ts";
 import { markersCounted } from "../checks/unacknowledged-data-loss.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
@@ -44,7 +45,7 @@ function refuteLoss(context: LedgerContext): Step | undefined {
     return ledger.changing.lossInferred && writeLedger(context, withoutLossInChange(ledger), message);
   if (!ledger.loss.refutable || userAccepted(context, "restore-archive")) return undefined;
   // Until the new members are recorded, the same loss would be inferred again.
-  if (majorityAlone(context) || lostAtOnce(context)) return undefined;
+  if (!passes(context, majorityAlone) || lostAtOnce(context)) return undefined;
   return writeLedger(context, withoutPartialLoss(ledger), message);
 }
 

@@ -4,7 +4,7 @@ import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { currentIdentity } from "../../model/membership/current-cluster-identity.ts";
 import { readyToSave } from "../checks/archive/save-with-absent-pods.ts";
 import { membersAccountedFor, steadyStateGates } from "../checks/cluster-health.ts";
-import { firstBlocker } from "../checks/gates.ts";
+import { firstBlocker, passes } from "../checks/gates.ts";
 import type { Step } from "../step/step.ts";
 import { detectTotalLoss } from "./total-loss.ts";
 
@@ -23,8 +23,8 @@ export function identifyCluster(context: LedgerContext): Step | undefined {
   if (operation || stopped) return undefined;
   if (changing && !tooFewMembersRecorded(context) && !hasLoss(context, "Total")) return undefined;
   const isKnownForSave = () =>
-    !changing && usesArchive(context) && (allRecordedMembersPresent(context) || !readyToSave(context));
-  return !membersAccountedFor(context) || isKnownForSave() ? detectTotalLoss(context) : undefined;
+    !changing && usesArchive(context) && (allRecordedMembersPresent(context) || passes(context, readyToSave));
+  return passes(context, membersAccountedFor) || isKnownForSave() ? detectTotalLoss(context) : undefined;
 }
 
 /**

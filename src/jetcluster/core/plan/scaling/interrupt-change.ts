@@ -8,6 +8,7 @@ import { heldPods } from "../../model/pods/held-pods.ts";
 import { isStopRequested } from "../../model/spec/stop-or-restart-needed.ts";
 import { recordPendingSuspensions } from "../archive/skip-stuck-jobs-in-save.ts";
 import { majorityAlone, runsNoProcess } from "../checks/cluster-health.ts";
+import { passes } from "../checks/gates.ts";
 import { markersCounted } from "../checks/unacknowledged-data-loss.ts";
 import { isHanging } from "../jobs/handle-blocked-jobs.ts";
 import { resumeNextJob } from "../jobs/suspend-and-resume-for-operation.ts";
@@ -41,7 +42,8 @@ export function interruptChange(
   const absent = expectedPodSlots(context).find(
     (slot) => slot.ordinal < roundUpToOdd(formedSize) && runsNoProcess(slot, context),
   );
-  if (!absent || majorityAlone(context) || markersCounted(context) || repair(context, step)) return undefined;
+  if (!absent || !passes(context, majorityAlone) || !passes(context, markersCounted) || repair(context, step))
+    return undefined;
   const dueAt = Date.parse(at) + (lackedPod || isStopRequested(context) ? newPodMillis : newNodeMillis);
   if (context.now < dueAt && !isUrgent) {
     const outlook = `otherwise the change is interrupted at ${new Date(dueAt).toISOString()}, and jobs and backups continue`;

@@ -15,7 +15,7 @@ import {
 import { nextToReplace, outdatedPods } from "../checks/choose-next-outdated-pod.ts";
 import { healthy, isHealthy, remainingMembersHealthy } from "../checks/cluster-health.ts";
 import { fitsDuringRollingUpdate } from "../checks/data-fits-in-memory.ts";
-import { firstBlocker } from "../checks/gates.ts";
+import { firstBlocker, passes } from "../checks/gates.ts";
 import {
   membershipChangeReliance,
   noUnacceptedSnapshotLoss,
@@ -124,7 +124,7 @@ export function isRolloutAbandoned(context: ClusterContext): boolean {
   if (!isStopRequested(context) && !needsFullRestart(context)) return false;
   return (
     context.pods.some((pod) => pod.readyButForSidecar) ||
-    placementKnown(context) !== undefined ||
+    !passes(context, placementKnown) ||
     fitsDuringRollingUpdate(context)?.check === "NotEnoughMemory"
   );
 }

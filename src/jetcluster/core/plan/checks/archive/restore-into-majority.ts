@@ -1,6 +1,7 @@
 import { connectedMemberCount, majorityAlone } from "../cluster-health.ts";
 import { fitsAfterRestore } from "../data-fits-in-memory.ts";
 import type { Gate } from "../gates.ts";
+import { passes } from "../gates.ts";
 import { desiredProtectionMet } from "../split-brain-minimum-size.ts";
 import { highestQuorum } from "./enough-members-for-archived-jobs.ts";
 
@@ -14,7 +15,7 @@ export function orRestorableMajority(complete: Gate): Gate {
     const { operation, archive, quorumBase } = context.ledger ?? {};
     if (!blocker || !archive || operation?.kind !== "Start" || operation.archive === undefined) return blocker;
     // The end of a start at a smaller size lowers the quorum base, which only a complete view may do.
-    if (quorumBase !== operation.to || majorityAlone(context)) return blocker;
+    if (quorumBase !== operation.to || !passes(context, majorityAlone)) return blocker;
     const present = connectedMemberCount(context);
     const quorum = operation.asSnapshots ? 0 : Math.min(highestQuorum(archive), operation.mostQuorum ?? operation.to);
     const shortage =
