@@ -26,7 +26,7 @@ export const archiveMutants: readonly Mutant[] = [
     workloads: ["archive: stop and start"],
   },
   {
-    name: "a held restore begins before the members are recorded",
+    name: "a standby restore begins before the members are recorded",
     caughtBy: "restoreFollowsRecord",
     plan: mutateObservation(joiningAsLoading),
     workloads: ["archive: stop and start"],

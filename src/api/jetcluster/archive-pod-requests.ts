@@ -1,5 +1,5 @@
 /**
- * Returns the path of the POST request that lets a held restore begin. It names the archive and the members, so that a
+ * Returns the path of the POST request that lets a standby restore begin. It names the archive and the members, so that a
  * pod that was created for other members refuses it.
  */
 export function beginRequestPath(nonce: string, hosts: readonly string[]): string {

@@ -84,7 +84,7 @@ export async function copyAndVerify(
     ...{ nonce, signal, files, noted, pinned: task.pinned, retained: task.retained },
     async copy(generation) {
       if (task.doubtful) await markDoubtful(generation);
-      const manifest = withHeldJobsRunning(await copy(request, generation), task);
+      const manifest = withJobsOnHoldRunning(await copy(request, generation), task);
       meter = new ProgressMeter("reading back", manifestTotal(manifest, "entries"), health.progress);
       return manifest;
     },
@@ -94,8 +94,8 @@ export async function copyAndVerify(
   return { ...buildJobResult(kept, startedAt), olderStoredBytes: older.slice(0, task.keep - 1) };
 }
 
-/** A restore would take a held job for one that its user has suspended, and would never resume it. */
-function withHeldJobsRunning(manifest: Manifest, { held = [] }: ArchivingTask): Manifest {
+/** A restore would take a job on hold for one that its user has suspended, and would never resume it. */
+function withJobsOnHoldRunning(manifest: Manifest, { held = [] }: ArchivingTask): Manifest {
   const jobs = manifest.jobs.map((job) => (held.includes(job.id) ? { ...job, statusBefore: "RUNNING" } : job));
   return { ...manifest, jobs };
 }

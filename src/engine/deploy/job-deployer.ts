@@ -24,7 +24,7 @@ export interface SqlSubmission {
  * result does not mean that the request had no effect.
  */
 export interface JobDeployer {
-  /** Lets the held preparation pod with this key run its program, with these additional arguments. */
+  /** Lets the standby preparation pod with this key run its program, with these additional arguments. */
   begin(target: MemberTarget, key: string, args: readonly string[], signal: AbortSignal): Promise<Answer<"Done">>;
   /** A known `undefined` means that there is no report, because none was written or it has expired. */
   preparation(target: MemberTarget, key: string, signal: AbortSignal): Promise<Answer<PreparationReport | undefined>>;

@@ -109,7 +109,7 @@ function stringField(value: string | undefined): Buffer {
   return Buffer.concat([length, text]);
 }
 
-/** Writes the entry that a held launcher waits for. */
+/** Writes the entry that a standby launcher waits for. */
 export async function beginPreparation(
   session: ProtocolSession,
   key: string,

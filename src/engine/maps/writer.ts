@@ -50,7 +50,7 @@ class Writer implements MapWriter {
   readonly #lists = new Map<number, EntryList>();
   readonly #slots: Semaphore;
   readonly #inFlight = new Set<Promise<void>>();
-  #heldBytes = 0;
+  #bufferedBytes = 0;
   #failure: unknown;
   #failed = false;
 
@@ -65,7 +65,7 @@ class Writer implements MapWriter {
       const partition = partitionForKey(entry.key, this.#target.partitionCount);
       if (this.#collect(partition, entry) >= this.#limits.requestBytes) await this.#send(partition);
     }
-    while (this.#heldBytes > this.#limits.bufferBytes) await this.#freeCapacity();
+    while (this.#bufferedBytes > this.#limits.bufferBytes) await this.#freeCapacity();
     this.#throwFailure();
   }
 
@@ -82,11 +82,11 @@ class Writer implements MapWriter {
       list = new EntryList(initialListBytes);
       this.partitions.add(partition);
       this.#lists.set(partition, list);
-      this.#heldBytes += list.capacity;
+      this.#bufferedBytes += list.capacity;
     }
     const before = list.capacity;
     list.add(entry);
-    this.#heldBytes += list.capacity - before;
+    this.#bufferedBytes += list.capacity - before;
     return list.length;
   }
 
@@ -97,7 +97,7 @@ class Writer implements MapWriter {
     this.#lists.delete(partition);
     const releaseSlot = await this.#slots.acquire();
     const release = () => {
-      this.#heldBytes -= list.capacity;
+      this.#bufferedBytes -= list.capacity;
       releaseSlot();
     };
     if (this.#failed) return release();

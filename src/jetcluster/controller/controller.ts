@@ -36,7 +36,7 @@ import { createClusterStates } from "./per-cluster-state.ts";
 import { classifyEvent, enqueueOptions, type Urgency } from "./predicates.ts";
 import type { ReconcilerDependencies } from "./reconcile-context.ts";
 import { createReconciler } from "./reconciler.ts";
-import { postToArchivePod } from "./restore/begin-held-restore.ts";
+import { postToArchivePod } from "./restore/begin-standby-restore.ts";
 
 export interface JetClusterControllerDependencies
   extends Pick<ReconcilerDependencies, "client" | "events" | "settings" | "logger" | "onObserved"> {

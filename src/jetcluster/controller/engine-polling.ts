@@ -89,7 +89,7 @@ export function recordEffect(state: EnginePollingState, effect: Effect, now: Mil
  * repetition.
  * @returns the delay until the next poll, or undefined if the effect may be executed now
  */
-export function pollDelayForHeldCommand(state: EnginePollingState, effect: Effect, now: Millis): Millis | undefined {
+export function pollDelayForDelayedCommand(state: EnginePollingState, effect: Effect, now: Millis): Millis | undefined {
   const sentTimes = spacingKeys(effect).flatMap((key) => state.commandsSentAt?.get(key) ?? []);
   const age = Math.min(...sentTimes.map((at) => Math.abs(now - at)));
   if (age >= progressRequeueMillis) return undefined;

@@ -26,7 +26,7 @@ import type { JetJobsState } from "./observe/observe-jet-jobs.ts";
 import type { ProgressState } from "./observe/poll-archive-job-progress.ts";
 import type { MemberState } from "./observe/query-member-health-and-views.ts";
 import type { WarningEventState } from "./observe/read-warning-events.ts";
-import type { HeldRestoreState } from "./restore/begin-held-restore.ts";
+import type { StandbyRestoreState } from "./restore/begin-standby-restore.ts";
 
 /** The in-memory state of one cluster. Each interface that it extends is declared by the only module that uses it. */
 export interface PerClusterState
@@ -38,7 +38,7 @@ export interface PerClusterState
     LoadSamplingState,
     MemoryState,
     ProgressState,
-    HeldRestoreState,
+    StandbyRestoreState,
     WarningEventState,
     HashState,
     JetJobsState,

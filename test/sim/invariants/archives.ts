@@ -132,10 +132,10 @@ const restoresOnlyNamedArchive: Invariant = {
 
 const restoreFollowsRecord: Invariant = {
   name: "restoreFollowsRecord",
-  message: "a held restore writes nothing while the ledger still waits for the members to join",
+  message: "a standby restore writes nothing while the ledger still waits for the members to join",
   restored(world, { task }, _, map) {
-    const isHeld = task.kind === "restore" && task.begin !== undefined;
-    return isHeld && world.ledger?.operation?.step === "Joining"
+    const isStandby = task.kind === "restore" && task.begin !== undefined;
+    return isStandby && world.ledger?.operation?.step === "Joining"
       ? `${map} was written before the members were recorded`
       : undefined;
   },

@@ -37,8 +37,8 @@ export const resumeOnQuorum: Invariant = {
     const operation = world.ledger?.operation;
     const { spec, metadata } = world.cluster ?? {};
     const isReleased = metadata?.annotations?.[annotation.accept]?.includes("resume-jobs");
-    const isHeld = spec?.restoreFrom?.suspendJobs || spec?.restoreFrom?.cluster;
-    if (isHeld && !isReleased) return `${job.id} resumed although it was to stay suspended`;
+    const isOnHold = spec?.restoreFrom?.suspendJobs || spec?.restoreFrom?.cluster;
+    if (isOnHold && !isReleased) return `${job.id} resumed although it was to stay suspended`;
     const violation =
       operation || (isReleased && world.ledger?.jobsOnHold) ? undefined : checkResumeAfterLoss(world, job);
     if (violation) return violation;

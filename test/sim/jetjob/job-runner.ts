@@ -32,10 +32,10 @@ export class JobRunner {
   /** @returns the exception with which the engine rejects the submission. */
   submit(subcluster: Subcluster, { id = this.newJobId(), ...request }: JobRequest): string | undefined {
     const { jobs } = subcluster;
-    const isHeld = jobs.results.some(
+    const isNameTaken = jobs.results.some(
       (ended) => ended.deployment.name === request.name && this.holdsName(subcluster, ended.id),
     );
-    if (isHeld || jobs.named(request.name)) {
+    if (isNameTaken || jobs.named(request.name)) {
       // The engine deletes the record of the rejected ID, even if that is the record of the job that is running.
       jobs.forget(id);
       return "JobAlreadyExistsException";

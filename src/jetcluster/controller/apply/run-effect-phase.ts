@@ -13,7 +13,7 @@ import { observedLedger } from "../../core/model/observed-ledger.ts";
 import { effectTarget } from "../../core/plan/step/block-on-rejected-writes.ts";
 import type { Step } from "../../core/plan/step/step.ts";
 import { eventForEffect } from "../../core/status/events-for-effects.ts";
-import { pollDelayForHeldCommand, pollDelayForResumedJobs, recordEffect } from "../engine-polling.ts";
+import { pollDelayForDelayedCommand, pollDelayForResumedJobs, recordEffect } from "../engine-polling.ts";
 import { beginWrites, type ReconcileContext, type ReconcilerDependencies } from "../reconcile-context.ts";
 import { progressRequeueMillis } from "../timing.ts";
 import { buildDesiredContext } from "./collect-desired-state-inputs.ts";
@@ -33,10 +33,10 @@ export async function attemptEffect(
   const endWithoutEffect = () => (writes.end() ? progressRequeueMillis : undefined);
   if (step.kind !== "effect") return endWithoutEffect();
   const { state, observation } = reconcile;
-  const heldMillis =
-    pollDelayForHeldCommand(state, step.effect, observation.now) ??
+  const delayMillis =
+    pollDelayForDelayedCommand(state, step.effect, observation.now) ??
     pollDelayForResumedJobs(state, step.effect, observation);
-  if (heldMillis !== undefined) return heldMillis;
+  if (delayMillis !== undefined) return delayMillis;
   const { metadata } = observation.cluster;
   const target = { object: effectTarget(step.effect, metadata.name), effect: step.effect.kind };
   try {

@@ -25,7 +25,7 @@ import {
 } from "../../core/model/spec/engine-capabilities.ts";
 import type { Caches } from "../informer-caches.ts";
 import type { PerClusterState } from "../per-cluster-state.ts";
-import { withBegunRestore } from "../restore/begin-held-restore.ts";
+import { withBegunRestore } from "../restore/begin-standby-restore.ts";
 import type { JetJobCache } from "../watch-jet-jobs.ts";
 import { type ComputeHashes, cachedHashes } from "./desired-hashes-cache.ts";
 import { findClusterPods, findDataPvcs, findOwnedStatefulSet } from "./find-cluster-objects.ts";

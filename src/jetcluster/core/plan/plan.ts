@@ -15,7 +15,7 @@ import { continueOperation } from "./continue-operation.ts";
 import { grantJobLock, releaseJobLock, withJobLockRespected } from "./jobs/grant-and-release-job-lock.ts";
 import { afterPartialRestore } from "./jobs/respect-partial-restore.ts";
 import { resumeNextWaitingJob } from "./jobs/resume-jobs-after-member-loss.ts";
-import { leaveHeldJobsToJetJobs, resumeJobsOnHold } from "./jobs/resume-jobs-on-hold.ts";
+import { leaveJobsOnHoldToJetJobs, resumeJobsOnHold } from "./jobs/resume-jobs-on-hold.ts";
 import { trackJetJobsToResubmit } from "./jobs/track-jet-jobs-to-resubmit.ts";
 import { applySpecChanges } from "./lifecycle/apply-spec-changes.ts";
 import { bootstrap } from "./lifecycle/bootstrap.ts";
@@ -86,7 +86,7 @@ const rules: readonly Rule[] = [
     checkRequestedBackup,
     withJobLockRespected(afterPartialRestore(stopIfRequested)),
     blockOnTotalLoss,
-    leaveHeldJobsToJetJobs,
+    leaveJobsOnHoldToJetJobs,
     resumeJobsOnHold,
     resumeNextWaitingJob,
     withJobLockRespected(afterPartialRestore(applySpecChanges)),

@@ -22,8 +22,8 @@ export function observedWithOperation({ context, step }: PlanningState, blocker:
   if (step.kind === "wait" && step.for === blocker && !isStoppingOrStarting(context.ledger)) {
     return prefixWithOperation(describePendingOperation(context), "waits", blocker);
   }
-  const isHeld = step.kind === "blocked" && step.by[0] === blocker;
-  return isHeld ? prefixWithOperation(describePendingOperation(context), "is on hold", blocker) : blocker.observed;
+  const isBlocked = step.kind === "blocked" && step.by[0] === blocker;
+  return isBlocked ? prefixWithOperation(describePendingOperation(context), "is on hold", blocker) : blocker.observed;
 }
 
 /** A stop or a start mostly waits for its own work, so its waits get no prefix. */

@@ -36,10 +36,10 @@ export async function readEngineFacts(engine: JobEngineClients, request: EngineR
   const { jetJob, cluster, listed, depth, signal } = request;
   const jobs = listed.jobs.map((job) => engineJob(job, listed.details, request.now));
   const needed = neededReads(request, jobs);
-  const [snapshots, reports, isNameHeld, stamp] = await Promise.all([
+  const [snapshots, reports, isNameTaken, stamp] = await Promise.all([
     needed.snapshots ? engine.jobs.exportedSnapshots(listed.target, signal) : known(undefined),
     readReports(engine, request, jobs, needed),
-    readNameHeld(engine, request, jobs),
+    readNameTaken(engine, request, jobs),
     needsStamp(request, jobs) ? engine.deployer.stamp(listed.target, jetJob.metadata.name, signal) : known(undefined),
   ]);
   if (!stamp.known) return { known: false, reason: `the JetJob's stamp cannot be read: ${stamp.reason}` };
@@ -59,7 +59,7 @@ export async function readEngineFacts(engine: JobEngineClients, request: EngineR
     snapshots: snapshots.value,
     stamp: readJobStamp(stamp.value),
     ...reports.value,
-    isNameHeld,
+    isNameTaken,
   };
 }
 
@@ -88,7 +88,7 @@ function needsStamp({ ledger, cluster, depth }: EngineRequest, jobs: readonly En
 }
 
 /** Without an answer the name counts as free, because the engine itself rejects a second job of that name. */
-async function readNameHeld({ deployer }: JobEngineClients, request: EngineRequest, jobs: readonly EngineJob[]) {
+async function readNameTaken({ deployer }: JobEngineClients, request: EngineRequest, jobs: readonly EngineJob[]) {
   const { ledger, listed, depth, signal } = request;
   const last = jobs.toSorted((a, b) => a.submittedAt - b.submittedAt).at(-1);
   if (depth === "Routine" || !ledger?.rollout || !last || !jobs.every(hasEnded)) return false;

@@ -18,7 +18,7 @@ export interface PrepareTask {
   /** For a rollback, `jar.sha256` is the checksum of the jar that the revision ran with. */
   readonly program: Program;
   /** The pod connects to the members, but waits for the effect `BeginPreparation` before it runs the program. */
-  readonly isHeld?: true;
+  readonly isStandby?: true;
   readonly uploadLimit?: UploadLimit | undefined;
 }
 

@@ -66,7 +66,7 @@ function featureSwitches({ cluster: { spec }, engine }: HelperContext["cluster"]
 
 export function launcherArguments(
   context: HelperContext,
-  { attempt, program, uploadLimit, isHeld }: PrepareTask,
+  { attempt, program, uploadLimit, isStandby }: PrepareTask,
 ): string[] {
   const { job, cluster, clusterName } = context;
   const { processingGuarantee, splitBrainProtection, snapshotIntervalSeconds } = program.config ?? {};
@@ -79,7 +79,7 @@ export function launcherArguments(
     ...serializationOptions(cluster),
     name: job.metadata.name,
     key: stagingKey(job, attempt),
-    held: isHeld,
+    held: isStandby,
     guarantee: processingGuarantee && guaranteeName[processingGuarantee],
     "split-brain-protection": splitBrainProtection,
     "snapshot-interval-seconds": snapshotIntervalSeconds,
@@ -94,7 +94,7 @@ export function launcherArguments(
   return toArguments(options);
 }
 
-/** A held launcher receives these arguments later, because the heaps are measured after the restore. */
+/** A standby launcher receives these arguments later, because the heaps are measured after the restore. */
 export const uploadArguments = (limit: PrepareTask["uploadLimit"]) => toArguments(uploadOptions(limit));
 
 function uploadOptions(limit: PrepareTask["uploadLimit"]): Options {

@@ -77,7 +77,7 @@ function availableCluster(cluster: JetCluster, statefulSet: V1StatefulSet | unde
     version: cluster.spec.version ?? facts.version,
     pendingVersion: undefined,
     unavailable: facts.unavailable?.kind === "Deleting" ? facts.unavailable : undefined,
-    heldJobs: [],
+    clusterResumedJobs: [],
     awaitingResubmission: [],
     allowsJetJobs: cluster.spec.jobs.allowJetJobs ?? false,
     settleMillis: 0,

@@ -101,7 +101,7 @@ export interface KnownEngine {
   /** Set if that snapshot lacks entries, so that its vertices are unknown. Without a rollout, it is about the suspended job's. */
   readonly isSnapshotIncomplete?: boolean;
   /** Set if the last job has ended, but the master has not freed its name yet. It is read only before an effect. */
-  readonly isNameHeld?: boolean;
+  readonly isNameTaken?: boolean;
 }
 
 export interface EngineJob {

@@ -5,7 +5,7 @@ import { type JobLedger, nextLedger } from "../ledger/ledger.ts";
 import type { JobContext } from "../model/job-context.ts";
 import type { HelperFacts, JobObservation } from "../model/observation.ts";
 import { predatesRestart, requestedRevision } from "../model/requested-revision.ts";
-import { isUsableHeldHelper } from "./rollout/held-preparation.ts";
+import { isUsableStandbyHelper } from "./rollout/standby-preparation.ts";
 import { act, type JobStep, record } from "./step/step.ts";
 
 /** The newest copy is kept for this long, so that the user can return to it with `startFrom`. */
@@ -28,7 +28,7 @@ export function deleteUnusedHelper(
   const isNeeded = (helper: HelperFacts) =>
     helper.task === "force"
       ? mayBeHanging
-      : used.includes(helper.attempt) || keepsLog(helper) || isUsableHeldHelper(helper, heldPreparation, now);
+      : used.includes(helper.attempt) || keepsLog(helper) || isUsableStandbyHelper(helper, heldPreparation, now);
   const unused = helpers.find((helper) => !helper.deleting && (helper.attempt === undefined || !isNeeded(helper)));
   if (!unused) return undefined;
   const { name, uid, attempt } = unused;

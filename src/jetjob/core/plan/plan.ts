@@ -16,8 +16,8 @@ import { recordRestore } from "./record-restore.ts";
 import { recordDeletionPolicy } from "./retention.ts";
 import { beginRollout, recordRestartRequest } from "./rollout/begin.ts";
 import { continueRollout } from "./rollout/continue-rollout.ts";
-import { startHeldPreparation } from "./rollout/held-preparation.ts";
 import { releaseLock } from "./rollout/lock.ts";
+import { startStandbyPreparation } from "./rollout/standby-preparation.ts";
 import { recordAppliedStartFrom } from "./rollout/verify.ts";
 import { classRemedy } from "./step/class-remedies.ts";
 import { jobLogsCommand } from "./step/kubectl-commands.ts";
@@ -53,7 +53,8 @@ export function planJob(observation: JobObservation): JobStep {
   if (name !== undefined) return act({ kind: "AdoptConfigMap", name }, `adopting the ConfigMap ${name}`);
   const refused = clusterAcceptsJobs(observation);
   const first =
-    deleteUnusedHelper(observation, ledger) ?? (refused ? waitFor(refused) : startHeldPreparation(observation, ledger));
+    deleteUnusedHelper(observation, ledger) ??
+    (refused ? waitFor(refused) : startStandbyPreparation(observation, ledger));
   if (first) return first;
   const blocker = clusterAvailable(observation);
   const context = jobContext(observation, ledger);

@@ -55,7 +55,7 @@ function stopOwnJob(context: JobContext): JobStep | undefined {
   // A loss does not hold up the deletion. The next JetJob reports it.
   if (found) return found.kind === "effect" ? found : undefined;
   // The cluster's planner would resume such a job once the JetJob is gone.
-  if (active && cluster.heldJobs.includes(active.id)) return heldByCluster(context);
+  if (active && cluster.clusterResumedJobs.includes(active.id)) return heldByCluster(context);
   return (rollout && interruptRollout({ ...context, rollout })) ?? suspendOrResume(context);
 }
 

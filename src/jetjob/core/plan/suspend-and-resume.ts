@@ -124,7 +124,7 @@ function failureRemedy({ jetJob: { spec }, cluster }: JobContext, error: string)
 /** All members are connected at this point. They must also have been so for a while, as for any other job. */
 function awaitSettledCluster(context: JobContext, job: EngineJob): JobStep | undefined {
   const { cluster, engine, now } = context;
-  if (cluster.heldJobs.includes(job.id)) return heldByCluster(context);
+  if (cluster.clusterResumedJobs.includes(job.id)) return heldByCluster(context);
   if (now - engine.stableSince >= cluster.settleMillis) return undefined;
   return inProgress(
     "ViewSettling",

@@ -18,7 +18,7 @@ test("reports readiness only after it is marked ready, and serves the progress",
   expect((await get("/other")).status).toBe(404);
 });
 
-test("lets a held restore begin only at a POST for its own archive and members", async () => {
+test("lets a standby restore begin only at a POST for its own archive and members", async () => {
   await using health = await serveHealth(0);
   const send = async (method: string, hosts: string[]) =>
     (await fetch(`http://127.0.0.1:${health.port}${beginRequestPath("0a", hosts)}`, { method })).status;

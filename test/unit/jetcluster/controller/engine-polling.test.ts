@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { BlockReason } from "../../../../src/api/reasons/cluster-block-reasons.ts";
 import {
   type EnginePollingState,
-  pollDelayForHeldCommand,
+  pollDelayForDelayedCommand,
   pollDelayForResumedJobs,
   pollDelayForWait,
   recordEffect,
@@ -84,9 +84,9 @@ describe("an engine command", () => {
   test("is not repeated while its result may be invisible", () => {
     const state = {};
     recordEffect(state, suspend, now);
-    const delays = [10, 400, 1_400, 1_500].map((after) => pollDelayForHeldCommand(state, suspend, now + after));
+    const delays = [10, 400, 1_400, 1_500].map((after) => pollDelayForDelayedCommand(state, suspend, now + after));
     expect(delays).toEqual([50, 400, 100, undefined]);
-    expect(pollDelayForHeldCommand(state, { ...suspend, job: "b" }, now)).toBeUndefined();
+    expect(pollDelayForDelayedCommand(state, { ...suspend, job: "b" }, now)).toBeUndefined();
   });
 
   test("is not followed by quick polls if it had to be repeated", () => {
@@ -100,7 +100,7 @@ describe("an engine command", () => {
   test("does not resume a job right after another, so that their snapshots stay apart", () => {
     const state = {};
     recordEffect(state, { kind: "ResumeJob", job: "a" }, now);
-    expect(pollDelayForHeldCommand(state, { kind: "ResumeJob", job: "b" }, now + 10)).toBe(50);
+    expect(pollDelayForDelayedCommand(state, { kind: "ResumeJob", job: "b" }, now + 10)).toBe(50);
     expect(recordEffect(state, { kind: "ResumeJob", job: "b" }, now + 1_500)).toBe(10);
   });
 });

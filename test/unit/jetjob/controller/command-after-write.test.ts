@@ -21,7 +21,7 @@ test("the submission follows the record of the old job's end, and builds on that
 test.each<[string, JobObservation, number]>([
   ["the observation is old", copied, 251],
   ["the copy was not listed yet", edit(copied, { engine: { snapshots: [] } }), 0],
-  ["the old job still holds the name", edit(ended, { engine: { isNameHeld: true } }), 0],
+  ["the old job still holds the name", edit(ended, { engine: { isNameTaken: true } }), 0],
   ["the step was a command", canceling, 0],
   ["the write began the rollout", edited, 0],
   ["the write recorded the new job", submitted, 0],

@@ -58,7 +58,13 @@ export const created: JobObservation = {
   ledger: { kind: "absent" },
   cluster: {
     ...{ ledgerEpoch: 1, version: "5.7.0", clusterName: "orders", size: 3, members: [], clusterId: "c1" },
-    ...{ unavailable: undefined, pendingVersion: undefined, lock: undefined, heldJobs: [], awaitingResubmission: [] },
+    ...{
+      unavailable: undefined,
+      pendingVersion: undefined,
+      lock: undefined,
+      clusterResumedJobs: [],
+      awaitingResubmission: [],
+    },
     ...{ allowsJetJobs: true, settleMillis: 30_000, hasOperatorImage: true, olderJetJobs: 0, doubtfulSnapshots: {} },
   },
   engine: {

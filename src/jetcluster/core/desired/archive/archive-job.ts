@@ -10,7 +10,7 @@ import type { SourceCluster } from "../../../../api/jetcluster/migration.ts";
 import { storageOf } from "../../../../api/jetcluster/spec/object-storage.ts";
 import type { DeclaredNames } from "../../../../hazelcast/data-structure-config.ts";
 import type { ArchiveJobKind } from "../../model/archive/archive-pvc-and-job-types.ts";
-import { archiveRunId, heldSuffix } from "../../model/archive/build-archive-record.ts";
+import { archiveRunId, standbySuffix } from "../../model/archive/build-archive-record.ts";
 import type { RestoreRequest } from "../../model/archive/restore-request-annotation.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
 import { childMetadata } from "../labels-annotations-and-owner.ts";
@@ -68,7 +68,7 @@ export interface ArchiveTask {
   /** For a save with a deadline: the time after which event journals are left out. */
   readonly journalsUntil?: string;
   /** For a restore: the pod starts before the members have joined, and waits for the effect `BeginRestore`. */
-  readonly isHeld?: true;
+  readonly isStandby?: true;
   /** For a restore: skip the data structures that the members reject. */
   readonly skipsUnrestorable?: true;
   /**
@@ -108,7 +108,7 @@ export function archiveJob(context: DesiredContext, task: ArchiveTask): V1Job {
       // Include the user's labels, because a Job queueing system selects its Jobs by label.
       labels: { ...podAdmission(cluster.spec).labels, ...metadata.labels },
       annotations: {
-        [annotation.archiveRun]: archiveRunId(task.kind, task.nonce) + (task.isHeld ? heldSuffix : ""),
+        [annotation.archiveRun]: archiveRunId(task.kind, task.nonce) + (task.isStandby ? standbySuffix : ""),
         [annotation.admissionHash]: podAdmissionHash(cluster.spec),
       },
     },
@@ -217,7 +217,7 @@ function taskArguments(context: DesiredContext, task: ArchiveTask): string[] {
       ...quorumArguments,
       ...(task.kind === "restore" && task.size > task.members.length ? [`--size=${task.size}`] : []),
       ...skipArguments,
-      ...(task.isHeld ? ["--begin=OnRequest"] : []),
+      ...(task.isStandby ? ["--begin=OnRequest"] : []),
       ...(task.asSnapshots ? ["--jobs=AsSnapshots"] : []),
     ];
   }

@@ -62,7 +62,7 @@ export interface ArchiveJobFacts {
    */
   readonly run: string | undefined;
   /** True for a restore that waits for the effect `BeginRestore`, until this process has executed that effect. */
-  readonly isHeld?: boolean;
+  readonly isStandby?: boolean;
   /** The `podAdmissionHash` that it was created with. Jobs of earlier operator versions have none. */
   readonly admissionHash?: string | undefined;
   /** Ready means that the Job has mounted the volume, found enough free space and connected to the members. */

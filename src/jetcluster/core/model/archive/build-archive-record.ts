@@ -85,10 +85,10 @@ export function toArchiveRecord(
 }
 
 /**
- * Follows the run ID in the annotation of a held restore. An earlier operator release would never let that restore
+ * Follows the run ID in the annotation of a standby restore. An earlier operator release would never let that restore
  * begin. Because of the suffix, it takes the Job for that of another attempt and replaces it.
  */
-export const heldSuffix = "/held";
+export const standbySuffix = "/held";
 
 /**
  * The ledger no longer knows the jobs of an older backup or archive, nor the serialization settings that it was saved

@@ -4,7 +4,7 @@ import type { ArchiveTask } from "../../desired/archive/archive-job.ts";
 import type { StopOperation } from "../../ledger/operation.ts";
 import type { ClusterContext } from "../cluster-context.ts";
 import type { ArchiveJobFacts } from "./archive-pvc-and-job-types.ts";
-import { archiveRunId, heldSuffix } from "./build-archive-record.ts";
+import { archiveRunId, standbySuffix } from "./build-archive-record.ts";
 
 /** One attempt to save or restore, as defined by the operation that it belongs to. */
 export type ArchiveAttempt = Omit<ArchiveTask, "members" | "clusterName" | "mapStores">;
@@ -15,7 +15,9 @@ export function findArchiveJob(
   { kind, nonce }: Pick<ArchiveAttempt, "kind" | "nonce">,
 ): ArchiveJobFacts | undefined {
   const { work } = archive ?? {};
-  return work && !work.deleting && work.run?.replace(heldSuffix, "") === archiveRunId(kind, nonce) ? work : undefined;
+  return work && !work.deleting && work.run?.replace(standbySuffix, "") === archiveRunId(kind, nonce)
+    ? work
+    : undefined;
 }
 
 /** Whether a Job that verifies a copy for the restore after a loss is running or has finished. */

@@ -40,28 +40,28 @@ const minLightJobMillis = 60_000;
 
 /** Lists what a stop would lose, except for jobs and event journals, which are known without an extra query. */
 export function unsavedStructures(
-  held: ClusterContents,
+  contents: ClusterContents,
   spec: JetClusterSpec,
   { config, line }: RunningSetup = {},
 ): UnsavedItem[] {
   const found: UnsavedItem[] = [
-    ...mapsWithStore(held.maps, spec).map(({ name, entries }) => ({
+    ...mapsWithStore(contents.maps, spec).map(({ name, entries }) => ({
       kind: "map",
       name,
       amount: roundToTwoDigits(entries),
     })),
-    ...held.objects.flatMap(({ service, name, amount }) => {
+    ...contents.objects.flatMap(({ service, name, amount }) => {
       const structure = structures[service];
       if (!structure || amount === 0) return [];
-      if (structure.archived && !hasMapStore(held.stores[structure.kind] ?? {}, name)) return [];
+      if (structure.archived && !hasMapStore(contents.stores[structure.kind] ?? {}, name)) return [];
       return [{ kind: structure.kind, name, ...(amount !== undefined && { amount: roundToTwoDigits(amount) }) }];
     }),
-    ...held.lightJobs
+    ...contents.lightJobs
       .filter(({ runsMillis }) => runsMillis >= minLightJobMillis)
       .map(({ name }) => ({ kind: "light job", name })),
-    ...(config ? unsavedConfigs(held, config) : []),
-    ...(config?.loadsClientClasses ? structuresNeedingClasses(held, spec) : []),
-    ...(line === "jet" ? addedIndexes(held) : []),
+    ...(config ? unsavedConfigs(contents, config) : []),
+    ...(config?.loadsClientClasses ? structuresNeedingClasses(contents, spec) : []),
+    ...(line === "jet" ? addedIndexes(contents) : []),
   ];
   return found.sort(byKindAndName);
 }
@@ -81,9 +81,9 @@ function unsavedConfigs({ configs }: ClusterContents, { declared }: ConfigFacts)
 }
 
 /** Members deserialize the values of these data structures when they are written, so a restore needs their classes. */
-function structuresNeedingClasses(held: ClusterContents, { losslessRestart }: JetClusterSpec): UnsavedItem[] {
-  const configOf = createConfigLookup(held.configs);
-  const indexed = new Set(held.maps.flatMap(({ name, indexes }) => (indexes ? [name] : [])));
+function structuresNeedingClasses(contents: ClusterContents, { losslessRestart }: JetClusterSpec): UnsavedItem[] {
+  const configOf = createConfigLookup(contents.configs);
+  const indexed = new Set(contents.maps.flatMap(({ name, indexes }) => (indexes ? [name] : [])));
   const deserializes = ({ kind, name }: UnsavedItem) => {
     const { settings = {}, indexes = [] } = configOf(configSectionForKind(kind), name) ?? {};
     if (kind === "map" && matchesAnyPattern(losslessRestart.archive.maps.exclude, name)) return false;
@@ -91,7 +91,7 @@ function structuresNeedingClasses(held: ClusterContents, { losslessRestart }: Je
     const isObject = settings["in-memory-format"] === "OBJECT" || settings["binary"] === "false";
     return isObject || settings["priority-comparator-class-name"] !== undefined;
   };
-  return nonEmptyStructures(held)
+  return nonEmptyStructures(contents)
     .filter((structure) => !isInternal(structure.name) && deserializes(structure))
     .map(({ kind, name }) => ({ kind: "uploaded classes", name: kind === "map" ? name : `${kind}/${name}` }));
 }

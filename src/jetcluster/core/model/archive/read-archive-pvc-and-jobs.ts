@@ -8,7 +8,7 @@ import {
 } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { isNodeLost, readClaimRecord } from "../pods/kubernetes-objects-to-facts.ts";
 import type { ArchiveFacts, ArchiveJobFacts } from "./archive-pvc-and-job-types.ts";
-import { heldSuffix, readNoBackup } from "./build-archive-record.ts";
+import { readNoBackup, standbySuffix } from "./build-archive-record.ts";
 import { readArchiveResult } from "./parse-archive-job-result.ts";
 import { readRefusal } from "./read-refusal.ts";
 
@@ -53,7 +53,7 @@ export function archiveJobFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveJobF
     name: job.metadata?.name ?? "",
     uid: job.metadata?.uid ?? "",
     run,
-    ...(run?.endsWith(heldSuffix) && { isHeld: true }),
+    ...(run?.endsWith(standbySuffix) && { isStandby: true }),
     admissionHash: job.metadata?.annotations?.[annotation.admissionHash],
     // The pod may have disappeared with its node before the operator read its termination message.
     phase: !pod && isComplete(job) ? "Succeeded" : archiveJobPhase(pod, failed !== undefined),

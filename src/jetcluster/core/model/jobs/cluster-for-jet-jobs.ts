@@ -71,7 +71,7 @@ export interface ClusterForJobs extends RestoreForJobs {
    * The IDs of the jobs that a JetJob must not resume. The cluster's planner resumes them itself, or they wait for the
    * user because `jobs.resume` is Manual or a majority of their former cluster size is missing.
    */
-  readonly heldJobs: readonly string[];
+  readonly clusterResumedJobs: readonly string[];
   /** Set while no job may start after a restore. The command ends that. */
   readonly hold?: { readonly command: string };
   /** The jobs that were not carried over to another minor version. Their state is in a snapshot of the same name. */
@@ -128,7 +128,7 @@ export function describeClusterForJobs(cluster: JetCluster, statefulSet: V1State
     ...(ledger?.jobsOnHold && {
       hold: { command: acceptValueCommand(cluster.metadata, acceptanceValue(cluster, ledger.accepted, "resume-jobs")) },
     }),
-    heldJobs: ledger ? heldJobs(cluster, ledger) : [],
+    clusterResumedJobs: ledger ? clusterResumedJobs(cluster, ledger) : [],
     awaitingResubmission: (ledger?.toSubmit ?? []).map((name) => ({
       name,
       hasState: !ledger?.withoutState?.includes(name),
@@ -187,7 +187,7 @@ export function describeUnresolvedLoss(ledger: Ledger): string | undefined {
  * The cluster's planner resumes a JetJob's waiting job even if the cause of the suspension is unknown, once the member
  * list has settled. The exception is the job of the lock's holder, which may have been suspended for a copy.
  */
-function heldJobs({ spec }: JetCluster, ledger: Ledger): string[] {
+function clusterResumedJobs({ spec }: JetCluster, ledger: Ledger): string[] {
   const { jobs, jobLock, quorumBase, formedSize, members = [] } = ledger;
   const present = workingSize({ size: formedSize, members }) ?? 0;
   const waiting = (jobs?.waiting ?? []).filter(

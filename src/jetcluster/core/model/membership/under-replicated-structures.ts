@@ -10,9 +10,9 @@ const partitionedKinds = Object.values(structures).flatMap(({ kind, archived }) 
 );
 
 /** `spec.backupCount` applies only to job state. Each data structure has the count of its own configuration. */
-export function underReplicatedStructures(held: ClusterContents, backupCount: number): UnderReplicatedStructure[] {
-  const configOf = createConfigLookup(held.configs);
-  return nonEmptyStructures(held)
+export function underReplicatedStructures(contents: ClusterContents, backupCount: number): UnderReplicatedStructure[] {
+  const configOf = createConfigLookup(contents.configs);
+  return nonEmptyStructures(contents)
     .filter(({ kind, name }) => (partitionedKinds.includes(kind) || kind === "cache") && !isInternal(name))
     .flatMap(({ kind, name }) => {
       // The ringbuffer of a reliable topic uses the configuration with the topic's name.

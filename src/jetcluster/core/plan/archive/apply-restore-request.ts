@@ -84,10 +84,10 @@ export function checkRequestedBackup(context: LedgerContext): Step | undefined {
 /** Records a cancellation for as long as its `spec.suspend` lasts, so that it holds back that stop and no later one. */
 export function trackCanceledRestore(context: LedgerContext): Step | undefined {
   const { cluster, ledger } = context;
-  const isHeld = !ledger.stopped && isStopForCanceledRestore(context);
+  const isBlocked = !ledger.stopped && isStopForCanceledRestore(context);
   const value = cluster.metadata.annotations?.[annotation.restore];
   const { canceledRestore, ...next } = withNextEpoch(ledger);
-  if (isHeld && value !== canceledRestore)
+  if (isBlocked && value !== canceledRestore)
     return planEffect(
       context,
       { kind: "WriteLedger", ledger: { ...next, canceledRestore: value } },

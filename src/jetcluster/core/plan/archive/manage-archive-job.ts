@@ -41,7 +41,7 @@ export function startArchiveJob(context: ClusterContext, work: ArchiveAttempt, m
   if (backupDeletion) return backupDeletion;
   const existing = context.archive?.work;
   if (!existing) {
-    const members = work.isHeld ? context.pods.flatMap(({ address }) => address ?? []).sort() : memberHosts(context);
+    const members = work.isStandby ? context.pods.flatMap(({ address }) => address ?? []).sort() : memberHosts(context);
     const declared = context.config?.running?.declared;
     const running = {
       clusterName: runningClusterName(context),

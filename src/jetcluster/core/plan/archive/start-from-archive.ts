@@ -91,13 +91,13 @@ const restoreTask = (
  * Starts the restore pod while the members are joining, so that it mounts the volume and verifies the archive
  * meanwhile. Every member's pod must have its address, so the restore pod cannot take the room that a member needs.
  */
-export function startHeldRestore(context: LedgerContext, operation: StartOperation): Step | undefined {
+export function startStandbyRestore(context: LedgerContext, operation: StartOperation): Step | undefined {
   const { archive } = context.ledger;
   if (!archive || operation.archive === undefined || operation.step !== "Joining" || context.archive?.work)
     return undefined;
   const placed = context.pods.filter(({ address, terminating }) => address !== undefined && !terminating);
   if (placed.length !== operation.to) return undefined;
-  const task = { ...restoreTask(archive, operation), isHeld: true } as const;
+  const task = { ...restoreTask(archive, operation), isStandby: true } as const;
   return startArchiveJob(context, task, "starting the restore pod, which verifies the archive while the members join");
 }
 
@@ -198,14 +198,14 @@ function runRestoreJob(context: LedgerContext, operation: StartOperation, archiv
   const missing = work?.address === undefined && work?.phase !== "Succeeded" && archiveVolumeExists(context);
   if (missing) return waitOrBlocked(missing);
   if (!work) return startArchiveJob(context, task, "starting the Job that restores the archive");
-  if (work.isHeld && work.phase === "Ready") {
+  if (work.isStandby && work.phase === "Ready") {
     const request = { name: work.name, uid: work.uid, nonce: archive.nonce, members: memberHosts(context) };
     return planEffect(context, { kind: "BeginRestore", ...request }, "asking the restore pod to begin");
   }
   if (work.phase === "Failed") {
     if (work.refusal === "DataNotRestorable") return handleRejectedData(context, { operation, work });
     // A held pod may only have waited too long for the members.
-    if (work.isHeld || mayRetry(context, work))
+    if (work.isStandby || mayRetry(context, work))
       return deleteArchiveJob(context, "retrying the restore") ?? waitFor(archiveJobNotReady(context));
     return waitOrBlocked(restoreFailed(work.problem, archive));
   }

@@ -29,7 +29,7 @@ export function resumeJobsOnHold(context: LedgerContext): Step | undefined {
 }
 
 /** A JetJob resumes its own job. If it is deleted with `Retain` during the hold, nothing may resume that job. */
-export function leaveHeldJobsToJetJobs(context: LedgerContext): Step | undefined {
+export function leaveJobsOnHoldToJetJobs(context: LedgerContext): Step | undefined {
   const { jobsOnHold: listed = [] } = context.ledger;
   const jobsOnHold = listed.filter((id) => !managingJetJob(context, id));
   if (jobsOnHold.length === listed.length) return undefined;

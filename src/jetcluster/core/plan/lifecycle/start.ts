@@ -16,7 +16,7 @@ import { isOtherMinorVersion, minorVersion } from "../../model/spec/compare-mino
 import { targetReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { isStopRequested, podSpecChanged } from "../../model/spec/stop-or-restart-needed.ts";
 import { sizeBeforeScaleUp } from "../archive/defer-scale-up.ts";
-import { continueRestore, startFromArchive, startHeldRestore } from "../archive/start-from-archive.ts";
+import { continueRestore, startFromArchive, startStandbyRestore } from "../archive/start-from-archive.ts";
 import { whyCopyDoesNotFit } from "../checks/archive/copy-fits-cluster.ts";
 import { orRestorableMajority } from "../checks/archive/restore-into-majority.ts";
 import { healthy, membershipCompleteGates } from "../checks/cluster-health.ts";
@@ -112,7 +112,7 @@ export function continueStart(context: LedgerContext, operation: StartOperation)
 
 function awaitMembers(context: LedgerContext, operation: StartOperation, incomplete: Blocker): Step {
   const step = waitOrBlocked(incomplete);
-  return step.kind === "wait" && !hasFailingPod(context) ? (startHeldRestore(context, operation) ?? step) : step;
+  return step.kind === "wait" && !hasFailingPod(context) ? (startStandbyRestore(context, operation) ?? step) : step;
 }
 
 function activate(context: LedgerContext, { step, askedPassive, to: size }: StartOperation): Step {

@@ -67,7 +67,7 @@ export type Effect =
    * has reported it in its termination message.
    */
   | { readonly kind: "DeleteArchiveJob"; readonly name: string; readonly uid: string }
-  /** Asks the pod of a held restore to begin. If it does not confirm, its Job is deleted, and an ordinary one follows. */
+  /** Asks the pod of a standby restore to begin. If it does not confirm, its Job is deleted, and an ordinary one follows. */
   | {
       readonly kind: "BeginRestore";
       readonly name: string;

@@ -25,9 +25,9 @@ import {
 } from "../step/step.ts";
 import { awaitLateSnapshot, endHangingJob, isHanging } from "../stop-job.ts";
 import { dropOutdatedRollout } from "./begin.ts";
-import { beginHeldPreparation } from "./held-preparation.ts";
 import { acquireLock, releaseLock } from "./lock.ts";
 import { pinnedJarRemedy, pinnedProgram, unpinRevertedRollback, warnOfOverwrittenJar } from "./pinned-jar.ts";
+import { beginStandbyPreparation } from "./standby-preparation.ts";
 import { atStep, helperDeadlineMillis, newFailure, nextAttempt, retryTime, rollBackIfIdle } from "./transitions.ts";
 
 export function prepare(context: RolloutContext): JobStep {
@@ -72,7 +72,7 @@ function runPreparation(context: RolloutContext): JobStep {
     if (isPrivateJar(task.program.jar) && !context.cluster.hasOperatorImage)
       return awaitOperatorImage("the container that downloads the JAR");
     return (
-      beginHeldPreparation(context, task) ??
+      beginStandbyPreparation(context, task) ??
       act({ kind: "CreateHelper", task }, `starting the pod that prepares revision ${revision.number}`)
     );
   }
@@ -218,7 +218,7 @@ function oldJobCanBeCopied(context: RolloutContext, job: EngineJob): JobStep | u
   if (isHanging(job)) return endHangingJob(context, job, "Suspending");
   if (!needsCopy(context, job)) return undefined;
   if (!context.cluster.hasOperatorImage) return awaitOperatorImage("the pod that copies the snapshot");
-  if (context.cluster.heldJobs.includes(job.id)) return heldByCluster(context);
+  if (context.cluster.clusterResumedJobs.includes(job.id)) return heldByCluster(context);
   if (job.status !== "RUNNING" && job.status !== "SUSPENDED") return awaitTransition(job, "JobNotRunning");
   // Two pods must never write to the same exported snapshot.
   const earlier = context.helpers.find(({ task }) => task === "copy");

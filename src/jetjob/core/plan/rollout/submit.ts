@@ -34,7 +34,7 @@ export function submit(context: RolloutContext): JobStep {
   const waiting = acquireLock(context);
   if (waiting) return waiting;
   // A rejected submission would use up the preparation.
-  if (engine.isNameHeld) {
+  if (engine.isNameTaken) {
     return inProgress("Canceling", "the old job has ended and still holds its name", "the release of the job's name");
   }
   const { start, revision } = rollout;

@@ -25,7 +25,7 @@ export function verify(context: RolloutContext, job: EngineJob): JobStep {
     return record(context, change, `revision ${rollout.revision.number} ${verb} as job ${job.id}`, normal(reason));
   }
   // A loss of members says nothing about the revision.
-  if (context.cluster.heldJobs.includes(job.id)) return heldByCluster(context);
+  if (context.cluster.clusterResumedJobs.includes(job.id)) return heldByCluster(context);
   const interruption = interruptVerification(context, job);
   if (interruption) return interruption;
   const deadline = jetJob.spec.upgrade.progressDeadlineSeconds;
@@ -52,7 +52,7 @@ function giveUp(context: RolloutContext, cause: string): JobStep {
 export function interruptVerification(context: RolloutContext, job: EngineJob): JobStep | undefined {
   const { jetJob, cluster, rollout } = context;
   if (!jetJob.spec.suspend || !job.details || hasSnapshotOfWork(context, job)) return undefined;
-  if (job.status === "SUSPENDED" && !cluster.hold && !cluster.heldJobs.includes(job.id))
+  if (job.status === "SUSPENDED" && !cluster.hold && !cluster.clusterResumedJobs.includes(job.id))
     return giveUp(context, job.error ?? `the job was suspended before it completed ${proofOfStability(job)}`);
   if (job.status !== "RUNNING" || rollout.kind === "Rollback" || !cluster.crashedMembers?.length) return undefined;
   return suspendWithoutSnapshot(job);

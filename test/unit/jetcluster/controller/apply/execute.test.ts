@@ -192,8 +192,8 @@ test("resumes the other jobs of a batch only after the first", async () => {
 });
 
 test.each([
-  ["keeps the Job of a held restore whose pod confirms the request", true, []],
-  ["deletes the Job of a held restore whose pod does not confirm the request", false, ["orders-archive"]],
+  ["keeps the Job of a standby restore whose pod confirms the request", true, []],
+  ["deletes the Job of a standby restore whose pod does not confirm the request", false, ["orders-archive"]],
 ])("%s", async (_, confirms, expected) => {
   const deleted: string[] = [];
   const execution = {

@@ -87,7 +87,7 @@ describe("an observation before an effect", () => {
   test("finds out whether the ended job still holds the name", async () => {
     const answers = [known(true), known(false), unknown("NoAnswer", "timed out")];
     const results = await Promise.all(answers.map((answer) => read(submitting, "BeforeEffect", answer)));
-    expect(results.map(({ facts }) => facts.known && facts.isNameHeld)).toEqual([true, false, false]);
+    expect(results.map(({ facts }) => facts.known && facts.isNameTaken)).toEqual([true, false, false]);
   });
 
   test("does not ask about the name of a completed batch job, because the master logs that as an error", async () => {

@@ -197,7 +197,7 @@ describe("a failure of the new revision", () => {
     [
       "does not roll back for a loss of members",
       failing,
-      { cluster: { heldJobs: [ledgerOf(failing).job?.id ?? ""] } },
+      { cluster: { clusterResumedJobs: [ledgerOf(failing).job?.id ?? ""] } },
       ["wait HeldByCluster"],
     ],
     ["keeps the copy if the rollback fails", rollingBack, { helperFailure: "no image" }, ["wait PreparationFailed"]],
@@ -259,7 +259,7 @@ describe("a submission with an unknown outcome", () => {
   });
 
   test("is not sent while the old job still holds the name", () => {
-    expect(nextStep(edit(submitting, { engine: { isNameHeld: true } }))).toBe("wait Canceling");
+    expect(nextStep(edit(submitting, { engine: { isNameTaken: true } }))).toBe("wait Canceling");
   });
 
   test("is repeated at once, and not rolled back, if the name was taken", () => {

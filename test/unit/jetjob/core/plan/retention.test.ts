@@ -55,7 +55,7 @@ describe("a deletion with Retain", () => {
     ["does not touch another job of the name", { job: { id: "other", marker: undefined } }, "done"],
     [
       "waits while the cluster would resume the job",
-      { cluster: { heldJobs: [ledgerOf(stable).job!.id] } },
+      { cluster: { clusterResumedJobs: [ledgerOf(stable).job!.id] } },
       "wait HeldByCluster",
     ],
   ])("%s", (_, change, last) => {

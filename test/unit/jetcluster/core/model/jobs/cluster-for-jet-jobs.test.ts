@@ -24,7 +24,7 @@ test("describes the running members instead of the spec", () => {
     unavailable: undefined,
     pendingVersion: "5.8.0",
     lock,
-    heldJobs: [],
+    clusterResumedJobs: [],
     awaitingResubmission: [
       { name: "fraud", hasState: true },
       { name: "alerts", hasState: false },
@@ -60,19 +60,19 @@ test("reports Forming without a readable ledger", () => {
 
 test("holds the jobs that an operation has suspended", () => {
   const changing = { since: at, at, replicas: 3, to: 3, suspended: [{ id: "f1", refresh: false }] };
-  expect(described({ changing }).heldJobs).toEqual(["f1"]);
+  expect(described({ changing }).clusterResumedJobs).toEqual(["f1"]);
 });
 
 test("holds a waiting job, unless its JetJob has the lock and the job may be resumed", () => {
   const waiting = (size: number) => ({
     jobs: { waiting: [{ ...managedJob, by: "MemberLoss" as const, size, snapshots: [] }], vanished: [] },
   });
-  expect(described(waiting(3)).heldJobs).toEqual(["f1"]);
-  expect(described({ ...waiting(3), jobLock: lock }).heldJobs).toEqual([]);
-  expect(described({ ...waiting(7), jobLock: lock }).heldJobs).toEqual(["f1"]);
-  expect(described({ ...waiting(3), jobLock: lock }, { spec: { jobs: { resume: "Manual" } } }).heldJobs).toEqual([
-    "f1",
-  ]);
+  expect(described(waiting(3)).clusterResumedJobs).toEqual(["f1"]);
+  expect(described({ ...waiting(3), jobLock: lock }).clusterResumedJobs).toEqual([]);
+  expect(described({ ...waiting(7), jobLock: lock }).clusterResumedJobs).toEqual(["f1"]);
+  expect(
+    described({ ...waiting(3), jobLock: lock }, { spec: { jobs: { resume: "Manual" } } }).clusterResumedJobs,
+  ).toEqual(["f1"]);
 });
 
 const saved = { generation: 3, nonce: "n", digest: "d", at, version: "5.7.0", entries: 1, bytes: 1, jobs: [] };

@@ -476,29 +476,29 @@ const cases: Record<string, [string, Case, string][]> = {
     ],
     [
       "waits for all members",
-      starting(joining, { ...heldRestore(), member: { 2: "NoAnswer" } }),
+      starting(joining, { ...standbyRestore(), member: { 2: "NoAnswer" } }),
       "wait MembersUnknown",
     ],
     [
       "holds the restore if the cluster has jobs",
-      starting(joining, { ...heldRestore(), jobs: [{ id: "x" }] }),
+      starting(joining, { ...standbyRestore(), jobs: [{ id: "x" }] }),
       "blocked ForeignJobs",
     ],
     [
-      "records the members before a held restore begins",
-      starting(joining, heldRestore()),
+      "records the members before a standby restore begins",
+      starting(joining, standbyRestore()),
       "WriteLedger Start/Loading Q3",
     ],
     [
       "holds the restore until the archive is verified",
-      starting(loading, heldRestore({ phase: "Starting" })),
+      starting(loading, standbyRestore({ phase: "Starting" })),
       "wait ArchiveNotReady",
     ],
-    ["lets a held restore begin", starting(loading, heldRestore()), "BeginRestore"],
-    ["waits for a restore that has begun", starting(loading, heldRestore({ isHeld: false })), "wait Restoring"],
+    ["lets a standby restore begin", starting(loading, standbyRestore()), "BeginRestore"],
+    ["waits for a restore that has begun", starting(loading, standbyRestore({ isStandby: false })), "wait Restoring"],
     [
       "replaces a failed held pod at once",
-      starting(loading, heldRestore({ phase: "Failed", endedAt: now })),
+      starting(loading, standbyRestore({ phase: "Failed", endedAt: now })),
       "DeleteArchiveJob",
     ],
     ["is blocked if the cluster has jobs", starting(joining, { jobs: [{ id: "x" }] }), "blocked ForeignJobs"],
@@ -506,17 +506,20 @@ const cases: Record<string, [string, Case, string][]> = {
     ["does not wait for the probe of a joined member", starting(joining, unprobed()), "WriteLedger Start/Loading Q3"],
     [
       "waits for the probe if the engine does not report that it has joined",
-      starting(joining, { ...unprobed(), ...heldRestore(), member: { 2: { reportsJoined: undefined } } }),
+      starting(joining, { ...unprobed(), ...standbyRestore(), member: { 2: { reportsJoined: undefined } } }),
       "wait PodsNotReady",
     ],
     [
       "waits for a sidecar",
-      starting(joining, { ...heldRestore(), ...unprobed({ otherContainer: { name: "proxy", failure: undefined } }) }),
+      starting(joining, {
+        ...standbyRestore(),
+        ...unprobed({ otherContainer: { name: "proxy", failure: undefined } }),
+      }),
       "wait PodsNotReady",
     ],
     [
       "waits for a readiness gate",
-      starting(joining, { ...heldRestore(), ...unprobed({ readyButForSidecar: true }) }),
+      starting(joining, { ...standbyRestore(), ...unprobed({ readyButForSidecar: true }) }),
       "wait PodsNotReady",
     ],
     ["waits for a terminating pod", starting(joining, unprobed({ terminating: true })), "wait PodsNotReady"],
@@ -910,6 +913,6 @@ test("the size limit of the job list counts bytes, not characters", () => {
   expect(sizeCheck("作".repeat(80))).toBe("TooManyJobs");
 });
 
-function heldRestore(work: Partial<ArchiveJobFacts> = {}) {
-  return { archive: withArchiveJob({ run: `restore/${nonce}/held`, isHeld: true, ...work }, "restore") };
+function standbyRestore(work: Partial<ArchiveJobFacts> = {}) {
+  return { archive: withArchiveJob({ run: `restore/${nonce}/held`, isStandby: true, ...work }, "restore") };
 }

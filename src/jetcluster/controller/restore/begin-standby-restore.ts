@@ -5,7 +5,7 @@ import { podAddressPolicy } from "../../../engine/allowed-address-policy.ts";
 import { exchange, type HttpLimits } from "../../../engine/rest/send-one-http-request.ts";
 import type { ArchiveFacts } from "../../core/model/archive/archive-pvc-and-job-types.ts";
 
-export interface HeldRestoreState {
+export interface StandbyRestoreState {
   /** The UID of the last Job whose pod confirmed the request. A new process repeats the request, which is harmless. */
   begunRestore?: string;
 }
@@ -21,10 +21,10 @@ export async function postToArchivePod(host: string, path: string, signal: Abort
 }
 
 export function withBegunRestore(
-  { begunRestore }: HeldRestoreState,
+  { begunRestore }: StandbyRestoreState,
   archive: ArchiveFacts | undefined,
 ): ArchiveFacts | undefined {
   return archive?.work && archive.work.uid === begunRestore
-    ? { ...archive, work: { ...archive.work, isHeld: false } }
+    ? { ...archive, work: { ...archive.work, isStandby: false } }
     : archive;
 }

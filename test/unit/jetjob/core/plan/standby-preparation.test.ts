@@ -14,7 +14,7 @@ const newJar: Change = { spec: { jar: jar(2) } };
 test("starts one held pod with the job's own JAR during the restore", () => {
   const observation = edit(stable, engineUpgrade, restoring);
   expect(planJob(observation)).toMatchObject({
-    effect: { task: { isHeld: true, program: { jar: { sha256: "a".repeat(64) } } } },
+    effect: { task: { isStandby: true, program: { jar: { sha256: "a".repeat(64) } } } },
   });
   expect(run(observation).map(nextStep)).toEqual(["CreateHelper", "wait ClusterBusy"]);
 });

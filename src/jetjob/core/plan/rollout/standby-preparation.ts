@@ -1,6 +1,6 @@
 /**
  * During an engine upgrade, the preparation pod starts while the archive is being restored. It fetches the JAR and
- * starts its JVM, but is held before it runs the program, which may read the cluster's data. A pod that fails or does
+ * starts its JVM, but is standby before it runs the program, which may read the cluster's data. A pod that fails or does
  * not match the later rollout is ignored, and an ordinary one is started.
  */
 
@@ -20,7 +20,7 @@ const maxHoldMillis: Millis = 300_000;
 
 const inputsOf = ({ clusterId }: ClusterFacts, { program }: PrepareTask) => contentHash([clusterId, program]);
 
-export function startHeldPreparation({ jetJob, cluster }: JobObservation, ledger: JobLedger): JobStep | undefined {
+export function startStandbyPreparation({ jetJob, cluster }: JobObservation, ledger: JobLedger): JobStep | undefined {
   const { job, rollout, heldPreparation } = ledger;
   if (!cluster?.isCarryingOver || cluster.unavailable?.kind !== "Busy") return undefined;
   const { program, differs, isRejected } = requestedRevision(jetJob, ledger);
@@ -30,7 +30,7 @@ export function startHeldPreparation({ jetJob, cluster }: JobObservation, ledger
     task: "prepare",
     attempt,
     program: differs ? program : withJarOf(job.revision, program),
-    isHeld: true,
+    isStandby: true,
   } as const;
   const inputs = inputsOf(cluster, task);
   if (heldPreparation?.inputs === inputs) return undefined;
@@ -41,22 +41,32 @@ export function startHeldPreparation({ jetJob, cluster }: JobObservation, ledger
   );
 }
 
-export function isUsableHeldHelper(helper: HelperFacts, held: JobLedger["heldPreparation"], now: Millis): boolean {
+export function isUsableStandbyHelper(
+  helper: HelperFacts,
+  standby: JobLedger["heldPreparation"],
+  now: Millis,
+): boolean {
   const isIntact = !helper.deleting && helper.failure === undefined && now - helper.createdAt < maxHoldMillis;
-  return held !== undefined && helper.attempt === held.attempt && isIntact;
+  return standby !== undefined && helper.attempt === standby.attempt && isIntact;
 }
 
-/** Gives the task to the held pod, if that was started for the same program and cluster. */
-export function beginHeldPreparation(context: RolloutContext, task: PrepareTask): JobStep | undefined {
+/** Gives the task to the standby pod, if that was started for the same program and cluster. */
+export function beginStandbyPreparation(context: RolloutContext, task: PrepareTask): JobStep | undefined {
   const { ledger, cluster, helpers, rollout, now } = context;
-  const held = ledger.heldPreparation;
+  const standby = ledger.heldPreparation;
   if (
-    !held ||
-    held.inputs !== inputsOf(cluster, task) ||
-    !helpers.some((helper) => isUsableHeldHelper(helper, held, now))
+    !standby ||
+    standby.inputs !== inputsOf(cluster, task) ||
+    !helpers.some((helper) => isUsableStandbyHelper(helper, standby, now))
   )
     return undefined;
-  const next = nextLedger(ledger, { heldPreparation: undefined, rollout: { ...rollout, preparation: held.attempt } });
+  const next = nextLedger(ledger, {
+    heldPreparation: undefined,
+    rollout: { ...rollout, preparation: standby.attempt },
+  });
   const message = `asking the waiting pod to prepare revision ${rollout.revision.number}`;
-  return act({ kind: "BeginPreparation", attempt: held.attempt, uploadLimit: task.uploadLimit, ledger: next }, message);
+  return act(
+    { kind: "BeginPreparation", attempt: standby.attempt, uploadLimit: task.uploadLimit, ledger: next },
+    message,
+  );
 }
