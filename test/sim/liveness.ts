@@ -135,15 +135,19 @@ function membersCannotRejoin(world: World): boolean {
   return true;
 }
 
+function hasUnfinishedPods(world: World): boolean {
+  // Deleted pods that cannot be saved are held for a while, and then replaced.
+  if (world.pods.some(({ metadata }) => metadata.deletionTimestamp !== undefined)) return true;
+  // A failing backup is retried for minutes, and its result changes the status.
+  const backups = world.api.list(resources.jobs).filter(({ metadata }) => metadata.name.includes("-backup-"));
+  return backups.some((job) => !finishedConditionType(job));
+}
+
 function isSteadyState(world: World): boolean {
   if (isBlockedAndUnschedulable(world, isJustifiablyBlocked(world))) return true;
   if (waitsForLostVolume(world)) return true;
   if (isKeptInactiveByUser(world)) return isJustifiablyBlocked(world) || membersCannotRejoin(world);
-  // Deleted pods that cannot be saved are held for a while, and then replaced.
-  if (world.pods.some(({ metadata }) => metadata.deletionTimestamp !== undefined)) return false;
-  // A failing backup is retried for minutes, and its result changes the status.
-  const backups = world.api.list(resources.jobs).filter(({ metadata }) => metadata.name.includes("-backup-"));
-  if (backups.some((job) => !finishedConditionType(job))) return false;
+  if (hasUnfinishedPods(world)) return false;
   if (!world.cluster) return !world.statefulSet && world.pods.length === 0;
   if (world.lastStep?.kind !== "done" && !isJustifiablyBlocked(world)) return false;
   // The next maintenance window opens within minutes.

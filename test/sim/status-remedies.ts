@@ -33,10 +33,11 @@ export function followStatusRemedies(world: World): void {
  * Cancels any job that prevents a new archive and accepts the loss. This is used when there is no archive to restore.
  */
 function cancelJobAndAcceptLoss(world: World, job: string | undefined): void {
-  if (job === undefined) return acceptLoss().act(world);
-  world.note(`person cancels ${job}, as status says`);
-  world.counters.add("person: cancels a job that no archive can have");
-  for (const { jobs } of world.engine.subclusters) jobs.forget(job);
+  if (job !== undefined) {
+    world.note(`person cancels ${job}, as status says`);
+    world.counters.add("person: cancels a job that no archive can have");
+    for (const { jobs } of world.engine.subclusters) jobs.forget(job);
+  }
   acceptLoss().act(world);
 }
 
