@@ -80,6 +80,7 @@ public final class Shop {
         config.getNetworkConfig().getJoin().getAutoDetectionConfig().setEnabled(false);
         config.getNetworkConfig().getJoin().getTcpIpConfig().setEnabled(true).addMember(seed + ":5701");
         config.getMapConfig("stored").setMapStoreConfig(new MapStoreConfig().setEnabled(true).setImplementation(new Loader()));
+        config.getMapConfig("stored").getEventJournalConfig().setEnabled(true);
         config.getMapConfig("days").getEventJournalConfig().setEnabled(true);
         if (Boolean.getBoolean("jet")) {
             config.getJetConfig().setEnabled(true).setResourceUploadEnabled(true);

@@ -43,7 +43,7 @@ async function duringRestore(
   options: Partial<WorldOptions> = {},
   source: "volume" | "bucket" = "volume",
 ): Promise<World> {
-  const spec = { backup: { schedule: "* * * * *", to: { s3: { bucket: "backups" } } } };
+  const spec = { backup: { schedule: "* * * * *", keep: 2, to: { s3: { bucket: "backups" } } } };
   const world = new World({ seed: firstSeed, spec, faults: noFaults, invariants, ...options });
   world.startOperator();
   await until(world, isSteady);
@@ -89,6 +89,41 @@ test("scheduled backups pause until the restore has ended", async () => {
   const world = await duringRestore();
   await until(world, backupActions.copying);
   expect(world.archivePods.programs.map(({ task }) => task.kind)).toEqual(["backup"]);
+});
+
+test.each(["runs", "is down"])(
+  "a backup during the restore is not recorded while the operator %s",
+  async (operator) => {
+    const world = await duringRestore();
+    const { nonce } = world.ledger!.archive!;
+    if (operator === "is down") world.operators.at(-1)?.kill();
+    backupActions.startBackup().act(world);
+    await world.timeline.advance(60_000);
+    if (operator === "is down") world.startOperator();
+    await until(world, hasEnded);
+    expect(world.ledger?.archive?.nonce).toBe(nonce);
+  },
+);
+
+test("an interrupted restore is reported and keeps its backup, while backups continue", async () => {
+  const world = await duringRestore();
+  const { nonce, generation } = world.ledger!.archive!;
+  const isRetained = () => world.bucket.backups.some((each) => each.nonce === nonce);
+  const backedUp = () => world.cluster?.status?.conditions?.find(({ type }) => type === "BackedUp");
+  deletePods(world, world.pods.slice(-1));
+  await until(world, ({ ledger }) => ledger!.archive!.generation > generation + 3);
+  expect([outcome(world), isRetained(), backedUp()?.reason]).toEqual(["Failed", true, "RestoreFailed"]);
+  world.api.delete("person", resources.jobs, names.partialRestoreJob);
+  await until(world, () => !isRetained() && backedUp()?.status === "True");
+});
+
+test("a restore whose pod cannot start pauses backups only for a while", async () => {
+  const world = await duringRestore({}, "bucket");
+  await until(
+    world,
+    ({ api }) => (api.get(resources.cronJobs, names.backupCronJob) as unknown as V1CronJob).spec?.suspend === false,
+  );
+  expect(outcome(world)).toBeUndefined();
 });
 
 test("a restore whose pod cannot start does not hold up a stop", async () => {

@@ -14,3 +14,6 @@ export type PartialRestoreResult = z.output<typeof partialRestoreResult>;
 
 /** Only this exit code promises that a failed restore has written nothing. */
 export const unchangedExitCode = 3;
+
+/** The `archiveRun` annotation of a Job that repeats an interrupted restore. Its map stays incomplete unless it succeeds. */
+export const repairRun = "repair";

@@ -24,7 +24,7 @@ export const eventReasons = {
   BackupCompleted: { meaning: "An archive or a scheduled backup was written and verified." },
   BackupFailed: {
     meaning:
-      "Warning: the save of a stop failed, a backup that did not start gave way to a JetJob, or a restore skips a newer copy.",
+      "Warning: the save of a stop failed, a backup gave way to a JetJob or to the restore of one map or job, or a restore skips a newer copy.",
     advice: "For a stop, see `SaveFailed` above.",
   },
   RestoreStarted: {

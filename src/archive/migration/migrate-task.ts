@@ -51,7 +51,7 @@ export async function runMigrateTask(task: MigrateTask, context: MigrateContext)
     );
     const copied = { maps: cluster.maps, source, manifest, jobs: activity.jobs };
     const omitted = [...manifest.notArchived, ...(await findOmissions(copied, declared))];
-    findings = { ...activity, omitted, warnings: await findWarnings(copied) };
+    findings = { ...activity, omitted, warnings: await findWarnings(copied, request.choice.include) };
     return { ...manifest, notArchived: omitted };
   };
   const members = { members: access.members, size: access.members.length, mapStores: findMapStores(source) };

@@ -17,6 +17,13 @@ export interface CopiedJournals {
   readonly leftOut: readonly OmittedItem[];
 }
 
+interface JournalOptions {
+  readonly copier: Copier;
+  readonly limitMillis?: ((since: number) => number) | undefined;
+  /** The copy must leave no trace in such a cluster. */
+  readonly isUnmanaged?: true | undefined;
+}
+
 class OutOfTimeError extends Error {}
 
 /**
@@ -27,10 +34,7 @@ class OutOfTimeError extends Error {}
 export async function copyJournals(
   maps: ClusterMaps,
   contents: Pick<Contents, "maps" | "leftOut">,
-  {
-    copier,
-    limitMillis = () => Number.POSITIVE_INFINITY,
-  }: { copier: Copier; limitMillis?: ((since: number) => number) | undefined },
+  { copier, limitMillis = () => Number.POSITIVE_INFINITY, isUnmanaged }: JournalOptions,
 ): Promise<CopiedJournals> {
   const since = Date.now();
   const deadline = () => since + limitMillis(since);
@@ -40,6 +44,10 @@ export async function copyJournals(
   const archived: ArchivedMap[] = [];
   const leftOut: OmittedItem[] = [];
   for (const name of await mayHaveJournal(maps, names)) {
+    if (isUnmanaged && withStore.some((map) => map.name === name)) {
+      leftOut.push({ kind: journalKind, name, reason: "reading it would start the MapLoader of its map" });
+      continue;
+    }
     try {
       archived.push(await copier.batches(archivedJournal(name), readUntil(maps, name, deadline)));
     } catch (error) {

@@ -103,7 +103,8 @@ async function copyAll(
   const others = await copyDataAndResults(maps, jobs.copied, { copier, choice, signal, ...throttle });
   const records = await copyRecords(maps, jobs, { copier, ended: others.ended });
   // Journals follow their maps, so that a restored job gets the event of every restored entry.
-  const journals = await copyJournals(maps, others, { copier, limitMillis: request.journalMillis });
+  const { isUnmanaged } = request.cluster;
+  const journals = await copyJournals(maps, others, { copier, limitMillis: request.journalMillis, isUnmanaged });
   meter.end();
   const snapshots = jobs.copied.flatMap(({ snapshot }) => snapshot ?? []);
   const mapsOfEndedJobs = jobMapNames(jobs.copied.filter((job) => !records.jobs.includes(job)));

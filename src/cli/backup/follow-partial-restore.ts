@@ -8,6 +8,7 @@ import {
   partialRestoreResult,
   unchangedExitCode,
 } from "../../api/jetcluster/partial-restore-reports.ts";
+import { hasLostPod, partialRestoreFacts } from "../../jetcluster/core/model/archive/partial-restore.ts";
 import { archiveJobFacts } from "../../jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
 import type { Session } from "../api-server-session.ts";
 import {
@@ -25,8 +26,16 @@ type Outcome =
   | ({ readonly kind: "Restored" } & PartialRestoreResult)
   | { readonly kind: "Unchanged" | "Interrupted"; readonly cause: string };
 
-/** Deletes the Job when it has an outcome, which frees its name for the next restore. */
-export async function followRestore(session: Session, ref: JobRef, show: ShowProgress): Promise<Outcome> {
+/**
+ * Deletes the Job when it has an outcome, which frees its name for the next restore. A Job that has left its map
+ * incomplete is kept, so that the operator reports it and retains its backup.
+ */
+export async function followRestore(
+  session: Session,
+  ref: JobRef,
+  show: ShowProgress,
+): Promise<Outcome & { readonly isKept: boolean }> {
+  let isKept = false;
   const outcome = await poll<Outcome>(session, async (waitedMillis) => {
     const found = await readJob(session, ref);
     if (found?.job.metadata?.uid !== ref.uid)
@@ -34,6 +43,7 @@ export async function followRestore(session: Session, ref: JobRef, show: ShowPro
         kind: "Interrupted",
         cause: `the Job ${ref.name} was deleted, which the operator does when it must save or restore the cluster`,
       };
+    isKept = partialRestoreFacts(found.job, found.pods).leftMapIncomplete;
     const ended = readOutcome(found.job, found.pods);
     if (ended) return ended;
     const [pod] = found.pods;
@@ -46,11 +56,11 @@ export async function followRestore(session: Session, ref: JobRef, show: ShowPro
     if (waitedMillis < podStartMillis) return undefined;
     const cause = `its pod is not running: ${problem ?? "it may be waiting for a volume, a Secret or a quota"}`;
     // A pod that is gone may have run.
-    return { kind: found.job.status?.failed || found.job.status?.terminating ? "Interrupted" : "Unchanged", cause };
+    return { kind: hasLostPod(found.job) ? "Interrupted" : "Unchanged", cause };
   });
   // If the deletion fails, the next restore repeats it.
-  await session.client.delete(ref, { uid: ref.uid, propagationPolicy: "Background" }).catch(() => {});
-  return outcome;
+  if (!isKept) await session.client.delete(ref, { uid: ref.uid, propagationPolicy: "Background" }).catch(() => {});
+  return { ...outcome, isKept };
 }
 
 /** @returns undefined if the restore has not ended */

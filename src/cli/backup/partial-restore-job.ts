@@ -14,9 +14,6 @@ import { fullBackupId, type RestoreRequest } from "../../jetcluster/core/model/a
 import type { RestoredPart } from "./parse-restored-part.ts";
 import { jobForCopy } from "./run-backup-listing-job.ts";
 
-/** A Job that no command has waited for stays this long, so that its outcome can be read. */
-const keepSeconds = 86_400;
-
 /** A snapshot's name has the full ID, because the numbers of two clusters' backups overlap. */
 export function targetName({ kind, as }: RestoredPart, copy: RestoreRequest): string {
   return kind === "map" ? as : namedSnapshot(as, fullBackupId(copy));
@@ -53,9 +50,9 @@ export function partialRestoreJob(
       ],
     },
     spec: {
-      ...spec,
+      // The Job has no time to live, because a failed one must stay until the user has seen it.
+      backoffLimit: 0,
       activeDeadlineSeconds: cluster.spec.losslessRestart.archive.deadlineSeconds,
-      ttlSecondsAfterFinished: keepSeconds,
       template: { ...spec?.template, metadata: { ...pod, labels: { ...pod?.labels, ...watched } } },
     },
   };

@@ -112,7 +112,13 @@ test("the final copy has every entry", async () => {
   await shop.run("suspend", "disconnect");
   await follow(copy);
   const { migration } = (await cluster.read()).status ?? {};
-  expect(migration).toMatchObject({ version: plainVersion, runningJobs: 0, clients: 0, notCopied: [], warnings: [] });
+  expect(migration).toMatchObject({
+    version: plainVersion,
+    runningJobs: 0,
+    clients: 0,
+    notCopied: [],
+    warnings: [expect.stringContaining("CP data")],
+  });
   await follow(start);
   await follow(confirmVersion);
   expect((await cluster.ready(3)).status).toMatchObject({ migration, jobsToSubmit: [{ snapshot: "totals" }] });

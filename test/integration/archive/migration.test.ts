@@ -79,11 +79,16 @@ test.for(sources)(
     const before = await source.run("traces");
     const copy = await migrate();
     expect(copy.result?.migration, copy.message).toMatchObject({ version, clients: 0, runningJobs: Number(jet) });
-    expect(copy.result?.migration?.warnings).toEqual(isSupported ? [] : [naming("indexes")]);
+    expect(copy.result?.migration?.warnings).toEqual([
+      naming("map/stored"),
+      ...(isSupported ? [] : [naming("indexes")]),
+      naming("CP data"),
+    ]);
     const jobs = jet && !isSupported ? ["job/totals"] : [];
     expect(copy.result?.migration?.notCopied.toSorted()).toEqual([
       "PN counter/visits",
       "configuration/map/stored",
+      "event journal/stored",
       ...jobs,
       "map/stored",
     ]);
@@ -93,7 +98,7 @@ test.for(sources)(
 
     const restored = await restore(copy, "--jobs=AsSnapshots");
     expect(restored.exportedSnapshots).toBe(Number(jet && isSupported));
-    expect(restored.dropped).toBeUndefined();
+    expect(restored.dropped).toEqual(["event journal/stored"]);
     await client.run(
       "connect 127.0.1.1",
       "check 2000",
@@ -171,7 +176,11 @@ describe("a source of the same version", () => {
   test("counts a client of two members once, and brings a job that can be resumed", async () => {
     await client.run(`connect ${host}`, "check 2000");
     const copy = await migrate();
-    expect(copy.result?.migration, copy.message).toMatchObject({ clients: 1, runningJobs: 0, warnings: [] });
+    expect(copy.result?.migration, copy.message).toMatchObject({
+      clients: 1,
+      runningJobs: 0,
+      warnings: [naming("map/stored")],
+    });
     await restore(copy);
     expect(await client.run("disconnect", "connect 127.0.1.1", "check 2000", "job")).toBe("SUSPENDED");
     await client.run("resume");

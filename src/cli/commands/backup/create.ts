@@ -145,7 +145,7 @@ function followBackup(session: Session, ref: JobRef, show: ShowProgress): Promis
     const found = await readJob(session, ref);
     if (!found)
       throw new Refused(
-        `the Job ${ref.name} was deleted before it finished; a stop cancels a running backup, and a JetJob one that does not start`,
+        `the Job ${ref.name} was deleted before it finished; a stop or restore cancels a running backup, and a JetJob one that does not start`,
       );
     const backup = backupFacts(found.job, found.pods);
     if (backup.phase === "Failed") throw new Refused(failureMessage(backup));

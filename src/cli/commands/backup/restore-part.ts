@@ -3,7 +3,10 @@
 import type { V1Job } from "@kubernetes/client-node";
 import { findCondition } from "../../../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
-import { archiveContainerName, childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { annotation, childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { repairRun } from "../../../api/jetcluster/partial-restore-reports.ts";
+import { partialRestoreFacts } from "../../../jetcluster/core/model/archive/partial-restore.ts";
+import { backupFacts } from "../../../jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
 import {
   fullBackupId,
   type RestoreRequest,
@@ -16,7 +19,13 @@ import type { Session } from "../../api-server-session.ts";
 import { buildCatalog, resolveId } from "../../backup/backup-catalog-and-ids.ts";
 import { type BackupSource, withSourceBucket } from "../../backup/choose-backup-source.ts";
 import { followRestore } from "../../backup/follow-partial-restore.ts";
-import { createJob, ignoreNotFound, readBackupCronJob } from "../../backup/helper-kubernetes-job.ts";
+import {
+  createJob,
+  ignoreNotFound,
+  type JobRef,
+  readBackupCronJob,
+  readJob,
+} from "../../backup/helper-kubernetes-job.ts";
 import type { RestoredPart } from "../../backup/parse-restored-part.ts";
 import { partialRestoreJob, targetName } from "../../backup/partial-restore-job.ts";
 import { createProgressPrinter, poll, type ShowProgress } from "../../backup/poll-and-print-progress.ts";
@@ -41,14 +50,15 @@ export async function restorePart(call: Call, part: RestoredPart, source: Backup
   const show = createProgressPrinter(call.terminal);
   const cluster = withSourceBucket(await readCluster(session, word), source);
   const context = { session, cluster, part, show };
-  await reportEarlierRestore(context);
+  const interrupted = await reportEarlierRestore(context);
   requireRunning(session, cluster);
   show(`Looking for ${id}.`);
   const copies = await findCopies(session, cluster, source.place);
   const copy = resolveId(buildCatalog(copies), id);
   if (copies.some(({ nonce, doubtful }) => nonce === copy.nonce && doubtful))
     show(`${id} was made after a possible loss, so it may be incomplete.`);
-  const job = await createJob(session, await jobWhenIdle(context, copy));
+  await waitForBackups(context);
+  const job = await startRestore(session, await jobWhenIdle(context, copy), interrupted);
   show(`Started the Job ${job.name}. It continues if you interrupt this command.`);
   const outcome = await followRestore(session, job, show);
   if (outcome.kind !== "Restored") {
@@ -58,7 +68,7 @@ export async function restorePart(call: Call, part: RestoredPart, source: Backup
         : "No job was changed. Repeat the command.";
     throw new Refused(
       outcome.kind === "Unchanged"
-        ? `${outcome.cause}. Nothing was changed.`
+        ? `${outcome.cause}. Nothing was changed.${interrupted ? ` ${advice}` : ""}`
         : `the restore was interrupted: ${outcome.cause}. ${advice}`,
     );
   }
@@ -71,32 +81,64 @@ export async function restorePart(call: Call, part: RestoredPart, source: Backup
   return 0;
 }
 
-/** Only one restore runs at a time, and the outcome of one whose command was interrupted has not been shown yet. */
-async function reportEarlierRestore({ session, cluster, show }: PartContext): Promise<void> {
+/** The Job of an interrupted restore protects its backup, so it is deleted only at the last moment. */
+async function startRestore(session: Session, job: V1Job, interrupted: JobRef | undefined): Promise<JobRef> {
+  if (!interrupted) return await createJob(session, job);
+  await ignoreNotFound(session.client.delete(interrupted, { uid: interrupted.uid, propagationPolicy: "Background" }));
+  const annotations = { [annotation.archiveRun]: repairRun };
+  return await createJob(session, { ...job, metadata: { ...job.metadata, annotations } });
+}
+
+/**
+ * Only one restore runs at a time, and the outcome of one whose command was interrupted has not been shown yet.
+ * @returns the Job of an interrupted restore that this one repeats
+ */
+async function reportEarlierRestore({ session, cluster, part, show }: PartContext): Promise<JobRef | undefined> {
   const ref = {
     resource: resources.jobs,
     namespace: session.namespace,
     name: childNames(cluster.metadata.name).partialRestoreJob,
   };
   const job = await ignoreNotFound(session.client.get<V1Job>(ref));
-  if (!job) return;
+  if (!job) return undefined;
   if (!belongsTo(cluster.metadata, job))
     throw new Refused(`the restore needs the name of the Job ${ref.name}, which does not belong to this cluster`);
   if (job.metadata?.deletionTimestamp)
     throw new Refused(`an earlier restore was canceled; try again when the Job ${ref.name} is gone`);
-  const { args = [] } = job.spec?.template.spec?.containers.find(({ name }) => name === archiveContainerName) ?? {};
-  const target = args
-    .find((each) => each.startsWith("--target="))
-    ?.slice("--target=".length)
-    .replaceAll("$$", "$");
+  const { target, uid } = partialRestoreFacts(job, []);
   show(`Following an earlier restore into "${target}".`);
-  const outcome = await followRestore(session, { ...ref, uid: job.metadata?.uid ?? "" }, show);
+  const outcome = await followRestore(session, { ...ref, uid }, show);
   if (outcome.kind === "Restored") {
     show(`The earlier restore has written ${outcome.entries} entries. ${outcome.warnings.join(" ")}`);
   } else
     show(
       `The earlier restore ${outcome.kind === "Unchanged" ? "changed nothing" : `may have left "${target}" incomplete`}: ${outcome.cause}`,
     );
+  if (!outcome.isKept) return undefined;
+  if (part.kind === "map" && part.as === target) return { ...ref, uid };
+  const accept = session.kubectl(`kubectl delete job -n ${ref.namespace} ${ref.name}`);
+  throw new Refused(`first repeat the restore into "${target}" with --replace, or accept that map as it is: ${accept}`);
+}
+
+/**
+ * Lets the backups finish that are making progress now, which their Jobs' deadline limits. The operator cancels all
+ * others, so that neither a failing backup nor a tight schedule can keep a restore waiting.
+ */
+async function waitForBackups({ session, cluster, show }: PartContext): Promise<void> {
+  const { client, namespace } = session;
+  const cronJob = await readBackupCronJob(session, cluster);
+  const { items } = await client.list<V1Job>(resources.jobs, { namespace });
+  for (const { metadata: { name = "", uid = "", ownerReferences = [] } = {} } of items) {
+    if (!ownerReferences.some((owner) => owner.uid === cronJob.metadata?.uid)) continue;
+    await poll(session, async () => {
+      const found = await readJob(session, { resource: resources.jobs, namespace, name, uid });
+      const backup = found && backupFacts(found.job, found.pods);
+      if (backup?.phase !== "Starting" || backup.unstarted || backup.problem !== undefined) return true;
+      const cancel = session.kubectl(`kubectl delete job -n ${namespace} ${name}`);
+      show(`Waiting for a running backup, which may displace the oldest one. To cancel it: ${cancel}`);
+      return undefined;
+    });
+  }
 }
 
 function requireRunning(session: Session, cluster: JetCluster): void {

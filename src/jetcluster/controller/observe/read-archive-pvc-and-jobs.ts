@@ -5,6 +5,7 @@ import type { IndexFunction } from "../../../kube/cache/store.ts";
 import { controllerOf } from "../../../kube/resource-types.ts";
 
 import type { ArchiveFacts } from "../../core/model/archive/archive-pvc-and-job-types.ts";
+import { partialRestoreFacts } from "../../core/model/archive/partial-restore.ts";
 import { archiveClaimFacts, archiveJobFacts, backupFacts } from "../../core/model/archive/read-archive-pvc-and-jobs.ts";
 import { belongsTo } from "../../core/model/pods/belongs-to-jetcluster.ts";
 import type { Caches } from "../informer-caches.ts";
@@ -27,7 +28,7 @@ export function archiveFacts(caches: Caches, cluster: JetCluster, withoutImage =
       job && belongsTo(metadata, job) ? archiveJobFacts(job, caches.pods.ownedBy(job.metadata?.uid ?? "")) : undefined,
     ...(restore &&
       belongsTo(metadata, restore) && {
-        partialRestore: archiveJobFacts(restore, caches.pods.ownedBy(restore.metadata?.uid ?? "")),
+        partialRestore: partialRestoreFacts(restore, caches.pods.ownedBy(restore.metadata?.uid ?? "")),
       }),
     ...observeBackups(caches, cluster),
   };

@@ -71,6 +71,8 @@ export interface BackupSource {
    * of `keep`.
    */
   readonly retainedNonce: string | undefined;
+  /** The nonce of the copy that the restore of one map or job needs. It is retained too. */
+  readonly pinnedNonce?: string;
   /** A loss is unresolved, so new backups are marked and displace no unmarked one. */
   readonly doubtful?: boolean;
 }

@@ -1,7 +1,11 @@
 import { clusterContext } from "../model/cluster-context.ts";
 import type { Observation } from "../model/observation.ts";
 import { checkRequestedBackup, selectBackup, trackCanceledRestore } from "./archive/apply-restore-request.ts";
-import { recordBackupTarget, recordNewestBackup } from "./archive/configure-and-record-backups.ts";
+import {
+  discardOverlappingBackup,
+  recordBackupTarget,
+  recordNewestBackup,
+} from "./archive/configure-and-record-backups.ts";
 import { deleteUnwantedArchiveJob } from "./archive/manage-archive-job.ts";
 import { recordLostVolume } from "./archive/record-lost-volume.ts";
 import { recordMemberPods } from "./archive/record-member-pods.ts";
@@ -67,6 +71,7 @@ const rules: readonly Rule[] = [
     recordMemoryRisk,
     recordMemberPods,
     recordMembers,
+    discardOverlappingBackup,
     recordNewestBackup,
     recordBackupTarget,
     recordLostVolume,

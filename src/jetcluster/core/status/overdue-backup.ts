@@ -11,6 +11,7 @@ import type { Millis } from "../../../lib/millis.ts";
 import { toApiTimestamp } from "../../../lib/truncate-text-and-format-time.ts";
 import { isLedgerIdle } from "../ledger/ledger.ts";
 import { describeCommand } from "../messages/kubectl-commands.ts";
+import { isRestoringPart } from "../model/archive/partial-restore.ts";
 import { nextLockRequest } from "../plan/checks/jet-jobs-and-lock.ts";
 import type { Assessment } from "./condition-inputs.ts";
 import type { ConditionResult } from "./condition-result.ts";
@@ -65,7 +66,7 @@ function isCopying({ context }: Assessment): boolean {
 }
 
 function isPaused({ ledger, context }: Assessment): boolean {
-  if (context.archive?.partialRestore?.phase === "Ready") return true;
+  if (isRestoringPart(context)) return true;
   return Boolean((ledger && !isLedgerIdle(ledger)) || ledger?.jobLock || nextLockRequest(context));
 }
 

@@ -113,7 +113,7 @@ export function buildStatus(assessment: Assessment): JetClusterStatus {
     ...operationStatus(assessment),
     ...notKeptStatus(assessment),
     ...archiveStatus(assessment),
-    ...(assessment.ledger?.migration && { migration: assessment.ledger.migration }),
+    ...migrationReport(assessment),
     ...backupInBucketStatus(assessment),
     ...lastBackupFailureStatus(assessment),
     ...(blockedBy.length > 0 && { blockedBy }),
@@ -150,4 +150,10 @@ function memoryStatus(assessment: Assessment): Pick<JetClusterStatus, "memory" |
   const memory = assessment.context.memory?.usage;
   const restartedOutOfHeap = podsRestartedOutOfHeap(assessment).slice(0, statusLimit.members);
   return { ...(memory && { memory }), ...(restartedOutOfHeap.length > 0 && { restartedOutOfHeap }) };
+}
+
+/** The report outlives a lost ledger, because the PVC's stamp, from which the ledger is rebuilt, does not have it. */
+function migrationReport({ ledger, cluster }: Assessment): Pick<JetClusterStatus, "migration"> {
+  const migration = ledger?.migration ?? cluster.status?.migration;
+  return migration ? { migration } : {};
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { findWarnings, type SourceCopy } from "../../../../src/archive/migration/review-copy.ts";
+import { findOmissions, findWarnings, type SourceCopy } from "../../../../src/archive/migration/review-copy.ts";
 import { naming } from "../../../naming.ts";
 
 test("warns about changed maps, large snapshots, serialization settings and lite members", async () => {
@@ -24,6 +24,35 @@ test("warns about changed maps, large snapshots, serialization settings and lite
     },
   } as unknown as SourceCopy;
   expect(await findWarnings(copy)).toEqual(
-    [/: orders$/, /: totals$/, /: enable-compression$/, /lite/].map((each) => naming(each)),
+    [/: orders$/, /: totals$/, /: enable-compression$/, /lite/, /CP data/].map((each) => naming(each)),
   );
+});
+
+const copyOf = (config: string) =>
+  ({
+    maps: { size: async () => 1 },
+    source: { version: "5.7.0", liteMembers: 0, config },
+    manifest: { jobs: [], maps: ["prices", "orders"].map((name) => ({ kind: "user", name, entries: 1 })) },
+    jobs: [],
+  }) as unknown as SourceCopy;
+
+test("warns that a start and its clients write to the stores", async () => {
+  const copy =
+    copyOf(`<map name="prices"><map-store enabled="true"/></map><map name="orders"><map-store enabled="false"/></map>
+    <queue name="mail"><queue-store enabled="true"/></queue>`);
+  expect(await findWarnings(copy, ["pri*"])).toEqual([
+    naming(/overwrites.*: prices$/),
+    naming("test database: map/prices, queue/mail"),
+  ]);
+});
+
+test.for([
+  ["<time-to-live-seconds>60</time-to-live-seconds>", ["map/default"]],
+  ['<eviction eviction-policy="LRU" size="5"/>', ["map/default"]],
+  ['<indexes><index type="HASH"><attributes><attribute>a</attribute></attributes></index></indexes>', ["map/default"]],
+  ['<time-to-live-seconds>0</time-to-live-seconds><eviction eviction-policy="NONE" size="0"/>', []],
+] as const)("names a default with %s as %j, unless the spec has its own", async ([body, names]) => {
+  const copy = copyOf(`<map name="default">${body}</map>`);
+  expect((await findOmissions(copy, {})).map(({ name }) => name)).toEqual(names);
+  expect(await findOmissions(copy, { map: ["default"] })).toEqual([]);
 });

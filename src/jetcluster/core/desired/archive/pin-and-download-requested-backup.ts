@@ -11,9 +11,10 @@ import { storageArguments } from "./storage-arguments-and-mounts.ts";
  * Returns the argument that protects the requested backup from being deleted as too old, until the ledger refers to it.
  * Without it, stopping the cluster before the restore could delete that backup.
  */
-export function pinArguments({ cluster }: DesiredContext): string[] {
-  const request = currentRestoreRequest(cluster.metadata);
-  return request ? [`--pinned=${request.nonce}`] : [];
+export function pinArguments({ cluster, backups }: DesiredContext): string[] {
+  // A restore of the whole cluster also replaces a map that is incomplete.
+  const nonce = currentRestoreRequest(cluster.metadata)?.nonce ?? backups?.pinnedNonce;
+  return nonce ? [`--pinned=${nonce}`] : [];
 }
 
 /**

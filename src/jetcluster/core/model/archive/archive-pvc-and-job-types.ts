@@ -39,7 +39,7 @@ export interface ArchiveFacts {
   /** The running and finished Jobs that back up the running cluster. */
   readonly backups?: readonly ArchiveJobFacts[];
   /** The Job with which `kubectl jet` restores one map or job. Its phase is Ready while its pod runs. */
-  readonly partialRestore?: ArchiveJobFacts;
+  readonly partialRestore?: PartialRestoreFacts;
   /** When the backup CronJob was created. Kubernetes makes up for no run from before that. */
   readonly scheduledSince?: Millis;
 }
@@ -89,4 +89,13 @@ export interface ArchiveJobFacts {
   readonly skipped?: string | undefined;
   /** Set for a backup Job while none of its containers has run. `why` is the reason that its pod reports, if any. */
   readonly unstarted?: { readonly since: Millis; readonly why: string | undefined };
+}
+
+export interface PartialRestoreFacts extends ArchiveJobFacts {
+  readonly createdAt: Millis;
+  /** The map or snapshot that it writes. */
+  readonly target: string;
+  readonly source: { readonly number: string | undefined; readonly nonce: string | undefined };
+  /** The restore has failed, and its map may lack entries. */
+  readonly leftMapIncomplete: boolean;
 }

@@ -12,6 +12,7 @@ import { withNextEpoch } from "../../ledger/transition-helpers.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { toArchiveRecord } from "../../model/archive/build-archive-record.ts";
 import type { ArchiveResult } from "../../model/archive/parse-archive-job-result.ts";
+import { isRestoringPart, partialRestoreSource } from "../../model/archive/partial-restore.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { missingJobs } from "../../model/loss/detect-vanished-jobs.ts";
 import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
@@ -34,8 +35,7 @@ export function backupSource(context: ClusterContext): BackupSource | undefined 
   const isLost = hasLoss(context, "Total") || partial?.certain || findLoss(context, "BeforeStop")?.certain;
   // Backups already pause for a request, so that none starts as the lock is granted and none keeps a JetJob waiting.
   const isJobBeingReplaced = ledger.jobLock !== undefined || nextLockRequest(context) !== undefined;
-  // A backup would hold half of the map, and could displace the one that the map comes from.
-  const isRestoringPart = context.archive?.partialRestore?.phase === "Ready";
+  const pinnedNonce = partialRestoreSource(context);
   return {
     ...prefixTakeOver(context),
     ...(ledger.jobsOnHold && { held: ledger.jobsOnHold }),
@@ -43,10 +43,13 @@ export function backupSource(context: ClusterContext): BackupSource | undefined 
     mapStores: statefulSet?.mapStores ?? mapStoresFromSpec(cluster.spec),
     ...(context.config?.running && { declared: context.config.running.declared }),
     clusterId:
-      isRunningNormally(ledger) && !isLost && !isJobBeingReplaced && !isRestoringPart ? ledger.clusterId : undefined,
+      isRunningNormally(ledger) && !isLost && !isJobBeingReplaced && !isRestoringPart(context)
+        ? ledger.clusterId
+        : undefined,
     ...(partial && { mayBeIncomplete: true }),
     ...((partial || isLossRecorded(ledger)) && { doubtful: true }),
     retainedNonce: lastGoodCopy(ledger)?.nonce,
+    ...(pinnedNonce && { pinnedNonce }),
   };
 }
 
@@ -66,6 +69,26 @@ function prefixTakeOver({ cluster: { spec }, ledger }: ClusterContext): Pick<Bac
   return { takeOver: { nonce: ledger.restored.nonce, afterSeconds: pause ? 1.5 * pause : autoRestore.maxAgeSeconds } };
 }
 
+/**
+ * A backup during the restore of one map may hold half of it, and could displace the backup that the map comes from. A
+ * finished Job is deleted too, because it would be recorded as soon as the restore's Job is gone.
+ */
+export function discardOverlappingBackup(context: LedgerContext): Step | undefined {
+  const { partialRestore: restore, backups = [] } = context.archive ?? {};
+  if (!restore) return undefined;
+  const isRestoring = isRestoringPart(context);
+  const overlaps = ({ phase, result, endedAt = context.now }: ArchiveJobFacts) => {
+    if (!terminalPhases.includes(phase) && isRestoring) return true;
+    if (!result || result.nonce === context.ledger.archive?.nonce || endedAt <= restore.createdAt) return false;
+    return isRestoring || beganAt(result) < (restore.endedAt ?? 0);
+  };
+  const backup = backups.find((each) => !each.deleting && overlaps(each));
+  if (!backup) return undefined;
+  const { name, uid } = backup;
+  const message = `canceling the backup ${name}, which overlaps the restore of one map or job`;
+  return planEffect(context, { kind: "DeleteArchiveJob", name, uid }, message, "BackupFailed");
+}
+
 /** Records the newest good backup as the archive to restore from, if it is newer than the archive of the last stop. */
 export function recordNewestBackup(context: LedgerContext): Step | undefined {
   const { ledger } = context;
@@ -78,6 +101,7 @@ export function recordNewestBackup(context: LedgerContext): Step | undefined {
   )
     return undefined;
   const [newest] = (context.archive?.backups ?? [])
+    .filter(({ deleting }) => !deleting)
     .flatMap(({ phase, result }) => (result && terminalPhases.includes(phase) ? [result] : []))
     .filter((result) => holdsIntactState(context, result.clusterId) && !overlapsOperation(ledger, result))
     .filter((result) => !overlapsJobLock(ledger, result))

@@ -19,8 +19,22 @@ import { overdueBackup } from "../overdue-backup.ts";
 
 const type = "BackedUp";
 
-/** Reports whether a good copy exists that is as recent as the schedule promises, and the time of that copy. */
+/** Backups continue after the interrupted restore of a map, because all other data needs them, but they lack its entries. */
 export function backedUp(assessment: Assessment): ConditionResult {
+  const result = assessBackups(assessment);
+  const restore = assessment.context.archive?.partialRestore;
+  if (!restore?.leftMapIncomplete || restore.deleting) return result;
+  const { name, target, source, problem = "its pod is gone" } = restore;
+  const message =
+    `The map "${target}" may be incomplete, also in new backups, because its restore failed: ${truncateText(problem, 200)}. ` +
+    `Repeat the restore from copy ${source.number} with --replace, ` +
+    `or accept the map as it is: kubectl delete job -n ${assessment.cluster.metadata.namespace} ${name}`;
+  if (result.status === "False") return { ...result, message: `${result.message} ${message}` };
+  return { type, status: "False", reason: "RestoreFailed", message };
+}
+
+/** Reports whether a good copy exists that is as recent as the schedule promises, and the time of that copy. */
+function assessBackups(assessment: Assessment): ConditionResult {
   const { ledger, cluster } = assessment;
   const { archive } = ledger ?? {};
   const blockingReason = whyBackupsImpossible(assessment);

@@ -73,20 +73,45 @@ test.each([
   ["a refusal", ends(3, "no map"), ["no map", "Nothing was changed"]],
   ["an older image", ends(2, "Unknown option '--cluster-name'"), ["too old", "Nothing was changed"]],
   ["a pod that never starts", () => {}, ["not running", "Nothing was changed"]],
-  ["a killed pod", ends(137, ""), ["may be incomplete", "--replace"]],
   ["a deleted Job", () => api.objects["jobs"]?.pop(), ["was deleted", "may be incomplete"]],
 ])("says what %s means for the map", async (_, finish, words) => {
   expect(await restore(finish, "--map=stock")).toMatchObject({ code: 1, errors: naming(...words) });
   expect(api.objects["jobs"]).toEqual([]);
 });
 
-test("reports the failure of a restore that no command has waited for", async () => {
-  const { job } = await restore(ends(1, "a member left"), "--map=stock");
-  api.objects["jobs"] = [job as never];
+test("keeps the Job of an interrupted restore until its map is repaired", async () => {
+  const incomplete = { code: 1, errors: naming("may be incomplete", "--replace") };
+  expect(await restore(ends(137, "killed"), "--map=stock")).toMatchObject(incomplete);
+  expect(currentJob(api)?.spec).not.toHaveProperty("ttlSecondsAfterFinished");
   expect(await restore(succeeds, "--map=prices")).toMatchObject({
-    code: 0,
-    errors: naming('left "stock" incomplete', "a member left"),
+    code: 1,
+    errors: naming('left "stock" incomplete', "killed", "delete job"),
   });
+  expect(await restore(ends(3, "has 5 entries"), "--map=stock")).toMatchObject(incomplete);
+  expect(api.objects["jobs"]).toHaveLength(1);
+  expect(await restore(succeeds, "--map=stock", "--replace")).toMatchObject({ code: 0 });
+  expect(api.objects["jobs"]).toEqual([]);
+});
+
+test.for([
+  ["runs", { running: {} }, 3],
+  ["cannot start", { waiting: {} }, 0],
+  ["keeps failing", terminatedState(1, "no room"), 0],
+] as const)("waits for a backup only if it makes progress: one that %s", async ([, state, expectedPolls]) => {
+  const metadata = { name: "nightly", namespace: "shop", uid: "b", ownerReferences: [{ uid: "uid-cron" }] };
+  api.objects["jobs"] = [{ metadata, spec: { template: { spec: { containers: [{ name: "archive" }] } } } } as never];
+  setPod(api, { archive: state });
+  const backupPods = api.objects["pods"] ?? [];
+  let polls = 0;
+  api.whileWaiting = () => {
+    const { name } = currentJob(api)?.metadata ?? {};
+    if (name === "orders-restore") return succeeds();
+    if (name === "nightly") return setPod(api, { archive: ++polls < 3 ? state : terminatedState(0) });
+    finishListing(api, [inventoryItem("backup", 3)]);
+    api.objects["pods"]?.push(...backupPods);
+  };
+  const { code } = await api.plugin("backup", "restore", "orders", "backup-3", "--map=stock");
+  expect([code, polls]).toEqual([0, expectedPolls]);
 });
 
 test.each([

@@ -171,6 +171,20 @@ describe("a running cluster as the source", () => {
     }
   });
 
+  test.for([{}, { ledger: formedLedger(3) }])("keeps its report if the ledger is lost or rebuilt (%#)", (more) => {
+    const migration = {
+      version: "5.3.8",
+      copiedSince: result.since,
+      seconds: 1,
+      runningJobs: 0,
+      notCopied: [],
+      warnings: ["a warning"],
+    };
+    const before = observe({ spec: moving, ...more });
+    const observation = { ...before, cluster: { ...before.cluster, status: { migration } } };
+    expect(buildStatus(assess(observation, plan(observation))).migration).toEqual(migration);
+  });
+
   test("is not copied over the volume of a rehearsal", () => {
     const stamp = toClaimRecord({ ...formedLedger(3), uid: "rehearsal", archive: savedArchive }, "orders");
     expect(planWith({ claim: { ...claim, stamp }, work: undefined }, { spec: moving })).toMatchObject({
