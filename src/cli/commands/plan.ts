@@ -4,7 +4,7 @@ import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { buildInitialObservation } from "../../jetcluster/core/forecast/build-initial-observation.ts";
 import { type Forecast, forecast } from "../../jetcluster/core/forecast/predict-operator-steps.ts";
 import { clusterContext } from "../../jetcluster/core/model/cluster-context.ts";
-import { describeStorageClassChange } from "../../jetcluster/core/status/storage-class-change.ts";
+import { describeStorageClassChange } from "../../jetcluster/core/status/archive/storage-class-change.ts";
 import { sameJson } from "../../lib/same-json.ts";
 import { findObstacles, type Obstacle } from "../../views/blockers-and-risks.ts";
 import {

@@ -6,7 +6,7 @@ import { truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import { recommendForCluster } from "../autoscaling/recommend-for-cluster.ts";
 import { loadWindowMillis } from "../model/load/load-history.ts";
 import { currentClusterSize } from "../model/spec/desired-and-current-replicas.ts";
-import { archiveStatus } from "./archive-status.ts";
+import { archiveStatus } from "./archive/archive-status.ts";
 import { blockedByStatus, withIneffectiveAcceptanceNote } from "./blocked-by-status.ts";
 import type { Assessment } from "./condition-inputs.ts";
 import type { ConditionResult } from "./condition-result.ts";

@@ -12,10 +12,10 @@ import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
 import { backupBlocker } from "../../plan/checks/archive/archive-volume-usable.ts";
 import { backupNameFree } from "../../plan/checks/preconditions.ts";
+import { overdueBackup } from "../archive/overdue-backup.ts";
 import type { Assessment } from "../condition-inputs.ts";
 import { capitalizeSentence } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
-import { overdueBackup } from "../overdue-backup.ts";
 
 const type = "BackedUp";
 

@@ -8,11 +8,11 @@ import { requiredArchiveCapacity } from "../../model/archive/estimate-archive-si
 import type { StateSize } from "../../model/archive/state-size-types.ts";
 import { findWarningEvent } from "../../model/pods/find-warning-event.ts";
 import { archiveImageKnown, noForeignArchive } from "../../plan/checks/archive/archive-volume-usable.ts";
+import { failedAttempt } from "../archive/failed-save-or-backup.ts";
+import { describeStorageClassChange } from "../archive/storage-class-change.ts";
 import { previousCondition } from "../carry-over-previous-status.ts";
 import type { Assessment } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
-import { failedAttempt } from "../failed-save-or-backup.ts";
-import { describeStorageClassChange } from "../storage-class-change.ts";
 import { lossAtStop } from "./all-state-kept.ts";
 import { stateLost } from "./state-lost.ts";
 

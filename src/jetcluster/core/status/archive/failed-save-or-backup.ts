@@ -3,12 +3,12 @@
  * writable and has room, so the newest such pod decides, whether it belonged to a stop or to a backup.
  */
 
-import type { Millis } from "../../../lib/millis.ts";
-import { readRefusal } from "../model/archive/read-refusal.ts";
-import { isStopRequested, needsFullRestart } from "../model/spec/stop-or-restart-needed.ts";
-import { type Assessment, lastSaveFailure } from "./condition-inputs.ts";
-import type { ConditionResult } from "./condition-result.ts";
-import { lastBackupFailureStatus } from "./conditions/backed-up.ts";
+import type { Millis } from "../../../../lib/millis.ts";
+import { readRefusal } from "../../model/archive/read-refusal.ts";
+import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
+import { type Assessment, lastSaveFailure } from "../condition-inputs.ts";
+import type { ConditionResult } from "../condition-result.ts";
+import { lastBackupFailureStatus } from "../conditions/backed-up.ts";
 
 type Finding = Pick<ConditionResult, "reason" | "message">;
 

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
-import { waitDeadlineMillis } from "../../../../../src/api/common/condition-and-blocker-entries.ts";
-import { type JetClusterStatus, jetClusterStatus } from "../../../../../src/api/jetcluster/jet-cluster.ts";
-import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
-import { assess } from "../../../../../src/jetcluster/core/status/condition-inputs.ts";
-import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts";
-import { naming } from "../../../../naming.ts";
-import { archiveMode, claim, loadingCase, progress, savedArchive, savingCase } from "../archive-fixture.ts";
-import { type Case, formedLedger, now, observe } from "../observation-fixture.ts";
+import { waitDeadlineMillis } from "../../../../../../src/api/common/condition-and-blocker-entries.ts";
+import { type JetClusterStatus, jetClusterStatus } from "../../../../../../src/api/jetcluster/jet-cluster.ts";
+import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
+import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
+import { naming } from "../../../../../naming.ts";
+import { archiveMode, claim, loadingCase, progress, savedArchive, savingCase } from "../../archive-fixture.ts";
+import { type Case, formedLedger, now, observe } from "../../observation-fixture.ts";
 
 function statusAt(scenario: Case): JetClusterStatus {
   const observation = observe(scenario);

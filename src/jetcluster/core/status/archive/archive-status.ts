@@ -1,10 +1,10 @@
-import { statusLimit } from "../../../api/common/validation-limits.ts";
-import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
-import { truncateText } from "../../../lib/truncate-text-and-format-time.ts";
-import type { Ledger } from "../ledger/ledger.ts";
-import { lastGoodCopy } from "../ledger/loss-record.ts";
-import type { Assessment } from "./condition-inputs.ts";
-import { archiveBytesPerSecond } from "./conditions/lossless-ready-in-archive-mode.ts";
+import { statusLimit } from "../../../../api/common/validation-limits.ts";
+import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts";
+import { truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
+import type { Ledger } from "../../ledger/ledger.ts";
+import { lastGoodCopy } from "../../ledger/loss-record.ts";
+import type { Assessment } from "../condition-inputs.ts";
+import { archiveBytesPerSecond } from "../conditions/lossless-ready-in-archive-mode.ts";
 
 export function archiveStatus({ ledger }: Assessment): Pick<JetClusterStatus, "archive" | "lastRestore"> {
   // For a running cluster, users take this for the point that they can go back to.

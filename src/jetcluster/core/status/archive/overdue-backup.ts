@@ -4,17 +4,17 @@
  * soon as the schedule is edited or the operator resumes it.
  */
 
-import { findCondition } from "../../../api/common/condition-and-blocker-entries.ts";
-import { childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
-import { nextRun } from "../../../lib/cron.ts";
-import type { Millis } from "../../../lib/millis.ts";
-import { toApiTimestamp } from "../../../lib/truncate-text-and-format-time.ts";
-import { isLedgerIdle } from "../ledger/ledger.ts";
-import { describeCommand } from "../messages/kubectl-commands.ts";
-import { isRestoringPart } from "../model/archive/partial-restore.ts";
-import { nextLockRequest } from "../plan/checks/jet-jobs-and-lock.ts";
-import type { Assessment } from "./condition-inputs.ts";
-import type { ConditionResult } from "./condition-result.ts";
+import { findCondition } from "../../../../api/common/condition-and-blocker-entries.ts";
+import { childNames } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { nextRun } from "../../../../lib/cron.ts";
+import type { Millis } from "../../../../lib/millis.ts";
+import { toApiTimestamp } from "../../../../lib/truncate-text-and-format-time.ts";
+import { isLedgerIdle } from "../../ledger/ledger.ts";
+import { describeCommand } from "../../messages/kubectl-commands.ts";
+import { isRestoringPart } from "../../model/archive/partial-restore.ts";
+import { nextLockRequest } from "../../plan/checks/jet-jobs-and-lock.ts";
+import type { Assessment } from "../condition-inputs.ts";
+import type { ConditionResult } from "../condition-result.ts";
 
 const reason = "BackupOverdue";
 const graceMillis: Millis = 120_000;

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
-import type { JetClusterStatus } from "../../../../../src/api/jetcluster/jet-cluster.ts";
-import type { Ledger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
-import { backupFacts } from "../../../../../src/jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
-import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
-import { assess } from "../../../../../src/jetcluster/core/status/condition-inputs.ts";
-import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts";
-import { archiveMode } from "../archive-fixture.ts";
-import { backedUpCase, runningLedger, succeededBackups } from "../backup-fixture.ts";
-import { type Case, observe } from "../observation-fixture.ts";
+import type { JetClusterStatus } from "../../../../../../src/api/jetcluster/jet-cluster.ts";
+import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { backupFacts } from "../../../../../../src/jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
+import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
+import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
+import { archiveMode } from "../../archive-fixture.ts";
+import { backedUpCase, runningLedger, succeededBackups } from "../../backup-fixture.ts";
+import { type Case, observe } from "../../observation-fixture.ts";
 
 const iso = (time: string) => `2026-01-01T${time}:00.000Z`;
 const archive = { ...succeededBackups(), scheduledSince: Date.parse(iso("08:30")) };

@@ -1,8 +1,8 @@
-import { usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
-import { isLedgerIdle, isLossRecorded } from "../ledger/ledger.ts";
-import type { ClusterContext } from "../model/cluster-context.ts";
-import { isStopRequested, needsFullRestart } from "../model/spec/stop-or-restart-needed.ts";
-import { isHealthy } from "../plan/checks/cluster-health.ts";
+import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { isLedgerIdle, isLossRecorded } from "../../ledger/ledger.ts";
+import type { ClusterContext } from "../../model/cluster-context.ts";
+import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
+import { isHealthy } from "../../plan/checks/cluster-health.ts";
 
 /** A PVC keeps its class, so the user has to replace it. That is safe only while the members hold all state. */
 export function describeStorageClassChange(

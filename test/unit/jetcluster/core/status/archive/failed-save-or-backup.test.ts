@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { backupFacts } from "../../../../../src/jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
-import { assess } from "../../../../../src/jetcluster/core/status/condition-inputs.ts";
-import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts";
-import { naming } from "../../../../naming.ts";
-import { savedArchive } from "../archive-fixture.ts";
-import { at, backedUpCase, runningLedger, succeededBackups } from "../backup-fixture.ts";
-import { type Case, formedLedger, now, observe } from "../observation-fixture.ts";
+import { backupFacts } from "../../../../../../src/jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
+import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
+import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
+import { naming } from "../../../../../naming.ts";
+import { savedArchive } from "../../archive-fixture.ts";
+import { at, backedUpCase, runningLedger, succeededBackups } from "../../backup-fixture.ts";
+import { type Case, formedLedger, now, observe } from "../../observation-fixture.ts";
 
 const statusIn = (more: Case) =>
   buildStatus(assess(observe(backedUpCase({ archive: succeededBackups(), ...more })), { kind: "done" }));
