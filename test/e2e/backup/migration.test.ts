@@ -46,7 +46,6 @@ const applyManifest = () =>
     losslessRestart: { archive: { storage: { size: "1Gi" } } },
     network: { clients: [{ ipBlock: { cidr: `${addresses.host}/32` } }] },
     jobs: { allowJetJobs: true },
-    deletion: { graceful: false },
   });
 
 /** @returns the output of the block's last command */
@@ -104,6 +103,9 @@ test("a plain cluster has data and runs the Kafka example", async () => {
 test("a rehearsal reports the client and the running job, and disturbs neither", async () => {
   expect(await follow(copy)).toContain("running jobs: 1; clients: 1");
   expect(await cluster.pods()).toEqual([]);
+  await follow(start);
+  await follow(confirmVersion);
+  expect((await cluster.ready(3)).status?.jobs ?? []).toEqual([]);
   await follow(discard);
   await expectExactTotals("old");
 });
