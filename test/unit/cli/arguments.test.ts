@@ -152,7 +152,7 @@ describe("the kubeconfig", () => {
   test("provides the default namespace, which -n overrides", async () => {
     const requestedNamespace = async (...argv: string[]) => {
       await api.plugin(...argv);
-      return /namespaces\/([^/]+)/.exec(api.requests.at(-1)!)?.[1];
+      return /namespaces\/([^/]+)/.exec(api.requests.findLast((request) => request.includes("jetclusters"))!)?.[1];
     };
     expect(await requestedNamespace("status")).toBe("shop");
     expect(await requestedNamespace("status", "--context", "prod eu")).toBe("default");
