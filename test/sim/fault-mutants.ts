@@ -5,12 +5,26 @@ import { apiError, ForbiddenError } from "../../src/kube/errors.ts";
 import type { KubeObject } from "../../src/kube/resource-types.ts";
 import { type Mutant, mutateEffect, mutateObservation, observedLedger, withoutLastCheck } from "./mutants.ts";
 import type { Planner } from "./operator.ts";
+import { edit, isSteady } from "./user-actions.ts";
 
 /**
  * Mutants that mishandle interference: a command from another client, a network split, a manual edit or a rejected
  * write.
  */
 export const faultMutants: readonly Mutant[] = [
+  {
+    name: "a scale-down lets all members leave at once",
+    caughtBy: "noLossCausedByOperator",
+    plan: mutateEffect((effect) => (effect.kind === "Scale" && effect.to === 4 ? { ...effect, to: 0 } : effect)),
+    workloads: [
+      {
+        name: "shrink without an archive",
+        spec: { replicas: 5, losslessRestart: { mode: "Disabled" } },
+        acts: [edit({ replicas: 3 }, { when: isSteady })],
+        without: { holdsMembers: "The agent would keep the members until the operator notices its mistake." },
+      },
+    ],
+  },
   {
     name: "a stop does not recheck the cluster state before it ends",
     caughtBy: "stopOnlyWhenPassive",

@@ -122,9 +122,9 @@ export class ArchiveTruth {
     if (!scalesToZero(commit)) return;
     this.stopped = this.standing;
     this.released = false;
+    // Data that was lost before this stop is not attributed to the stop. A merge into an empty side drops no partition.
+    if (this.#world.engine.losses.length > 0 || this.lostSince) this.confirmed.are(this.stopped?.maps.get(clientsMap));
     this.lostSince = false;
-    // Data that was lost before this stop is not attributed to the stop.
-    if (this.#world.engine.losses.length > 0) this.confirmed.are(this.stopped?.maps.get(clientsMap));
   }
 
   #followLastGood(commit: Commit): void {

@@ -218,6 +218,12 @@ export class GroundTruth {
     return status?.podIP !== undefined && !isCrashing;
   }
 
+  /** A node that was already shutting down would have ended the member without the operator. */
+  isEndPlanned({ podUid, signaledAt }: Member): boolean {
+    const removedAt = this.#removed.get(podUid);
+    return removedAt !== undefined && removedAt <= (signaledAt ?? removedAt);
+  }
+
   #lookAtMembers(): void {
     const { joined } = this.#world.engine;
     if (
@@ -227,10 +233,7 @@ export class GroundTruth {
       return;
     for (const { uuid } of joined) if (!this.joinedAt.has(uuid)) this.joinedAt.set(uuid, this.#world.timeline.now);
     for (const member of this.#alive) {
-      // A node that was already shutting down would have ended the member without the operator.
-      const removedAt = this.#removed.get(member.podUid);
-      const isPlanned = removedAt !== undefined && removedAt <= (member.signaledAt ?? removedAt);
-      if (!joined.includes(member) && !isPlanned) this.unplanned.add(member.uuid);
+      if (!joined.includes(member) && !this.isEndPlanned(member)) this.unplanned.add(member.uuid);
     }
     this.#alive = new Set(joined);
   }

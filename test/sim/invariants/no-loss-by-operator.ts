@@ -23,7 +23,12 @@ export const noLossCausedByOperator: Invariant = {
     // Of n members, at most n − 1 can hold a partition backup.
     const size = Math.min(settledSize, specReplicas(world.statefulSet));
     const toleratedFailures = Math.min(world.engine.options.backups, Math.max(0, size - 1));
-    if (loss.cause === "split" || loss.subclusters > 1 || unplanned.size > toleratedFailures) return undefined;
-    return `partitions ${loss.partitions.join(", ")} lost by a ${loss.cause}; ${unplanned.size} members failed by themselves`;
+    // A member that is leaving by itself counts before it is gone.
+    const leaving = world.engine.joined.filter(
+      (member) => member.phase === "leaving" && !world.truth.isEndPlanned(member),
+    );
+    const failures = unplanned.size + leaving.length;
+    if (loss.cause === "split" || loss.subclusters > 1 || failures > toleratedFailures) return undefined;
+    return `partitions ${loss.partitions.join(", ")} lost by a ${loss.cause}; ${failures} members failed by themselves`;
   },
 };

@@ -72,8 +72,8 @@ export class Engine {
   readonly disks = new Disks();
   /** True if an empty cluster formed after an earlier one had existed, whose data is therefore lost. */
   startedAnew = false;
-  /** The range of the time between two attempts to start jobs. */
-  restartMillis: readonly [number, number] = [2_000, 6_000];
+  /** The range of the time between two attempts to start jobs. The agent brings some attempts forward. */
+  restartMillis: readonly [number, number] = [50, 6_000];
   readonly options: EngineOptions;
   readonly timeline: Timeline;
   readonly random: Random;
