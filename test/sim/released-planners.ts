@@ -1,4 +1,4 @@
-/** Adapts the frozen planners of earlier releases to today's types. The first uses other names for some fields. */
+/** Adapts the frozen planners of earlier releases to today's types. They use other names for some fields. */
 
 import type { ArchiveTask } from "../../src/jetcluster/core/desired/archive/archive-job.ts";
 import type { Observation } from "../../src/jetcluster/core/model/observation.ts";
@@ -17,7 +17,12 @@ interface ReleasedEffectStep {
 }
 
 export function planAsPreviousRelease(observation: Observation): Step {
-  return previousRelease.plan(withLedgerAsReadBy(previousRelease, withoutVerdict(observation)));
+  const { archive } = observation;
+  const work = archive?.work && { ...archive.work, isHeld: archive.work.isStandby };
+  const renamed = archive && work ? { ...observation, archive: { ...archive, work } } : observation;
+  const step = previousRelease.plan(withLedgerAsReadBy(previousRelease, withoutVerdict(renamed)));
+  if (step.kind !== "effect" || step.effect.kind !== "CreateArchiveJob" || !("isHeld" in step.effect.task)) return step;
+  return { ...step, effect: { ...step.effect, task: { ...step.effect.task, isStandby: true } } };
 }
 
 /** Today's code writes the status, and the planner would adopt a scale-up from there that it had never recommended. */
