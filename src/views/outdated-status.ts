@@ -1,4 +1,4 @@
-/** A status stays as it is when the operator dies, so whoever shows it must compare it with other evidence. */
+/** A status stays as it is when the operator dies, so a program that shows it must compare it with other evidence. */
 
 import { findCondition } from "../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";

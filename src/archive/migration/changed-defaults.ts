@@ -1,4 +1,4 @@
-/** A member reports `default` configurations even if nobody has written one, so only their values show a user's choice. */
+/** A member reports `default` configurations even if its file has none, so only their values show a user's choice. */
 
 import type { DeclaredNames, StructureConfig } from "../../hazelcast/data-structure-config.ts";
 
