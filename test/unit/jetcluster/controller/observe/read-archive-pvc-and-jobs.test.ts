@@ -11,7 +11,10 @@ const ownerReferences = [{ controller: true, uid: cluster.metadata.uid }];
 function observeArchiveJob(job: object, pods: readonly object[] = []) {
   const caches = {
     persistentVolumeClaims: { get: () => undefined },
-    jobs: { get: () => ({ metadata: { ownerReferences }, ...job }) },
+    jobs: {
+      get: (_: string, name: string) =>
+        name.endsWith("-archive") ? { metadata: { ownerReferences }, ...job } : undefined,
+    },
     pods: { ownedBy: () => pods },
     cronJobs: { get: () => undefined },
   };
