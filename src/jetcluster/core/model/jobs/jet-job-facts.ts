@@ -13,6 +13,8 @@ export interface JetJobFacts {
   /** The job IDs of the last revisions. A restore can bring one of these jobs back. */
   readonly revisionJobIds: readonly string[];
   readonly lockRequest: { readonly token: string; readonly since: string } | undefined;
+  /** The JetJob has work to do, which waits for the end of the cluster's operation. */
+  readonly awaitsOperation?: true;
 }
 
 export type JetJobsFacts =
@@ -32,5 +34,6 @@ export function jetJobFacts({ metadata, spec, status }: JetJob): JetJobFacts {
     jobId: status?.jobId,
     revisionJobIds: (status?.revisions ?? []).map(({ jobId }) => jobId),
     lockRequest: status?.lockRequest,
+    ...(status?.blockedBy?.[0]?.check === "ClusterBusy" && { awaitsOperation: true }),
   };
 }

@@ -146,7 +146,7 @@ export function runsNoProcess(slot: PodSlot, { earlierPods }: ClusterContext): b
   return (cannotJoin(slot) || waitsBehindRejectedPod) && !earlierPods.some(({ ordinal }) => ordinal === slot.ordinal);
 }
 
-function runsNoProcessNow(slot: PodSlot, context: ClusterContext): boolean {
+export function runsNoProcessNow(slot: PodSlot, context: ClusterContext): boolean {
   return (slot.pod?.awaitsRestart === true && slot.membership === "None") || runsNoProcess(slot, context);
 }
 

@@ -1,13 +1,15 @@
 import { roundUpToOdd } from "../../../../hazelcast/majority-arithmetic.ts";
-import type { MembershipChange } from "../../ledger/ledger.ts";
+import { type MembershipChange, suspendedJobs } from "../../ledger/ledger.ts";
 import { interruptMembershipChange } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
+import { knownJetJobs } from "../../model/jobs/managed-jobs.ts";
 import { observationTime } from "../../model/observation.ts";
 import { expectedPodSlots } from "../../model/pods/find-stuck-and-non-member-pods.ts";
 import { heldPods } from "../../model/pods/held-pods.ts";
+import type { PodSlot } from "../../model/pods/pod-state-per-ordinal.ts";
 import { isStopRequested } from "../../model/spec/stop-or-restart-needed.ts";
 import { recordPendingSuspensions } from "../archive/skip-stuck-jobs-in-save.ts";
-import { majorityAlone, runsNoProcess } from "../checks/cluster-health.ts";
+import { majorityAlone, majorityAloneForNow, runsNoProcess, runsNoProcessNow } from "../checks/cluster-health.ts";
 import { passes } from "../checks/gates.ts";
 import { markersCounted } from "../checks/unacknowledged-data-loss.ts";
 import { isHanging } from "../jobs/handle-blocked-jobs.ts";
@@ -18,7 +20,7 @@ import type { Step } from "../step/step.ts";
 
 /** The Kubernetes cluster autoscaler waits this long for a new node by default. */
 export const newNodeMillis = 15 * 60_000;
-/** The wait if a stop is pending, or if the pod was absent before the change. It shows whether a new template helps. */
+/** The wait if a stop or a JetJob is held up, or if the pod was absent before the change. It shows whether a new template helps. */
 const newPodMillis = 60_000;
 
 /**
@@ -38,13 +40,10 @@ export function interruptChange(
   // A half-withdrawn scale-up may be interrupted too, because its even size ensures that another change follows.
   const isHalfWithdrawn = size > formedSize && size % 2 === 0;
   if (step.kind !== "wait" || (quorumBase !== size && !isUrgent && !isHalfWithdrawn)) return undefined;
-  // An even size is what a withdrawn stop has left, so the next pod is a former member too.
-  const absent = expectedPodSlots(context).find(
-    (slot) => slot.ordinal < roundUpToOdd(formedSize) && runsNoProcess(slot, context),
-  );
-  if (!absent || !passes(context, majorityAlone) || !passes(context, markersCounted) || repair(context, step))
-    return undefined;
-  const dueAt = Date.parse(at) + (lackedPod || isStopRequested(context) ? newPodMillis : newNodeMillis);
+  const absent = findAbsentMember(context);
+  if (!absent || !passes(context, markersCounted) || repair(context, step)) return undefined;
+  const holdsUpWork = isStopRequested(context) || holdsUpJetJob(context);
+  const dueAt = Date.parse(at) + (lackedPod || holdsUpWork ? newPodMillis : newNodeMillis);
   if (context.now < dueAt && !isUrgent) {
     const outlook = `otherwise the change is interrupted at ${new Date(dueAt).toISOString()}, and jobs and backups continue`;
     return { ...step, for: { ...step.for, remedy: `${step.for.remedy}; ${outlook}` } };
@@ -55,4 +54,22 @@ export function interruptChange(
   const pending = recordPendingSuspensions(context, { jobs: suspended ?? [], from: size });
   const ledger = { ...interruptMembershipChange(pending, observationTime(context), cause), formedSize: size };
   return planEffect(context, { kind: "WriteLedger", ledger }, `the change is interrupted, because ${cause}`);
+}
+
+/** The JetJobs of jobs that the change has suspended always wait, and those jobs must not resume beside a crash loop. */
+function holdsUpJetJob(context: LedgerContext): boolean {
+  return (
+    suspendedJobs(context.ledger).length === 0 && knownJetJobs(context).some(({ awaitsOperation }) => awaitsOperation)
+  );
+}
+
+/** A pod in a crash loop counts only if a JetJob waits, because a stop could not proceed without that pod either. */
+function findAbsentMember(context: LedgerContext): PodSlot | undefined {
+  const [isAbsent, othersHealthy] = holdsUpJetJob(context)
+    ? [runsNoProcessNow, majorityAloneForNow]
+    : [runsNoProcess, majorityAlone];
+  // An even size is what a withdrawn stop has left, so the next pod is a former member too.
+  const formerSize = roundUpToOdd(context.ledger.formedSize ?? 0);
+  const absent = expectedPodSlots(context).find((slot) => slot.ordinal < formerSize && isAbsent(slot, context));
+  return absent && passes(context, othersHealthy) ? absent : undefined;
 }
