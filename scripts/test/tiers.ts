@@ -117,6 +117,7 @@ export const fullOnlyFiles = [
     "backup/lost-copies",
     "backup/object-storage",
     "backup/one-map-or-job",
+    "chaos/outage-with-pings",
     "chaos/removed-gate",
     "failures/conditions",
     "failures/crash-loop",
