@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { resources } from "../../src/kube/resource-types.ts";
 import { outcomeOf } from "./jetjob/convergence.ts";
-import { beforeIncident, within } from "./jetjob/incident.ts";
+import { beforeIncident, incidentSpec, within } from "./jetjob/incident.ts";
 import type { JobWorld, JobWorldOptions } from "./jetjob/job-world.ts";
 import { perform, suspend, unsuspend, upgrade } from "./jetjob/user-actions.ts";
 import { healNetwork, splitNetwork } from "./model/network-split.ts";
@@ -55,6 +55,35 @@ describe.each(seeds)("a backup whose pod is Pending (seed %i)", { timeout: testT
   });
 });
 
+describe.each(seeds)("a backup whose node goes silent (seed %i)", { timeout: testTimeoutMillis }, (seed) => {
+  async function upgradeBehindBackup(): Promise<JobWorld> {
+    const world = await beforeIncident({ seed });
+    await within(world, 70, () => world.base.archivePods.programs.length > 0);
+    world.base.archivePods.loseNode();
+    perform(world, upgrade("a", "healthy"));
+    return world;
+  }
+
+  test("gives way to an upgrade, and backups continue when the node is back", async () => {
+    const world = await upgradeBehindBackup();
+    const { base } = world;
+    const before = base.ledger?.archive?.nonce;
+    await within(world, 240, isReadyAt(world, 2));
+    expect(countEvents(world, "BackupFailed")).toBe(1);
+    base.archivePods.nodesBack();
+    await within(world, 150, () => base.ledger?.archive?.nonce !== before);
+  });
+
+  test("is not given up if the node returns after 90 seconds", async () => {
+    const world = await upgradeBehindBackup();
+    await world.base.timeline.advance(90_000);
+    expect(world.base.ledger?.jobLock).toBeUndefined();
+    world.base.archivePods.nodesBack();
+    await within(world, 240, isReadyAt(world, 2));
+    expect(world.base.trace.join("\n")).not.toContain("canceling backup");
+  });
+});
+
 describe.each(seeds)("a member in a crash loop (seed %i)", { timeout: testTimeoutMillis }, (seed) => {
   const beforeJoining = { pod: `${clusterName}-2`, runMillis: 5_000, joins: false };
   const afterJoining = { pod: `${clusterName}-2`, runMillis: 20_000, joins: true };
@@ -85,6 +114,30 @@ describe.each(seeds)("a member in a crash loop (seed %i)", { timeout: testTimeou
     base.kubelet.crashLoop = undefined;
     await within(world, 600, () => base.ledger?.lastOperation?.kind === "Roll");
     expect(jobOf(world)?.status).toBe("SUSPENDED");
+  });
+
+  test("does not interrupt a rolling update that has suspended the jobs", async () => {
+    const jobs = { allowJetJobs: true, duringDisruption: "Suspend" } as const;
+    const world = await beforeIncident({ seed, spec: { ...incidentSpec, jobs } });
+    const { base } = world;
+    base.kubelet.crashLoop = beforeJoining;
+    restart().act(base);
+    const end = base.timeline.now + 300_000;
+    await within(world, 301, () => base.timeline.now >= end);
+    expect([base.ledger?.changing?.rollout, jobOf(world)?.status]).toEqual([true, "SUSPENDED"]);
+  });
+
+  test("lets a fix be deployed during a rolling update, which continues when the member starts again", async () => {
+    const world = await beforeIncident({ seed });
+    const { base } = world;
+    base.kubelet.crashLoop = beforeJoining;
+    restart().act(base);
+    await base.timeline.advance(180_000);
+    perform(world, upgrade("a", "healthy"));
+    await within(world, 240, isReadyAt(world, 2));
+    base.kubelet.crashLoop = undefined;
+    await within(world, 900, () => base.ledger?.lastOperation?.result === "Succeeded");
+    expect(base.ledger?.lastOperation?.kind).toBe("Roll");
   });
 
   test("rolls back a revision that is suspended while it is being verified", async () => {

@@ -49,6 +49,8 @@ export const dryRunSnapshotPrefix = "jet-operator-dry-run-";
 /** The exported snapshot that holds the state from which the revision started. */
 export const snapshotCopyName = (name: string, revision: number) => `${name}.r${revision}`;
 
+export const isSnapshotCopy = (snapshot: string) => /\.r\d+$/.test(snapshot);
+
 export function isSnapshotCopyOf(name: string, snapshot: string): boolean {
   return snapshot.startsWith(`${name}.r`) && /^\d+$/.test(snapshot.slice(name.length + 2));
 }

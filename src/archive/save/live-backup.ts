@@ -1,3 +1,4 @@
+import { isSnapshotCopy } from "../../api/jetjob/labels-annotations-and-names.ts";
 import { exportedSnapshotsList } from "../../engine/jobs/client.ts";
 import { formatJobId, type JobId } from "../../engine/jobs/job-id.ts";
 import type { ClusterMaps, ClusterView } from "../../engine/maps/client.ts";
@@ -70,8 +71,10 @@ export async function copyRunningFrom(
   // Abort if a stop has begun or members have left. The copy is then useless, and a stop needs the disk space.
   const checkCluster = async () => checkNoMigration(before, await requireActive(maps));
   const copy = async (signal: AbortSignal) => {
+    const earlierCopies = await listSnapshotCopies(maps);
     const manifest = await copyAll(cluster, { ...request, signal }, { generation, before });
     await checkCluster();
+    requireNoJobReplaced(earlierCopies, await listSnapshotCopies(maps));
     return manifest;
   };
   // A slow response is no reason to start over. If a member is gone, the copy itself fails.
@@ -157,6 +160,24 @@ function checkNoMigration(before: ClusterView, now: ClusterView): void {
     observed,
     "the next backup runs when partition migration has finished",
   );
+}
+
+async function listSnapshotCopies(maps: ClusterMaps): Promise<string[]> {
+  return (await maps.objects())
+    .map(({ name }) => name)
+    .filter((name) => isExportedSnapshot(name) && isSnapshotCopy(name));
+}
+
+/**
+ * A JetJob waits for a running backup, but not for one whose node is silent. Such a backup could lack both the old job and the new
+ * one, and still become the newest copy in the bucket.
+ * @throws ArchiveRefusedError if a JetJob has copied its job's state in the meantime
+ */
+function requireNoJobReplaced(before: readonly string[], now: readonly string[]): void {
+  const added = now.find((name) => !before.includes(name));
+  if (added === undefined) return;
+  const observed = `a JetJob began to replace its job during the copy, and created ${added}`;
+  throw new ArchiveRefusedError("ContentChanged", observed, "the next backup has the new job");
 }
 
 /**

@@ -1,7 +1,10 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { snapshotCopyName } from "../../../src/api/jetjob/labels-annotations-and-names.ts";
+import { exportedSnapshotMap } from "../../../src/archive/cluster/select-archive-contents.ts";
 import { listGenerations } from "../../../src/archive/volume/generation-directories.ts";
 import { naming } from "../../naming.ts";
 import { eventually } from "../engine/eventually.ts";
@@ -112,4 +115,22 @@ test("records a job that the operator holds as running, and any other suspended 
   expect(await ended, readTerminationMessage()).toBe(0);
   const statuses = Object.fromEntries((await newestJobs()).map(({ name, statusBefore }) => [name, statusBefore]));
   expect(statuses).toEqual({ counts: "RUNNING", idle: "SUSPENDED" });
+}, 300_000);
+
+test("fails a backup during which a JetJob copies its job's state in order to replace the job", async () => {
+  const before = await listGenerations(join(places.volume, "backups"));
+  const { ended } = await backUp(["--exclude=orders", "--bytes-per-second=2000000"]);
+  const [member] = cluster.members;
+  let revision = 0;
+  let isCopying = true;
+  const copies = (async () => {
+    while (isCopying)
+      await member!
+        .command(`fill ${exportedSnapshotMap(snapshotCopyName("counts", ++revision))} 1 1`)
+        .then(() => sleep(500));
+  })();
+  const [code] = await Promise.all([ended.finally(() => (isCopying = false)), copies]);
+  expect(code, readTerminationMessage()).toBe(1);
+  expect(readTerminationMessage()).toEqual(naming(/^ContentChanged /, "replace its job", "counts.r"));
+  expect(await listGenerations(join(places.volume, "backups"))).toEqual(before);
 }, 300_000);

@@ -21,6 +21,8 @@ import type { Timeline } from "./timeline.ts";
 const author = "kubelet";
 /** The time between SIGTERM and SIGKILL. */
 const graceMillis = 10_000;
+/** Kubernetes marks the pods of a silent node after this time. */
+const nodeMonitorMillis = 50_000;
 
 export function isArchivePod({ metadata }: StoredObject): boolean {
   return metadata.labels?.[label.archiveOf] !== undefined;
@@ -90,10 +92,21 @@ export class ArchivePods {
   }
 
   loseNode(): void {
-    for (const [uid, { program }] of this.#running) {
+    for (const [uid, { pod, program }] of this.#running) {
       program.kill();
       this.#lost.add(uid);
+      this.#timeline.after(nodeMonitorMillis, () => this.#reportLostNode(pod));
     }
+  }
+
+  /** The node controller changes only the Ready condition, so it leaves no trace on a pod that was not ready. */
+  #reportLostNode(pod: StoredObject): void {
+    if (!this.#lost.has(pod.metadata.uid ?? "") || uploads(pod)) return;
+    const conditions = [
+      { type: "Ready", status: "False", lastTransitionTime: new Date(this.#timeline.now).toISOString() },
+      { type: "ContainersReady", status: "True" },
+    ];
+    this.#setStatus(pod, { phase: "Running", conditions });
   }
 
   /**

@@ -89,6 +89,8 @@ export interface ArchiveJobFacts {
   readonly skipped?: string | undefined;
   /** Set for a backup Job while none of its containers has run. `why` is the reason that its pod reports, if any. */
   readonly unstarted?: { readonly since: Millis; readonly why: string | undefined };
+  /** Set for a backup Job whose pod has begun, but whose node no longer reports on it. */
+  readonly silentSince?: Millis;
 }
 
 export interface PartialRestoreFacts extends ArchiveJobFacts {

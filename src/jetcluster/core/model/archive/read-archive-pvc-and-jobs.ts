@@ -106,7 +106,18 @@ export function backupFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveJobFacts
     ...(failedIn && !isDone && { failedIn, ...readRefusal(failure?.message) }),
     result: result && { ...result, ...(location !== undefined && { location, notRemoved, otherWriter }) },
     ...pendingStart(job, newestFirst[0]),
+    ...silence(newestFirst[0]),
   };
+}
+
+/**
+ * A pod with an upload is never ready while it copies. The loss of its node shows only when Kubernetes has deleted it, and
+ * it outlasts its grace period.
+ */
+function silence(pod: V1Pod | undefined): Pick<ArchiveJobFacts, "silentSince"> {
+  const lost = pod && isNodeLost(pod) ? pod.status?.conditions?.find(({ type }) => type === "Ready") : undefined;
+  const silentSince = toMillis(lost?.lastTransitionTime ?? pod?.metadata?.deletionTimestamp);
+  return silentSince === undefined ? {} : { silentSince };
 }
 
 function pendingStart(job: V1Job, pod: V1Pod | undefined): Pick<ArchiveJobFacts, "unstarted"> {

@@ -5,6 +5,7 @@
 
 import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
 import { withJobLock, withoutJobLock } from "../../ledger/job-lock-transitions.ts";
+import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { jobsStrandedAtSize } from "../../model/jobs/job-status-queries.ts";
 import { areJetJobsUnknown, knownJetJobs } from "../../model/jobs/managed-jobs.ts";
@@ -23,16 +24,22 @@ export function grantJobLock(context: LedgerContext): Step | undefined {
   // A finished backup is recorded only once the jobs are known, and can no longer be recorded after the grant.
   if (!lock || !context.jobs?.known) return undefined;
   const backups = (context.archive?.backups ?? []).filter(({ phase }) => phase === "Starting" || phase === "Ready");
-  if (backups.some(({ unstarted }) => !unstarted || context.now - unstarted.since <= podStartMillis)) return undefined;
+  if (!backups.every((backup) => isStuck(context, backup))) return undefined;
   // A backup that began under the lock could lack the job. Its deletion is not awaited, because it never ends on a dead node.
   const stuck = backups.find(({ deleting }) => !deleting);
   if (stuck) {
     const { name, uid, unstarted } = stuck;
-    const message = `canceling backup ${name}, which holds up JetJob ${lock.name}: ${unstarted?.why ?? "its pod has not started"}`;
+    const cause = unstarted ? (unstarted.why ?? "its pod has not started") : "its node does not answer";
+    const message = `canceling backup ${name}, which holds up JetJob ${lock.name}: ${cause}`;
     return planEffect(context, { kind: "DeleteArchiveJob", name, uid }, message, "BackupFailed");
   }
   const ledger = withJobLock(context.ledger, lock);
   return planEffect(context, { kind: "WriteLedger", ledger }, `granting the lock to JetJob ${lock.name}`);
+}
+
+/** A backup that still copies on a silent node fails by itself if a job is replaced (see `requireNoJobReplaced`). */
+function isStuck({ now }: LedgerContext, { unstarted, silentSince }: ArchiveJobFacts): boolean {
+  return now - (unstarted?.since ?? silentSince ?? now) > podStartMillis;
 }
 
 /** Releases the lock in any state of the cluster. It is kept while the JetJobs are unknown. */

@@ -1,8 +1,10 @@
+import type { V1Pod } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
 import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { buildDesiredContext } from "../../../../../../src/jetcluster/controller/apply/collect-desired-state-inputs.ts";
 import { forecast } from "../../../../../../src/jetcluster/core/forecast/predict-operator-steps.ts";
 import { toClaimRecord } from "../../../../../../src/jetcluster/core/ledger/pvc-recovery-annotation.ts";
+import { backupFacts } from "../../../../../../src/jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { naming } from "../../../../../naming.ts";
 import { archiveMode, claim, savedArchive } from "../../archive-fixture.ts";
@@ -75,6 +77,16 @@ describe("a request for the lock", () => {
     ["the cluster is being deleted", { ...archived, metadata: deleted }],
   ])("is not granted while %s", (_, scenario) => {
     expect(ledgerAfter(requested(scenario))?.jobLock).toBeUndefined();
+  });
+
+  test.each([
+    [30, "done"],
+    [150, "DeleteArchiveJob"],
+  ])("treats a backup with an upload whose pod should have ended %i s ago as: %s", (seconds, expected) => {
+    const metadata = { name: "orders-backup-1", deletionTimestamp: new Date(now - seconds * 1_000) };
+    const status = { phase: "Pending", initContainerStatuses: [{ name: "archive", state: { running: {} } }] };
+    const backups = [backupFacts({ metadata: { name: metadata.name } }, [{ metadata, status } as V1Pod])];
+    expect(nextStep(requested(backedUpCase({ archive: { ...succeededBackups({}), backups } })))).toContain(expected);
   });
 
   test("waits for a running backup, and keeps the next one from starting", () => {
