@@ -1,6 +1,9 @@
+import type { V1CronJob } from "@kubernetes/client-node";
 import { jetClusterResource } from "../../src/api/jetcluster/group-version-resource.ts";
-import { annotation, label } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { annotation, childNames, label } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { partialRestoreJob } from "../../src/cli/backup/partial-restore-job.ts";
 import { resources } from "../../src/kube/resource-types.ts";
+import type { StoredObject } from "./model/api-server.ts";
 import { startJob } from "./model/cron-job-controller.ts";
 import { clusterName } from "./stored-cluster.ts";
 import type { UserAction } from "./user-actions.ts";
@@ -14,6 +17,17 @@ function act(message: string, perform: (world: World) => void, timing: Timing = 
 
 function crashAllMembers({ engine }: World): void {
   for (const member of engine.joined) engine.crash(member);
+}
+
+function createPartialRestoreJob({ api, cluster, ledger }: World, source: "volume" | "bucket"): void {
+  const names = childNames(clusterName);
+  const cronJob = api.get(resources.cronJobs, names.backupCronJob) as unknown as V1CronJob | undefined;
+  if (!cluster || !ledger?.archive?.live || !cronJob || cronJob.spec?.suspend) return;
+  if (api.get(resources.jobs, names.partialRestoreJob)) return;
+  const { generation: number, nonce, digest } = ledger.archive;
+  const part = { kind: "map", name: "stock", as: "stock", flags: [] } as const;
+  const job = partialRestoreJob(cluster, cronJob, { source, kind: "backup", number, nonce, digest }, part);
+  api.create("person", resources.jobs, job as unknown as StoredObject);
 }
 
 /** User actions and faults for the backup workloads. */
@@ -47,6 +61,9 @@ export const backupActions = {
       },
       timing,
     ),
+  /** Creates the Job of `kubectl jet backup restore --map`, unless the plugin would refuse or wait. */
+  restoreOneMap: (timing?: Timing, source: "volume" | "bucket" = "volume") =>
+    act("restores one map", (world) => createPartialRestoreJob(world, source), timing),
   takeBack: (timing?: Timing) =>
     act(
       "takes the acceptance back",

@@ -139,3 +139,16 @@ export const backupWorkloads: readonly Workload[] = [
     ],
   },
 ];
+
+const restoreOneMap = backupActions.restoreOneMap({
+  when: (world) => backedUp(world) && isSteady(world) && !copying(world),
+});
+const meanwhile = { pause: [0, 120_000] } as const;
+
+/** Workloads in which something else happens during the restore of one map, which takes two minutes. */
+export const partialRestoreWorkloads: readonly Workload[] = Object.entries({
+  "stop and start": [edit({ suspend: true }, meanwhile), start],
+  growth: [edit({ replicas: 5 }, meanwhile)],
+  roll: [edit({ jvm: { heapPercent: 50 } }, meanwhile)],
+  "a backup, then total loss": [startBackup(meanwhile), crashAll(meanwhile), acceptRestore],
+}).map(([name, acts]) => ({ name: `one map: ${name}`, spec: backupSpec(3), acts: [...jobs, restoreOneMap, ...acts] }));

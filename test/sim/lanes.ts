@@ -104,12 +104,16 @@ export async function crashLane(
 }
 
 /** Runs one random workload for each seed, with a random half of the fault kinds. */
-export async function stormLane(firstSeed: number, seeds: number): Promise<Lane> {
+export async function stormLane(
+  firstSeed: number,
+  seeds: number,
+  choices: readonly Workload[] = workloads,
+): Promise<Lane> {
   const tally = new Tally();
   for (let seed = firstSeed; seed < firstSeed + seeds && !tally.full; seed += 1) {
     const random = createRandom(seed * 7_919 + 13);
     const faults = randomHalfOfFaults(random);
-    const workload = random.pick(workloads);
+    const workload = random.pick(choices);
     tally.add(await runSchedule(workload, { seed, faults, invariants }), workload, seed, faults);
   }
   return tally;

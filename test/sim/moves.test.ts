@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { killLane } from "./archive-lane.ts";
 import { Counters } from "./counters.ts";
-import { crashLane, faultFreeLane } from "./lanes.ts";
+import { crashLane, faultFreeLane, stormLane } from "./lanes.ts";
 import { jobResubmittedCounter } from "./move-user-actions.ts";
 import { moveWorkloads } from "./move-workloads.ts";
 import { expectLaneToPass } from "./report.ts";
@@ -17,6 +17,13 @@ describe("minor version upgrades and restores from a bucket in the simulation", 
   test("tolerates an operator crash at any write", async () => {
     await expectLaneToPass(new Counters(), "crashes in moves", () =>
       crashLane(firstSeed, moveWorkloads, isFullRun ? 3 : 1, isFullRun ? 1 : 7),
+    );
+  });
+
+  test("a migration keeps all invariants under random faults and converges afterward", async () => {
+    const migrations = moveWorkloads.filter(({ name }) => name.startsWith("migration:"));
+    await expectLaneToPass(new Counters(), "storms in migrations", () =>
+      stormLane(firstSeed, isFullRun ? 200 : 4, migrations),
     );
   });
 

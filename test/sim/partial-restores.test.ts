@@ -3,16 +3,18 @@
 import type { V1CronJob } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
 import { childNames } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
-import { partialRestoreJob } from "../../src/cli/backup/partial-restore-job.ts";
 import { resources } from "../../src/kube/resource-types.ts";
 import { archiveActions } from "./archive-user-actions.ts";
 import { backupActions } from "./backup-user-actions.ts";
+import { partialRestoreWorkloads } from "./backup-workloads.ts";
+import { Counters } from "./counters.ts";
 import { noFaults } from "./faults.ts";
 import { invariants } from "./invariants/all.ts";
-import type { StoredObject } from "./model/api-server.ts";
+import { stormLane } from "./lanes.ts";
 import { finishedConditionType } from "./model/job-controller.ts";
 import { mutateObservation } from "./mutants.ts";
-import { firstSeed } from "./settings.ts";
+import { expectLaneToPass } from "./report.ts";
+import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 import { clusterName } from "./stored-cluster.ts";
 import { allGone, allJobsRun, deleteCluster, deletePods, edit, isSteady, isStopped, submit } from "./user-actions.ts";
 import { World, type WorldOptions } from "./world.ts";
@@ -50,12 +52,8 @@ async function duringRestore(
   submit("counts", { protected: false }).act(world);
   archiveActions.writers().act(world);
   await until(world, (now) => allJobsRun(now) && backupActions.backedUp(now));
-  const { generation: number, nonce, digest } = world.ledger!.archive!;
-  const cronJob = world.api.get(resources.cronJobs, names.backupCronJob) as unknown as V1CronJob;
-  const part = { kind: "map", name: "stock", as: "stock", flags: [] } as const;
-  const job = partialRestoreJob(world.cluster!, cronJob, { source, kind: "backup", number, nonce, digest }, part);
   world.bucket.lacksSecret = source === "bucket";
-  world.api.create("person", resources.jobs, job as unknown as StoredObject);
+  backupActions.restoreOneMap({}, source).act(world);
   await world.timeline.advance(10_000);
   return world;
 }
@@ -151,4 +149,10 @@ test("a deletion does not wait for the restore", async () => {
   await until(world, hasEnded);
   expect(outcome(world)).toBe("Deleted");
   await until(world, allGone);
+});
+
+test("keeps all invariants under random faults and converges afterward", { timeout: testTimeoutMillis }, async () => {
+  await expectLaneToPass(new Counters(), "storms around restores of one map", () =>
+    stormLane(firstSeed, isFullRun ? 200 : 4, partialRestoreWorkloads),
+  );
 });

@@ -129,6 +129,8 @@ export class BackupTruth {
     const result = readArchiveResult((initContainerStatuses ?? containerStatuses)?.[0]?.state.terminated?.message);
     const { nonce = "", clusterId = "", since, savedAt = "" } = result ?? {};
     if (since === undefined || this.#reported.some((each) => each.nonce === nonce)) return;
+    // The source of a migration holds the state that the user wants to keep.
+    if (result?.migration) this.#kept.set(clusterId, 0);
     const times = { since: Date.parse(since), savedAt: Date.parse(savedAt), reportedAt: this.#world.timeline.now };
     this.#reported.push({ nonce, clusterId, ...times });
   }
