@@ -24,7 +24,7 @@ export const fullOnlyFiles = [
   ...paths("e2e", ["rig/kubernetes", "rig/up-and-down", "rig/network", "rig/images"]),
   // These take every feature of the engine through every operation.
   ...testFiles("e2e").filter((file) => file.startsWith("test/e2e/matrix/")),
-  // These start plain members of several old engines.
+  // These start plain members of several old engines. backup/automatic-restore has a short migration.
   ...paths("integration", ["archive/migration"]),
   ...paths("e2e", ["backup/migration"]),
   // This waits for a dozen windows of load samples.
@@ -42,7 +42,7 @@ export const fullOnlyFiles = [
   ]),
   ...paths("integration", ["engine/partition-markers", "engine/compression", "engine/joining", "engine/passive-crash"]),
   ...paths("integration", ["engine/refused-passive", "engine/serialization-change", "desired/slow-join"]),
-  // test/unit/archive/partial and test/sim/partial-restores.test.ts run before a merge.
+  // backup/automatic-restore has a short restore of one map.
   ...paths("integration", ["archive/partial-restore"]),
   // archive/event-journals has the ordinary cases.
   ...paths("integration", ["archive/event-journal-limits"]),

@@ -1,5 +1,6 @@
-/** A cluster with `spec.backup.autoRestore` loses its only member twice. Each test depends on the one before. */
+/** A cluster with `spec.backup.autoRestore` loses its only member twice, and is then copied. Each test depends on the one before. */
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { label } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { up } from "../../cluster/cluster.ts";
 import { cleanCluster, nextReader } from "../support/archive/archived-clusters.ts";
 import { backUp, forceDeleteMembers, restoredTo } from "../support/archive/total-loss.ts";
@@ -14,7 +15,7 @@ import {
   versionedSpec,
 } from "../support/jobs/versioned-job.ts";
 import { importEngineImage, newestEngine } from "../support/members/engines.ts";
-import { condition, type TestedCluster } from "../support/members/jet-clusters.ts";
+import { condition, type TestedCluster, testedCluster } from "../support/members/jet-clusters.ts";
 import { installOperator, type Release } from "../support/operator/operator-release.ts";
 import { runPlugin } from "../support/operator/plugin-from-source.ts";
 
@@ -74,4 +75,24 @@ test("restores the backup by name, and runs its JetJob only when the user accept
   expect(await cluster.kubectl("logs", "orders-0")).not.toContain("Start executing job");
   await runPlugin(namespace, "accept", cluster.name, "resume-jobs");
   expect(await historyAfterProgress(client, job.name, "v1")).toMatchObject({ emptyStarts: 1, wrong: 0, missing: 0 });
+});
+
+test("restores one map while the cluster runs", async () => {
+  await client.set("stock", "apples", "damaged");
+  await runPlugin(namespace, "backup", "restore", cluster.name, "backup-1", "--map=stock", "--replace");
+  expect(await client.get("stock", "apples")).toBe("before the backup");
+});
+
+test("copies the running cluster for a new one with restoreFrom.cluster", async () => {
+  const copy = testedCluster(namespace, "copy");
+  const network = { clients: [{ podSelector: { matchLabels: { [label.archiveOf]: copy.name } } }] };
+  await cluster.api.request("PATCH", cluster.path, { spec: { network } }, "application/merge-patch+json");
+  const restoreFrom = { cluster: { address: cluster.name, clusterName: cluster.name } };
+  await copy.apply({ ...jetJobClusterSpec(newestEngine, 1), suspend: true, restoreFrom });
+  const { status } = await copy.waitFor("the copy", (now) => now.status?.migration !== undefined);
+  expect(status).toMatchObject({ migration: { version: newestEngine, runningJobs: 1 } });
+  await runPlugin(namespace, "start", copy.name);
+  expect((await copy.ready(1)).status?.jobs).toMatchObject([{ name: "counter", status: "SUSPENDED" }]);
+  client = await nextReader(client, connectionTarget(copy, newestEngine));
+  expect(await client.get("stock", "apples")).toBe("before the backup");
 });
