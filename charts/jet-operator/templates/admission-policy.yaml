@@ -19,6 +19,11 @@ spec:
       expression: >-
         has(oldObject.metadata.finalizers) &&
         oldObject.metadata.finalizers.exists(name, name == "jet-operator.io/graceful-stop")
+    # The operator removes the finalizer only a moment after this edit, or not at all while it is down.
+    - name: wants-graceful-stop
+      expression: >-
+        !has(oldObject.spec) || !has(oldObject.spec.deletion) || !has(oldObject.spec.deletion.graceful) ||
+        oldObject.spec.deletion.graceful
   validations:
     - expression: >-
         !has(request.options) || request.options == null || !has(request.options.propagationPolicy) ||

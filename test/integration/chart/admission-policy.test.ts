@@ -44,6 +44,11 @@ test("rejects foreground deletion of a JetCluster that must be saved first, beca
   expect(await tryDelete("other", "foreground")).toBeUndefined();
 });
 
+test("admits it as soon as spec.deletion.graceful is false, while the finalizer is still there", async () => {
+  await server.kubectl(["patch", "jet/lossless", "--type=merge", '-p={"spec":{"deletion":{"graceful":false}}}']);
+  expect(await tryDelete("lossless", "foreground")).toBeUndefined();
+});
+
 async function createStatefulSet(
   name: string,
   labels: Readonly<Record<string, string>>,
