@@ -6,6 +6,8 @@ export const backupContents = z.object({
   maps: z.array(z.object({ name: z.string(), entries: z.number(), bytes: z.number() })),
   /** `stateBytes` is absent if the job has no complete snapshot. */
   jobs: z.array(z.object({ name: z.string(), snapshotAt: z.string().optional(), stateBytes: z.number().optional() })),
+  /** The number of queues, lists and other structures, which cannot be restored on their own. */
+  otherStructures: z.number().optional(),
 });
 export type BackupContents = z.output<typeof backupContents>;
 

@@ -44,6 +44,7 @@ export async function listContents(copy: LocalCopy): Promise<BackupContents> {
       name,
       ...(state && { snapshotAt, stateBytes: state.bytes }),
     })),
+    otherStructures: (copy.manifest.structures ?? []).filter(({ kind }) => kind !== expiringKind).length,
   };
 }
 

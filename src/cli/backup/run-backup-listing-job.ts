@@ -18,6 +18,8 @@ import type {
   RestoreRequest,
   RestoreSourceKind,
 } from "../../jetcluster/core/model/archive/restore-request-annotation.ts";
+import { type KubeObject, resources } from "../../kube/resource-types.ts";
+import type { KubeEvent } from "../../views/kubernetes-events.ts";
 import type { Session } from "../api-server-session.ts";
 import { Refused } from "../errors.ts";
 import { namespacedName } from "../fetch-clusters.ts";
@@ -220,14 +222,14 @@ function waitForFinishedPod(
     if (!found) throw new Refused(`the Job ${ref.name} was deleted before it had listed the backups`);
     const [pod] = found.pods;
     const states = places.map((place) => ({ place, ...containerState(pod, place) }));
-    for (const { place, terminated } of states) {
-      if (terminated && terminated.exitCode !== 0)
-        throw unreadablePlaceError(place, terminated.message ?? terminated.reason);
-    }
+    const failed = states.find(({ terminated }) => terminated && terminated.exitCode !== 0);
+    if (failed)
+      throw unreadablePlaceError(failed.place, failed.terminated?.message ?? failed.terminated?.reason, places);
     if (pod && states.every(({ terminated }) => terminated)) return pod;
     const { phase, problem } = archiveJobFacts(found.job, found.pods);
     rejectDeletedVolume(problem);
     const hasStarted = states.some(({ running, terminated }) => running ?? terminated);
+    if (pod && !hasStarted && places.includes("bucket")) await rejectMissingSecret(session, pod, places);
     if (phase !== "Failed" && waitedMillis < (hasStarted ? limitMillis : podStartMillis)) return undefined;
     const cause = problem ?? states.find(({ waiting }) => waiting?.message)?.waiting?.message ?? "it timed out";
     const events = session.kubectl(`kubectl get events -n ${ref.namespace} --field-selector=type=Warning`);
@@ -240,11 +242,30 @@ function rejectDeletedVolume(problem = ""): void {
     throw unreadablePlaceError("volume", "its PVC was deleted");
 }
 
-function unreadablePlaceError(place: RestoreSourceKind, cause = "the container failed"): Refused {
+/** The kubelet reports a missing Secret only in an event, which the user may not be allowed to read. */
+async function rejectMissingSecret(
+  { client, namespace }: Session,
+  pod: V1Pod,
+  places: readonly RestoreSourceKind[],
+): Promise<void> {
+  const fieldSelector = `involvedObject.uid=${pod.metadata?.uid},reason=FailedMount`;
+  const events = await client
+    .list<KubeObject & KubeEvent>(resources.events, { namespace, fieldSelector })
+    .catch(() => undefined);
+  const missing = events?.items.map(({ message }) => message?.match(/secret "[^"]+" not found/)?.[0]).find(Boolean);
+  if (missing) throw unreadablePlaceError("bucket", `${missing}; create it in the namespace ${namespace}`, places);
+}
+
+/** @param places what the command reads. The volume is no alternative for a user who has asked for a bucket. */
+function unreadablePlaceError(
+  place: RestoreSourceKind,
+  cause = "the container failed",
+  places: readonly RestoreSourceKind[] = [],
+): Refused {
   if (isUnknownToImage(cause)) return new Refused(tooOldMessage);
-  const other =
-    place === "bucket" ? ". To use only the volume, add --from=volume" : ". To use only a bucket, add --from=bucket";
-  return new Refused(`the ${place} cannot be read: ${cause.trim()}${other}`);
+  const failure = `the ${place} cannot be read: ${cause.trim()}`;
+  if (place === "volume") return new Refused(`${failure}. To use only a bucket, add --from=bucket`);
+  return new Refused(places.includes("volume") ? `${failure}. To use only the volume, add --from=volume` : failure);
 }
 
 function findListing<T>(

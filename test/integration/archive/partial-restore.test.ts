@@ -83,6 +83,7 @@ describe.each(enginesToTest())("a part of a backup on %s", (version) => {
       "put sessions a 3600 0",
       "put sessions b 0 0",
       "size emptied",
+      "large queue pending 1",
     ])
       await run(line);
     // The counts pass 300 only after two snapshot intervals.
@@ -101,11 +102,13 @@ describe.each(enginesToTest())("a part of a backup on %s", (version) => {
   });
 
   test("lists the maps and jobs", async () => {
-    const { maps, jobs } = JSON.parse((await program(["contents", volume])).text);
+    const { maps, jobs, otherStructures } = JSON.parse((await program(["contents", volume])).text);
     expect(maps).toContainEqual({ name: "sessions", entries: 2, bytes: expect.any(Number) });
     expect(JSON.stringify(maps)).not.toContain("__jet");
     expect(jobs).toContainEqual({ name: "counts", snapshotAt: expect.any(String), stateBytes: expect.any(Number) });
     expect(jobs).toContainEqual({ name: "idle" });
+    // The expiring entries of a map are stored as a structure, but belong to their map.
+    expect(otherStructures).toBe(1);
   });
 
   test("replaces existing entries only on request", async () => {

@@ -131,6 +131,6 @@ test("fails a backup during which a JetJob copies its job's state in order to re
   })();
   const [code] = await Promise.all([ended.finally(() => (isCopying = false)), copies]);
   expect(code, readTerminationMessage()).toBe(1);
-  expect(readTerminationMessage()).toEqual(naming(/^ContentChanged /, "replace its job", "counts.r"));
+  expect(readTerminationMessage()).toEqual(naming(/^ContentChanged:/, "replace its job", /counts\.r\d/));
   expect(await listGenerations(join(places.volume, "backups"))).toEqual(before);
 }, 300_000);

@@ -3,7 +3,7 @@ import {
   fullBackupId,
   type RestoreSourceKind,
 } from "../../../jetcluster/core/model/archive/restore-request-annotation.ts";
-import { formatSize } from "../../../lib/format-numbers.ts";
+import { formatCount, formatSize } from "../../../lib/format-numbers.ts";
 import { printableText } from "../../../terminal/escape-control-characters.ts";
 import {
   buildCatalog,
@@ -59,6 +59,10 @@ Runs a short-lived Job that reads the manifests. Fails if the volume or the buck
           ? formatJson({ namespace, name, id: fullBackupId(copy), ...contents })
           : formatTable(terminal, contentRows(contents)),
       );
+      if (!json && contents.otherStructures)
+        terminal.printError(
+          `Only a full restore brings back its ${formatCount(contents.otherStructures, "other structure")}, such as queues.\n`,
+        );
       return 0;
     }
     if (json) {

@@ -127,3 +127,18 @@ test.each([
   expect(result).toMatchObject({ code: 1, printed: "", errors: naming(message) });
   expect(api.objects["jobs"]).toEqual([]);
 });
+
+test("does not suggest the volume to a user who has asked for the bucket", async () => {
+  install(api);
+  const { errors } = await list(() => setPod(api, { bucket: terminatedState(1, "HTTP 403") }), "--from=bucket");
+  expect(errors).toContain("HTTP 403");
+  expect(errors).not.toContain("--from=volume");
+});
+
+test("names the bucket's missing Secret instead of waiting for the pod", async () => {
+  install(api);
+  const message = 'MountVolume.SetUp failed for volume "credentials" : secret "keys" not found';
+  api.objects["events"] = [{ metadata: { name: "mount", namespace: "shop" }, reason: "FailedMount", message } as never];
+  const result = await list(() => setPod(api, { bucket: { waiting: {} } }), "--from=bucket");
+  expect(result).toMatchObject({ code: 1, errors: naming('secret "keys" not found', "namespace shop") });
+});
