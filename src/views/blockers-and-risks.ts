@@ -1,6 +1,7 @@
 import { findCondition } from "../api/common/condition-and-blocker-entries.ts";
 import type { BlockedBy, Condition, JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../api/jetjob/jet-job.ts";
+import { incompleteMapPhrase } from "../jetcluster/core/messages/recognized-phrases.ts";
 import { acceptanceCommand, offeredAcceptances } from "./acceptance-prompts.ts";
 
 /** A problem that keeps a JetCluster or a JetJob from matching its spec, or keeps jobs from running. */
@@ -85,6 +86,13 @@ function withAlternativeCommands(cluster: JetCluster, blockedBy: BlockedBy): Obs
   const offered = offeredAcceptances(cluster, blockedBy.check).map((offer) => acceptanceCommand(cluster, offer));
   const otherCommands = offered.filter((command) => command !== blockedBy.command);
   return { ...blockedBy, ...(otherCommands.length > 0 && { otherCommands }) };
+}
+
+/** Returns the quoted name of the map whose interrupted restore has been neither repeated nor accepted. */
+export function findIncompleteMap(cluster: JetCluster): string | undefined {
+  return findCondition(cluster, "BackedUp")?.message.match(
+    new RegExp(`The map (".*") ${incompleteMapPhrase}`, "s"),
+  )?.[1];
 }
 
 /** Whether the condition has its bad value, which is True for some types and False for others. */

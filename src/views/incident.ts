@@ -6,7 +6,7 @@ import { annotation } from "../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../api/jetjob/jet-job.ts";
 import { type BlockReason, blockReasons } from "../api/reasons/cluster-block-reasons.ts";
 import { automaticRestorePhrase, heldPodsWarning } from "../jetcluster/core/messages/recognized-phrases.ts";
-import { findObstacles, findRisks, type Obstacle } from "./blockers-and-risks.ts";
+import { findIncompleteMap, findObstacles, findRisks, type Obstacle } from "./blockers-and-risks.ts";
 import { currentJobError, findJetJobObstacles } from "./jet-job-summaries.ts";
 import { isOutdatedStatus } from "./outdated-status.ts";
 
@@ -182,7 +182,12 @@ function describeState(cluster: JetCluster, obstacles: readonly Obstacle[]): str
     ? `${archive.copiedSince ? "backup" : "archive"} ${archive.generation} has the state of ${archive.copiedSince ?? archive.verifiedAt}`
     : "no backup or archive is recorded";
   const held = obstacles.find(isHeld);
-  return `${held ? `at risk without ${held.needed}` : describeLiveState(cluster)}; ${copy}`;
+  const state = `${held ? `at risk without ${held.needed}` : describeLiveState(cluster)}; ${copy}`;
+  // A restore of the whole cluster brings the incomplete map back too.
+  const map = findIncompleteMap(cluster);
+  return map
+    ? `the map ${map} may be incomplete, also in new backups, until you restore it again; otherwise ${state}`
+    : state;
 }
 
 function describeLiveState(cluster: JetCluster): string {

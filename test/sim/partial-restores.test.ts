@@ -4,6 +4,8 @@ import type { V1CronJob } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
 import { childNames } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { resources } from "../../src/kube/resource-types.ts";
+import { explainCluster } from "../../src/views/incident.ts";
+import { naming } from "../naming.ts";
 import { archiveActions } from "./archive-user-actions.ts";
 import { backupActions } from "./backup-user-actions.ts";
 import { partialRestoreWorkloads } from "./backup-workloads.ts";
@@ -111,8 +113,25 @@ test("an interrupted restore is reported and keeps its backup, while backups con
   deletePods(world, world.pods.slice(-1));
   await until(world, ({ ledger }) => ledger!.archive!.generation > generation + 3);
   expect([outcome(world), isRetained(), backedUp()?.reason]).toEqual(["Failed", true, "RestoreFailed"]);
+  expect(explainCluster(world.cluster!, [])?.summary).toMatchObject({
+    state: naming("may be incomplete"),
+    next: naming(`backup restore ${clusterName}`, `backup-${generation}-${nonce} --map=stock --replace`),
+  });
   world.api.delete("person", resources.jobs, names.partialRestoreJob);
   await until(world, () => !isRetained() && backedUp()?.status === "True");
+});
+
+test("a total loss after an interrupted restore names the incomplete map, which can still be restored", async () => {
+  const world = await duringRestore();
+  const { nonce, generation } = world.ledger!.archive!;
+  deletePods(world, world.pods.slice(-1));
+  await until(world, ({ ledger }) => ledger!.archive!.generation > generation + 3);
+  backupActions.crashAll().act(world);
+  await until(world, ({ cluster }) => explainCluster(cluster!, [])?.cause.check === "StateLost");
+  expect(explainCluster(world.cluster!, [])?.summary.state).toEqual(naming('"stock" may be incomplete', "lost from"));
+  archiveActions.goBackFromNothing().act(world);
+  await until(world, ({ ledger }) => ledger!.archive!.generation > generation + 7);
+  expect(world.bucket.backups.map((each) => each.nonce)).toContain(nonce);
 });
 
 test("a restore whose pod cannot start pauses backups only for a while", async () => {

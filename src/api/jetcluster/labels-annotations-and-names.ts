@@ -78,7 +78,10 @@ export const annotation = {
   paused: `${group}/paused`,
   restartAt: `${group}/restart-at`,
   accept: `${group}/accept`,
-  /** Set by `kubectl jet backup restore` on the JetCluster: the backup or archive that the next start uses. */
+  /**
+   * Set by `kubectl jet backup restore`. On the JetCluster, it is the backup or archive that the next start uses. On the Job
+   * that restores one map or job, it is the ID of its copy.
+   */
   restore: `${group}/restore`,
   /** Set by `kubectl jet submit` on a JetJob: the main class of the JAR that it has submitted last. */
   mainClass: `${group}/main-class`,

@@ -3,6 +3,7 @@
 import type { V1CronJob, V1Job } from "@kubernetes/client-node";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import {
+  annotation,
   archiveContainerName,
   childNames,
   jetClusterKind,
@@ -45,6 +46,7 @@ export function partialRestoreJob(
     metadata: {
       name: childNames(name).partialRestoreJob,
       labels: { ...metadata?.labels, ...watched },
+      annotations: { [annotation.restore]: fullBackupId(copy) },
       ownerReferences: [
         { apiVersion: jetClusterKind.apiVersion, kind: jetClusterKind.kind, name, uid, controller: true },
       ],

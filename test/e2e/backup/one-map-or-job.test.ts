@@ -81,8 +81,11 @@ test("restores a map without a client error or a job restart", async () => {
 });
 
 test("sets a running JetJob back with the printed command", async () => {
-  await runSuggestedCommand(await backup("restore", first.name, "backup-1", "--job=counter"));
+  const output = await backup("restore", first.name, "backup-1", "--job=counter");
+  const [replaceState, freeMemory] = output.match(/kubectl .*/g) ?? [];
+  await runSuggestedCommand(replaceState);
   await counter.ready();
+  await runSuggestedCommand(freeMemory);
   const { repeated, ...history } = await historyAfterProgress(client, "counter", "v1");
   expect(history).toMatchObject({ emptyStarts: 1, wrong: 0, missing: 0 });
   expect(repeated).toBeGreaterThan(0);

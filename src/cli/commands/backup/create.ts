@@ -8,6 +8,7 @@ import { backupFacts } from "../../../jetcluster/core/model/archive/read-archive
 import { fullBackupId } from "../../../jetcluster/core/model/archive/restore-request-annotation.ts";
 import { formatCount, formatSize } from "../../../lib/format-numbers.ts";
 import { printableText } from "../../../terminal/escape-control-characters.ts";
+import { findIncompleteMap } from "../../../views/blockers-and-risks.ts";
 import type { Session } from "../../api-server-session.ts";
 import {
   containerState,
@@ -37,6 +38,7 @@ export const backupCreate = defineCommand({
     const show = createProgressPrinter(terminal);
     const { cluster, cronJob } = await waitUntilReadyForBackup(session, word, show);
     if (mayHaveLostState(cluster)) show("Part of the state may be lost, so this backup may be incomplete.");
+    if (findIncompleteMap(cluster)) show(findCondition(cluster, "BackedUp")?.message);
     const job = await createJob(session, jobFromCronJob(cronJob));
     show(`Started the Job ${job.name}.`);
     const result = await followBackup(session, job, show);

@@ -85,7 +85,7 @@ export async function restorePart(call: Call, part: RestoredPart, source: Backup
 async function startRestore(session: Session, job: V1Job, interrupted: JobRef | undefined): Promise<JobRef> {
   if (!interrupted) return await createJob(session, job);
   await ignoreNotFound(session.client.delete(interrupted, { uid: interrupted.uid, propagationPolicy: "Background" }));
-  const annotations = { [annotation.archiveRun]: repairRun };
+  const annotations = { ...job.metadata?.annotations, [annotation.archiveRun]: repairRun };
   return await createJob(session, { ...job, metadata: { ...job.metadata, annotations } });
 }
 
@@ -189,7 +189,9 @@ function formatResult(
   return `${summary} as a snapshot
 To replace a JetJob's state with it, add this to its spec:
   startFrom: {snapshot: ${JSON.stringify(target)}, token: ${startFrom.token}}
-or run:
+or, if that JetJob exists, run:
   ${session.kubectl(`kubectl patch jetjob ${shellQuote(part.as)} -n ${namespace} --type=merge -p ${patch}`)}
+The job then repeats its output since the backup. Afterwards, free the snapshot's memory:
+  ${session.plugin(`snapshot ${shellQuote(`jetjob/${part.as}`)} ${fullBackupId(copy)} -n ${namespace} --delete`)}
 `;
 }

@@ -2,3 +2,4 @@
 
 export const automaticRestorePhrase = "the automatic restore, which";
 export const heldPodsWarning = "do not delete the pods with --force, which loses what is not saved";
+export const incompleteMapPhrase = "may be incomplete, also in new backups, because its restore failed";

@@ -97,7 +97,8 @@ export interface PartialRestoreFacts extends ArchiveJobFacts {
   readonly createdAt: Millis;
   /** The map or snapshot that it writes. */
   readonly target: string;
-  readonly source: { readonly number: string | undefined; readonly nonce: string | undefined };
+  /** The ID and the nonce of the copy, and the name of the map or job in it. */
+  readonly source: { readonly id: string; readonly nonce: string | undefined; readonly name: string };
   /** The restore has failed, and its map may lack entries. */
   readonly leftMapIncomplete: boolean;
 }

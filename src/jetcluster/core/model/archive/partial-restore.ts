@@ -1,7 +1,7 @@
 /** Interprets the Job with which `kubectl jet` restores one map or job. That Job is the only record of the restore. */
 
 import type { V1Job, V1Pod } from "@kubernetes/client-node";
-import { archiveContainerName } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { annotation, archiveContainerName } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { repairRun, unchangedExitCode } from "../../../../api/jetcluster/partial-restore-reports.ts";
 import type { Observation } from "../observation.ts";
 import type { PartialRestoreFacts } from "./archive-pvc-and-job-types.ts";
@@ -11,6 +11,9 @@ export function partialRestoreFacts(job: V1Job, pods: readonly V1Pod[]): Partial
   const facts = archiveJobFacts(job, pods);
   const { args = [] } = job.spec?.template.spec?.containers.find(({ name }) => name === archiveContainerName) ?? {};
   const flag = (prefix: string) => args.find((each) => each.startsWith(prefix))?.slice(prefix.length);
+  const nameIn = (prefix: string) => flag(prefix)?.replaceAll("$$", "$") ?? "";
+  // The Jobs of earlier plugins lack the annotation.
+  const id = job.metadata?.annotations?.[annotation.restore] ?? `backup-${flag("--generation=")}-${flag("--nonce=")}`;
   const container = pods[0]?.status?.containerStatuses?.find(({ name }) => name === archiveContainerName);
   const { exitCode } = container?.state?.terminated ?? {};
   const isMapIntact = (exitCode === unchangedExitCode || exitCode === 2) && facts.run !== repairRun;
@@ -19,8 +22,8 @@ export function partialRestoreFacts(job: V1Job, pods: readonly V1Pod[]): Partial
   return {
     ...facts,
     createdAt: new Date(job.metadata?.creationTimestamp ?? 0).getTime(),
-    target: flag("--target=")?.replaceAll("$$", "$") ?? "",
-    source: { number: flag("--generation="), nonce: flag("--nonce=") },
+    target: nameIn("--target="),
+    source: { id, nonce: flag("--nonce="), name: nameIn("--name=") },
     leftMapIncomplete: flag("--part=") === "map" && hasFailed && !isMapIntact,
   };
 }

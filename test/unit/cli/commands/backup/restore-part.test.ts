@@ -66,7 +66,9 @@ test("restores a job from the bucket of another cluster, without the volume", as
   const target = "trial.backup-3-3333333333333333";
   expect(task).toMatchObject({ part: "job", name: "fraud", target, source: { place: { prefix: "live/main/" } } });
   expect(pod?.volumes?.map(({ name }) => name)).toEqual(["tmp", "credentials"]);
-  expect(printed).toEqual(naming(`startFrom: {snapshot: "${target}"`, "patch jetjob trial"));
+  expect(printed).toEqual(
+    naming(`startFrom: {snapshot: "${target}"`, "patch jetjob trial", "jetjob/trial backup-3-3333333333333333"),
+  );
 });
 
 test.each([
