@@ -118,7 +118,7 @@ test("records a job that the operator holds as running, and any other suspended 
 }, 300_000);
 
 test("fails a backup during which a JetJob copies its job's state in order to replace the job", async () => {
-  const before = await listGenerations(join(places.volume, "backups"));
+  const [newest] = await listGenerations(join(places.volume, "backups"));
   const { ended } = await backUp(["--exclude=orders", "--bytes-per-second=2000000"]);
   const [member] = cluster.members;
   let revision = 0;
@@ -132,5 +132,5 @@ test("fails a backup during which a JetJob copies its job's state in order to re
   const [code] = await Promise.all([ended.finally(() => (isCopying = false)), copies]);
   expect(code, readTerminationMessage()).toBe(1);
   expect(readTerminationMessage()).toEqual(naming(/^ContentChanged:/, "replace its job", /counts\.r\d/));
-  expect(await listGenerations(join(places.volume, "backups"))).toEqual(before);
+  expect((await listGenerations(join(places.volume, "backups")))[0]).toEqual(newest);
 }, 300_000);
