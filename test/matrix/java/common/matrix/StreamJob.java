@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /** A streaming job. It passes if it still produces results, and all results of its current run are exact. */
@@ -44,11 +45,9 @@ final class StreamJob extends MatrixJob.OfPipeline<StreamRow> {
         // A job may restart during the check, for example some time after a scale-up.
         do {
             awaitNewNumbers();
-            // The loss in a cache or its journal is expected after a stop, so waiting for those results would only take time.
-            Wait.until(rows.stream().anyMatch(row -> row.lostItem(name).startsWith("cache/")) ? 20 : RESULT_SECONDS, () -> {
-                rows.stream().filter(row -> findings.get(row) != Finding.EXACT).forEach(row -> findings.put(row, Finding.of(() -> compare(row))));
-                return findings.values().stream().allMatch(Finding.EXACT::equals);
-            });
+            Wait.until(RESULT_SECONDS, () -> areExact(findings, row -> !row.lostItem(name).startsWith("cache/")));
+            // The loss in a cache or its journal is expected after a stop, so waiting long for those results would only take time.
+            Wait.until(20, () -> areExact(findings, row -> row.lostItem(name).startsWith("cache/")));
         } while (Numbers.run(readHead()) != Numbers.run(head));
         // The next check ignores the results that this one has reported.
         rows.stream().filter(row -> findings.get(row) != Finding.EXACT).forEach(row -> notes().put(name + row.name, head + NEW_NUMBERS));
@@ -57,6 +56,12 @@ final class StreamJob extends MatrixJob.OfPipeline<StreamRow> {
             findings.replaceAll((row, found) -> found == Finding.EXACT ? Finding.lost("job/" + name, "the job began again without state") : found);
         }
         return findings;
+    }
+
+    /** Updates the findings of the selected rows that are not exact yet. */
+    private boolean areExact(Map<Row, Finding> findings, Predicate<StreamRow> isSelected) {
+        rows.stream().filter(isSelected).filter(row -> findings.get(row) != Finding.EXACT).forEach(row -> findings.put(row, Finding.of(() -> compare(row))));
+        return rows.stream().filter(isSelected).allMatch(row -> findings.get(row) == Finding.EXACT);
     }
 
     private void awaitNewNumbers() throws Exception {
