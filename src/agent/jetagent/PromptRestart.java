@@ -45,6 +45,7 @@ final class PromptRestart extends MembershipAdapter {
         try {
             if (EngineVersion.allows("promptRestart") && !EngineVersion.isJet4()) {
                 engine.getClusterService().addMembershipListener(new PromptRestart(engine, instrumentation));
+                engine.getNode().getServer().addConnectionListener(new DepartedMembers(engine.getNode()));
             }
         } catch (ReflectiveOperationException | RuntimeException unsupported) {
             System.out.println("Jobs will restart up to two seconds later, because of " + unsupported);

@@ -81,3 +81,29 @@ test("the option promptRestart=false leaves the restart to the engine", async ()
   await expect.poll(() => count(master, "Start executing job 'plain'"), patiently).toBeGreaterThan(1);
   expect(count(master, earlyAttempt)).toBe(0);
 });
+
+test.each(enginesToTest().filter((version) => !version.startsWith("4.")))(
+  "on %s, a member is removed early only if it has no partitions and has closed its port",
+  async (version) => {
+    // With these options, the engine itself removes no member within the test.
+    const options = ["-Dhazelcast.connection.monitor.max.faults=1000000", "-Dhazelcast.max.no.heartbeat.seconds=3600"];
+    await using cluster = await start(version, 3, ...options);
+    const [master, next, crashing] = cluster.members as [TestMember, TestMember, TestMember];
+    await master.command("timedJob plain false true");
+    await expectJobs(master, { plain: "RUNNING" });
+    const withoutData = await cluster.add(undefined, { "lite-member": { enabled: true } });
+    await withoutData.command("disconnect");
+    await sleep(3_000);
+    expect(await master.command("memberCount")).toBe("4");
+
+    await withoutData.command("leave");
+    await expect.poll(() => master.command("memberCount"), patiently).toBe("3");
+    await master.command("leave");
+    await expect.poll(() => next.command("memberCount"), patiently).toBe("2");
+    await expectJobs(next, { plain: "RUNNING" });
+
+    await crashing.kill();
+    await sleep(3_000);
+    expect(await next.command("memberCount")).toBe("2");
+  },
+);

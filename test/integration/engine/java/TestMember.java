@@ -1,4 +1,5 @@
 import com.hazelcast.config.MapConfig;
+import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.jet.Jet;
 import com.hazelcast.jet.JetInstance;
 import com.hazelcast.jet.Job;
@@ -28,7 +29,7 @@ import static com.hazelcast.jet.Util.entry;
  * {@code safe} (whether all partition backups are in place), {@code liveHeapShare} (after a garbage collection),
  * {@code large kind name megabytes}, {@code drain queue items} and {@code churn} (see {@link LargeStructures}),
  * {@code lagBehind replicatedMap} (see {@link OtherStructures}), {@code journal …} (see {@link Journals}),
- * {@code timedJob name protected autoScaling} (see {@link TimedJob}),
+ * {@code timedJob name protected autoScaling} (see {@link TimedJob}), {@code memberCount}, {@code disconnect} (closes all connections),
  * {@code stall millis} (see {@link Stall}), {@code replicatedLookup} (see {@link ReplicatedLookup}), {@code negativeDnsSeconds},
  * {@code leave} (shuts down gracefully), {@code forgetful map}, {@code fill map entries valueBytes}, {@code clear map}, {@code right map valueBytes}, {@code show map},
  * {@code hold kind name from count} and {@code held kind name} (fill and show any structure), {@code put map key liveSeconds idleSeconds},
@@ -113,6 +114,12 @@ public final class TestMember {
                 return OtherStructures.lagBehind(jet.getHazelcastInstance(), command[1]);
             case "negativeDnsSeconds":
                 return Class.forName("sun.net.InetAddressCachePolicy").getMethod("getNegative").invoke(null).toString();
+            case "memberCount":
+                return String.valueOf(jet.getCluster().getMembers().size());
+            case "disconnect":
+                ((HazelcastInstanceProxy) jet.getHazelcastInstance()).getOriginal().node.getServer().getConnections()
+                        .forEach(connection -> connection.close("The test closed it.", null));
+                return "disconnected";
             case "leave":
                 jet.shutdown();
                 return "left";
