@@ -1,5 +1,5 @@
 import com.hazelcast.config.MapConfig;
-import com.hazelcast.instance.impl.HazelcastInstanceProxy;
+import com.hazelcast.instance.impl.HazelcastInstanceImpl;
 import com.hazelcast.jet.Jet;
 import com.hazelcast.jet.JetInstance;
 import com.hazelcast.jet.Job;
@@ -117,7 +117,7 @@ public final class TestMember {
             case "memberCount":
                 return String.valueOf(jet.getCluster().getMembers().size());
             case "disconnect":
-                ((HazelcastInstanceProxy) jet.getHazelcastInstance()).getOriginal().node.getServer().getConnections()
+                ((HazelcastInstanceImpl) jet.getHazelcastInstance()).node.getServer().getConnections()
                         .forEach(connection -> connection.close("The test closed it.", null));
                 return "disconnected";
             case "leave":
