@@ -1,5 +1,5 @@
-/** Upgrades operator 0.3.0 under a running and a suspended JetJob, and then runs `helm rollback`. Each test depends on the one before. */
-import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
+/** Upgrades a released operator under a running and a suspended JetJob, and then runs `helm rollback`. Each test depends on the one before. */
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFailed, test } from "vitest";
 import { nextReader } from "../support/archive/archived-clusters.ts";
 import type { EngineClient } from "../support/clients/clients.ts";
 import { testedJob } from "../support/jobs/jet-jobs.ts";
@@ -15,13 +15,14 @@ import { condition, testedCluster } from "../support/members/jet-clusters.ts";
 import { installPlugin } from "../support/operator/installed-plugin.ts";
 import { operatorFor, printState } from "../support/operator/operator-for.ts";
 import type { Release } from "../support/operator/operator-release.ts";
+import { runPlugin } from "../support/operator/plugin-from-source.ts";
 import { helmIn, switchToCurrent, switchToRelease } from "../support/operator/released-chart.ts";
 
-const release = "2ca03fd4";
+const { JET_TEST_RELEASES: releases = "71a99866" } = process.env;
 const installation = { name: "released", namespace: "released-system", watches: "jet-e2e-released" };
 const cluster = testedCluster(installation.watches, "orders");
 const target = connectionTarget(cluster, newestEngine);
-const spec = jetJobClusterSpec(newestEngine, 1);
+const spec = { ...jetJobClusterSpec(newestEngine, 1), backup: { keep: 7 } };
 const job = testedJob(cluster, "counter", () => operator);
 const uploaded = testedJob(cluster, "uploaded", () => operator);
 const stock = { entries: 1_000, length: 100 };
@@ -76,34 +77,64 @@ async function expectRestoreAfter(replaceOperator: () => Promise<void>): Promise
   await expectStateKept();
 }
 
-beforeAll(async () => {
-  operator = await operatorFor(installation.watches, { name: installation.name, version: newestEngine });
-  await switchToRelease(installation, release);
-  await operator.leads();
-  await cluster.apply(spec);
-  const jar = await uploadVersionedJar(cluster, newestEngine);
-  await job.apply(versionedSpec(job.name, { version: "v1" }));
+/** @returns the backup's ID */
+async function backUp(): Promise<string> {
+  const output = await runPlugin(cluster.namespace, "backup", "create", cluster.name);
+  return output.match(/(?<![\w-])backup-\d+\b/)?.[0] ?? output;
+}
+
+async function expectStockFromBackup(...restoreArguments: readonly string[]): Promise<void> {
+  await reader.fill("stock", { ...stock, length: 50 });
+  expect(await reader.differing("stock", stock)).toBe(stock.entries);
+  await runPlugin(cluster.namespace, "backup", "restore", cluster.name, ...restoreArguments);
   await cluster.ready(1);
-  reader = await nextReader(undefined, target);
-  await reader.fill("stock", stock);
-  await submitAndSuspend(jar);
-  await expectStateKept();
-});
-beforeEach(() => onTestFailed(() => printState(cluster, operator)));
-afterAll(() => operator?.end());
+  reader = await nextReader(reader, target);
+  expect(await reader.differing("stock", stock)).toBe(0);
+}
 
-test("the upgrade restarts neither the member nor the job", () => expectNoRestartBy(upgrade));
+describe.each(releases.split(","))("from %s", (release) => {
+  let backupOfRelease: string;
 
-test("after a rollback, the release restores what the new operator saved", () => expectRestoreAfter(rollBack));
+  beforeAll(async () => {
+    operator = await operatorFor(installation.watches, { name: installation.name, version: newestEngine });
+    await switchToRelease(installation, release);
+    await operator.leads();
+    await cluster.apply(spec);
+    const jar = await uploadVersionedJar(cluster, newestEngine);
+    await job.apply(versionedSpec(job.name, { version: "v1" }));
+    await cluster.ready(1);
+    reader = await nextReader(undefined, target);
+    await reader.fill("stock", stock);
+    await submitAndSuspend(jar);
+    await expectStateKept();
+    backupOfRelease = await backUp();
+  });
+  beforeEach(() => onTestFailed(() => printState(cluster, operator)));
+  afterAll(() => operator?.end());
 
-test("after another upgrade, the new operator restores what the release saved", () => expectRestoreAfter(upgrade));
+  test("the upgrade restarts neither the member nor the job", () => expectNoRestartBy(upgrade));
 
-test("a rollback restarts neither the member that the new operator built nor the job", () =>
-  expectNoRestartBy(rollBack));
+  test("after a rollback, the release restores what the new operator saved", () => expectRestoreAfter(rollBack));
 
-test("after all of that, the suspended job is upgraded from its uploaded JAR and has its state", async () => {
-  await upgrade();
-  await editUploaded({ suspend: false, jar: { arguments: uploadedArguments("v2") } });
-  await uploaded.ready();
-  await expectExactlyOnce(reader, uploaded.name, ["v1", "v2"]);
+  test("after another upgrade, the new operator restores what the release saved", () => expectRestoreAfter(upgrade));
+
+  test("a rollback restarts neither the member that the new operator built nor the job", () =>
+    expectNoRestartBy(rollBack));
+
+  test("after all of that, the suspended job is upgraded from its uploaded JAR and has its state", async () => {
+    await upgrade();
+    await editUploaded({ suspend: false, jar: { arguments: uploadedArguments("v2") } });
+    await uploaded.ready();
+    await expectExactlyOnce(reader, uploaded.name, ["v1", "v2"]);
+  });
+
+  test("the release's backup has outlasted these steps", () =>
+    expectStockFromBackup(backupOfRelease, "--map=stock", "--replace"));
+
+  test("after a rollback, the release restores the new operator's backup", async () => {
+    const backup = await backUp();
+    await rollBack();
+    await expectStockFromBackup(backup);
+    await job.ready();
+  });
 });
