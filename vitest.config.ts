@@ -9,31 +9,22 @@ const { JET_CLUSTER: onlyCluster, JET_TEST_LANES: lanes = "2" } = process.env;
 /** Set by scripts/test/suites.ts: the file that receives the results. */
 const { JET_TEST_REPORT: report } = process.env;
 
-const unitSettings = { maxWorkers: "100%", testTimeout: 120_000, hookTimeout: 120_000 };
-
-/** These change no global state, so they can share loaded modules. Loading them for each file takes longer than the tests. */
-const statelessUnitFiles = "test/unit/{jetcluster,jetjob,views,hazelcast,lib}/**/*.test.ts";
+const cpuBoundSettings = {
+  // Vite turns each use of an import into a getter call, which slows these tests down.
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+  // Loading the modules for each file takes longer than the tests. A test must therefore undo its changes to global state.
+  isolate: false,
+  maxWorkers: "100%",
+  hookTimeout: 120_000,
+};
 
 export default defineConfig({
   test: {
     reporters: ["default", ...(report === undefined ? [] : [new FileReporter(report)])],
     sequence: { sequencer: SlowFilesFirst },
     projects: [
-      { test: { ...unitSettings, name: "unit", include: ["test/unit/**/*.test.ts"], exclude: [statelessUnitFiles] } },
-      { test: { ...unitSettings, name: "unit-stateless", include: [statelessUnitFiles], isolate: false } },
-      {
-        test: {
-          name: "sim",
-          include: ["test/sim/**/*.test.ts"],
-          // Vite turns each use of an import into a getter call, which slows down these CPU-bound tests.
-          experimental: { viteModuleRunner: false, nodeLoader: false },
-          // Each world has its own state, so the files can share the modules that V8 has already loaded and optimized.
-          isolate: false,
-          maxWorkers: "100%",
-          testTimeout: 900_000,
-          hookTimeout: 120_000,
-        },
-      },
+      { test: { ...cpuBoundSettings, name: "unit", include: ["test/unit/**/*.test.ts"], testTimeout: 120_000 } },
+      { test: { ...cpuBoundSettings, name: "sim", include: ["test/sim/**/*.test.ts"], testTimeout: 900_000 } },
       {
         test: {
           name: "integration",

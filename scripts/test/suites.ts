@@ -41,7 +41,7 @@ function failedTests(suite: Suite, files: readonly FileResult[]): StageFailed | 
 async function runVitest(suite: Suite, options: SuiteOptions): Promise<SuiteRun> {
   const directory = mkdtempSync(join(tmpdir(), "jet-test-"));
   const report = join(directory, "report.json");
-  const argv = ["vitest", "run", "--project", `${suite}*`, ...options.files];
+  const argv = ["vitest", "run", "--project", suite, ...options.files];
   const env = { ...options.env, JET_TEST_REPORT: report };
   try {
     const failure = await command(options.isolated ? inNetworkNamespace(argv) : argv, {
