@@ -3,6 +3,7 @@
 import { findCondition } from "../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../api/jetjob/jet-job.ts";
+import { isNodeLost } from "../jetcluster/core/model/pods/kubernetes-objects-to-facts.ts";
 import { type Obstacle, operatorCommand } from "./blockers-and-risks.ts";
 
 export interface Contradiction {
@@ -14,6 +15,7 @@ export interface Contradiction {
 export interface PodReadiness {
   readonly metadata: { readonly name: string; readonly namespace?: string | undefined };
   readonly status?: {
+    readonly phase?: string;
     readonly conditions?: readonly {
       readonly type: string;
       readonly status: string;
@@ -28,20 +30,24 @@ const prefix = "the status is outdated: ";
 
 /** Adds what the member pods show to what is known about the operator. */
 export function compareWithPods(
-  { metadata, status }: JetCluster,
+  cluster: JetCluster,
   {
     pods,
     now,
     outage,
   }: { readonly pods: readonly PodReadiness[]; readonly now: number; readonly outage?: Contradiction | undefined },
 ): Contradiction | undefined {
-  const { members = [], readyMembers = 0 } = status ?? {};
+  const { members = [], readyMembers = 0 } = cluster.status ?? {};
+  const claimsReady = findCondition(cluster, "Ready")?.status === "True";
   const unready = pods.flatMap(({ metadata: { name, namespace }, status: reported }) => {
-    if (namespace !== metadata.namespace || !members.some(({ pod }) => pod === name)) return [];
+    if (namespace !== cluster.metadata.namespace || !members.some(({ pod }) => pod === name)) return [];
     const since = reported?.conditions?.find(
       (each) => each.type === "Ready" && each.status !== "True",
     )?.lastTransitionTime;
-    return since !== undefined && (outage || now - Date.parse(since) > reportingMillis) ? [{ name, since }] : [];
+    if (since === undefined) return [];
+    // Kubernetes reports a node only after most of a minute, in which a working operator would have missed the member.
+    const hasMissedNode = claimsReady && isNodeLost({ status: reported });
+    return outage || hasMissedNode || now - Date.parse(since) > reportingMillis ? [{ name, since }] : [];
   });
   if (!unready[0] || readyMembers + unready.length <= members.length) return outage;
   const unreadyPods = unready.map(({ name }) => name);

@@ -99,3 +99,14 @@ test.each([
 test("check fails for an outage of the only operator", async () => {
   expect((await api.plugin("check", "orders", "--skip=network")).printed).toMatch(/^operator\tFailed/m);
 });
+
+test("a new leader that has not reported a dead node yet gives no all-clear", async () => {
+  const pod = podUnreadySince(now - 5_000);
+  const conditions = [...pod.status.conditions, { type: "ContainersReady", status: "True" }];
+  api.objects["leases"] = [leaseRenewedAt(now)];
+  api.objects["pods"] = [{ ...pod, status: { phase: "Running", conditions } }];
+  expect(await api.plugin("why", "orders")).toMatchObject({
+    code: 3,
+    printed: expect.stringMatching(/outdated.*orders-1/),
+  });
+});

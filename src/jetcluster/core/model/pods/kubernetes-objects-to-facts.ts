@@ -1,6 +1,12 @@
 /** Converts the StatefulSet, pods, data PVCs and PodDisruptionBudget into the facts of an observation. */
 
-import type { V1PersistentVolumeClaim, V1Pod, V1PodDisruptionBudget, V1StatefulSet } from "@kubernetes/client-node";
+import type {
+  V1PersistentVolumeClaim,
+  V1Pod,
+  V1PodCondition,
+  V1PodDisruptionBudget,
+  V1StatefulSet,
+} from "@kubernetes/client-node";
 import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
 import { annotation, engineContainerName } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { readMapStores } from "../../../../api/jetcluster/maps/detect-map-stores.ts";
@@ -99,14 +105,20 @@ function computePodFacts(pod: Raw<V1Pod>, ordinal: number): PodFacts {
  * Returns whether the pod's node has stopped reporting. Kubernetes then marks the pod as not ready, but keeps the
  * container readiness that the kubelet last reported. An unmet readiness gate looks the same, so it is excluded.
  */
-export function isNodeLost(pod: Raw<V1Pod>): boolean {
+export function isNodeLost(pod: PodConditions): boolean {
   const condition = (type: string) => pod.status?.conditions?.find((c) => c.type === type);
   const ready = condition("Ready");
   if (pod.status?.phase !== "Running" || waitsForReadinessGate(pod)) return false;
   return ready?.status === "False" && condition("ContainersReady")?.status === "True";
 }
 
-function waitsForReadinessGate({ status }: Raw<V1Pod>): boolean {
+interface PodConditions {
+  readonly status?:
+    | { readonly phase?: string; readonly conditions?: readonly Pick<V1PodCondition, "type" | "status" | "reason">[] }
+    | undefined;
+}
+
+function waitsForReadinessGate({ status }: PodConditions): boolean {
   return status?.conditions?.find((c) => c.type === "Ready")?.reason === "ReadinessGatesNotReady";
 }
 
