@@ -325,7 +325,9 @@ test("the steps to another StorageClass are offered only while the members hold 
     statusAt({ ...running, status: statusAt(running), ...more }).conditions?.find(
       ({ type }) => type === "LosslessReady",
     )?.message;
-  expect(message({})).toMatch(/StorageClass fast .* backup create orders -n shop && kubectl delete pvc orders-archive/);
+  expect(message({})).toMatch(
+    /kubectl get storageclass fast && kubectl jet backup create orders -n shop && kubectl delete pvc orders-archive/,
+  );
   const { at } = savedArchive;
   for (const state of [{ stopped: { lossless: true, at } }, { loss: { kind: "Total" as const, at, jobs: [] } }])
     expect(message({ ledger: formedLedger(3, state) })).not.toContain("delete pvc");
