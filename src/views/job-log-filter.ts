@@ -29,7 +29,8 @@ export function createJobLogFilter({ metadata: { name }, status }: LoggedJob): (
 }
 
 /** The class that has logged a line, in the formats of Log4j, of its JSON layouts and of java.util.logging. */
-const loggerName = /\[([\w$.]+) *\]: |"logger_?[nN]ame":"([\w$.]+)"|^[^[{]{0,40} ([\w$]+\.[\w$.]+)(?: [\w$<>]+)?$/;
+const loggerName =
+  /\[([\w$.]+) *\]: |"logger_?[nN]ame":"([\w$.]+)"|^[^[{]{0,40} ([\w$]+\.[\w$.]+)(?: [\w$<>]+)?$|^[^[{]{0,40} [AP]M ([\w$]+) [\w$<>]+$/;
 /** The engine begins its messages with the member's address, the cluster and its version. */
 const enginePrefix = /\]:\d+ \[[^\]]{1,256}\] \[\d/;
 
@@ -39,6 +40,6 @@ function createOwnEntryFilter(packages: readonly string[]): (line: string) => bo
   return (line) => {
     const logger = loggerName.exec(line)?.slice(1).find(Boolean);
     if (logger === undefined || enginePrefix.test(line)) return false;
-    return names.has(logger) || names.has(logger.replace(/\.[A-Z].*/, ""));
+    return names.has(logger) || names.has(logger.replace(/(\.[A-Z]|\$).*/, ""));
   };
 }

@@ -32,8 +32,11 @@ test("keeps the entries of the job's own loggers", () => {
     [true, "WARNING: overbooked"],
     [false, "Jan 01, 2026 11:00:04 AM com.hotel.other.Bills send"],
     [false, "INFO: sent"],
+    [true, "2026-01-01 11:00:05,000 [ INFO] [main] [Lobby]: has no package"],
+    [false, "Jan 01, 2026 11:00:06 AM Other send"],
+    [true, "Jan 01, 2026 11:00:07 AM Lobby$Desk lambda$main$1"],
     [true, '{"level":"INFO","loggerName":"com.hotel.jobs.Rooms","message":"booked"}'],
   ] as const;
-  const filter = createJobLogFilter(jetJob("rooms", { packages: ["com.hotel.jobs"] }));
+  const filter = createJobLogFilter(jetJob("rooms", { packages: ["com.hotel.jobs", "Lobby"] }));
   expect(log.map(([, line]) => [filter(line), line])).toEqual(log);
 });

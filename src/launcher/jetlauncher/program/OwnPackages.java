@@ -31,15 +31,26 @@ public final class OwnPackages {
     /** A jar may bundle libraries, so only the main class's organization counts, such as com.example or shop. */
     static List<String> select(String mainClass, List<String> entries) {
         String own = mainClass.substring(0, mainClass.lastIndexOf('.') + 1).replace('.', '/');
+        if (own.isEmpty()) return classesWithoutPackage(entries);
         String organization = own.replaceFirst("^(([a-z]{2}/|com/|net/|org/)?[^/]+/).*", "$1");
         return entries.stream()
-                .filter(name -> !own.isEmpty() && name.startsWith(organization) && name.endsWith(".class"))
+                .filter(name -> name.startsWith(organization) && name.endsWith(".class"))
                 .map(name -> name.substring(0, name.lastIndexOf('/') + 1))
                 .distinct()
                 .sorted(Comparator.comparing((String name) -> !name.startsWith(own))
                         .thenComparing(Comparator.naturalOrder()))
                 .limit(LIMIT)
                 .map(name -> name.substring(0, name.length() - 1).replace('/', '.'))
+                .collect(Collectors.toList());
+    }
+
+    /** The default package has no name, so its top-level classes stand for it. */
+    private static List<String> classesWithoutPackage(List<String> entries) {
+        return entries.stream()
+                .filter(name -> name.matches("\\w+\\.class"))
+                .map(name -> name.substring(0, name.indexOf('.')))
+                .sorted()
+                .limit(LIMIT)
                 .collect(Collectors.toList());
     }
 }

@@ -1,7 +1,6 @@
 package jetlauncher.program;
 
 import static java.util.Arrays.asList;
-import static java.util.Collections.emptyList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
@@ -20,6 +19,6 @@ class OwnPackagesTest {
                 "shop/model/C.class");
         assertEquals(asList("com.acme.fraud", "com.acme.common"), OwnPackages.select("com.acme.fraud.Main", entries));
         assertEquals(asList("shop.jobs", "shop.model"), OwnPackages.select("shop.jobs.Main", entries));
-        assertEquals(emptyList(), OwnPackages.select("Main", entries));
+        assertEquals(asList("Main"), OwnPackages.select("Main", entries));
     }
 }
