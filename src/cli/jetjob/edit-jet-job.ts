@@ -6,7 +6,7 @@ import { jetJobResource } from "../../api/jetjob/labels-annotations-and-names.ts
 import type { JsonPatchOperation } from "../../kube/client/client.ts";
 import type { Session } from "../api-server-session.ts";
 import { Refused } from "../errors.ts";
-import { objectTitle } from "../fetch-clusters.ts";
+import { objectTitle, readCluster } from "../fetch-clusters.ts";
 import { annotationPatch, editObject } from "../patch-cluster.ts";
 import type { EditResult } from "../print-patch-result.ts";
 import { readJetJob } from "./fetch-jet-jobs.ts";
@@ -22,7 +22,18 @@ export async function stopJetJob(session: Session, job: JetJob): Promise<EditRes
   const notes = job.status?.lastSnapshot
     ? []
     : ["The job has reported no snapshot. Without a processing guarantee, it loses its state."];
+  notes.push(...(await silentMemberNotice(session, job)));
   return { ...edit, message: edit.changed ? "stop requested" : "stop already requested", notes };
+}
+
+/** A majority can suspend a job, but it is resumed only when no other member can still be running it. */
+async function silentMemberNotice(session: Session, { metadata, spec }: JetJob): Promise<string[]> {
+  // The user may have access only to JetJobs.
+  const cluster = await readCluster(session, spec.cluster).catch(() => undefined);
+  const silent = ["NodeUnreachable", "MembersUnknown", "ViewsDiffer"];
+  if (!cluster?.status?.blockedBy?.some(({ check }) => silent.includes(check))) return [];
+  const why = session.plugin(`why jetcluster/${spec.cluster} -n ${metadata.namespace}`);
+  return [`The job cannot start again until each missing member is back or known to have ended: ${why}`];
 }
 
 export async function startJetJob(session: Session, job: JetJob): Promise<EditResult> {

@@ -73,11 +73,13 @@ export function findLoss(context: JobContext): JobBlocker | undefined {
   const effect = copy
     ? `starts from the copy of ${copy.at}, and repeats the output since then`
     : "starts without state";
+  const mayLackJar = jetJob.spec.jar?.upload !== undefined && !context.owned;
+  const upload = mayLackJar ? "; afterwards, repeat kubectl jet submit, because the uploaded JAR may be lost too" : "";
   return {
     check: "StateLost",
     observed,
     needed,
-    remedy: `restore the cluster from a backup, or set spec.startFrom; the command ${effect}`,
+    remedy: `restore the cluster from a backup, or set spec.startFrom; the command ${effect}${upload}`,
     command: patchJobCommand(jetJob, { startFrom: { ...source, token: String(ledger.epoch) } }),
   };
 }

@@ -293,3 +293,11 @@ describe.each(unavailable)("if JetJobs are $situation", (situation) => {
     });
   });
 });
+
+test("stop warns that a job cannot start again beside a silent member", async () => {
+  const stop = async () => JSON.stringify(await api.plugin("stop", "jetjob/fraud"));
+  expect(await stop()).not.toContain("cannot start again");
+  const blockedBy = [{ check: "NodeUnreachable", observed: "no report", needed: "a report", remedy: "wait", since }];
+  api.objects["jetclusters"] = [cluster("orders", { blockedBy })];
+  expect(await stop()).toContain("cannot start again");
+});

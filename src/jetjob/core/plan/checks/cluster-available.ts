@@ -7,7 +7,7 @@ import { patchCommand } from "../../../../jetcluster/core/messages/kubectl-comma
 import type { ClusterUnavailable } from "../../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
 import { workingSize } from "../../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
 import type { ClusterFacts, JobObservation } from "../../model/observation.ts";
-import { explainClusterCommand } from "../step/kubectl-commands.ts";
+import { explainClusterCommand, startClusterCommand } from "../step/kubectl-commands.ts";
 import { type JobBlocker, type JobStep, onlyWait, waitFor } from "../step/step.ts";
 
 type Observed = Pick<JobObservation, "jetJob" | "cluster" | "engine">;
@@ -62,7 +62,13 @@ export function clusterAvailable({ jetJob, cluster, engine }: Observed): JobBloc
         remedy: start.remedy + (isStoppedDuringDeletion ? "; or set the JetJob's spec.deletionPolicy to Orphan" : ""),
         command,
       };
-    return { check, observed: cluster.unavailable.detail, needed, remedy: remedy + alternative, command };
+    return {
+      check,
+      observed: cluster.unavailable.detail,
+      needed,
+      remedy: remedy + alternative,
+      command: check === "ClusterStopped" ? startClusterCommand(jetJob) : command,
+    };
   }
   const observed = engine.known ? engine.problem : engine.reason;
   if (observed === undefined) return undefined;

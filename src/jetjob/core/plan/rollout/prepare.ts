@@ -156,6 +156,10 @@ function describeFailure(context: RolloutContext, failure: RolloutFailure, retry
   const { reason, message } = failure;
   const refusal = uploadRefusal(context, failure);
   if (refusal) return refusal;
+  if (context.jetJob.spec.jar?.upload !== undefined && message.includes("is not stored in the cluster")) {
+    const remedy = `upload the JAR again with kubectl jet submit; ${retry}`;
+    return { check: reason, observed: message, needed: "the JAR in the members' memory", remedy };
+  }
   const { needed, remedy } = failureTexts[reason];
   // The pod of a failed copy is deleted at once, so it has no log. The message has its error.
   const command = reason === "CopyFailed" ? undefined : jobLogsCommand(context.jetJob);

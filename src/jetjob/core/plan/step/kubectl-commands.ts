@@ -32,6 +32,10 @@ export function explainClusterCommand({ metadata, spec }: JetJob): string {
   return `kubectl jet why -n ${metadata.namespace} jetcluster/${spec.cluster}`;
 }
 
+export function startClusterCommand({ metadata, spec }: JetJob): string {
+  return `kubectl jet start -n ${metadata.namespace} jetcluster/${spec.cluster}`;
+}
+
 /** Returns the fields of a blocker that offer an acceptance. */
 export function offerAcceptance(jetJob: JetJob, value: string): Pick<JobBlocker, "acceptance" | "command"> {
   const { namespace, name } = jetJob.metadata;

@@ -2,8 +2,8 @@ import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import type { JobObservation } from "../../../../../../src/jetjob/core/model/observation.ts";
 import { blockedSituations } from "../../blocked-situations.ts";
-import { blockerOf, canceled, edit, jar, nextStep, unavailable } from "../../job-fixture.ts";
-import { commands, settle } from "../../run-planner.ts";
+import { blockerOf, canceled, created, edit, jar, nextStep, unavailable } from "../../job-fixture.ts";
+import { commands, runUntil, settle } from "../../run-planner.ts";
 import { copied, prepared, upgraded } from "../../situations.ts";
 
 /** Lets a shell split the remedy's command, and applies it to the observation as kubectl would. */
@@ -65,4 +65,17 @@ test("keeps only the valid acceptances of the same revision in the annotation", 
 test("the command for NoGuarantee does not let the next revision drop the state too", () => {
   const restarted = settle(runRemedy(blockedSituations.NoGuarantee[0]));
   expect(commands(restarted, { spec: { jar: jar(3) } })).toContain("Submit 4 from fraud.r4");
+});
+
+test("offers the command that starts a stopped cluster", () => {
+  expect(blockerOf(blockedSituations.ClusterStopped[0]).command).toBe("kubectl jet start -n shop jetcluster/orders");
+});
+
+test("asks for another upload if the JAR was lost with the members", () => {
+  const spec = { jar: { upload: "fraud.jar", sha256: "a".repeat(64) } };
+  const lost = edit(settle(created, { spec }), { engine: { jobs: [] } });
+  expect(blockerOf(lost)).toMatchObject({ check: "StateLost", remedy: expect.stringContaining("kubectl jet submit") });
+  const helperFailure = "The jar fraud.jar with this checksum is not stored in the cluster.";
+  const preparing = runUntil("wait Preparing", runRemedy(lost));
+  expect(blockerOf(settle(preparing, { helperFailure })).remedy).toMatch(/^upload .*kubectl jet submit/);
 });
