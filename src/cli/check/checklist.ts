@@ -24,7 +24,11 @@ export const clusterItems = {
   ready: { passed: "The cluster is ready.", conditions: ["Ready"] },
   members: {
     passed: "The cluster survives the loss of a node, or of any minority of its members.",
-    problems: ({ spec }) => [spec.replicas < 3 && `spec.replicas is ${spec.replicas}. Set it to 3 or more.`],
+    problems: ({ spec, status: { readyMembers = 0, replicas = 0 } = {} }) => [
+      spec.replicas < 3 && `spec.replicas is ${spec.replicas}. Set it to 3 or more.`,
+      readyMembers < replicas &&
+        `Only ${readyMembers} of ${replicas} members are ready, so the cluster tolerates fewer failures.`,
+    ],
     conditions: ["MinorityLossSafe"],
   },
   zones: {

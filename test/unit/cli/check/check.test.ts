@@ -99,6 +99,7 @@ test.each<[RegExp, Situation]>([
   [/^network Unknown.*payments-0/, { outcome: "connected" }],
   [/^network Unknown.*no answer/, { outcome: "" }],
   [/^network Unknown.*ErrImagePull/, { state: { waiting: { reason: "ErrImagePull" } } }],
+  [/^members Failed.*2 of 3 members/, { status: { readyMembers: 2 } }],
   [/^members Failed.*spec.replicas is 1/, { spec: { replicas: 1 } }],
   [/^zones Failed.*zoneAware/, { spec: { zoneAware: false } }],
   [
