@@ -146,18 +146,19 @@ export function isOnUnreachableNode(pod: PreviousPod, { now }: ClusterContext): 
 }
 
 /** The taint ends every pod of a node, so it is offered only if Kubernetes reports that the node is silent. */
-function nodeUnreachable(pods: readonly PreviousPod[], { cluster }: ClusterContext): Blocker {
+function nodeUnreachable(pods: readonly PreviousPod[], { cluster, pods: current }: ClusterContext): Blocker {
   const lost = pods.filter(({ nodeLost }) => nodeLost);
   const first = lost[0];
   if (!first) return terminationOverdue(pods, cluster.metadata.namespace);
+  const node = current.find(({ uid }) => uid === first.uid)?.place?.nodeName ?? "NODE";
+  const taint = `kubectl taint node ${node} node.kubernetes.io/out-of-service`;
   return {
     check: "NodeUnreachable",
     observed: `the node of ${lost.map((pod) => pod.name).join(", ")} does not report, so it is not known whether the member still runs`,
     needed: "a response from the node, or confirmation that it is shut down",
     remedy:
-      "recover the node; if it is permanently shut down: " +
-      "kubectl taint node NODE node.kubernetes.io/out-of-service=:NoExecute. " +
-      "No pod is ever force-deleted by the operator",
+      `recover the node; only if it is permanently shut down: ${taint}=:NoExecute; ` +
+      `if it returns after all, it runs no pods until you remove the taint: ${taint}-`,
     command: outOfServiceCommand({ namespace: cluster.metadata.namespace, name: first.name }),
   };
 }
