@@ -91,6 +91,7 @@ function splitMessage(obstacle: Obstacle): Obstacle {
 const firstSentence = (text: string) => text.split(/(?<=\.) (?=[A-Z])/, 1)[0] ?? text;
 const isHeld = ({ remedy }: Obstacle) => remedy?.includes(heldPodsWarning) === true;
 const isTransient = ({ check }: Obstacle) => blockReasons[check as BlockReason]?.resolution === "Transient";
+const isReplacement = ({ check }: Obstacle) => check === "MembersReplaced";
 const isBlocker = ({ status }: JetCluster, { check }: Obstacle) =>
   status?.blockedBy?.some((each) => each.check === check) === true;
 
@@ -118,7 +119,9 @@ function chooseCause(
   const held = blockers.find(isHeld);
   if (held) return blockers.find((each) => !isTransient(each)) ?? held;
   if (loss && isRestoreComing(cluster)) return blockers.find((each) => !isTransient(each) || each.command) ?? loss;
-  return loss ?? obstacles[0];
+  // New members that are still settling must not hide that all of the old ones are gone.
+  const onlyWaits = blockers.every((each) => isTransient(each) && !each.command);
+  return loss ?? obstacles.find((each) => onlyWaits && isReplacement(each)) ?? obstacles[0];
 }
 
 function awaitingRestore({ check, observed, needed, since }: Obstacle): Obstacle {
@@ -134,7 +137,8 @@ function followsFrom(
   // The commands of an outdated status may no longer be right.
   if (isOutdatedStatus(cause) || isHeld(each)) return true;
   if (each === loss) return isRestoreComing(cluster) || isHeld(cause);
-  if (isBlocker(cluster, each)) return isTransient(each) && (isHeld(cause) || (cause === loss && !each.command));
+  if (isBlocker(cluster, each))
+    return isTransient(each) && (isHeld(cause) || ((cause === loss || isReplacement(cause)) && !each.command));
   return membershipReasons.includes(each.check) || (loss !== undefined && lossReasons.includes(each.check));
 }
 

@@ -66,6 +66,9 @@ describe("kubectl jet why", { timeout: testTimeoutMillis }, () => {
       expect(text).toMatch(/Next +wait for the automatic restore/);
       expect(text).not.toMatch(/accept|decide/);
     }
+    const restoring = printed.filter((text) => text.includes("only what was saved comes back"));
+    expect(restoring).not.toEqual([]);
+    for (const text of restoring) expect(text).toMatch(/Problem .*automatic restore of backup \d+/);
   });
 
   test.each([2, 3])("asks for a decision after the loss of %i members only until it is made", async (count) => {

@@ -141,6 +141,9 @@ function jobFromCronJob({ metadata: { name = "", uid = "" } = {}, spec }: V1Cron
   };
 }
 
+const usualStartMillis = 20_000;
+const unexplainedWait = "it may be waiting for a volume, a Secret or a quota";
+
 function followBackup(session: Session, ref: JobRef, show: ShowProgress): Promise<ArchiveResult> {
   let lastActiveMillis = 0;
   return poll(session, async (waitedMillis) => {
@@ -161,10 +164,14 @@ function followBackup(session: Session, ref: JobRef, show: ShowProgress): Promis
       const describe = session.kubectl(
         `kubectl describe -n ${ref.namespace} ${pod ? `pod ${backup.pod?.name}` : `job ${ref.name}`}`,
       );
-      const cause = backup.unstarted?.why ?? "it may be waiting for a volume, a Secret or a quota";
+      const cause = backup.unstarted?.why ?? unexplainedWait;
       throw new Refused(`the backup has not started: ${cause}. Its Job keeps waiting; see ${describe}`);
     }
-    show(await readProgress(session, backup, pod));
+    const isSlow = waitedMillis - lastActiveMillis > usualStartMillis;
+    show(
+      (await readProgress(session, backup, pod)) ??
+        (isSlow ? `The pod has not started: ${unexplainedWait}.` : undefined),
+    );
     return undefined;
   });
 }

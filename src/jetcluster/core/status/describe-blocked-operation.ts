@@ -1,4 +1,5 @@
 import { formatCount } from "../../../lib/format-numbers.ts";
+import { archiveName } from "../ledger/archive-record-schema.ts";
 import { currentOperation } from "../ledger/convert-legacy-operation.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import type { OperationRecord } from "../ledger/operation.ts";
@@ -19,14 +20,25 @@ interface PlanningState {
  * hold: …`.
  */
 export function observedWithOperation({ context, step }: PlanningState, blocker: Blocker): string {
-  if (step.kind === "wait" && step.for === blocker && !isStoppingOrStarting(context.ledger)) {
-    return prefixWithOperation(describePendingOperation(context), "waits", blocker);
+  if (step.kind === "wait" && step.for === blocker) {
+    return isStoppingOrStarting(context.ledger)
+      ? prefixWithOperation(describeRestore(context), "is under way", blocker)
+      : prefixWithOperation(describePendingOperation(context), "waits", blocker);
   }
   const isBlocked = step.kind === "blocked" && step.by[0] === blocker;
   return isBlocked ? prefixWithOperation(describePendingOperation(context), "is on hold", blocker) : blocker.observed;
 }
 
-/** A stop or a start mostly waits for its own work, so its waits get no prefix. */
+/** The loss is no longer reported once its restore has begun, so nothing else says why the members stop and start. */
+function describeRestore(context: ClusterContext): string | undefined {
+  const { archive, pendingRestore } = context.ledger ?? {};
+  if (!archive || pendingRestore?.nonce !== archive.nonce || isStopRequested(context)) return undefined;
+  return pendingRestore.automatic
+    ? `After the loss of all members, the automatic restore of ${archiveName(archive)}`
+    : `The restore of ${archiveName(archive)}`;
+}
+
+/** A stop or a start mostly waits for its own work, which does not hold it up. */
 function isStoppingOrStarting(ledger: Ledger | undefined): boolean {
   return ledger?.operation?.kind === "Stop" || ledger?.operation?.kind === "Start";
 }

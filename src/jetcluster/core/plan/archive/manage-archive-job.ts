@@ -159,6 +159,7 @@ export function archiveJobNotReady(context: ClusterContext): Blocker {
       remedy: "wait: the duration depends on the speed of the volume",
     };
   }
+  if (!obstacle && archive?.claim?.bound === false) return awaitingVolume(context, archive.claim.name);
   const remedy = warning === undefined ? inspectPodRemedy : remediesFor([warning], inspectPodRemedy);
   return {
     check: "ArchiveNotReady",
@@ -168,6 +169,17 @@ export function archiveJobNotReady(context: ClusterContext): Blocker {
       ? [remedy, "the cluster has not been changed", lostZoneAdvice(context, archive?.work)].filter(Boolean).join("; ")
       : "wait: this resolves on its own",
     command: obstacle && diagnosticCommand(context, warning),
+  };
+}
+
+/** Kubernetes reports no warning while a provisioner does not respond. */
+function awaitingVolume({ cluster }: ClusterContext, claim: string): Blocker {
+  return {
+    check: "ArchiveNotReady",
+    observed: `the claim ${claim} has no volume yet, so the Job that saves or restores cannot start`,
+    needed: "a volume for the claim",
+    remedy: "wait; if this lasts, check the provisioner of its StorageClass",
+    command: `kubectl describe pvc -n ${cluster.metadata.namespace} ${claim}`,
   };
 }
 

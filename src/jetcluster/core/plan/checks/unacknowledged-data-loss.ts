@@ -46,7 +46,7 @@ export const noTotalLoss: Gate = (context) => {
       lost.deletedAt === undefined
         ? `all members were replaced at once (seen ${lost.at}), so all jobs and data in their memory are lost${jobs}`
         : `the JetCluster that had this name was deleted before its state could be saved (${lost.deletedAt}), so its jobs and data are lost${jobs}`,
-    needed: verdict ? neededWithPolicy(verdict, decision) : decision,
+    needed: verdict ? neededWithPolicy(verdict, decision, archive) : decision,
     remedy: archive
       ? `to stop all members, restore ${describeArchiveContents(archive)}, and lose what was written after that ` +
         `copy: ${acceptCommand(context, "restore-archive")}; or, to continue without it, ${acknowledgeRemedy}${newer}${searchNote(context)}`
@@ -62,10 +62,12 @@ function searchNote(context: ClusterContext): string {
   return `; the search for a newer copy has not finished${problem ? `: ${truncateText(problem, 200)}` : ""}`;
 }
 
-function neededWithPolicy(verdict: RestoreVerdict, decision: string): string {
+function neededWithPolicy(verdict: RestoreVerdict, decision: string, archive: Archive | undefined): string {
   switch (verdict.kind) {
     case "Restore":
-      return `${automaticRestorePhrase} begins without a command`;
+      return archive?.unreadable === undefined
+        ? `${automaticRestorePhrase} begins without a command`
+        : `${automaticRestorePhrase} begins only if its search finds an intact copy, because the volume has no readable ${archiveName(archive)}`;
     case "Wait":
       return `${automaticRestorePhrase} waits because ${verdict.because}`;
     case "Decline":

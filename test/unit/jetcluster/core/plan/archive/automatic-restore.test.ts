@@ -9,6 +9,7 @@ import { clusterContext } from "../../../../../../src/jetcluster/core/model/clus
 import type { DeletedMemberFacts } from "../../../../../../src/jetcluster/core/model/membership/deleted-member-facts.ts";
 import { isClosedForRestore } from "../../../../../../src/jetcluster/core/model/membership/when-clients-may-connect.ts";
 import type { Observation } from "../../../../../../src/jetcluster/core/model/observation.ts";
+import { archiveJobNotReady } from "../../../../../../src/jetcluster/core/plan/archive/manage-archive-job.ts";
 import { automaticRestoreVerdict } from "../../../../../../src/jetcluster/core/plan/checks/archive/automatic-restore-allowed.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
@@ -182,4 +183,12 @@ test("a partial loss is never restored automatically", () => {
 
 test("the status says so if the cluster was lost before its first backup", () => {
   expect(statusOf(lost({ archive: undefined })).blockedBy).toMatchObject([{ needed: naming("there is no backup") }]);
+});
+
+test("the status promises no restore after the PVC was replaced by one without a volume", () => {
+  const archive = { ...backup, unreadable: "the PVC was deleted", volumeDeleted: true } as const;
+  const observation = lost({ archive }, { archive: { claim: { ...claim, bound: false }, work: undefined } });
+  const { conditions } = statusOf(observation);
+  expect(conditions?.find(({ type }) => type === "StateLost")?.message).toContain("only if its search finds");
+  expect(archiveJobNotReady(clusterContext(observation)).command).toBe("kubectl describe pvc -n shop orders-archive");
 });
