@@ -21,6 +21,18 @@ export async function runStages(stages: readonly Stage[]): Promise<void> {
   }
 }
 
+/** Returns a stage that runs these at the same time. A failure waits for the others, so that no process is left behind. */
+export function together(stages: readonly Stage[]): Stage {
+  return {
+    name: stages.map(({ name }) => name).join("; "),
+    async run() {
+      const runs = stages.map((stage) => stage.run());
+      await Promise.allSettled(runs);
+      await Promise.all(runs);
+    },
+  };
+}
+
 const inSeconds = (millis: number) => `${Math.round(millis / 1000)} s`;
 
 /**

@@ -6,7 +6,7 @@ import process from "node:process";
 import { canInstallPackages } from "../test/cluster/packages.ts";
 import { oldestKubernetes } from "../test/cluster/paths.ts";
 import { missingPrerequisites, setUpPrerequisites } from "../test/cluster/prerequisites.ts";
-import { abortOnTerminationSignal, command, runStages, type Stage, StageFailed } from "./stages.ts";
+import { abortOnTerminationSignal, command, runStages, type Stage, StageFailed, together } from "./stages.ts";
 import { testJava } from "./test/java.ts";
 import { withLanes } from "./test/lanes.ts";
 import { currentCommit, slowestFiles, writeReport } from "./test/report.ts";
@@ -147,7 +147,10 @@ async function runSelected(): Promise<string | undefined> {
   const missing = await missingPrerequisites();
   if (missing.length === 0) {
     await setUpPrerequisites(console.log);
-    return void (await runStages([...nodeStages, downloadStage(clusterParts), ...clusterParts.map(stageFor)]));
+    const first = [...nodeStages, downloadStage(clusterParts)];
+    // After the static checks, no stage of `npm test` keeps two cores busy alone.
+    const ordered = task === "test" && argv.length === 0 ? [...first.slice(0, 1), together(first.slice(1))] : first;
+    return void (await runStages([...ordered, ...clusterParts.map(stageFor)]));
   }
   const why = `this machine lacks:\n${missing.map((one) => `  - ${one}`).join("\n")}`;
   if (task !== "test" || argv.length > 0) throw new StageFailed(`The cluster tests cannot run, because ${why}`);
