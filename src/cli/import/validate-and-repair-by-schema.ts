@@ -19,8 +19,18 @@ export interface SchemaCheck {
   describe(path: string): string;
 }
 
+const validators = new Map<string, ValidateFunction>();
+
+/** Compiling takes most of an import's time, so a process does it only once for each schema. */
 export function compile(schema: SchemaObject): ValidateFunction {
-  // The schemas ship with the plugin and each is used once, so validating and optimizing them would only cost time.
+  const key = JSON.stringify(schema);
+  const validate = validators.get(key) ?? createValidator(schema);
+  validators.set(key, validate);
+  return validate;
+}
+
+function createValidator(schema: SchemaObject): ValidateFunction {
+  // The schemas ship with the plugin and check little input, so validating and optimizing them would only cost time.
   const speed = { meta: false, validateSchema: false, inlineRefs: false, code: { optimize: false } };
   return new Ajv({
     allErrors: true,
