@@ -46,7 +46,8 @@ final class DepartedMembers implements ConnectionListener<ServerConnection> {
     }
 
     private void removeIfGone(Address address) {
-        if (refusesConnection(address)) {
+        // A member that has just joined may have received its first partition in the meantime.
+        if (refusesConnection(address) && areAllPartitionsElsewhere(address)) {
             node.getLogger(DepartedMembers.class).info(address + " has no partitions and has closed its port.");
             node.getClusterService().suspectAddressIfNotConnected(address);
         }
