@@ -45,7 +45,7 @@ export function compareWithPods(
       (each) => each.type === "Ready" && each.status !== "True",
     )?.lastTransitionTime;
     if (since === undefined) return [];
-    // Kubernetes reports a node only after most of a minute, in which a working operator would have missed the member.
+    // Kubernetes reports a node only after most of a minute, in which a working operator notices a dead one.
     const hasMissedNode = claimsReady && isNodeLost({ status: reported });
     return outage || hasMissedNode || now - Date.parse(since) > reportingMillis ? [{ name, since }] : [];
   });

@@ -24,9 +24,10 @@ export const clusterItems = {
   ready: { passed: "The cluster is ready.", conditions: ["Ready"] },
   members: {
     passed: "The cluster survives the loss of a node, or of any minority of its members.",
-    problems: ({ spec, status: { readyMembers = 0, replicas = 0 } = {} }) => [
+    problems: ({ spec, status: { readyMembers = 0, replicas = 0, operation } = {} }) => [
       spec.replicas < 3 && `spec.replicas is ${spec.replicas}. Set it to 3 or more.`,
-      readyMembers < replicas &&
+      !operation &&
+        readyMembers < replicas &&
         `Only ${readyMembers} of ${replicas} members are ready, so the cluster tolerates fewer failures.`,
     ],
     conditions: ["MinorityLossSafe"],

@@ -33,7 +33,7 @@ async function silentMemberNotice(session: Session, { metadata, spec }: JetJob):
   const silent = ["NodeUnreachable", "MembersUnknown", "ViewsDiffer"];
   if (!cluster?.status?.blockedBy?.some(({ check }) => silent.includes(check))) return [];
   const why = session.plugin(`why jetcluster/${spec.cluster} -n ${metadata.namespace}`);
-  return [`The job cannot start again until each missing member is back or known to have ended: ${why}`];
+  return [`The job cannot start again while a member is silent or separated from the others: ${why}`];
 }
 
 export async function startJetJob(session: Session, job: JetJob): Promise<EditResult> {

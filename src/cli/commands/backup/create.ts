@@ -142,7 +142,7 @@ function jobFromCronJob({ metadata: { name = "", uid = "" } = {}, spec }: V1Cron
 }
 
 const usualStartMillis = 20_000;
-const unexplainedWait = "it may be waiting for a volume, a Secret or a quota";
+const unexplainedWait = "it may be waiting for its image, a volume, a Secret or a quota";
 
 function followBackup(session: Session, ref: JobRef, show: ShowProgress): Promise<ArchiveResult> {
   let lastActiveMillis = 0;

@@ -176,7 +176,7 @@ export function archiveJobNotReady(context: ClusterContext): Blocker {
 function awaitingVolume({ cluster }: ClusterContext, claim: string): Blocker {
   return {
     check: "ArchiveNotReady",
-    observed: `the claim ${claim} has no volume yet, so the Job that saves or restores cannot start`,
+    observed: `the Job that saves or restores is being started, and the claim ${claim} has no volume yet`,
     needed: "a volume for the claim",
     remedy: "wait; if this lasts, check the provisioner of its StorageClass",
     command: `kubectl describe pvc -n ${cluster.metadata.namespace} ${claim}`,
