@@ -18,22 +18,21 @@ export function checkSpec(draft: Draft): void {
 }
 
 function specSchema() {
-  return toJSONSchema(jetClusterSpec, {
+  const schema = toJSONSchema(jetClusterSpec, {
     target: "draft-7",
     io: "input",
     override({ jsonSchema: node }) {
       // kubectl rejects unknown fields.
       if (node.type === "object" && node.additionalProperties === undefined) node.additionalProperties = false;
       if (node.propertyNames !== undefined) delete node.propertyNames;
-      removeNullable(node);
     },
   });
+  return withoutNullable(schema);
 }
 
-/** `nullable` is OpenAPI, not JSON Schema, and the spec has no nulls at this point. */
-function removeNullable(node: Tree): void {
-  delete node["nullable"];
-  for (const inner of Object.values(asTree(node["properties"]))) removeNullable(asTree(inner));
+/** `nullable` is OpenAPI, not JSON Schema, and the spec has no nulls at this point. The CRD's own schema must keep it. */
+function withoutNullable(schema: object): Tree {
+  return JSON.parse(JSON.stringify(schema, (key, value) => (key === "nullable" ? undefined : value)));
 }
 
 type Problem = readonly [field: string, text: string];
