@@ -16,7 +16,7 @@ const repositoryRoot = join(import.meta.dirname, "../..");
 const paths = (suite: Suite, names: readonly string[]) => names.map((name) => `test/${suite}/${name}.test.ts`);
 
 /** All unit tests are in this tier too. */
-export const quickFiles = [...paths("sim", ["simulation"]), ...paths("e2e", ["lifecycle/main-story"])];
+export const quickFiles = [...paths("sim", ["short-run"]), ...paths("e2e", ["lifecycle/main-story"])];
 
 export const fullOnlyFiles = [
   // These test the test rig. Any other cluster test fails too when the rig is broken.
