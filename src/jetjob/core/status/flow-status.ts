@@ -88,11 +88,11 @@ function flowState(inputs: ProgressInputs, { itemsIn, quietMillis, kafkaLag }: J
   }
   // The counts start again with each execution.
   if (previous?.state === "Flowing" && quietMillis < firstInputMillis) return "Flowing";
-  const lastReader = previous?.lastInputRevision;
-  // A job that had input and has just been resumed or unblocked may not have been counted yet.
-  const hadInput = lastReader !== undefined && lastReader === inputs.ledger.job?.revision.number;
-  if (hadInput && previous?.state !== "Idle" && quietMillis < firstInputMillis) return undefined;
-  const expectsInput = lastReader !== undefined && !hadInput;
+  const lastReader = inputs.observation.jetJob.status?.flow?.lastInputRevision;
+  const expectsInput = lastReader !== undefined && lastReader !== inputs.ledger.job?.revision.number;
+  const wasQuiet = previous?.state === "Idle" || (expectsInput && previous?.state === "NoInput");
+  // A job that had input and has just been upgraded, resumed or unblocked may not have been counted yet.
+  if (lastReader !== undefined && !wasQuiet && quietMillis < firstInputMillis) return undefined;
   return expectsInput && (previous?.state === "NoInput" || quietMillis >= firstInputMillis) ? "NoInput" : "Idle";
 }
 

@@ -95,7 +95,7 @@ describe("a healthy job", () => {
       watch(edit(upgraded, { status: statusOf(watch(stable, 20, counts).last) }), 90, silent);
     expect(upgradeAfter(silent).states).toEqual(["Running Idle"]);
     const { last, states } = upgradeAfter(flowing);
-    expect(states).toEqual(["Running Idle", "Running NoInput"]);
+    expect(states).toEqual(["Running undefined", "Running NoInput"]);
     expect(watch(publish(last, operatorRestart), 90, silent).writes).toEqual([]);
     expect(watch(last, 10, flowing).states).toEqual(["Running Flowing"]);
   });
