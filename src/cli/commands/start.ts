@@ -57,6 +57,12 @@ function missingPodsNotice(cluster: JetCluster): string[] {
   ];
 }
 
+/** A cluster that was stopped in the middle of scaling has an even size, which the spec does not accept. */
+function previousSize({ status }: JetCluster): number | undefined {
+  const size = status?.quorum?.base ?? 0;
+  return size % 2 === 1 ? size : undefined;
+}
+
 function startPatch(session: Session, cluster: JetCluster, replicas: number | undefined): JsonPatchOperation[] {
   const { suspend, replicas: present } = cluster.spec;
   if (!suspend && present > 0) {
@@ -65,11 +71,10 @@ function startPatch(session: Session, cluster: JetCluster, replicas: number | un
     const scale = session.kubectl(`kubectl scale jetcluster ${name} -n ${namespace} --replicas=${replicas}`);
     throw new Refused(`${namespacedName(cluster)} is not stopped; to change its size: ${scale}`);
   }
-  const size = replicas ?? present;
-  if (size === 0) {
-    const before = cluster.status?.quorum?.base;
+  const size = replicas ?? (present || previousSize(cluster));
+  if (size === undefined) {
     throw new Refused(
-      `${namespacedName(cluster)} was stopped by spec.replicas: 0; specify its size, such as --replicas=${before ?? 3}`,
+      `${namespacedName(cluster)} was stopped by spec.replicas: 0; specify its size, such as --replicas=3`,
     );
   }
   return [

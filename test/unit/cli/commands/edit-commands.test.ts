@@ -48,8 +48,14 @@ describe("stop and start", () => {
     expect(orders.spec).toMatchObject({ suspend: false, replicas: 5 });
   });
 
-  test("start requires --replicas for a cluster that was scaled to 0, and suggests the previous size", async () => {
-    const orders = storeCluster(cluster("orders", {}, { replicas: 0 }));
+  test("start gives a cluster that was scaled to 0 its previous size", async () => {
+    const orders = storeCluster(cluster("orders", { quorum: { base: 5, needed: 3, live: 0 } }, { replicas: 0 }));
+    expect(await api.plugin("start", "orders")).toMatchObject({ code: 0 });
+    expect(orders.spec.replicas).toBe(5);
+  });
+
+  test.each([0, 4])("start requires --replicas for a cluster that was scaled to 0 from %i members", async (base) => {
+    const orders = storeCluster(cluster("orders", { quorum: { base, needed: 3, live: 0 } }, { replicas: 0 }));
     const refused = await api.plugin("start", "orders");
     expect(refused).toMatchObject({ code: 1, errors: expect.stringContaining("--replicas=3") });
     expect(await api.plugin("start", "orders", "--replicas", "3")).toMatchObject({ code: 0 });
