@@ -1,6 +1,6 @@
 /**
  * The dynamic volume provisioner of the test cluster. It creates a local volume, backed by a directory, for each PVC of
- * the class `standard`.
+ * the class `standard` or of a copy of that class.
  * Usage: `node provisioner.ts --kubeconfig FILE --directory DIRECTORY`
  */
 import { chmodSync, mkdirSync, rmSync } from "node:fs";

@@ -4,6 +4,7 @@ import type { KubeObject } from "./kube-watch.ts";
 export const className = "standard";
 const provisioner = "jet.local/directory";
 const provisionedBy = "pv.kubernetes.io/provisioned-by";
+const requestedProvisioner = "volume.kubernetes.io/storage-provisioner";
 const selectedNode = "volume.kubernetes.io/selected-node";
 
 export type StorageClass = KubeObject;
@@ -46,7 +47,9 @@ export function volumeFor(claim: PersistentVolumeClaim, directory: string) {
   const node = claim.metadata.annotations?.[selectedNode];
   const { storageClassName, volumeName, volumeMode, accessModes, resources } = claim.spec;
   const isPending = !volumeName && !claim.metadata.deletionTimestamp && volumeMode !== "Block";
-  if (storageClassName !== className || node === undefined || !isPending) return undefined;
+  const isOwnClass =
+    storageClassName === className || claim.metadata.annotations?.[requestedProvisioner] === provisioner;
+  if (!isOwnClass || node === undefined || !isPending) return undefined;
   const { namespace = "", name: claimName, uid } = claim.metadata;
   const name = `pvc-${uid}`;
   return {

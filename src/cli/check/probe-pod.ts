@@ -62,9 +62,7 @@ export interface ProbeIdentity {
  */
 export function probePod({ metadata, spec }: JetCluster, members: readonly V1Pod[], identity: ProbeIdentity): V1Pod {
   const member = members[0]?.spec ?? { containers: [] };
-  const engine = member.containers.find(({ ports }) =>
-    ports?.some(({ containerPort }) => containerPort === port.member),
-  );
+  const engine = engineContainer({ spec: member });
   const addresses = members.map(({ status }) => status?.podIP ?? "");
   return {
     apiVersion: "v1",
@@ -88,6 +86,10 @@ export function probePod({ metadata, spec }: JetCluster, members: readonly V1Pod
       ],
     },
   };
+}
+
+export function engineContainer({ spec }: V1Pod): V1Container | undefined {
+  return spec?.containers.find(({ ports }) => ports?.some(({ containerPort }) => containerPort === port.member));
 }
 
 /** Several items run their pods at once, and Ctrl-C must delete all of them. */

@@ -10,6 +10,7 @@ import { checkArchiveImage } from "../check/check-archive-image.ts";
 import { checkMemberPort, type ProbeOptions } from "../check/check-member-port.ts";
 import { checkOperator } from "../check/check-operator.ts";
 import { checkPings } from "../check/check-pings.ts";
+import { checkStorageClass } from "../check/check-storage-class.ts";
 import { checkClusterItem, checkJetJobs, clusterItems, type Finding } from "../check/checklist.ts";
 import { defineCommand } from "../command-definition.ts";
 import { Refused, UsageError } from "../errors.ts";
@@ -42,6 +43,11 @@ The items are ${itemNames.join(", ")}.`,
       value: "NAMESPACE",
       description: "where the pod runs; default: the cluster's namespace",
     },
+    "storage-class": {
+      type: "string",
+      value: "CLASS",
+      description: "tests only whether the archive PVC can be replaced by one of this class",
+    },
     timeout: { type: "string", value: "TIME", description: "how long to wait for the pod; default: 3m" },
   },
   examples: ["kubectl jet check orders", "kubectl jet check orders --skip=zones --from-namespace=default"],
@@ -51,19 +57,27 @@ The items are ${itemNames.join(", ")}.`,
     checkNamespace("from-namespace", optionValues["from-namespace"]);
     const timeoutMillis = parseDurationFlag("timeout", optionValues.timeout ?? "3m");
     const session = connect();
-    const stored = await readCluster(session, word);
-    const [cluster = stored] = (await verifyStatus(session, { clusters: [stored], jobs: [] }, now)).clusters;
+    const readVerified = async () => {
+      const stored = await readCluster(session, word);
+      return (await verifyStatus(session, { clusters: [stored], jobs: [] }, now)).clusters[0] ?? stored;
+    };
+    const cluster = await readVerified();
     const { namespace, name } = cluster.metadata;
-    const probe = { namespace: optionValues["from-namespace"] ?? namespace, timeoutMillis };
-    if (!skip.includes("network"))
-      terminal.printError(`Trying the members' port from the namespace ${probe.namespace}.\n`);
+    const { "storage-class": className, "from-namespace": from = namespace } = optionValues;
+    if (className !== undefined)
+      terminal.printError(`Trying a volume of the StorageClass ${printableText(className)}.\n`);
+    else if (!skip.includes("network")) terminal.printError(`Trying the members' port from the namespace ${from}.\n`);
+    const report = async (item: string, finding: Promise<Finding> | undefined) => {
+      const { result, message } = (await finding?.catch(toUnknown)) ?? skipped;
+      return { item, result, message: createCommandRewriter(session, cluster)(message) };
+    };
+    const probe = { namespace: from, timeoutMillis, now };
     const items = await Promise.all(
-      itemNames.map(async (item) => {
-        const { result, message } = skip.includes(item)
-          ? skipped
-          : await checkItem(item, session, cluster, { ...probe, now }).catch(toUnknown);
-        return { item, result, message: createCommandRewriter(session, cluster)(message) };
-      }),
+      className === undefined
+        ? itemNames.map((item) =>
+            report(item, skip.includes(item) ? undefined : checkItem(item, session, cluster, probe)),
+          )
+        : [report("storage-class", checkStorageClass(session, readVerified, { className, timeoutMillis }))],
     );
     const passed = items.every(({ result }) => result === "Passed" || result === "Skipped");
     const rows = items.map(({ item, result, message }) => [

@@ -7,13 +7,14 @@ import { parseAllDocuments } from "yaml";
 import { clusterHost, up } from "../../cluster/cluster.ts";
 import { nodeProcesses } from "../../cluster/holder.ts";
 import { nodePlans } from "../../cluster/paths.ts";
+import { standardClass } from "../../cluster/volumes.ts";
 import { type UserShell, userShell } from "../../integration/cli/user-shell.ts";
 import { read } from "../../unit/docs/pages.ts";
 import { createSecrets, startBucket, type TestedBucket } from "../support/archive/bucket.ts";
 import { testedJob } from "../support/jobs/jet-jobs.ts";
 import { uploadVersionedJar, versionedSpec } from "../support/jobs/versioned-job.ts";
 import { newestEngine } from "../support/members/engines.ts";
-import { disposableSpec, testedCluster } from "../support/members/jet-clusters.ts";
+import { condition, disposableSpec, testedCluster } from "../support/members/jet-clusters.ts";
 import { operatorFor } from "../support/operator/operator-for.ts";
 import type { Release } from "../support/operator/operator-release.ts";
 
@@ -53,6 +54,7 @@ afterAll(async () => {
     JSON.stringify({ spec: disposableSpec }),
   );
   await cluster.remove();
+  await clusterHost.kubectl(["delete", "storageclass", "broken", "fast", "--ignore-not-found"]);
   await bucket?.[Symbol.asyncDispose]();
   await operator?.end();
 });
@@ -78,6 +80,29 @@ test("passes with enforcement, a running JetJob and a first backup, and leaves n
   await expect
     .poll(() => cluster.kubectl("get", "pods", "-o=name"), { timeout: 60_000, interval: 1_000 })
     .not.toContain("-check-");
+});
+
+/** Creates a StorageClass, sets it in the spec, and returns the commands that the status then gives. */
+async function changeStorageClass(name: string, provisioner: string): Promise<string> {
+  const storageClass = { ...standardClass, metadata: { name }, provisioner };
+  await cluster.api.request("POST", "/apis/storage.k8s.io/v1/storageclasses", storageClass);
+  const spec = { losslessRestart: { archive: { storage: { storageClassName: name } } } };
+  await cluster.kubectl("patch", "jetcluster", cluster.name, "--type=merge", "-p", JSON.stringify({ spec }));
+  const steps = async () => condition(await cluster.read(), "LosslessReady")?.message.split("To replace it: ")[1] ?? "";
+  await expect.poll(steps, { timeout: 120_000 }).toContain(name);
+  return await steps();
+}
+
+test("the printed steps replace the archive PVC only if the new StorageClass works, and only once", async () => {
+  const classes = () => cluster.kubectl("get", "pvc", "-o=jsonpath={.items[*].spec.storageClassName}");
+  const doomed = await changeStorageClass("broken", "example.com/absent");
+  expect(await shell.run(`${doomed.replace(" &&", " --timeout=10s &&")} || true`)).toContain("Do not delete");
+  await expect.poll(classes, { timeout: 60_000, interval: 1_000 }).toBe("standard");
+  const steps = await changeStorageClass("fast", standardClass.provisioner);
+  expect(await shell.run(steps)).toMatch(/^storage-class\tPassed/m);
+  await expect.poll(classes, { timeout: 120_000, interval: 1_000 }).toBe("fast");
+  expect(await plugin("backup create payments")).toContain("exit code 0");
+  expect(await shell.run(`${steps} || true`)).toContain("Do not delete");
 });
 
 test("stop --wait and start --wait return when the operator has finished", async () => {

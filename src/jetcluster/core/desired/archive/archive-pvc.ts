@@ -1,4 +1,4 @@
-import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
+import type { V1PersistentVolumeClaim, V1PersistentVolumeClaimSpec } from "@kubernetes/client-node";
 import { childNames } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
@@ -12,7 +12,6 @@ import { pvcLabels } from "../labels-annotations-and-owner.ts";
 export function archivePvc(context: DesiredContext): V1PersistentVolumeClaim | undefined {
   if (!usesArchive(context)) return undefined;
   const { metadata, spec } = context.cluster;
-  const { size, storageClassName } = spec.losslessRestart.archive.storage;
   return {
     apiVersion: "v1",
     kind: "PersistentVolumeClaim",
@@ -21,11 +20,16 @@ export function archivePvc(context: DesiredContext): V1PersistentVolumeClaim | u
       namespace: metadata.namespace,
       labels: pvcLabels(context),
     },
-    spec: {
-      accessModes: ["ReadWriteOnce"],
-      volumeMode: "Filesystem",
-      ...(storageClassName !== undefined && { storageClassName }),
-      resources: { requests: { storage: String(size) } },
-    },
+    spec: archivePvcSpec(spec),
+  };
+}
+
+export function archivePvcSpec(spec: DesiredContext["cluster"]["spec"]): V1PersistentVolumeClaimSpec {
+  const { size, storageClassName } = spec.losslessRestart.archive.storage;
+  return {
+    accessModes: ["ReadWriteOnce"],
+    volumeMode: "Filesystem",
+    ...(storageClassName !== undefined && { storageClassName }),
+    resources: { requests: { storage: String(size) } },
   };
 }

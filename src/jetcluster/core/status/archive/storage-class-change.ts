@@ -28,13 +28,16 @@ export function describeStorageClassChange(
   if (!isRunning || !isIntact || isLossRecorded(ledger))
     return `${pending}. Keep it until the cluster is ready, because it may hold the only good copy.`;
   const backUp = `kubectl jet backup create ${metadata.name} -n ${metadata.namespace}`;
-  // The operator may not read StorageClasses, and a misspelled one would leave the cluster without any volume.
-  const findClass = `kubectl get storageclass ${wanted}`;
   const steps = [
-    findClass,
+    storageClassCheckCommand(context.cluster, wanted),
     ...(spec.backup?.to ? [backUp] : []),
     `kubectl delete pvc ${claim.name} -n ${metadata.namespace}`,
   ];
   const afterwards = spec.backup ? " Make a backup as soon as the new claim exists." : "";
-  return `${pending}, which deletes all copies on it.${afterwards} Only while the cluster is ready: ${steps.join(" && ")}`;
+  return `${pending}, which deletes all copies on it.${afterwards} To replace it: ${steps.join(" && ")}`;
+}
+
+/** The command fails if the class gives no usable volume, or if the steps are no longer safe when the user runs them. */
+export function storageClassCheckCommand({ metadata }: ClusterContext["cluster"], className: string): string {
+  return `kubectl jet check ${metadata.name} -n ${metadata.namespace} --storage-class=${className}`;
 }

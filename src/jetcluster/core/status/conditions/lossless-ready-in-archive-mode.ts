@@ -27,7 +27,7 @@ export function archiveReady(assessment: Assessment): ConditionResult {
   // A message that is carried over from the previous status may end with steps that are no longer safe.
   const message = result.message.replace(/ The StorageClass \S+ applies once .*/, "");
   const change = describeStorageClassChange(assessment.context, stateLost(assessment));
-  return { ...result, message: change === undefined ? message : `${message} ${change}` };
+  return { ...result, message: change === undefined ? message : `${message.replace(/\.?$/, ".")} ${change}` };
 }
 
 function assessVolume(assessment: Assessment): ConditionResult {

@@ -326,7 +326,7 @@ test("the steps to another StorageClass are offered only while the members hold 
       ({ type }) => type === "LosslessReady",
     )?.message;
   expect(message({})).toMatch(
-    /kubectl get storageclass fast && kubectl jet backup create orders -n shop && kubectl delete pvc orders-archive/,
+    /check orders -n shop --storage-class=fast && kubectl jet backup create orders -n shop && kubectl delete pvc orders-archive/,
   );
   const { at } = savedArchive;
   for (const state of [{ stopped: { lossless: true, at } }, { loss: { kind: "Total" as const, at, jobs: [] } }])

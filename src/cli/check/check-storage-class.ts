@@ -1,0 +1,95 @@
+/** Finds out whether the archive PVC can be replaced by one of another StorageClass, before the user deletes it. */
+
+import type { V1Pod } from "@kubernetes/client-node";
+import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { label } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import {
+  archiveDirectory,
+  archivePod,
+  shortLivedPodAnnotations,
+} from "../../jetcluster/core/desired/archive/archive-pod.ts";
+import { archivePvcSpec } from "../../jetcluster/core/desired/archive/archive-pvc.ts";
+import { pick, podAdmission } from "../../jetcluster/core/desired/pod/shared-scheduling-and-security.ts";
+import { storageClassCheckCommand } from "../../jetcluster/core/status/archive/storage-class-change.ts";
+import type { Session } from "../api-server-session.ts";
+import { Refused } from "../errors.ts";
+import { listReadyMembers } from "./check-member-port.ts";
+import { checkClusterItem, clusterItems, type Finding } from "./checklist.ts";
+import { containerName, engineContainer, runProbePod } from "./probe-pod.ts";
+
+/** @throws Refused or an error of the API server if there is no certain answer */
+export async function checkStorageClass(
+  session: Session,
+  readCluster: () => Promise<JetCluster>,
+  { className, timeoutMillis }: { readonly className: string; readonly timeoutMillis: number },
+): Promise<Finding> {
+  const cluster = await readCluster();
+  const problem =
+    findReasonToKeep(cluster, className) ??
+    (await tryVolume(session, cluster, timeoutMillis)) ??
+    // Provisioning can take minutes, in which the claim may become the only copy.
+    findReasonToKeep(await readCluster(), className);
+  return problem === undefined
+    ? { result: "Passed", message: `A pod wrote to a new volume of ${className}, and the members hold all state.` }
+    : { result: "Failed", message: `Do not delete the archive PVC. ${problem}` };
+}
+
+function findReasonToKeep(cluster: JetCluster, className: string): string | undefined {
+  const wanted = cluster.spec.losslessRestart.archive.storage.storageClassName;
+  if (wanted !== className)
+    return `spec.losslessRestart.archive.storage.storageClassName is ${wanted ?? "not set"}. First set it to "${className}".`;
+  const ready = checkClusterItem(cluster, clusterItems.ready);
+  if (ready.result !== "Passed") return ready.message;
+  // Only the operator knows whether the members hold all state, and it offers the steps only then.
+  return findCondition(cluster, "LosslessReady")?.message.includes(storageClassCheckCommand(cluster, className))
+    ? undefined
+    : "It has this class already, or it may hold the only good copy. See the condition LosslessReady.";
+}
+
+async function tryVolume(session: Session, cluster: JetCluster, timeoutMillis: number): Promise<string | undefined> {
+  const [member] = await listReadyMembers(session, cluster);
+  if (!member) return "No member is ready.";
+  try {
+    await runProbePod(session, writingPod(cluster, member), timeoutMillis);
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof Refused)) throw error;
+    return `No pod could write to a new volume, so check the name of the class and its provisioner. ${error.message}`;
+  }
+}
+
+/**
+ * The pod has the user and the nodes of an archive pod, and the members' image, which any user can look up. Kubernetes
+ * deletes an ephemeral volume's claim together with its pod.
+ */
+function writingPod(cluster: JetCluster, member: V1Pod): V1Pod {
+  const { metadata, spec } = cluster;
+  const { image, imagePullPolicy = "IfNotPresent" } = engineContainer(member) ?? {};
+  const { spec: template = { containers: [] } } = archivePod(
+    { cluster, archiveImage: image, archiveImagePullPolicy: "IfNotPresent" },
+    { name: containerName, args: [] },
+  );
+  return {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: {
+      generateName: `${metadata.name}-check-volume-`,
+      namespace: metadata.namespace,
+      labels: { ...podAdmission(spec).labels, [label.managedBy]: "kubectl-jet" },
+      annotations: shortLivedPodAnnotations(spec),
+    },
+    spec: {
+      ...template,
+      activeDeadlineSeconds: 3_600,
+      volumes: [{ name: "archive", ephemeral: { volumeClaimTemplate: { spec: archivePvcSpec(spec) } } }],
+      containers: template.containers.map((container) => ({
+        ...pick(container, ["image", "resources", "securityContext"]),
+        name: containerName,
+        imagePullPolicy,
+        command: ["bash", "-c", `exec 2>>/dev/termination-log; echo test >${archiveDirectory}/test`],
+        volumeMounts: [{ name: "archive", mountPath: archiveDirectory }],
+      })),
+    },
+  };
+}
