@@ -5653,7 +5653,7 @@ spec:
                   maxLength: 128
                 packages:
                   type: array
-                  description: Java packages of the JAR's own code, whose lines `kubectl jet logs` shows.
+                  description: The JAR's own Java packages and its classes without a package, whose lines `kubectl jet logs` shows.
                   maxItems: 100
                   x-kubernetes-list-type: atomic
                   items:
@@ -6005,11 +6005,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 spec:
   podSelector:
     matchLabels:
@@ -6036,11 +6036,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 automountServiceAccountToken: false
 ---
 # Source: jet-operator/templates/rbac.yaml
@@ -6052,11 +6052,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 rules:
   - apiGroups: [jet-operator.io]
     resources: [jetclusters]
@@ -6131,11 +6131,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -6154,11 +6154,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -6177,11 +6177,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -6200,11 +6200,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 spec:
   type: ClusterIP
   selector:
@@ -6225,11 +6225,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 spec:
   replicas: 1
   # The new pod waits on standby until the old one releases the Lease.
@@ -6250,8 +6250,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: jet-operator
         app.kubernetes.io/part-of: jet-operator
-        app.kubernetes.io/version: 0.4.0
-        helm.sh/chart: jet-operator-0.4.0
+        app.kubernetes.io/version: 0.5.0
+        helm.sh/chart: jet-operator-0.5.0
       annotations:
         kubectl.kubernetes.io/default-container: operator
     spec:
@@ -6267,7 +6267,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operator
-          image: registry.example.com/jet-operator:0.4.0
+          image: registry.example.com/jet-operator:0.5.0
           imagePullPolicy: IfNotPresent
           args:
             - --watch-namespaces=jet-operator
@@ -6282,7 +6282,7 @@ spec:
             - --log-level=info
             - --log-format=json
             - --workers=8
-            - --archive-image=registry.example.com/jet-operator:0.4.0
+            - --archive-image=registry.example.com/jet-operator:0.5.0
             - --archive-image-pull-policy=IfNotPresent
             - --hazelcast-image=docker.io/hazelcast/hazelcast
             - --hazelcast-enterprise-image=docker.io/hazelcast/hazelcast-enterprise

@@ -5653,7 +5653,7 @@ spec:
                   maxLength: 128
                 packages:
                   type: array
-                  description: Java packages of the JAR's own code, whose lines `kubectl jet logs` shows.
+                  description: The JAR's own Java packages and its classes without a package, whose lines `kubectl jet logs` shows.
                   maxItems: 100
                   x-kubernetes-list-type: atomic
                   items:
@@ -6005,11 +6005,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 spec:
   podSelector:
     matchLabels:
@@ -6036,11 +6036,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 automountServiceAccountToken: false
 ---
 # Source: jet-operator/templates/aggregate-roles.yaml
@@ -6052,11 +6052,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
   - apiGroups: [jet-operator.io]
@@ -6080,11 +6080,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
@@ -6106,11 +6106,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 rules:
   - apiGroups: [jet-operator.io]
     resources: [jetclusters]
@@ -6183,11 +6183,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -6207,11 +6207,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -6230,11 +6230,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -6253,11 +6253,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 spec:
   type: ClusterIP
   selector:
@@ -6278,11 +6278,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 spec:
   replicas: 1
   # The new pod waits on standby until the old one releases the Lease.
@@ -6303,8 +6303,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: jet-operator
         app.kubernetes.io/part-of: jet-operator
-        app.kubernetes.io/version: 0.4.0
-        helm.sh/chart: jet-operator-0.4.0
+        app.kubernetes.io/version: 0.5.0
+        helm.sh/chart: jet-operator-0.5.0
       annotations:
         kubectl.kubernetes.io/default-container: operator
     spec:
@@ -6320,7 +6320,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operator
-          image: registry.example.com/jet-operator:0.4.0
+          image: registry.example.com/jet-operator:0.5.0
           imagePullPolicy: IfNotPresent
           args:
             - --watch-namespaces=
@@ -6335,7 +6335,7 @@ spec:
             - --log-level=info
             - --log-format=json
             - --workers=8
-            - --archive-image=registry.example.com/jet-operator:0.4.0
+            - --archive-image=registry.example.com/jet-operator:0.5.0
             - --archive-image-pull-policy=IfNotPresent
             - --hazelcast-image=docker.io/hazelcast/hazelcast
             - --hazelcast-enterprise-image=docker.io/hazelcast/hazelcast-enterprise
@@ -6415,11 +6415,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 spec:
   failurePolicy: Fail
   matchConstraints:
@@ -6455,11 +6455,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 spec:
   # The policy sees the StatefulSets of other applications too, and must never block them.
   failurePolicy: Ignore
@@ -6501,11 +6501,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 spec:
   failurePolicy: Ignore
   matchConstraints:
@@ -6543,11 +6543,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 spec:
   policyName: jet-operator.jet-operator
   validationActions: [Deny]
@@ -6560,11 +6560,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 spec:
   policyName: statefulsets.jet-operator.jet-operator
   validationActions: [Deny]
@@ -6577,11 +6577,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.4.0"
+    app.kubernetes.io/version: "0.5.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.4.0
+    helm.sh/chart: jet-operator-0.5.0
 spec:
   policyName: statefulset-deletions.jet-operator.jet-operator
   validationActions: [Deny]

@@ -1,6 +1,6 @@
 import type { JetCluster, JetClusterStatus } from "../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../api/jetjob/jet-job.ts";
-import { formatShortSize } from "../lib/format-numbers.ts";
+import { formatCount, formatShortSize } from "../lib/format-numbers.ts";
 import { printableName, printableText } from "../terminal/escape-control-characters.ts";
 import { summarizeAutoscaling, wantedMembers } from "../views/autoscaling-summary.ts";
 import { findObstacles, findRisks } from "../views/blockers-and-risks.ts";
@@ -73,7 +73,7 @@ function summaryRows(cluster: JetCluster, now: number): [string, string][] {
       archive &&
         `${archive.copiedSince === undefined ? "" : "backup "}${archive.generation}, ` +
           `verified ${formatAge(archive.verifiedAt, now)} ago, ` +
-          `${formatShortSize(archive.bytes)}, ${archive.jobs} jobs`,
+          `${formatShortSize(archive.bytes)} of data, ${formatCount(archive.jobs, "job")}`,
     ],
     ["Backups", spec.backup && backupText(cluster, now)],
     ["Migration", status.migration && migrationText(status.migration)],

@@ -582,7 +582,7 @@ spec:
                   maxLength: 128
                 packages:
                   type: array
-                  description: Java packages of the JAR's own code, whose lines `kubectl jet logs` shows.
+                  description: The JAR's own Java packages and its classes without a package, whose lines `kubectl jet logs` shows.
                   maxItems: 100
                   x-kubernetes-list-type: atomic
                   items:

@@ -100,7 +100,11 @@ export const status = z
     packages: z
       .array(name())
       .max(statusLimit.jobs)
-      .meta({ ...atomic, description: "Java packages of the JAR's own code, whose lines `kubectl jet logs` shows." })
+      .meta({
+        ...atomic,
+        description:
+          "The JAR's own Java packages and its classes without a package, whose lines `kubectl jet logs` shows.",
+      })
       .exactOptional(),
     lastSnapshot: z
       .object({
