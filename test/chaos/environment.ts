@@ -69,13 +69,13 @@ function clusterSpec(bucket: TestedBucket): JetClusterSpecInput {
     resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "700Mi" } },
     // The address range admits this process and the API server's proxy, through which the run queries the members.
     network: {
-      ...testedDetection.network,
+      ...testedDetection("Heartbeat").network,
       clients: [{ podSelector: { matchLabels: clientLabels } }, { ipBlock: { cidr: addresses.nodeLinks } }],
     },
     jobs: { ...exampleCluster.jobs },
     splitBrain: { settleSeconds: 5 },
     backup: { keep: 2, to: { s3: bucket.s3() } },
-    config: { properties: testedDetection.properties },
+    config: { properties: testedDetection("Heartbeat").properties },
   };
 }
 

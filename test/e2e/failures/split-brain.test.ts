@@ -21,6 +21,7 @@ import { installOperator, type Release } from "../support/operator/operator-rele
 const namespace = "jet-e2e-split";
 const version = testedEngines[0]!;
 const keys = 10;
+const detection = testedDetection("Ping");
 
 const spec = (replicas: number, more: JetClusterSpecInput = {}): JetClusterSpecInput => ({
   ...disposableSpec,
@@ -30,9 +31,9 @@ const spec = (replicas: number, more: JetClusterSpecInput = {}): JetClusterSpecI
   backupCount: 2,
   resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "400Mi" } },
   // The test lists jobs on both sides of a split from outside the pod network.
-  network: { ...testedDetection.network, policy: "None" },
+  network: { ...detection.network, policy: "None" },
   splitBrain: { settleSeconds: 10, minority: "Hold" },
-  config: { properties: testedDetection.properties },
+  config: { properties: detection.properties },
   ...more,
 });
 
@@ -202,6 +203,8 @@ test("runs a protected and an unprotected job on three members", async () => {
 test("in a 2 | 1 split with the master alone, lists both views, runs the protected job on one side, and defers all edits", async () => {
   const [minoritySide, majoritySide] = await split([1, 2]);
   await waitForSplit([minoritySide, majoritySide]);
+  const log = await cluster.kubectl("logs", minoritySide.pods[0]!, "--container=engine");
+  expect(log.includes("could not ping")).toBe("failureDetection" in detection.network);
   await waitForJobStatuses(majoritySide, { guarded: "RUNNING", loose: "RUNNING" });
   // This is the engine's behavior: an unprotected job runs on both sides.
   await waitForJobStatuses(minoritySide, { guarded: "NOT_RUNNING", loose: "RUNNING" });

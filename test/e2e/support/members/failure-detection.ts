@@ -14,11 +14,16 @@ export const fastFailureDetection = {
   "hazelcast.merge.next.run.delay.seconds": "5",
 };
 
-/** With `JET_TEST_PINGS=1`, only the ping detector removes a member before the engine's default timeout. */
-export const testedDetection =
-  process.env["JET_TEST_PINGS"] === "1"
+/**
+ * With `Ping`, only the ping detector removes a member before the engine's default timeout. `JET_TEST_PINGS` overrides
+ * the test's choice with 1 or 0.
+ */
+export function testedDetection(usual: "Ping" | "Heartbeat") {
+  const { JET_TEST_PINGS: pings = usual === "Ping" ? "1" : "0" } = process.env;
+  return pings === "1"
     ? {
         network: { failureDetection: "Ping" as const },
         properties: { ...fastFailureDetection, "hazelcast.max.no.heartbeat.seconds": "60" },
       }
     : { network: {}, properties: fastFailureDetection };
+}
