@@ -78,7 +78,10 @@ const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
  * does not. Fields that other clients have set are kept.
  */
 function clientSideApply(live: KubeObject, manifest: Manifest): object {
-  return threeWayMerge(live, manifest, lastAppliedConfiguration(live)) as object;
+  // kubectl adds its own annotation to every manifest, so it never removes the annotations as a whole.
+  const { annotations }: { readonly name: string; readonly annotations?: unknown } = manifest.metadata;
+  const annotated = { ...manifest, metadata: { ...manifest.metadata, annotations: annotations ?? {} } };
+  return threeWayMerge(live, annotated, lastAppliedConfiguration(live)) as object;
 }
 
 function lastAppliedConfiguration({ metadata }: KubeObject): unknown {

@@ -183,6 +183,14 @@ describe("plan", () => {
     expect(await planSteps({ replicas: 3 })).toMatchObject({ steps: expect.arrayContaining(["BackupStarted"]) });
   });
 
+  test("keeps the annotations that others set, although kubectl has recorded an empty set of them", async () => {
+    storeRunningCluster().metadata.annotations = {
+      "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify({ metadata: { annotations: {} } }),
+      "jet-operator.io/paused": "true",
+    };
+    expect(await planSteps({ replicas: 5 })).toMatchObject({ code: 3, steps: [] });
+  });
+
   test("fails and names the annotation if the last applied manifest is unreadable", async () => {
     storeRunningCluster().metadata.annotations = { "kubectl.kubernetes.io/last-applied-configuration": "{" };
     const { code, errors } = await plan(manifest({ replicas: 3 }));
