@@ -4,6 +4,9 @@ import type { JetJobSpec } from "../../api/jetjob/jet-job.ts";
 import { UsageError } from "../errors.ts";
 import type { SqlStatement } from "../sql/split-sql-statements.ts";
 
+/** Marks a `startFrom` that comes from a script. */
+export const scriptToken = "initialSnapshotName";
+
 type Settings = Pick<JetJobSpec, "config" | "startFrom">;
 
 interface SqlJob {
@@ -183,7 +186,7 @@ const jobOptions: Readonly<Record<string, JobOption>> = {
   // With a constant token, submitting the file again does not set the state back again.
   initialSnapshotName: {
     accepted: "a name",
-    convert: (snapshot) => ({ startFrom: { snapshot, token: "initialSnapshotName" } }),
+    convert: (snapshot) => ({ startFrom: { snapshot, token: scriptToken } }),
   },
   autoScaling: always("true"),
   metricsEnabled: always("true"),

@@ -15,6 +15,7 @@ import { objectTitle } from "../fetch-clusters.ts";
 import { editJetJob } from "../jetjob/edit-jet-job.ts";
 import { annotationPatch } from "../patch-cluster.ts";
 import { getIfExists } from "../plan/dry-run-kubectl-apply.ts";
+import { scriptToken } from "./convert-sql-script.ts";
 import { manifestOf, type Submission, withOwnState } from "./read-submissions.ts";
 
 export interface WrittenJob {
@@ -103,6 +104,12 @@ function requireSameProgram(job: JetJob, { name, mainClass, isNameDerived }: Sub
   );
 }
 
+/** Whether a corrected script no longer names the missing snapshot that an earlier one has put into `startFrom`. */
+function withdrawsSnapshot({ spec, status }: JetJob, submission: Submission): boolean {
+  const isMissing = status?.blockedBy?.[0]?.check === "SnapshotNotFound";
+  return isMissing && spec.startFrom?.token === scriptToken && !submission.spec.startFrom;
+}
+
 function specPatch(job: JetJob, submission: Submission): JsonPatchOperation[] {
   const { spec } = submission;
   requireSameProgram(job, submission);
@@ -119,7 +126,7 @@ function specPatch(job: JetJob, submission: Submission): JsonPatchOperation[] {
     config: spec.config ? { ...job.spec.config, ...spec.config } : job.spec.config,
     startFrom:
       (submission.isUpgrade && job.spec.upgrade.mode === "KeepState" ? undefined : spec.startFrom) ??
-      job.spec.startFrom,
+      (withdrawsSnapshot(job, submission) ? undefined : job.spec.startFrom),
   };
   return (["jar", "sql", "config", "startFrom", "deletionPolicy"] as const)
     .filter((field) => !sameJson(job.spec[field], wanted[field]))

@@ -34,6 +34,21 @@ test("a new JetJob still needs that snapshot, instead of starting empty", async 
   expect(storedSpec()).toMatchObject({ startFrom: { snapshot: "s" }, deletionPolicy: "Retain" });
 });
 
+test.each([
+  ["initialSnapshotName", "SnapshotNotFound", false],
+  ["set-by-hand", "SnapshotNotFound", true],
+  ["initialSnapshotName", "ClusterStopped", true],
+])("a script without a snapshot keeps the startFrom %s of a job in %s: %s", async (token, check, isKept) => {
+  const job = jetJob("totals");
+  job.spec.startFrom = { snapshot: "s", token };
+  api.objects["jetjobs"] = [Object.assign(job, { status: { blockedBy: [{ check }] } })];
+  await submit();
+  expect(storedSpec()).toHaveProperty("startFrom");
+  api.input = `CREATE JOB totals AS ${statement}`;
+  await submit();
+  expect(Object.hasOwn(storedSpec() ?? {}, "startFrom")).toBe(isKept);
+});
+
 test("--deletion-policy changes an existing JetJob, and accepts only a policy", async () => {
   api.objects["jetjobs"] = [jetJob("totals")];
   await submit("--deletion-policy=Retain");
