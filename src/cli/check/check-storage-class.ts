@@ -38,9 +38,10 @@ export async function checkStorageClass(
 function findReasonToKeep(cluster: JetCluster, className: string): string | undefined {
   const wanted = cluster.spec.losslessRestart.archive.storage.storageClassName;
   if (wanted !== className)
-    return `spec.losslessRestart.archive.storage.storageClassName is ${wanted ?? "not set"}. First set it to "${className}".`;
+    return `spec.losslessRestart.archive.storage.storageClassName is ${wanted ?? "not set"}, so the next PVC would not have the class "${className}".`;
   const ready = checkClusterItem(cluster, clusterItems.ready);
-  if (ready.result !== "Passed") return ready.message;
+  if (ready.result !== "Passed")
+    return "The cluster is not ready, so the PVC may hold the only good copy. Try again once it runs and is ready.";
   // Only the operator knows whether the members hold all state, and it offers the steps only then.
   return findCondition(cluster, "LosslessReady")?.message.includes(storageClassCheckCommand(cluster, className))
     ? undefined
@@ -55,7 +56,9 @@ async function tryVolume(session: Session, cluster: JetCluster, timeoutMillis: n
     return undefined;
   } catch (error) {
     if (!(error instanceof Refused)) throw error;
-    return `No pod could write to a new volume, so check the name of the class and its provisioner. ${error.message}`;
+    // The scheduler's message can be older than the claim, whose events outlast it.
+    const events = `kubectl get events -n ${cluster.metadata.namespace} --field-selector=involvedObject.kind=PersistentVolumeClaim`;
+    return `No pod could write to a new volume (${error.message}). For a wrong class or provisioner, the claim's events have the cause: ${events}`;
   }
 }
 

@@ -13,7 +13,7 @@ import { prepareWait, waitOptions } from "../wait-for-edit.ts";
 
 /** Every edit of the spec makes the operator query the members again. */
 const ageNotice =
-  "The list of what a stop does not keep can be ten minutes old. The operator now refreshes status.notKept, and --wait prints any change.";
+  "The last check for data that a stop does not keep can be ten minutes old. The operator repeats it now, and --wait prints what it finds.";
 
 export const stop = defineCommand({
   name: "stop",

@@ -39,6 +39,8 @@ export function collectSources(inputs: readonly Input[], draft: Draft): Sources 
     const [tree = {}] = trees;
     if (isKubernetesObject(tree)) {
       const used = trees.flatMap(listedObjects).filter((object) => addObject(object, sources, draft));
+      if (used.length === 0 && trees.some((each) => each["kind"] === "HelmRelease"))
+        throw new UsageError(`${input.source} is a HelmRelease; pass a file with the content of its spec.values`);
       if (used.length === 0)
         throw new UsageError(
           `${input.source} has no Kubernetes object that configures Hazelcast; expected ${expected}`,

@@ -226,9 +226,11 @@ async function stopAndRequest({ session, initial }: RestoreContext, request: Res
 function requireRequest(cluster: JetCluster, request: RestoreRequest): string {
   const value = restoreValue(cluster.metadata, request);
   if (cluster.metadata.annotations?.[annotation.restore] === value) return value;
+  const state = cluster.spec.suspend
+    ? "spec.suspend is still set, and a stopped cluster starts from the copy in status.archive. Run the command again to finish the restore."
+    : "Check which state the cluster has in status.archive, or run the command again.";
   throw new Refused(
-    `the spec or the restore annotation of ${namespacedName(cluster)} was changed, so this command has stopped. ` +
-      "Check which state the cluster has in status.archive, or run the command again.",
+    `the spec or the restore annotation of ${namespacedName(cluster)} was changed, so this command has stopped. ${state}`,
   );
 }
 

@@ -73,13 +73,15 @@ export function findLoss(context: JobContext): JobBlocker | undefined {
   const effect = copy
     ? `starts from the copy of ${copy.at}, and repeats the output since then`
     : "starts without state";
+  const { name, namespace } = jetJob.metadata;
+  const restore = `kubectl jet backup restore ${jetJob.spec.cluster} ID -n ${namespace} --job=${name}`;
   const mayLackJar = jetJob.spec.jar?.upload !== undefined && !context.owned;
   const upload = mayLackJar ? "; afterwards, repeat kubectl jet submit, because the uploaded JAR may be lost too" : "";
   return {
     check: "StateLost",
     observed,
     needed,
-    remedy: `restore the cluster from a backup, or set spec.startFrom; the command ${effect}${upload}`,
+    remedy: `if a backup has the job, restore it (${restore}); otherwise set spec.startFrom; the command ${effect}${upload}`,
     command: patchJobCommand(jetJob, { startFrom: { ...source, token: String(ledger.epoch) } }),
   };
 }

@@ -70,6 +70,7 @@ describe("a file is rejected with the cause", () => {
     ["that is empty", "# nothing\n", /empty/],
     ["that is a template", "cluster-name: {{ .Release.Name }}", /template/],
     ["that is an empty ConfigMap", "apiVersion: v1\nkind: ConfigMap", /no Kubernetes object that configures/],
+    ["that is a HelmRelease", "apiVersion: helm.toolkit.fluxcd.io/v2\nkind: HelmRelease", /spec\.values/],
     ["for a client", "hazelcast-client: {}", /client/],
     ["for another program", "server: {port: 80}", /neither.*server/],
     ["with an alias that contains itself", "map: &a {b: *a}", /alias/],

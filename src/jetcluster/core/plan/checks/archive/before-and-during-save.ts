@@ -45,9 +45,12 @@ export const retryDelayElapsed: Gate = (context) => {
   if (unreadable) return { ...unreadable, remedy: `set spec.suspend to false and ${unreadable.remedy}; then stop it` };
   return {
     check: "SaveFailed",
-    observed: `the last attempt failed${last.message === undefined ? "" : `: ${last.message}`}`,
+    observed:
+      last.message === undefined
+        ? "the last stop was canceled less than a minute ago"
+        : `the last attempt failed: ${last.message}`,
     needed: "a pause of up to a minute between two attempts",
-    remedy: "wait: the operator retries the stop; if it fails again, follow the advice in the error message",
+    remedy: "wait: the operator retries the stop; if that fails, follow the advice in the error message",
   };
 };
 
