@@ -2,10 +2,10 @@
 
 import type { V1CronJob, V1Deployment, V1Node, V1Pod, V1PodSpec } from "@kubernetes/client-node";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import { childNames, label } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import { childNames } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import { usesArchive } from "../../api/jetcluster/spec/lossless-restart.ts";
-import { archivePod, shortLivedPodAnnotations } from "../../jetcluster/core/desired/archive/archive-pod.ts";
-import { pick, podAdmission } from "../../jetcluster/core/desired/pod/shared-scheduling-and-security.ts";
+import { archivePod } from "../../jetcluster/core/desired/archive/archive-pod.ts";
+import { pick } from "../../jetcluster/core/desired/pod/shared-scheduling-and-security.ts";
 import { belongsTo } from "../../jetcluster/core/model/pods/belongs-to-jetcluster.ts";
 import { ForbiddenError } from "../../kube/errors.ts";
 import { resources } from "../../kube/resource-types.ts";
@@ -13,7 +13,7 @@ import type { Session } from "../api-server-session.ts";
 import { ignoreNotFound } from "../backup/helper-kubernetes-job.ts";
 import { Refused } from "../errors.ts";
 import type { Finding } from "./checklist.ts";
-import { containerName, PullFailed, runProbePod } from "./probe-pod.ts";
+import { archiveProbeMetadata, containerName, PullFailed, runProbePod } from "./probe-pod.ts";
 
 /** @throws Refused or an error of the API server if there is no certain answer */
 export async function checkArchiveImage(
@@ -101,17 +101,12 @@ async function readOperatorFlags({ client }: Session) {
 }
 
 /** Without the volumes and labels of an archive pod, it does not get in the way of a backup. */
-function pullingPod({ metadata, spec }: JetCluster, template: V1PodSpec, imagePullPolicy: string): V1Pod {
+function pullingPod(cluster: JetCluster, template: V1PodSpec, imagePullPolicy: string): V1Pod {
   const { volumes: _, initContainers: __, containers, ...settings } = template;
   return {
     apiVersion: "v1",
     kind: "Pod",
-    metadata: {
-      generateName: `${metadata.name}-check-image-`,
-      namespace: metadata.namespace,
-      labels: { ...podAdmission(spec).labels, [label.managedBy]: "kubectl-jet" },
-      annotations: shortLivedPodAnnotations(spec),
-    },
+    metadata: archiveProbeMetadata(cluster, "image"),
     spec: {
       ...settings,
       activeDeadlineSeconds: 3_600,

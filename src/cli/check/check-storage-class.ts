@@ -3,20 +3,15 @@
 import type { V1Pod } from "@kubernetes/client-node";
 import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import { label } from "../../api/jetcluster/labels-annotations-and-names.ts";
-import {
-  archiveDirectory,
-  archivePod,
-  shortLivedPodAnnotations,
-} from "../../jetcluster/core/desired/archive/archive-pod.ts";
+import { archiveDirectory, archivePod } from "../../jetcluster/core/desired/archive/archive-pod.ts";
 import { archivePvcSpec } from "../../jetcluster/core/desired/archive/archive-pvc.ts";
-import { pick, podAdmission } from "../../jetcluster/core/desired/pod/shared-scheduling-and-security.ts";
+import { pick } from "../../jetcluster/core/desired/pod/shared-scheduling-and-security.ts";
 import { storageClassCheckCommand } from "../../jetcluster/core/status/archive/storage-class-change.ts";
 import type { Session } from "../api-server-session.ts";
 import { Refused } from "../errors.ts";
 import { listReadyMembers } from "./check-member-port.ts";
 import { checkClusterItem, clusterItems, type Finding } from "./checklist.ts";
-import { containerName, engineContainer, runProbePod } from "./probe-pod.ts";
+import { archiveProbeMetadata, containerName, engineContainer, runProbePod } from "./probe-pod.ts";
 
 /** @throws Refused or an error of the API server if there is no certain answer */
 export async function checkStorageClass(
@@ -67,7 +62,6 @@ async function tryVolume(session: Session, cluster: JetCluster, timeoutMillis: n
  * deletes an ephemeral volume's claim together with its pod.
  */
 function writingPod(cluster: JetCluster, member: V1Pod): V1Pod {
-  const { metadata, spec } = cluster;
   const { image, imagePullPolicy = "IfNotPresent" } = engineContainer(member) ?? {};
   const { spec: template = { containers: [] } } = archivePod(
     { cluster, archiveImage: image, archiveImagePullPolicy: "IfNotPresent" },
@@ -76,16 +70,11 @@ function writingPod(cluster: JetCluster, member: V1Pod): V1Pod {
   return {
     apiVersion: "v1",
     kind: "Pod",
-    metadata: {
-      generateName: `${metadata.name}-check-volume-`,
-      namespace: metadata.namespace,
-      labels: { ...podAdmission(spec).labels, [label.managedBy]: "kubectl-jet" },
-      annotations: shortLivedPodAnnotations(spec),
-    },
+    metadata: archiveProbeMetadata(cluster, "volume"),
     spec: {
       ...template,
       activeDeadlineSeconds: 3_600,
-      volumes: [{ name: "archive", ephemeral: { volumeClaimTemplate: { spec: archivePvcSpec(spec) } } }],
+      volumes: [{ name: "archive", ephemeral: { volumeClaimTemplate: { spec: archivePvcSpec(cluster.spec) } } }],
       containers: template.containers.map((container) => ({
         ...pick(container, ["image", "resources", "securityContext"]),
         name: containerName,

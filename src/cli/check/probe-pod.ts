@@ -3,7 +3,7 @@
 import process from "node:process";
 import type { V1Container, V1Pod } from "@kubernetes/client-node";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import { port } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import { label, port } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import { shortLivedPodAnnotations } from "../../jetcluster/core/desired/archive/archive-pod.ts";
 import { pick, podAdmission } from "../../jetcluster/core/desired/pod/shared-scheduling-and-security.ts";
 import { resources } from "../../kube/resource-types.ts";
@@ -85,6 +85,16 @@ export function probePod({ metadata, spec }: JetCluster, members: readonly V1Pod
         },
       ],
     },
+  };
+}
+
+/** The pod is admitted wherever archive pods are, but the operator does not take it for one of them. */
+export function archiveProbeMetadata({ metadata, spec }: JetCluster, subject: string): NonNullable<V1Pod["metadata"]> {
+  return {
+    generateName: `${metadata.name}-check-${subject}-`,
+    namespace: metadata.namespace,
+    labels: { ...podAdmission(spec).labels, [label.managedBy]: "kubectl-jet" },
+    annotations: shortLivedPodAnnotations(spec),
   };
 }
 

@@ -57,9 +57,11 @@ The items are ${itemNames.join(", ")}.`,
     checkNamespace("from-namespace", optionValues["from-namespace"]);
     const timeoutMillis = parseDurationFlag("timeout", optionValues.timeout ?? "3m");
     const session = connect();
+    const began = performance.now();
     const readVerified = async () => {
       const stored = await readCluster(session, word);
-      return (await verifyStatus(session, { clusters: [stored], jobs: [] }, now)).clusters[0] ?? stored;
+      const readAt = now + Math.round(performance.now() - began);
+      return (await verifyStatus(session, { clusters: [stored], jobs: [] }, readAt)).clusters[0] ?? stored;
     };
     const cluster = await readVerified();
     const { namespace, name } = cluster.metadata;

@@ -91,7 +91,7 @@ function dryRunNotes({ name, spec, isUpgrade }: Submission): string[] {
   const skipped = describeSkippedInput(spec);
   const upgrade =
     `The JetJob ${name} keeps its state without the snapshot "${spec.startFrom?.snapshot}". ` +
-    "If that JetJob does not exist yet, submit adds spec.startFrom, so export that snapshot first.";
+    "If that JetJob does not exist yet, export the snapshot, and add spec.startFrom to this manifest, as submit would.";
   return [...(skipped ? [`Warning: InputMayBeSkipped: ${skipped}`] : []), ...(isUpgrade ? [upgrade] : [])];
 }
 
