@@ -151,12 +151,14 @@ interface OptionToken {
 }
 
 function parseOptionValue(
-  { type, value: wanted }: Option,
+  { type, value: wanted, modes = [] }: Option,
   { rawName, value, inlineValue }: OptionToken,
 ): string | boolean {
   if (type === "boolean") {
     if (value === undefined || value === "true" || value === "false") return value !== "false";
-    throw new UsageError(`${rawName}=${value}: flag ${rawName} does not take a value other than true or false`);
+    if (modes.includes(value)) return value;
+    const accepted = [...modes, "true or false"].join(", ");
+    throw new UsageError(`${rawName}=${value}: flag ${rawName} does not take a value other than ${accepted}`);
   }
   // kubectl also accepts the form `-n=shop`.
   const text = inlineValue && !rawName.startsWith("--") ? value?.replace(/^=/, "") : value;

@@ -6,6 +6,8 @@ export interface Option {
   readonly short?: string;
   /** The placeholder that `--help` shows for the value. */
   readonly value?: string;
+  /** The words that a boolean option accepts after `=`, as in kubectl's `--dry-run=server`. */
+  readonly modes?: readonly string[];
   /** The option may be repeated, and its value is a list. */
   readonly multiple?: true;
   readonly description: string;
@@ -15,7 +17,7 @@ export type Options = Readonly<Record<string, Option>>;
 
 export type OptionValues<O extends Options> = {
   readonly [Name in keyof O]?: O[Name]["type"] extends "boolean"
-    ? true
+    ? true | (O[Name] extends { readonly modes: readonly (infer Mode)[] } ? Mode : never)
     : "boolean" extends O[Name]["type"]
       ? string | true | readonly string[]
       : O[Name] extends { readonly multiple: true }

@@ -2,7 +2,6 @@ import { stringify } from "yaml";
 import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { spec as specSchema } from "../../api/jetjob/spec.ts";
-import { describeSkippedInput } from "../../jetjob/core/status/connector-warnings.ts";
 import { printableText } from "../../terminal/escape-control-characters.ts";
 import { parseClusterName, parseDurationFlag } from "../arguments.ts";
 import { defineCommand, type Invocation } from "../command-definition.ts";
@@ -10,7 +9,8 @@ import { UsageError } from "../errors.ts";
 import { objectTitle, readCluster } from "../fetch-clusters.ts";
 import { requireClusterAccepts } from "../submit/check-cluster.ts";
 import { followRollout } from "../submit/follow-rollout.ts";
-import { manifestOf, readSubmissions, type Submission, withOwnState } from "../submit/read-submissions.ts";
+import { previewOffline, previewOnServer } from "../submit/preview-submissions.ts";
+import { readSubmissions, type Submission } from "../submit/read-submissions.ts";
 import { countWarnings, describeState, describeUntestedUpgrade, newWarnings } from "../submit/summarize-rollout.ts";
 import { uploadJar } from "../submit/upload-jar.ts";
 import { checkWrite, writeJetJob } from "../submit/write-jet-job.ts";
@@ -24,7 +24,11 @@ const options = {
     value: "POLICY",
     description: "Cancel, Retain or Orphan; default: unchanged, or Cancel",
   },
-  "dry-run": { type: "boolean", description: "print the manifest, and contact no cluster" },
+  "dry-run": {
+    type: "boolean",
+    modes: ["client", "server"],
+    description: "only print the manifest; =server includes the existing JetJob",
+  },
   "no-wait": { type: "boolean", description: "do not wait for the rollout" },
   timeout: { type: "string", value: "DURATION", description: "how long to wait for the rollout; default: 30m" },
   output: { type: "string", short: "o", value: "yaml|json", description: "print the JetJob in this format" },
@@ -64,14 +68,14 @@ Exits with code 1 if the revision is refused or rolled back.`,
     const submissions = read.map((each) => ({ ...each, spec: { ...each.spec, ...policy } }));
     for (const note of notes) terminal.printError(`${printableText(note)}\n`);
     if (optionValues["dry-run"]) {
-      for (const note of submissions.flatMap(dryRunNotes)) terminal.printError(`${printableText(note)}\n`);
       const { namespace } = optionValues as { readonly namespace?: string };
-      await terminal.print(
-        formatObjects(
-          submissions.map((each) => manifestOf(withOwnState(each), namespace)),
-          output ?? "yaml",
-        ),
-      );
+      const previews =
+        optionValues["dry-run"] === "server"
+          ? await previewOnServer(call.connect(), cluster, submissions)
+          : submissions.map((each) => previewOffline(each, namespace));
+      for (const note of previews.flatMap((each) => each.notes)) terminal.printError(`${printableText(note)}\n`);
+      const manifests = previews.map(({ manifest }) => manifest);
+      await terminal.print(formatObjects(manifests, output ?? "yaml"));
       return 0;
     }
     const jobs = await deploy(call, cluster, submissions, timeoutMillis);
@@ -85,14 +89,6 @@ function parseDeletionPolicy(given: string | undefined): Pick<Submission["spec"]
   const deletionPolicy = specSchema.shape.deletionPolicy.safeParse(given).data;
   if (!deletionPolicy) throw new UsageError(`invalid --deletion-policy "${given}": expected Cancel, Retain or Orphan`);
   return { deletionPolicy };
-}
-
-function dryRunNotes({ name, spec, isUpgrade }: Submission): string[] {
-  const skipped = describeSkippedInput(spec);
-  const upgrade =
-    `The JetJob ${name} keeps its state without the snapshot "${spec.startFrom?.snapshot}". ` +
-    "If that JetJob does not exist yet, export the snapshot, and add spec.startFrom to this manifest, as submit would.";
-  return [...(skipped ? [`Warning: InputMayBeSkipped: ${skipped}`] : []), ...(isUpgrade ? [upgrade] : [])];
 }
 
 /** Checks all jobs of a file first, and then rolls them out in their order until one fails. */

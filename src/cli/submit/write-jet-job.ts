@@ -31,15 +31,18 @@ const retriedFailures: readonly (string | undefined)[] = ["PreparationFailed", "
 
 /**
  * Lets the API server check the permission and the spec, so that nothing is uploaded in vain.
+ * @returns the JetJob that `writeJetJob` would store
  * @throws Refused, or an error of the API server
  */
-export async function checkWrite({ client, namespace }: Session, submission: Submission): Promise<void> {
+export async function checkWrite(session: Session, submission: Submission): Promise<Omit<WrittenJob, "action">> {
+  const { client, namespace } = session;
   const ref = { resource: jetJobResource, namespace, name: submission.name };
   const dryRun = { ...write, dryRun: "All" } as const;
   const job = await getIfExists(client.get<JetJob>(ref));
   try {
-    if (job) await client.jsonPatch(ref, specPatch(job, submission), dryRun);
-    else await client.create(ref, manifestOf(submission, namespace), dryRun);
+    if (job) return { job: await client.jsonPatch<JetJob>(ref, specPatch(job, submission), dryRun) };
+    const { adopted, ...notes } = await adoptRetainedState(session, submission);
+    return { job: await client.create<JetJob>(ref, manifestOf(adopted, namespace), dryRun), ...notes };
   } catch (error) {
     if (!(error instanceof ApiError) || !/unknown field "spec\.jar\.upload"/.test(error.serverMessage)) throw error;
     throw new Refused(

@@ -196,16 +196,22 @@ test("removes the JARs with the JetJob", async () => {
 });
 
 test("submits an SQL script, and keeps its job when the next one is invalid", async () => {
-  const submitScript = (column: string) => {
+  const submitScript = (column: string, ...flags: string[]) => {
     const script = `-- Numbers; as text.
 CREATE MAPPING numbers TYPE IMap OPTIONS ('keyFormat' = 'varchar', 'valueFormat' = 'varchar');
 CREATE JOB copy_numbers OPTIONS ('snapshotIntervalMillis' = '1000') AS
 SINK INTO numbers SELECT CAST(${column} AS VARCHAR), 'a;b' FROM TABLE(generate_stream(10));
 SELECT * FROM numbers;`;
     writeFileSync(join(plugin.directory, "numbers.sql"), script);
-    return start("submit", cluster.name, "numbers.sql");
+    return start("submit", cluster.name, "numbers.sql", ...flags);
   };
+  const previewedSpec = async (column: string) =>
+    JSON.parse(await succeeds(submitScript(column, "--dry-run=server", "-o=json"))).spec;
+  const storedSpec = async () => JSON.parse(await cluster.kubectl("get", "jetjob", "copy-numbers", "-o=json")).spec;
+  const previewed = await previewedSpec("v");
   expect(await succeeds(submitScript("v"))).toContain("copy-numbers created");
+  expect((await previewedSpec("v + 1")).sql.statement).toContain("v + 1");
+  expect(await storedSpec()).toEqual(previewed);
   expect(await sqlReader.entries("numbers")).toContainEqual(["0", "a;b"]);
   await fails(submitScript("misspelled"), /misspelled.*PreparationFailed\); revision 1 is running/s);
   expect(await submitScript("misspelled").result).toMatchObject({

@@ -125,7 +125,7 @@ function handleRequest(
   const all = (objects[collection] ?? []).filter(
     ({ metadata }) => namespace === undefined || metadata.namespace === namespace,
   );
-  if (url.searchParams.get("dryRun") === "All") return json(response, 200, dryRun(JSON.parse(body), all));
+  if (url.searchParams.get("dryRun") === "All") return json(response, 200, dryRun(JSON.parse(body), all, name));
   if (request.method === "POST") return json(response, 201, create(objects, collection, namespace, JSON.parse(body)));
   if (name === undefined)
     return json(response, 200, {
@@ -164,7 +164,12 @@ function create(
 }
 
 /** Returns the JetCluster or JetJob with defaults applied, without storing it. */
-function dryRun(given: StoredObject, all: readonly StoredObject[]): StoredObject {
+function dryRun(given: StoredObject | JsonPatchOperation[], all: readonly StoredObject[], name?: string): StoredObject {
+  if (Array.isArray(given)) {
+    const copy = structuredClone(all.find(({ metadata }) => metadata.name === name)!);
+    patch(copy, given);
+    return copy;
+  }
   const live = all.find(({ metadata }) => metadata.name === given.metadata.name);
   const spec = (given.kind === "JetJob" ? jetJobSpec : jetClusterSpec).parse(given.spec);
   const generation = (live?.metadata.generation ?? 0) + 1;

@@ -1,5 +1,6 @@
 import { afterAll, beforeEach, expect, test } from "vitest";
 import { parse } from "yaml";
+import { spec as specSchema } from "../../../../src/api/jetjob/spec.ts";
 import { naming } from "../../../naming.ts";
 import { cluster } from "../cluster-fixture.ts";
 import { apiServer, sendError } from "../fake-api-server.ts";
@@ -19,14 +20,40 @@ beforeEach(() => {
     jetjobs: [],
     configmaps: [],
   });
-  api.instead = ({ url }, response) => Boolean(url?.includes("dryRun") && response.end("{}"));
+  api.instead = () => false;
   api.input = `DROP JOB totals WITH SNAPSHOT s; CREATE JOB totals OPTIONS ('initialSnapshotName' = 's') AS ${statement}`;
 });
 
-test("the dry run of an upgrade does not start from a snapshot that nothing exports", async () => {
-  const { printed, errors } = await submit("--dry-run");
-  expect(parse(printed).spec).toEqual(upgrade);
-  expect(errors).toContain("spec.startFrom");
+test.each(["--dry-run", "--dry-run=client"])(
+  "%s does not start an upgrade from a snapshot that nothing exports",
+  async (flag) => {
+    const before = api.requests.length;
+    const { printed, errors } = await submit(flag);
+    expect(api.requests).toHaveLength(before);
+    expect(parse(printed).spec).toEqual(upgrade);
+    expect(errors).toContain("spec.startFrom");
+  },
+);
+
+test.each([
+  ["a new JetJob", {}, "s"],
+  ["an existing JetJob", { jetjobs: [jetJob("totals")] }, undefined],
+  ["retained state", { configmaps: [ledgerConfigMap(jetJob("totals"), { retainedIn: "orders" })] }, undefined],
+])("--dry-run=server changes nothing, and prints what submit stores for %s", async (_, objects, snapshot) => {
+  const before = structuredClone(Object.assign(api.objects, objects));
+  const { printed, errors } = await submit("--dry-run=server");
+  expect(api.objects).toEqual(before);
+  const { spec } = parse(printed);
+  expect(spec.startFrom?.snapshot).toBe(snapshot);
+  expect(errors.includes("does not export")).toBe(snapshot !== undefined);
+  await submit();
+  expect(spec).toEqual(specSchema.parse(storedSpec()));
+});
+
+test("a misspelled dry run submits nothing", async () => {
+  expect(await submit("--dry-run=sever")).toMatchObject({ code: 2, errors: naming("sever", "client, server") });
+  expect(await submit("--dry-run", "server")).toMatchObject({ code: 2 });
+  expect(storedSpec()).toBeUndefined();
 });
 
 test("a new JetJob still needs that snapshot, instead of starting empty", async () => {
