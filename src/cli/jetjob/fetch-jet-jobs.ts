@@ -47,6 +47,11 @@ export function readClusterOf({ client }: Session, { metadata, spec }: JetJob): 
   return getIfExists(client.get<JetCluster>(ref));
 }
 
+export async function listJetJobsOf({ client }: Session, { metadata }: JetCluster): Promise<JetJob[]> {
+  const list = await ifAvailable(client.list<JetJob>(jetJobResource, { namespace: metadata.namespace }));
+  return list?.items.filter(({ spec }) => spec.cluster === metadata.name) ?? [];
+}
+
 export type NamedObject =
   | { readonly cluster: JetCluster; readonly job?: undefined }
   | { readonly job: JetJob; readonly cluster?: undefined };
@@ -99,5 +104,5 @@ export async function selectClustersAndJetJobs(
   if (word === undefined) return { clusters: await selectClusters(session, call), jobs: await listJobs() };
   const { cluster, job } = await readClusterOrJetJob(session, word);
   if (job) return { clusters: [], jobs: [job] };
-  return { clusters: [cluster], jobs: (await listJobs()).filter(({ spec }) => spec.cluster === cluster.metadata.name) };
+  return { clusters: [cluster], jobs: await listJetJobsOf(session, cluster) };
 }

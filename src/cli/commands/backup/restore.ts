@@ -26,6 +26,7 @@ import {
   resolveId,
 } from "../../backup/backup-catalog-and-ids.ts";
 import { parseSource } from "../../backup/choose-backup-source.ts";
+import { describeNewerJetJobs } from "../../backup/describe-newer-jet-jobs.ts";
 import { ignoreNotFound } from "../../backup/helper-kubernetes-job.ts";
 import { parsePart, partOptions } from "../../backup/parse-restored-part.ts";
 import { createProgressPrinter, poll, type ShowProgress } from "../../backup/poll-and-print-progress.ts";
@@ -121,7 +122,10 @@ async function restore(
   if (!request) {
     rejectIfUnrestorable(session, initial);
     show(`Looking for ${id}.`);
-    request = { ...resolveId(buildCatalog(await findCopies(session, initial, place)), id), ...context.options };
+    const catalog = buildCatalog(await findCopies(session, initial, place));
+    request = { ...resolveId(catalog, id), ...context.options };
+    const chosen = catalog.find((entry) => hasId(entry, id));
+    for (const line of chosen ? await describeNewerJetJobs(session, initial, chosen) : []) show(line);
     await stopAndRequest(context, request);
   }
   return await completeRestore(context, request);

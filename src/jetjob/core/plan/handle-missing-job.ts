@@ -81,7 +81,7 @@ export function findLoss(context: JobContext): JobBlocker | undefined {
     check: "StateLost",
     observed,
     needed,
-    remedy: `if a backup has the job, restore it (${restore}); otherwise set spec.startFrom; the command ${effect}${upload}`,
+    remedy: `if a backup or archive has the job, restore it (${restore}); otherwise set spec.startFrom; the command ${effect}${upload}`,
     command: patchJobCommand(jetJob, { startFrom: { ...source, token: String(ledger.epoch) } }),
   };
 }

@@ -9,6 +9,7 @@ import { savedArchive } from "../../../jetcluster/core/archive-fixture.ts";
 import { formedLedger } from "../../../jetcluster/core/observation-fixture.ts";
 import { clusterWithLostState, condition } from "../../cluster-fixture.ts";
 import { type ApiServer, apiServer, bumpVersion } from "../../fake-api-server.ts";
+import { jetJob } from "../../jetjob/job-fixture.ts";
 import { currentJob, finishListing, install, inventoryItem, withBucket, writes } from "../backup-fixture.ts";
 
 let api: ApiServer;
@@ -73,6 +74,28 @@ test.each([
   expect(orders.metadata.annotations).toEqual({});
 });
 
+test("names the cluster's unfinished JetJobs that are newer than the copy, before the cluster stops", async () => {
+  const orders = install(api);
+  const created = (name: string, year: number, cluster = "orders", phase = "Running") => {
+    const { metadata, spec } = jetJob(name);
+    const creationTimestamp = `${year}-01-01T00:00:00Z`;
+    return { metadata: { ...metadata, creationTimestamp }, spec: { ...spec, cluster }, status: { phase } };
+  };
+  api.objects["jetjobs"] = [
+    created("older", 2020),
+    created("newer", 2030),
+    created("foreign", 2030, "stock"),
+    created("batch", 2030, "orders", "Completed"),
+  ];
+  const { code, errors } = await restore(
+    [() => fulfillRequest(orders), () => setCondition(orders, "Ready")],
+    "backup-2",
+  );
+  expect(code).toBe(0);
+  expect(errors.match(/--job=\w+/g)).toEqual(["--job=newer"]);
+  expect(errors).toMatch(/StateLost.*the cluster to stop/s);
+});
+
 test("does not start a stopped cluster before the operator has fulfilled the request", async () => {
   const orders = install(api, { ...withBucket, suspend: true });
   setLedger(
@@ -131,6 +154,7 @@ test.each([false, true])("returns to spec.suspend: %s if the spec is edited mean
     "backup-2",
   );
   expect(result).toMatchObject({ code: 1, errors: naming("was changed") });
+  expect(result.errors.includes("spec.suspend is still set")).toBe(suspend);
   expect(orders.spec.suspend).toBe(suspend);
   await api.plugin("stop", "orders");
   expect(orders.metadata.annotations).toEqual({});

@@ -21,6 +21,11 @@ test("advises the cluster's restore while that is offered", () => {
   expect(blocker.remedy).toContain("backup 3");
 });
 
+test("advises a restore of the job before an empty start, if the restored copy lacks it", () => {
+  const { remedy } = blockerOf(edit(restored, { engine: { jobs: [] } }));
+  expect(remedy).toMatch(/kubectl jet backup restore .*--job=.*otherwise.*without state/);
+});
+
 test("waits without being stalled while the cluster is restored", () => {
   const waiting = edit(lost, { status: statusOf(lost), cluster: { ...unavailable("Busy"), isRestoring: true } });
   expect(statusOf(waiting)).toMatchObject({ phase: "Restarting", blockedBy: [{ check: "ClusterBusy" }] });

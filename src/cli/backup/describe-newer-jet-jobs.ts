@@ -1,0 +1,28 @@
+import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import type { Session } from "../api-server-session.ts";
+import { listJetJobsOf } from "../jetjob/fetch-jet-jobs.ts";
+import type { CatalogEntry } from "./backup-catalog-and-ids.ts";
+
+/**
+ * Warns about the JetJobs that a restore of this copy may leave without a job. Their state then exists only in newer
+ * copies, which retention deletes. It is not certain, because a recreated JetJob can be newer than its job.
+ */
+export async function describeNewerJetJobs(
+  session: Session,
+  cluster: JetCluster,
+  { shortId, content }: CatalogEntry,
+): Promise<string[]> {
+  const { namespace, name } = cluster.metadata;
+  const copiedAt = Date.parse(content?.time ?? "");
+  const newer = (await listJetJobsOf(session, cluster))
+    .filter(({ status }) => status?.phase !== "Completed")
+    .filter(({ metadata }) => Date.parse(metadata.creationTimestamp ?? "") > copiedAt)
+    .map(({ metadata }) => metadata.name);
+  if (newer.length === 0) return [];
+  return [
+    `Warning: these JetJobs are newer than ${shortId}, and will wait with StateLost if it lacks their jobs: ${newer.join(", ")}.`,
+    "To keep their state, restore it afterwards from the newest copy, which is normally the archive of this stop:",
+    `  ${session.plugin(`backup list ${name} -n ${namespace}`)}`,
+    ...newer.map((job) => `  ${session.plugin(`backup restore ${name} ID -n ${namespace} --job=${job}`)}`),
+  ];
+}
