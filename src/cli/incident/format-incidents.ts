@@ -44,6 +44,7 @@ function formatCluster(output: Output, cluster: JetCluster, incident: ReturnType
   );
   return [
     formatIncident(output, cluster, incident, adapt),
+    incident ? formatOtherCopies(output, cluster, incident) : formatStopped(output, cluster),
     incident ? formatPendingChange(terminal, cluster) : "",
     ...risks,
   ].join("");
@@ -88,6 +89,24 @@ function formatIncident(
     ...consequences.map((text) => line("Also", text)),
     ...others.map((other) => formatObstacle(terminal, object, adapt(other), now)),
   ].join("");
+}
+
+/** The status offers only the newest copy. A user who acknowledges the loss first may lose the older ones to retention. */
+function formatOtherCopies(
+  { terminal, commands }: Output,
+  { metadata, spec }: JetCluster,
+  { cause }: Incident,
+): string {
+  if (!spec.backup || !cause.command?.endsWith("/restore-archive")) return "";
+  const list = commands.plugin(`backup list ${metadata.name} -n ${metadata.namespace}`);
+  const restore = commands.plugin(`backup restore ${metadata.name} ID -n ${metadata.namespace}`);
+  return paragraph(terminal, "Copies", `to restore another copy instead, find its ID with ${list}, and run ${restore}`);
+}
+
+function formatStopped({ terminal, commands }: Output, cluster: JetCluster): string {
+  if (findCondition(cluster, "Suspended")?.status !== "True") return "";
+  const start = commands.plugin(`start ${cluster.metadata.name} -n ${cluster.metadata.namespace}`);
+  return paragraph(terminal, "State", `the cluster is stopped on request; to start it: ${start}`);
 }
 
 /** A blocker describes the current step, and not the request that waits behind it. */

@@ -7,6 +7,7 @@ import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
 import type { JobPhase } from "../../../api/jetjob/status.ts";
 import { type JobConditionReason, jobBlockReasons } from "../../../api/reasons/job-reasons.ts";
 import { describeEndOfMain } from "../model/launcher-result.ts";
+import { requestedRevision } from "../model/requested-revision.ts";
 import { describeRestore } from "../plan/record-restore.ts";
 import { type JobStep, onlyWait } from "../plan/step/step.ts";
 import { seriesMillis } from "../plan/suspend-and-resume.ts";
@@ -55,9 +56,18 @@ function ready(inputs: ConditionInputs): Result {
       return { status: "False", reason: phase, message };
     }
     const cause = blockedBy ? blocker?.observed : "spec.suspend is set";
-    return { status: "False", reason: phase, message: `The job is suspended, because ${cause}.` };
+    return {
+      status: "False",
+      reason: phase,
+      message: `The job is suspended, because ${cause}.${describePendingRevision(inputs)}`,
+    };
   }
   return { status: phase === "Unknown" ? "Unknown" : "False", ...explain(inputs) };
+}
+
+function describePendingRevision({ observation, ledger }: ConditionInputs): string {
+  const { differs, isRejected } = requestedRevision(observation.jetJob, ledger);
+  return ledger.job && differs && !isRejected ? " A new revision is pending until the job may run again." : "";
 }
 
 function reconciling(inputs: ConditionInputs, { status }: Result): Result {

@@ -126,6 +126,30 @@ describe("why", () => {
     expect({ code, printed }).toEqual({ code: 0, printed: naming(/^shop\/orders: .+\n$/) });
   });
 
+  test("says that a cluster is stopped, and exits with 0", async () => {
+    const conditions = [condition("Suspended", "True", "Suspended")];
+    api.objects["jetclusters"] = [cluster("orders", { conditions }, { suspend: true })];
+    const printed = naming("stopped", "kubectl jet start orders -n shop");
+    expect(await api.plugin("why", "orders")).toMatchObject({ code: 0, printed });
+  });
+
+  test("begins with the replacement of all members while the new ones are still joining", async () => {
+    const since = "2026-01-01T11:59:00Z";
+    const blockedBy = [{ check: "PartitionsNotSafe", observed: "migrating", needed: "backups", remedy: "wait", since }];
+    const conditions = [condition("StateLost", "Unknown", "MembersReplaced")];
+    api.objects["jetclusters"] = [cluster("orders", { blockedBy, conditions })];
+    expect((await api.plugin("why", "orders")).printed).toMatch(
+      /^shop\/orders: MembersReplaced.*Also +PartitionsNotSafe/s,
+    );
+  });
+
+  test("offers the other copies after a loss, if the cluster has backups", async () => {
+    expect((await api.plugin("why", "stock")).printed).not.toContain("backup restore");
+    for (const { spec } of api.objects["jetclusters"] ?? []) Object.assign(spec ?? {}, { backup: {} });
+    expect((await api.plugin("why", "stock")).printed).toContain("kubectl jet backup restore stock ID -n shop");
+    expect((await api.plugin("why", "orders")).printed).not.toContain("backup restore");
+  });
+
   test("shows the obstacle and every command that resolves it, and exits with 3", async () => {
     const { code, printed } = await api.plugin("why", "stock");
     expect(code).toBe(3);

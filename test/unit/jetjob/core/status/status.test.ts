@@ -6,7 +6,7 @@ import { planJob } from "../../../../../src/jetjob/core/plan/plan.ts";
 import { buildJobStatus } from "../../../../../src/jetjob/core/status/status.ts";
 import { naming } from "../../../../naming.ts";
 import { blockedSituations } from "../blocked-situations.ts";
-import { created, deleted, edit, failed, snapshot, unavailable } from "../job-fixture.ts";
+import { created, deleted, edit, failed, jar, snapshot, unavailable } from "../job-fixture.ts";
 import { run, runUntil, settle } from "../run-planner.ts";
 import {
   copying,
@@ -145,4 +145,11 @@ test("fits its schema with very long texts, and leaves out a command that would 
   ];
   for (const observation of starts.flatMap(run)) expect(() => statusOf(observation)).not.toThrow();
   expect(statusOf(refused).blockedBy?.[0]).not.toHaveProperty("command");
+});
+
+test("a suspended job reports an edit that has not been rolled out", () => {
+  const message = (observation: JobObservation) => statusOf(observation).conditions?.[0]?.message;
+  const suspended = settle(stable, { spec: { suspend: true } });
+  expect(message(suspended)).toBe("The job is suspended, because spec.suspend is set.");
+  expect(message(settle(suspended, { spec: { jar: jar(2) } }))).toContain("A new revision is pending");
 });
