@@ -9,7 +9,8 @@ import { readPodLogs } from "../cluster/logs.ts";
 import { cleanCluster } from "../e2e/support/archive/archived-clusters.ts";
 import { smallSpec } from "../e2e/support/jobs/job-cluster.ts";
 import { type EngineVersion, importEngineImage, newestEngine } from "../e2e/support/members/engines.ts";
-import type { TestedCluster } from "../e2e/support/members/jet-clusters.ts";
+import { type TestedCluster, testedCluster } from "../e2e/support/members/jet-clusters.ts";
+import { signalMembers } from "../e2e/support/members/member-processes.ts";
 import { installOperator, type Release, removeClusters } from "../e2e/support/operator/operator-release.ts";
 import { type Cell, failures } from "./cells.ts";
 import { withMatrixRows } from "./cluster-spec.ts";
@@ -72,6 +73,8 @@ export async function emptyNamespace(version: EngineVersion): Promise<TestedClus
   await importEngineImage(version);
   await removeClusters(namespace);
   await clusterHost.kubectl(["-n", namespace, "delete", "pods", "--all", "--grace-period=1", "--wait=false"]);
+  // A member that is out of heap does not finish its shutdown, and would use up its original grace period.
+  for (const pod of await testedCluster(namespace, clusterName).pods()) signalMembers([pod], "SIGKILL");
   return await cleanCluster(namespace, clusterName);
 }
 
