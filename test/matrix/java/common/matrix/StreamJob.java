@@ -5,9 +5,11 @@ import com.hazelcast.jet.pipeline.Sinks;
 import com.hazelcast.jet.pipeline.StreamStage;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
@@ -21,6 +23,7 @@ final class StreamJob extends MatrixJob.OfPipeline<StreamRow> {
     /** A window closes at most this many numbers after its items. */
     private static final int WINDOW_DELAY = 5;
 
+    private final Set<StreamRow> lackOnlyNewResults = new HashSet<>();
     private long head;
 
     StreamJob(String name, List<Row> rows) {
@@ -48,6 +51,8 @@ final class StreamJob extends MatrixJob.OfPipeline<StreamRow> {
             Wait.until(RESULT_SECONDS, () -> areExact(findings, row -> !row.lostItem(name).startsWith("cache/")));
             // The loss in a cache or its journal is expected after a stop, so waiting long for those results would only take time.
             Wait.until(20, () -> areExact(findings, row -> row.lostItem(name).startsWith("cache/")));
+            // Results that are missing only among the new numbers may just be late.
+            Wait.until(RESULT_SECONDS, () -> areExact(findings, lackOnlyNewResults::contains));
         } while (Numbers.run(readHead()) != Numbers.run(head));
         // The next check ignores the results that this one has reported.
         rows.stream().filter(row -> findings.get(row) != Finding.EXACT).forEach(row -> notes().put(name + row.name, head + NEW_NUMBERS));
@@ -76,6 +81,7 @@ final class StreamJob extends MatrixJob.OfPipeline<StreamRow> {
     }
 
     private Finding compare(StreamRow row) {
+        lackOnlyNewResults.remove(row);
         Map<Long, Long> results = row.results(name);
         // Earlier runs end at any point, but what they did write must be right.
         long reported = notes().getOrDefault(name + row.name, 0L);
@@ -89,6 +95,9 @@ final class StreamJob extends MatrixJob.OfPipeline<StreamRow> {
                 .filter(number -> !results.containsKey(number)).map(Numbers::index).filter(index -> row.expected.apply(index) != null).toArray();
         if (missing.length == 0) {
             return Finding.EXACT;
+        }
+        if (missing[0] >= Numbers.index(head)) {
+            lackOnlyNewResults.add(row);
         }
         String range = missing[0] + " to " + missing[missing.length - 1] + " of " + Numbers.index(head + NEW_NUMBERS);
         return Finding.lost(row.lostItem(name), missing.length + " results are missing, from " + range);
