@@ -21,8 +21,10 @@ export async function describeNewerJetJobs(
   if (newer.length === 0) return [];
   return [
     `Warning: these JetJobs are newer than ${shortId}, and will wait with StateLost if it lacks their jobs: ${newer.join(", ")}.`,
-    "To keep their state, restore it afterwards from the newest copy, which is normally the archive of this stop:",
+    "Their output in maps is set back too. To continue without a gap, find the newest copy that is not doubtful afterwards.",
+    "From it, first restore each map that only these jobs write to, and then their state:",
     `  ${session.plugin(`backup list ${name} -n ${namespace}`)}`,
+    `  ${session.plugin(`backup restore ${name} ID -n ${namespace} --map=MAP --replace`)}`,
     ...newer.map((job) => `  ${session.plugin(`backup restore ${name} ID -n ${namespace} --job=${job}`)}`),
   ];
 }

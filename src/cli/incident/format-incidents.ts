@@ -16,7 +16,7 @@ import {
 import { objectTitle } from "../fetch-clusters.ts";
 import { formatCommands, formatHeading, formatObstacle, paragraph } from "../format-obstacles.ts";
 import type { Selection } from "../jetjob/fetch-jet-jobs.ts";
-import { errorText, flowText, rolloutText } from "../jetjob/format-job-status.ts";
+import { errorText, flowText, rolloutText, suspensionText } from "../jetjob/format-job-status.ts";
 import { colorize, type Terminal } from "../terminal-output-formatting.ts";
 
 interface Output {
@@ -55,9 +55,11 @@ function formatJob(output: Output, job: JetJob): string {
   const { rollout, flow } = job.status ?? {};
   const error = currentJobError(job);
   const data = flowText(job.status, now);
+  const suspension = job.spec.suspend ? suspensionText(job) : undefined;
   const risk = describeMissingInput(flow);
   return [
     formatIncident(output, job, explainJetJob(job), (obstacle) => withConnectionFlags(commands, job, obstacle)),
+    suspension ? paragraph(terminal, "Note", suspension) : "",
     rollout ? paragraph(terminal, "Rollout", rolloutText(rollout, now)) : "",
     error ? paragraph(terminal, "Error", errorText(error, now)) : "",
     data ? paragraph(terminal, "Data", data) : "",

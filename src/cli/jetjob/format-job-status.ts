@@ -68,9 +68,16 @@ function summaryRows(job: JetJob, now: number): [string, string][] {
     ["Rollout", rollout && rolloutText(rollout, now)],
     ["Last error", lastError && errorText(lastError, now)],
     ["Result", status.phase === "Completed" ? findCondition(job, "Ready")?.message : undefined],
+    ["Note", suspensionText(job)],
     ["Copies", status.snapshotCopies?.join(", ")],
   ];
   return rows.flatMap(([fact, value]) => (value ? [[fact, printableText(value)]] : []));
+}
+
+/** Says why the job is suspended, and what an edit will do when it resumes. */
+export function suspensionText(job: JetJob): string | undefined {
+  const ready = findCondition(job, "Ready");
+  return ready?.reason === "Suspended" ? ready.message : undefined;
 }
 
 export function flowText(status: JetJobStatus | undefined, now: number): string | undefined {

@@ -187,10 +187,12 @@ function formatResult(
   if (json) return formatJson({ ...common, job: part.name, startFrom });
   const patch = shellQuote(JSON.stringify({ spec: { startFrom: { ...startFrom, empty: null } } }));
   return `${summary} as a snapshot
+If the job's maps lack its output from before this copy, first restore them with --map.
 To replace a JetJob's state with it, add this to its spec:
   startFrom: {snapshot: ${JSON.stringify(target)}, token: ${startFrom.token}}
 or, if that JetJob exists, run:
   ${session.kubectl(`kubectl patch jetjob ${shellQuote(part.as)} -n ${namespace} --type=merge -p ${patch}`)}
+If its uploaded JAR is gone, also repeat its kubectl jet submit with the same arguments.
 The job then repeats its output since the backup. Afterwards, free the snapshot's memory:
   ${session.plugin(`snapshot ${shellQuote(`jetjob/${part.as}`)} ${fullBackupId(copy)} -n ${namespace} --delete`)}
 `;

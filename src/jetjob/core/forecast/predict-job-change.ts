@@ -8,7 +8,7 @@ import { type Rollout, unknownProgram } from "../ledger/ledger.ts";
 import { type JobContext, jobContext, type RolloutContext, snapshotToCheck } from "../model/job-context.ts";
 import type { JobObservation } from "../model/observation.ts";
 import { describeSource } from "../model/program.ts";
-import { requestedRevision } from "../model/requested-revision.ts";
+import { describeReplacedState, requestedRevision } from "../model/requested-revision.ts";
 import { clusterAvailable } from "../plan/checks/cluster-available.ts";
 import { stateFitsRevision } from "../plan/checks/state-fits-revision.ts";
 import { planJob } from "../plan/plan.ts";
@@ -107,14 +107,16 @@ function listNotes(inputs: JobForecastInputs, context: JobContext | undefined): 
   if (!cluster || !context) return [];
   const { pendingVersion } = describeClusterForJobs(cluster, statefulSet);
   const stored = reading.kind === "ledger" && mustFinishFirst(reading.ledger) ? reading.ledger.rollout : undefined;
-  const { differs, program } = requestedRevision(jetJob, context.ledger);
+  const { differs, program, start } = requestedRevision(jetJob, context.ledger);
   const { job, rollout } = context.ledger;
   return [
     stored && `the rollout of revision ${stored.revision.number} is finished first; this plan assumes that it succeeds`,
     pendingVersion !== undefined &&
       context.active &&
       `the cluster changes to ${pendingVersion} first, and the job is then submitted again`,
-    jetJob.spec.suspend && differs && "the program is not deployed until spec.suspend is false",
+    jetJob.spec.suspend &&
+      differs &&
+      `the program is not deployed until spec.suspend is false${job ? describeReplacedState(start) : ""}`,
     !inputs.live &&
       reading.kind !== "ledger" &&
       context.active &&

@@ -44,6 +44,14 @@ export function requestedRevision({ spec, metadata }: JetJob, ledger: JobLedger)
   };
 }
 
+/** Returns a clause if a revision would not continue from the job's own state. */
+export function describeReplacedState(start: Start): string {
+  if (start.kind === "Current") return "";
+  return start.kind === "Empty"
+    ? ", and the job's state is then discarded"
+    : `, and the snapshot "${start.name}" then replaces the job's state`;
+}
+
 export function restartHash({ metadata }: JetJob): string | undefined {
   const value = metadata.annotations?.[annotation.restartAt];
   return value ? contentHash(value) : undefined;

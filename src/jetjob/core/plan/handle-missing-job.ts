@@ -3,6 +3,7 @@
  * brings the job back.
  */
 
+import { namedSnapshot } from "../../../api/jetjob/snapshot-request.ts";
 import { isDamagedSnapshotMessage } from "../../../hazelcast/job-status.ts";
 import type { JobLedger } from "../ledger/ledger.ts";
 import { type JobContext, timeOf } from "../model/job-context.ts";
@@ -66,13 +67,7 @@ export function findLoss(context: JobContext): JobBlocker | undefined {
       "or acknowledge the loss on the JetCluster, and then decide where the job starts";
     return { check: "StateLost", observed, needed, remedy, command };
   }
-  const copy = withoutUnfinishedCopy(context)?.findLast(
-    ({ name, discarded }) => !discarded && context.engine.snapshots?.includes(name),
-  );
-  const source = copy ? { snapshot: copy.name, empty: null } : { snapshot: null, empty: true };
-  const effect = copy
-    ? `starts from the copy of ${copy.at}, and repeats the output since then`
-    : "starts without state";
+  const { source, effect } = bestRemainingStart(context);
   const { name, namespace } = jetJob.metadata;
   const restore = `kubectl jet backup restore ${jetJob.spec.cluster} ID -n ${namespace} --job=${name}`;
   const mayLackJar = jetJob.spec.jar?.upload !== undefined && !context.owned;
@@ -81,9 +76,26 @@ export function findLoss(context: JobContext): JobBlocker | undefined {
     check: "StateLost",
     observed,
     needed,
-    remedy: `if a backup or archive has the job, restore it (${restore}); otherwise set spec.startFrom; the command ${effect}${upload}`,
+    remedy: `if a backup or archive has the job, restore it (${restore}); otherwise set spec.startFrom; the suggested patch ${effect}${upload}`,
     command: patchJobCommand(jetJob, { startFrom: { ...source, token: String(ledger.epoch) } }),
   };
+}
+
+function bestRemainingStart(context: JobContext) {
+  const { snapshots = [] } = context.engine;
+  const from = (snapshot: string, described: string) => ({
+    source: { snapshot, empty: null },
+    effect: `starts from ${described}, and repeats the output since then`,
+  });
+  const copy = withoutUnfinishedCopy(context)?.findLast(
+    ({ name, discarded }) => !discarded && snapshots.includes(name),
+  );
+  if (copy) return from(copy.name, `the copy of ${copy.at}`);
+  // `kubectl jet backup restore --job` labels its snapshot with the ID of the backup or archive.
+  const prefixes = ["backup-", "archive-"].map((label) => namedSnapshot(context.jetJob.metadata.name, label));
+  const restored = snapshots.findLast((name) => prefixes.some((prefix) => name.startsWith(prefix)));
+  if (restored) return from(restored, `the snapshot ${restored}`);
+  return { source: { snapshot: null, empty: true }, effect: "starts without state" };
 }
 
 function describeLoss(context: JobContext): string | undefined {

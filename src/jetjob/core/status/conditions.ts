@@ -7,7 +7,7 @@ import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
 import type { JobPhase } from "../../../api/jetjob/status.ts";
 import { type JobConditionReason, jobBlockReasons } from "../../../api/reasons/job-reasons.ts";
 import { describeEndOfMain } from "../model/launcher-result.ts";
-import { requestedRevision } from "../model/requested-revision.ts";
+import { describeReplacedState, requestedRevision } from "../model/requested-revision.ts";
 import { describeRestore } from "../plan/record-restore.ts";
 import { type JobStep, onlyWait } from "../plan/step/step.ts";
 import { seriesMillis } from "../plan/suspend-and-resume.ts";
@@ -66,8 +66,10 @@ function ready(inputs: ConditionInputs): Result {
 }
 
 function describePendingRevision({ observation, ledger }: ConditionInputs): string {
-  const { differs, isRejected } = requestedRevision(observation.jetJob, ledger);
-  return ledger.job && differs && !isRejected ? " A new revision is pending until the job may run again." : "";
+  const { differs, isRejected, start } = requestedRevision(observation.jetJob, ledger);
+  return ledger.job && differs && !isRejected
+    ? ` A new revision is pending until the job may run again${describeReplacedState(start)}.`
+    : "";
 }
 
 function reconciling(inputs: ConditionInputs, { status }: Result): Result {

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { label } from "../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { jobLabel } from "../../../../src/api/jetjob/labels-annotations-and-names.ts";
-import { cluster } from "../cluster-fixture.ts";
+import { cluster, condition } from "../cluster-fixture.ts";
 import { type ApiServer, apiServer } from "../fake-api-server.ts";
 import {
   jar,
@@ -104,6 +104,12 @@ describe("why", () => {
     const pendingTemplate = { hash: "new", reason: "2 pods are outdated" };
     api.objects["jetclusters"] = [cluster("orders", { blockedBy, pendingTemplate }, { suspend })];
     expect((await api.plugin("why", "orders")).printed).toMatch(new RegExp(`Pending +${pending}`));
+  });
+
+  test.each(["why", "status"])("%s shows the pending revision of a suspended job", async (command) => {
+    const conditions = [condition("Ready", "False", "Suspended", "A new revision is pending.")];
+    api.objects["jetjobs"] = [jetJob("fraud", { phase: "Suspended", conditions }, { suspend: true })];
+    expect((await api.plugin(command, "fraud")).printed).toContain("A new revision is pending.");
   });
 
   test("finds nothing for a stable job, even if it has failed earlier", async () => {

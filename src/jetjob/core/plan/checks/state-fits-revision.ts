@@ -36,7 +36,7 @@ export function startSnapshotExists({ rollout: { start }, engine }: RolloutConte
     check: "SnapshotNotFound",
     observed: `the job is to start from the exported snapshot "${start.name}", which the cluster does not have`,
     needed: `an exported snapshot that exists; the cluster has ${quoted(engine.snapshots ?? []) || "none"}`,
-    remedy: "correct spec.startFrom",
+    remedy: "export that snapshot, or correct spec.startFrom (initialSnapshotName in an SQL file)",
   };
 }
 

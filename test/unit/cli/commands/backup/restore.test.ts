@@ -93,7 +93,7 @@ test("names the cluster's unfinished JetJobs that are newer than the copy, befor
   );
   expect(code).toBe(0);
   expect(errors.match(/--job=\w+/g)).toEqual(["--job=newer"]);
-  expect(errors).toMatch(/StateLost.*the cluster to stop/s);
+  expect(errors).toMatch(/StateLost.*not doubtful.*--map=.*--job=.*the cluster to stop/s);
 });
 
 test("does not start a stopped cluster before the operator has fulfilled the request", async () => {

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { namedSnapshot } from "../../../../../src/api/jetjob/snapshot-request.ts";
 import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
 import { planJob } from "../../../../../src/jetjob/core/plan/plan.ts";
 import { buildJobStatus } from "../../../../../src/jetjob/core/status/status.ts";
@@ -24,6 +25,13 @@ test("advises the cluster's restore while that is offered", () => {
 test("advises a restore of the job before an empty start, if the restored copy lacks it", () => {
   const { remedy } = blockerOf(edit(restored, { engine: { jobs: [] } }));
   expect(remedy).toMatch(/kubectl jet backup restore .*--job=.*otherwise.*without state/);
+});
+
+test("suggests the snapshot that was restored for this job, and not that of another", () => {
+  const [own = "", other = ""] = ["fraud", "fraud-2"].map((name) => namedSnapshot(name, "archive-1-0123456789abcdef"));
+  const commandWith = (snapshots: string[]) => blockerOf(edit(restored, { engine: { jobs: [], snapshots } })).command;
+  expect(commandWith([own, other])).toContain(`"snapshot":"${own}"`);
+  expect(commandWith([other])).toContain('"empty":true');
 });
 
 test("waits without being stalled while the cluster is restored", () => {

@@ -151,5 +151,6 @@ test("a suspended job reports an edit that has not been rolled out", () => {
   const message = (observation: JobObservation) => statusOf(observation).conditions?.[0]?.message;
   const suspended = settle(stable, { spec: { suspend: true } });
   expect(message(suspended)).toBe("The job is suspended, because spec.suspend is set.");
-  expect(message(settle(suspended, { spec: { jar: jar(2) } }))).toContain("A new revision is pending");
+  expect(message(settle(suspended, { spec: { jar: jar(2) } }))).toMatch(/A new revision is pending[^,]+$/);
+  expect(message(settle(suspended, { spec: { startFrom: { empty: true, token: "1" } } }))).toContain("discarded");
 });
