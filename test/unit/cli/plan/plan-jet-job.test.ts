@@ -66,6 +66,7 @@ describe("a stable JetJob", () => {
     ],
     ["suspend", { suspend: true }, 0, /would suspend the job.*\n$/],
     ["suspend with a new jar", { ...newJar, suspend: true }, 0, /would suspend.*not deployed until/s],
+    ["suspend with an empty start", { startFrom: { empty: true, token: "1" }, suspend: true }, 0, /then discarded/],
     ["no guarantee", { config: { processingGuarantee: "None" } }, 3, /would not start.*NoGuarantee/s],
   ])("with %s", (_, spec, code, text) => expectPlan(spec, code, text));
 
