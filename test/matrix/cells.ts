@@ -14,6 +14,8 @@ export interface Cell {
 /** Whether an operation keeps the cluster running, takes its state through an archive, or sets it back to a backup. */
 export type Passage = "Live" | "Archive" | "Backup";
 
+export const allCpData = "CP Subsystem/*";
+
 /**
  * A loss passes only if `status.notKept` named it. That list is about archives, so in a running cluster it excuses only
  * the jobs without snapshots, which the engine itself restarts whenever the members change. A restore of a backup
@@ -23,7 +25,8 @@ export function judge({ row, outcome, item, detail }: Finding, passage: Passage,
   if (outcome === "Exact") return { row, verdict: "Exact", detail };
   if (outcome === "Wrong") return { row, verdict: "Failed", detail };
   const isAfterBackup = passage === "Backup" && item === "acknowledged writes";
-  const isExcused = isAfterBackup || (named.has(item) && (passage !== "Live" || item.startsWith("job/")));
+  const isNamed = named.has(item) || (item.startsWith("CP ") && named.has(allCpData));
+  const isExcused = isAfterBackup || (isNamed && (passage !== "Live" || item.startsWith("job/")));
   return { row, verdict: isExcused ? "LossNamed" : "Failed", detail: `${item}: ${detail}` };
 }
 

@@ -2,7 +2,7 @@ import { label } from "../../src/api/jetcluster/labels-annotations-and-names.ts"
 import { clusterHost } from "../cluster/cluster.ts";
 import { condition, type TestedCluster, testedCluster } from "../e2e/support/members/jet-clusters.ts";
 import { runPlugin } from "../e2e/support/operator/plugin-from-source.ts";
-import { failures } from "./cells.ts";
+import { allCpData, failures } from "./cells.ts";
 import type { SmallRows } from "./small-rows.ts";
 
 /** Migrates to a second JetCluster and checks the rows there. The column's own check then shows that the source is unchanged. */
@@ -26,6 +26,8 @@ export async function migrate(source: TestedCluster, rows?: SmallRows): Promise<
       (now) => now.status?.jobs?.some((job) => job.status === "SUSPENDED") !== true,
     );
     const named = new Set(status?.migration?.notCopied.map((item) => item.replace(/^job state\//, "job/")));
+    // No client can list the CP objects of another cluster, so one warning stands for all of them.
+    if (status?.migration?.warnings.some((warning) => warning.includes("any CP data"))) named.add(allCpData);
     const failed = failures((await rows?.checkCopy(copy, named)) ?? []);
     if (failed.length > 0) throw new Error(`in the copy, which names ${[...named].join(", ")}: ${failed.join("; ")}`);
   } finally {
