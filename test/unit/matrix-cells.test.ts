@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { judge } from "../matrix/cells.ts";
+import { allCpData, judge } from "../matrix/cells.ts";
 
 const named = new Set(["cache/sessions", "job/clicks"]);
 
@@ -12,4 +12,12 @@ test.each([
   ["Wrong", "job/clicks", "Archive", "Failed"],
 ] as const)("the finding %s for %s in a passage of kind %s is %s", (outcome, item, passage, verdict) => {
   expect(judge({ row: "row", outcome, item, detail: "" }, passage, named).verdict).toBe(verdict);
+});
+
+test.each([
+  ["CP semaphore/slots", allCpData, "LossNamed"],
+  ["CP semaphore/slots", "cache/sessions", "Failed"],
+  ["map/orders", allCpData, "Failed"],
+])("the loss of %s after a warning about %s is %s", (item, warning, verdict) => {
+  expect(judge({ row: "row", outcome: "Lost", item, detail: "" }, "Backup", new Set([warning])).verdict).toBe(verdict);
 });
