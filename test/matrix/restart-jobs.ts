@@ -42,7 +42,7 @@ function isStreamingPipeline({ isBatch, select }: MatrixJob): boolean {
   return !isBatch && select === undefined;
 }
 
-async function patchJob({ name }: MatrixJob, { cluster }: JobTarget, spec: object) {
+export async function patchJob({ name }: MatrixJob, { cluster }: JobTarget, spec: object) {
   await cluster.kubectl("patch", "jetjob", name, "--type=merge", `--patch=${JSON.stringify({ spec })}`);
   return testedJob(cluster, name, () => undefined);
 }

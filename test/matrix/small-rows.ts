@@ -17,7 +17,7 @@ import {
   submissions,
 } from "./matrix-jobs.ts";
 import { publishOwnClasses } from "./own-class-jars.ts";
-import { replaceJetJobState, suspendAndResume, upgradeJetJobs } from "./restart-jobs.ts";
+import { patchJob, replaceJetJobState, suspendAndResume, upgradeJetJobs } from "./restart-jobs.ts";
 
 export interface RowSelection {
   /** Matches a row's name, the name of its job, or `data` if it has none. */
@@ -126,7 +126,8 @@ export class SmallRows implements Disposable {
           ({ status }) => JSON.stringify(status).includes("__snapshot_explode"),
           deployMillis,
         );
-        await jetJob.apply({ ...jetJobSpec(job, version), startFrom: { empty: true, token: "1" } });
+        // An earlier restore of the job may have set a snapshot.
+        await patchJob(job, this.#target, { startFrom: { snapshot: null, empty: true, token: "1" } });
       }
       // The check reports a job that does not run, without hiding the others.
       await jetJob.ready(deployMillis).catch(console.error);
