@@ -192,7 +192,7 @@ To replace a JetJob's state with it, add this to its spec:
   startFrom: {snapshot: ${JSON.stringify(target)}, token: ${startFrom.token}}
 or, if that JetJob exists, run:
   ${session.kubectl(`kubectl patch jetjob ${shellQuote(part.as)} -n ${namespace} --type=merge -p ${patch}`)}
-If its uploaded JAR is gone, also repeat its kubectl jet submit with the same arguments.
+If its uploaded JAR is gone, also submit that JAR again with the same arguments.
 The job then repeats its output since the backup. Afterwards, free the snapshot's memory:
   ${session.plugin(`snapshot ${shellQuote(`jetjob/${part.as}`)} ${fullBackupId(copy)} -n ${namespace} --delete`)}
 `;
