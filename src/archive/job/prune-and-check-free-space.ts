@@ -50,27 +50,39 @@ export async function requireSpaceForStop(volume: string, backupBytes: number): 
   await requireFreeSpace(volume, needed, "for the archive of the next stop, in addition to this backup");
 }
 
+type Retention = Pick<ArchivingTask, "directory" | "keep" | "doubtful" | "retained">;
+
 /**
  * A doubtful backup displaces only other doubtful ones. They share the places that the good backups leave free, and
  * have at least one, so that a long doubt cannot fill the volume.
  * @throws ArchiveIoError
  */
-export async function countDoubtfulApart<Task extends Pick<BackupTask, "directory" | "keep" | "doubtful" | "retained">>(
-  task: Task,
-): Promise<Task> {
+export async function countDoubtfulApart<Task extends Retention>(task: Task): Promise<Task> {
   if (!task.doubtful) return task;
-  const { retained = [] } = task;
-  const good = (await listGenerations(task.directory))
-    .filter(
-      ({ nonce, content }) =>
-        content.kind === "complete" && content.verified && !content.doubtful && !retained.includes(nonce),
-    )
-    .slice(0, task.keep);
-  return {
-    ...task,
-    keep: Math.max(1, task.keep - good.length),
-    retained: [...retained, ...good.map(({ nonce }) => nonce)],
-  };
+  const good = await newestGoodCopies(task);
+  return { ...task, keep: Math.max(1, task.keep - good.length), retained: [...(task.retained ?? []), ...good] };
+}
+
+/**
+ * Keeps a doubtful archive, which may be empty, from displacing good ones. Unlike a backup, a save may be the only chance
+ * for the remaining state. The good archives therefore stay only if there is room for this save, a backup and the next stop.
+ * @throws ArchiveIoError
+ */
+export async function retainGoodArchives<Task extends Retention>(task: Task): Promise<Task> {
+  if (!task.doubtful) return task;
+  const directories = [task.directory, ...(await findBackupDirectories(task.directory))];
+  const largest = Math.max(0, ...(await Promise.all(directories.map(verifiedSizes))).flat());
+  if ((await freeBytes(task.directory)) < 2 * largest + requiredFreeBytes(largest)) return task;
+  return { ...task, retained: [...(task.retained ?? []), ...(await newestGoodCopies(task))] };
+}
+
+/** Returns the nonces of the newest `keep` copies that are not doubtful, apart from those that are retained anyway. */
+async function newestGoodCopies({ directory, keep, retained = [] }: Retention): Promise<string[]> {
+  return (await listGenerations(directory))
+    .filter(({ content }) => content.kind === "complete" && content.verified && !content.doubtful)
+    .map(({ nonce }) => nonce)
+    .filter((nonce) => !retained.includes(nonce))
+    .slice(0, keep);
 }
 
 const dayMillis = 24 * 60 * 60 * 1_000;

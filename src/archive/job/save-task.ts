@@ -19,7 +19,7 @@ import { type ArchiveJobResult, buildJobResult, manifestTotal, shortList } from 
 import { streamCounts } from "./concurrency-limits.ts";
 import type { JobHealthServer } from "./health-server.ts";
 import { dropOversizedJournals, timeForJournals } from "./journal-limits.ts";
-import { prepareVolume } from "./prune-and-check-free-space.ts";
+import { prepareVolume, retainGoodArchives } from "./prune-and-check-free-space.ts";
 import { recordJobs, waitUntilQuiesced } from "./record-jobs-until-quiesced.ts";
 
 export interface TaskContext {
@@ -36,10 +36,8 @@ export interface TaskContext {
  */
 export async function runSaveTask(given: SaveTask, options: TaskContext): Promise<ArchiveJobResult> {
   await claimVolume(given.directory, given.owner);
-  const task = {
-    ...given,
-    retained: [...(await findForeignGenerations(given)), ...(given.lastGood === undefined ? [] : [given.lastGood])],
-  };
+  const { retained } = await retainGoodArchives({ ...given, retained: await findForeignGenerations(given) });
+  const task = { ...given, retained: given.lastGood === undefined ? retained : [...retained, given.lastGood] };
   const older = await prepareVolume(task);
   await using files = startWorkerThread();
   const { unwritten, ...before } = await prepareAndWaitForStop(task, options);

@@ -307,7 +307,7 @@ export class ArchiveProgram {
     const oldest = directory.marked[keep - 1];
     const stays = this.#parts.bend.ignoresNoted
       ? []
-      : [noted, "pinned" in this.task && this.task.pinned, this.task.kind === "save" && this.task.lastGood];
+      : [noted, "pinned" in this.task && this.task.pinned, ...this.#retainedAfterLoss()];
     const superseded = directory.generations.filter((each) => {
       if (!newest || (each.number >= newest.number && keep > 0) || stays.includes(each.nonce) || each === own)
         return false;
@@ -317,6 +317,13 @@ export class ArchiveProgram {
       await this.#step("removes an older one");
       directory.remove(generation);
     }
+  }
+
+  #retainedAfterLoss(): (string | undefined)[] {
+    const { task, volume } = this;
+    if (task.kind !== "save") return [];
+    const good = task.doubtful && !volume.disk.full ? volume.marked.filter(({ manifest }) => !manifest?.doubtful) : [];
+    return [task.lastGood, ...good.slice(0, task.keep).map(({ nonce }) => nonce)];
   }
 
   async #restore(task: RestoreTask) {
