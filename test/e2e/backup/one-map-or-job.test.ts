@@ -91,6 +91,26 @@ test("sets a running JetJob back with the printed command", async () => {
   expect(repeated).toBeGreaterThan(0);
 });
 
+test("continues a JetJob that is newer than a restored backup without a gap, by the printed advice", async () => {
+  const late = testedJob(first, "late", () => operator);
+  await late.apply(versionedSpec("late", { version: "v1" }));
+  await late.ready();
+  await expectExactlyOnce(client, "late", ["v1"]);
+  await backup("restore", first.name, "backup-1");
+  const blocker = (field: string) =>
+    first.kubectl("get", "jetjob", "late", `-o=jsonpath={.status.blockedBy[0].${field}}`);
+  const patiently = { timeout: 180_000, interval: 2_000 };
+  await expect.poll(() => blocker("remedy"), patiently).toContain("--job=late");
+  await backup("restore", first.name, "archive-1", "--map=late", "--replace");
+  await backup("restore", first.name, "archive-1", "--job=late");
+  await expect.poll(() => blocker("command"), patiently).toContain("archive-1");
+  await runSuggestedCommand(await blocker("command"));
+  await late.ready();
+  client = await nextReader(client, connectionTarget(first, version));
+  await expectExactlyOnce(client, "late", ["v1"]);
+  await late.remove();
+});
+
 test("continues the JetJob in a second cluster from the first one's bucket", async () => {
   using directory = temporaryVolume();
   const manifest = join(directory.path, "orders.yaml");

@@ -83,19 +83,36 @@ export function findLoss(context: JobContext): JobBlocker | undefined {
 
 function bestRemainingStart(context: JobContext) {
   const { snapshots = [] } = context.engine;
-  const from = (snapshot: string, described: string) => ({
-    source: { snapshot, empty: null },
-    effect: `starts from ${described}, and repeats the output since then`,
-  });
+  const restored = newestRestoredSnapshots(context);
+  const from = (snapshot: string, described: string) => {
+    const others = restored.filter((name) => name !== snapshot);
+    const choice = others.length > 0 ? `; name ${others.join(" or ")} instead if that is newer` : "";
+    return {
+      source: { snapshot, empty: null },
+      effect: `starts from ${described}, and repeats the output since then${choice}`,
+    };
+  };
   const copy = withoutUnfinishedCopy(context)?.findLast(
     ({ name, discarded }) => !discarded && snapshots.includes(name),
   );
   if (copy) return from(copy.name, `the copy of ${copy.at}`);
-  // `kubectl jet backup restore --job` labels its snapshot with the ID of the backup or archive.
-  const prefixes = ["backup-", "archive-"].map((label) => namedSnapshot(context.jetJob.metadata.name, label));
-  const restored = snapshots.findLast((name) => prefixes.some((prefix) => name.startsWith(prefix)));
-  if (restored) return from(restored, `the snapshot ${restored}`);
+  if (restored[0]) return from(restored[0], `the snapshot ${restored[0]}`);
   return { source: { snapshot: null, empty: true }, effect: "starts without state" };
+}
+
+/**
+ * `kubectl jet backup restore --job` labels its snapshot with the copy's ID. Archives and backups are numbered
+ * separately, so the names only show the newest of each kind.
+ */
+function newestRestoredSnapshots({ jetJob, engine: { snapshots = [] } }: JobContext): string[] {
+  return ["archive-", "backup-"].flatMap((kind) => {
+    const prefix = namedSnapshot(jetJob.metadata.name, kind);
+    const numberOf = (name: string) => Number.parseInt(name.slice(prefix.length), 10) || 0;
+    return snapshots
+      .filter((name) => name.startsWith(prefix))
+      .sort((a, b) => numberOf(b) - numberOf(a))
+      .slice(0, 1);
+  });
 }
 
 function describeLoss(context: JobContext): string | undefined {

@@ -34,6 +34,14 @@ test("suggests the snapshot that was restored for this job, and not that of anot
   expect(commandWith([other])).toContain('"empty":true');
 });
 
+test("suggests the newest restored snapshot, and names one whose age cannot be compared", () => {
+  const ids = ["archive-10", "archive-9", "backup-11", "backup-2"];
+  const snapshots = ids.map((id) => namedSnapshot("fraud", `${id}-0123456789abcdef`));
+  const { command, remedy } = blockerOf(edit(restored, { engine: { jobs: [], snapshots } }));
+  expect(command).toContain(snapshots[0]);
+  expect(snapshots.filter((name) => remedy.includes(name))).toEqual([snapshots[0], snapshots[2]]);
+});
+
 test("waits without being stalled while the cluster is restored", () => {
   const waiting = edit(lost, { status: statusOf(lost), cluster: { ...unavailable("Busy"), isRestoring: true } });
   expect(statusOf(waiting)).toMatchObject({ phase: "Restarting", blockedBy: [{ check: "ClusterBusy" }] });
