@@ -4,7 +4,7 @@ import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
 import { readmePictureName } from "../test/browser/screenshots.ts";
-import { down } from "../test/cluster/cluster.ts";
+import { down, up } from "../test/cluster/cluster.ts";
 import { abortOnTerminationSignal, command, StageFailed } from "./stages.ts";
 
 const repository = join(import.meta.dirname, "..");
@@ -15,6 +15,7 @@ const test = ["vitest", "run", "--project=e2e", "--bail=1", "--reporter=verbose"
 const { signal } = abortOnTerminationSignal();
 
 try {
+  await up({}, console.log);
   await command(test, { env: { JET_TEST_SCREENSHOTS: screenshots }, signal });
   copyFileSync(join(screenshots, readmePictureName), picture);
   console.log(`Updated ${picture}. Pictures of all pages are in ${screenshots}.`);
