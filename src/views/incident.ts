@@ -161,7 +161,13 @@ function onlyWaitsFor(cluster: JetCluster, job: JetJob): boolean {
   return obstacles.length > 0 && obstacles.every(isFromCluster) && !currentJobError(job);
 }
 
-function describeWaitingJob(job: JetJob): string {
+/** A JetJob that is being deleted is left out, because it has a remedy of its own. */
+export function findJobsAwaitingStart(cluster: JetCluster, jobs: readonly JetJob[]): JetJob[] {
+  if (findCondition(cluster, "Suspended")?.status !== "True") return [];
+  return jobs.filter((job) => onlyWaitsFor(cluster, job) && !job.metadata.deletionTimestamp);
+}
+
+export function describeWaitingJob(job: JetJob): string {
   return `JetJob ${job.metadata.name} waits for the cluster (${findJetJobObstacles(job)[0]?.check})`;
 }
 

@@ -5,7 +5,13 @@ import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { describeMissingInput } from "../../jetjob/core/status/flow-status.ts";
 import { findRisks, type Obstacle } from "../../views/blockers-and-risks.ts";
-import { explainCluster, explainJetJob, type Incident } from "../../views/incident.ts";
+import {
+  describeWaitingJob,
+  explainCluster,
+  explainJetJob,
+  findJobsAwaitingStart,
+  type Incident,
+} from "../../views/incident.ts";
 import { currentJobError } from "../../views/jet-job-summaries.ts";
 import {
   type CommandFormatter,
@@ -25,16 +31,25 @@ interface Output {
   readonly now: number;
 }
 
+interface ExplainedCluster {
+  readonly cluster: JetCluster;
+  readonly incident: ReturnType<typeof explainCluster>;
+  readonly waitingJobs: readonly JetJob[];
+}
+
 export function formatIncidents(output: Output, { clusters, jobs }: Selection): string {
-  const explained = clusters.map((cluster) => ({ cluster, incident: explainCluster(cluster, jobs) }));
-  const folded = new Set(explained.flatMap(({ incident }) => incident?.waitingJobs ?? []));
+  const explained = clusters.map((cluster) => {
+    const incident = explainCluster(cluster, jobs);
+    return { cluster, incident, waitingJobs: incident?.waitingJobs ?? findJobsAwaitingStart(cluster, jobs) };
+  });
+  const folded = new Set(explained.flatMap(({ waitingJobs }) => waitingJobs));
   return [
-    ...explained.map(({ cluster, incident }) => formatCluster(output, cluster, incident)),
+    ...explained.map((each) => formatCluster(output, each)),
     ...jobs.filter((job) => !folded.has(job)).map((job) => formatJob(output, job)),
   ].join("");
 }
 
-function formatCluster(output: Output, cluster: JetCluster, incident: ReturnType<typeof explainCluster>): string {
+function formatCluster(output: Output, { cluster, incident, waitingJobs }: ExplainedCluster): string {
   const { terminal, commands } = output;
   const adapt = (obstacle: Obstacle) =>
     withAcceptCommands(commands, cluster, withConnectionFlags(commands, cluster, obstacle));
@@ -44,7 +59,7 @@ function formatCluster(output: Output, cluster: JetCluster, incident: ReturnType
   );
   return [
     formatIncident(output, cluster, incident, adapt),
-    incident ? formatOtherCopies(output, cluster, incident) : formatStopped(output, cluster),
+    incident ? formatOtherCopies(output, cluster, incident) : formatStopped(output, cluster, waitingJobs),
     incident ? formatPendingChange(terminal, cluster) : "",
     ...risks,
   ].join("");
@@ -105,10 +120,13 @@ function formatOtherCopies(
   return paragraph(terminal, "Copies", `to restore another copy instead, find its ID with ${list}, and run ${restore}`);
 }
 
-function formatStopped({ terminal, commands }: Output, cluster: JetCluster): string {
+function formatStopped({ terminal, commands }: Output, cluster: JetCluster, waitingJobs: readonly JetJob[]): string {
   if (findCondition(cluster, "Suspended")?.status !== "True") return "";
   const start = commands.plugin(`start ${cluster.metadata.name} -n ${cluster.metadata.namespace}`);
-  return paragraph(terminal, "State", `the cluster is stopped on request; to start it: ${start}`);
+  return [
+    paragraph(terminal, "State", `the cluster is stopped on request; to start it: ${start}`),
+    ...waitingJobs.map((job) => paragraph(terminal, "Also", describeWaitingJob(job))),
+  ].join("");
 }
 
 /** A blocker describes the current step, and not the request that waits behind it. */

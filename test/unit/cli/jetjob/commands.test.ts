@@ -135,6 +135,20 @@ describe("why", () => {
     expect((await api.plugin(...suggested.split(" "))).code).toBe(0);
   });
 
+  test("gives a stopped cluster's JetJobs one line each, unless they have another remedy", async () => {
+    const stopped = { replicas: 0, members: [], conditions: [condition("Suspended", "True", "Stopped")] };
+    api.objects["jetclusters"] = [cluster("orders", stopped, { suspend: true })];
+    const deleted = jetJob("deleted", stalledStatus("ClusterStopped"));
+    api.objects["jetjobs"] = [
+      jetJob("fraud", stalledStatus("ClusterStopped")),
+      jetJob("invalid", stalledStatus("InvalidSpec")),
+      { ...deleted, metadata: { ...deleted.metadata, deletionTimestamp: since } },
+    ];
+    const { code, printed } = await api.plugin("why", "orders");
+    expect(printed).toMatch(/kubectl jet start orders.*Also +JetJob fraud waits/s);
+    expect([code, printed.match(/(?<=^JetJob shop\/)\w+/gm)?.sort()]).toEqual([3, ["deleted", "invalid"]]);
+  });
+
   test("reports a JetJob that no operator has seen", async () => {
     api.objects["jetjobs"] = [{ ...jetJob("fraud"), status: { observedGeneration: -1 } }];
     expect(await api.plugin("why", "fraud")).toMatchObject({
