@@ -1,4 +1,4 @@
-/** One of three pods can never be created again. The second test depends on the first. */
+/** One of three pods can never be created again. Each test continues from the previous one. */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { up } from "../../cluster/cluster.ts";
 import { cleanCluster, nextReader } from "../support/archive/archived-clusters.ts";
@@ -57,6 +57,24 @@ test("records a backup, and restores it into the majority after a total loss", a
     ({ status }) => status?.lastRestore?.stateAt === stateAt && !status?.operation,
   );
   expect(condition(restored, "Ready")?.status).toBe("False");
+  client = await nextReader(client, connectionTarget(cluster, newestEngine));
+  expect(await client.get("stock", "apples")).toBe("without the third member");
+  expect(await historyAfterProgress(client, job.name, "v2")).toMatchObject({ emptyStarts: 1, wrong: 0, missing: 0 });
+});
+
+test("saves both members without replacing them, if a stop follows an update that waits for the pod", async () => {
+  const patch = (spec: object) =>
+    cluster.kubectl("patch", "jetcluster", cluster.name, "--type=merge", "-p", JSON.stringify({ spec }));
+  await patch({ jvm: { heapPercent: 61 } });
+  await cluster.waitFor("the update", ({ status }) => status?.operation?.kind === "Roll");
+  await patch({ suspend: true });
+  await cluster.waitFor("the stop", (now) => condition(now, "Suspended")?.status === "True");
+  const reasons = await cluster.kubectl("get", "events", "-o=jsonpath={.items[*].reason}");
+  expect(reasons).toContain("ScalingDown");
+  expect(reasons).not.toContain("MemberReplaced");
+
+  await patch({ suspend: false });
+  await cluster.waitFor("the start", ({ status }) => status?.lastOperation?.kind === "Start" && !status.operation);
   client = await nextReader(client, connectionTarget(cluster, newestEngine));
   expect(await client.get("stock", "apples")).toBe("without the third member");
   expect(await historyAfterProgress(client, job.name, "v2")).toMatchObject({ emptyStarts: 1, wrong: 0, missing: 0 });

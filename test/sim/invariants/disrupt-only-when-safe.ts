@@ -17,6 +17,8 @@ export const disruptOnlyWhenSafe: Invariant = {
       .filter((pod) => isSettledMember(world, pod))
       .map((pod) => pod.metadata.name);
     const size = specReplicas(commit.resource === resources.statefulSets ? commit.before : world.statefulSet);
+    if (members.length > 0 && commit.resource === resources.pods && size === 2 && world.cluster?.spec.replicas !== 1)
+      return `${members.join(", ")} is replaced, which leaves one member with the only copy of the data`;
     if (members.length === 0 || truth.wasWholeAndReachable(size)) return undefined;
     if (lacksOnlyRefusedNewPods(world) && truth.wasMajorityAlone()) return undefined;
     return `${members.join(", ")} taken from ${size} members that were not whole, safe and reachable`;

@@ -60,9 +60,7 @@ function finishMembershipChange(context: LedgerContext, changing: MembershipChan
     refreshQuorumsAfterScaleDown(context) ??
     (suspended && (refreshNextQuorum(context, size) ?? resumeNextJob(context, (job) => isHanging(context, job))));
   if (jobs) return jobs;
-  // The stop may still be aborted, and the update must then continue.
-  const givesWay = rollout && isRolloutAbandoned(context) && outdatedPods(context).length > 0;
-  const loss = changing.loss ?? (givesWay ? "the whole cluster is about to stop" : undefined);
+  const loss = changing.loss ?? (rollout && whyUpdateGivesWay(context));
   // `quorumBase` decreases only now, at the end of the change, when one safe view of exactly these members has been
   // observed.
   const next = finishOperation(
@@ -79,6 +77,14 @@ function finishMembershipChange(context: LedgerContext, changing: MembershipChan
   const isRefreshOnly = suspended !== undefined && !rollout && isSizeRecorded(ledger, size);
   const message = isRefreshOnly ? `jobs have resumed on ${formatCount(size, "member")}` : describeResult(next, size);
   return others ?? planEffect(context, { kind: "WriteLedger", ledger: next }, message);
+}
+
+/** With a reason, the update is recorded as interrupted, so that it continues later, for example after an aborted stop. */
+function whyUpdateGivesWay(context: LedgerContext): string | undefined {
+  if (outdatedPods(context).length === 0) return undefined;
+  if (isRolloutAbandoned(context)) return "the whole cluster is about to stop";
+  const lacksPod = context.replicas % 2 === 0 && context.replicas < sizeToKeep(context);
+  return lacksPod ? "a removed pod has to come back first" : undefined;
 }
 
 const resultPhrases = { Grow: "scaled up to", Shrink: "scaled down to", Roll: "rolled out to" } as const;

@@ -117,12 +117,14 @@ export function continueRollingUpdate(context: LedgerContext): Step | undefined 
 
 /**
  * Whether to abandon the rolling update. A deletion does not wait for a template that may be rejected forever. A stop
- * or a full restart does not wait for a failing template or for memory, because all members stop anyway.
+ * or a full restart does not wait for a failing template or for memory, because all members stop anyway. Nor does it
+ * wait at an even size, which remains after a stop has removed an absent pod: one of two members would hold the only copy.
  */
 export function isRolloutAbandoned(context: ClusterContext): boolean {
   if (!stopPolicy(context).finishesRollingUpdate) return true;
   if (!isStopRequested(context) && !needsFullRestart(context)) return false;
   return (
+    context.replicas % 2 === 0 ||
     context.pods.some((pod) => pod.readyButForSidecar) ||
     !passes(context, placementKnown) ||
     fitsDuringRollingUpdate(context)?.check === "NotEnoughMemory"
