@@ -106,7 +106,7 @@ function backupText({ spec, status = {} }: JetCluster, now: number): string {
   const { archive, backupInBucket, lastBackupFailure } = status;
   const age = (since: string | undefined) => (since === undefined ? "none" : `${formatAge(since, now)} old`);
   return [
-    `on the volume: ${age(archive?.copiedSince ?? archive?.verifiedAt)}`,
+    `on the volume: ${age(archive?.copiedSince ?? archive?.verifiedAt)}${archive && !archive.copiedSince ? " (the archive of a stop)" : ""}`,
     ...(spec.backup?.to ? [`in the bucket: ${age(backupInBucket?.copiedSince)}`] : []),
     ...(lastBackupFailure ? [`failing for ${formatAge(lastBackupFailure.since, now)}`] : []),
   ].join("; ");

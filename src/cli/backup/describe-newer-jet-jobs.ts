@@ -21,7 +21,8 @@ export async function describeNewerJetJobs(
   if (newer.length === 0) return [];
   return [
     `Warning: these JetJobs are newer than ${shortId}, and will wait with StateLost if it lacks their jobs: ${newer.join(", ")}.`,
-    "Their output in maps is set back too. To continue without a gap, find the newest copy that is not doubtful afterwards.",
+    "Their output in maps is set back too. To continue without a gap, find the newest copy from before this restore that is not doubtful.",
+    "Unless the cluster is stopped or has lost state, that is the archive which this restore saves first.",
     "From it, first restore each map that only these jobs write to, and then their state:",
     `  ${session.plugin(`backup list ${name} -n ${namespace}`)}`,
     `  ${session.plugin(`backup restore ${name} ID -n ${namespace} --map=MAP --replace`)}`,

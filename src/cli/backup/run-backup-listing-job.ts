@@ -34,7 +34,12 @@ import {
   readLog,
   tooOldMessage,
 } from "./helper-kubernetes-job.ts";
-import { poll } from "./poll-and-print-progress.ts";
+import { poll, type ShowProgress } from "./poll-and-print-progress.ts";
+
+interface ListingContext {
+  readonly session: Session;
+  readonly show: ShowProgress;
+}
 
 export interface FoundCopy extends InventoryItem {
   readonly place: RestoreSourceKind;
@@ -54,7 +59,7 @@ const deadlineMillis = podStartMillis + 180_000;
  * @throws Refused if the volume or the bucket cannot be read
  */
 export async function findCopies(
-  session: Session,
+  { session, show }: ListingContext,
   cluster: JetCluster,
   only: RestoreSourceKind | undefined,
   verify?: string,
@@ -69,7 +74,7 @@ export async function findCopies(
     manifest.spec.activeDeadlineSeconds = limitMillis / 1_000;
     manifest.spec.template.spec?.containers[0]?.args?.push(`--verify=${verify}`);
   }
-  const logs = await runListing(session, manifest, places, limitMillis);
+  const logs = await runListing({ session, show }, manifest, places, limitMillis);
   return places.flatMap((place, index) =>
     findListing(place, logs[index], readInventory).inventory.map((item) => ({ ...item, place })),
   );
@@ -77,7 +82,7 @@ export async function findCopies(
 
 /** Lists the maps and jobs of one backup. */
 export async function readContents(
-  session: Session,
+  { session, show }: ListingContext,
   cluster: JetCluster,
   copy: RestoreRequest,
 ): Promise<BackupContents> {
@@ -85,7 +90,7 @@ export async function readContents(
     name: copy.source,
     args: ["contents"],
   });
-  const [log] = await runListing(session, manifest, [copy.source], deadlineMillis);
+  const [log] = await runListing({ session, show }, manifest, [copy.source], deadlineMillis);
   return findListing(copy.source, log, (line) => parseStoredJson(backupContents, line));
 }
 
@@ -113,14 +118,14 @@ export function jobForCopy(
 
 /** @returns the log for each place */
 async function runListing(
-  session: Session,
+  { session, show }: ListingContext,
   manifest: V1Job,
   places: readonly RestoreSourceKind[],
   limitMillis: number,
 ): Promise<string[][]> {
   const job = await createJob(session, manifest);
   try {
-    const pod = await waitForFinishedPod(session, job, places, limitMillis);
+    const pod = await waitForFinishedPod({ session, show }, job, places, limitMillis);
     return await Promise.all(places.map((container) => readLog(session, pod, { container })));
   } finally {
     // If the deletion fails, the Job is removed when its time to live expires.
@@ -212,7 +217,7 @@ function bucketContainer(cluster: JetCluster, base: V1Container, storage: Object
 
 /** Watches the containers instead of the Job, which never completes if a sidecar was injected into its pod. */
 function waitForFinishedPod(
-  session: Session,
+  { session, show }: ListingContext,
   ref: JobRef,
   places: readonly RestoreSourceKind[],
   limitMillis: number,
@@ -226,8 +231,7 @@ function waitForFinishedPod(
     if (failed)
       throw unreadablePlaceError(failed.place, failed.terminated?.message ?? failed.terminated?.reason, places);
     if (pod && states.every(({ terminated }) => terminated)) return pod;
-    const { phase, problem } = archiveJobFacts(found.job, found.pods);
-    rejectDeletedVolume(problem);
+    const { phase, problem } = await reportDelay({ session, show }, found.job, found.pods);
     const hasStarted = states.some(({ running, terminated }) => running ?? terminated);
     if (pod && !hasStarted && places.includes("bucket")) await rejectMissingSecret(session, pod, places);
     if (phase !== "Failed" && waitedMillis < (hasStarted ? limitMillis : podStartMillis)) return undefined;
@@ -237,23 +241,39 @@ function waitForFinishedPod(
   });
 }
 
+/** A quota or a full node may have room again soon, so it does not end the wait. */
+async function reportDelay({ session, show }: ListingContext, job: V1Job, pods: readonly V1Pod[]) {
+  const facts = archiveJobFacts(job, pods);
+  const refusals = pods.length === 0 ? await readEventMessages(session, facts.uid, "FailedCreate") : [];
+  const { name, phase, problem = refusals.at(-1) } = facts;
+  rejectDeletedVolume(problem);
+  if (problem !== undefined && phase !== "Failed") show(`The Job ${name} waits: ${problem}`);
+  return { phase, problem };
+}
+
 function rejectDeletedVolume(problem = ""): void {
   if (/persistentvolumeclaim "[^"]+" (is being deleted|not found)/.test(problem))
     throw unreadablePlaceError("volume", "its PVC was deleted");
 }
 
-/** The kubelet reports a missing Secret only in an event, which the user may not be allowed to read. */
-async function rejectMissingSecret(
+/** A refused pod and a missing Secret appear only in events, which the user may not be allowed to read. */
+async function readEventMessages(
   { client, namespace }: Session,
-  pod: V1Pod,
-  places: readonly RestoreSourceKind[],
-): Promise<void> {
-  const fieldSelector = `involvedObject.uid=${pod.metadata?.uid},reason=FailedMount`;
+  uid: string | undefined,
+  reason: string,
+): Promise<string[]> {
+  const fieldSelector = `involvedObject.uid=${uid},reason=${reason}`;
   const events = await client
     .list<KubeObject & KubeEvent>(resources.events, { namespace, fieldSelector })
     .catch(() => undefined);
-  const missing = events?.items.map(({ message }) => message?.match(/secret "[^"]+" not found/)?.[0]).find(Boolean);
-  if (missing) throw unreadablePlaceError("bucket", `${missing}; create it in the namespace ${namespace}`, places);
+  return events?.items.flatMap(({ message }) => message ?? []) ?? [];
+}
+
+async function rejectMissingSecret(session: Session, pod: V1Pod, places: readonly RestoreSourceKind[]): Promise<void> {
+  const messages = await readEventMessages(session, pod.metadata?.uid, "FailedMount");
+  const missing = messages.map((message) => message.match(/secret "[^"]+" not found/)?.[0]).find(Boolean);
+  if (missing)
+    throw unreadablePlaceError("bucket", `${missing}; create it in the namespace ${session.namespace}`, places);
 }
 
 /** @param places what the command reads. The volume is no alternative for a user who has asked for a bucket. */

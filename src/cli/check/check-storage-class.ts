@@ -33,14 +33,16 @@ export async function checkStorageClass(
 function findReasonToKeep(cluster: JetCluster, className: string): string | undefined {
   const wanted = cluster.spec.losslessRestart.archive.storage.storageClassName;
   if (wanted !== className)
-    return `spec.losslessRestart.archive.storage.storageClassName is ${wanted ?? "not set"}, so the next PVC would not have the class "${className}".`;
+    return `spec.losslessRestart.archive.storage.storageClassName is ${wanted ?? "not set"}. Set it to "${className}" first.`;
   const ready = checkClusterItem(cluster, clusterItems.ready);
   if (ready.result !== "Passed")
     return "The cluster is not ready, so the PVC may hold the only good copy. Try again once it runs and is ready.";
   // Only the operator knows whether the members hold all state, and it offers the steps only then.
-  return findCondition(cluster, "LosslessReady")?.message.includes(storageClassCheckCommand(cluster, className))
-    ? undefined
-    : "It has this class already, or it may hold the only good copy. See the condition LosslessReady.";
+  const { message = "" } = findCondition(cluster, "LosslessReady") ?? {};
+  if (message.includes(storageClassCheckCommand(cluster, className))) return undefined;
+  return message.includes(`StorageClass ${className} applies`)
+    ? "It may hold the only good copy. See the condition LosslessReady."
+    : "The operator reports no pending change of its class, so it probably has this class already.";
 }
 
 async function tryVolume(session: Session, cluster: JetCluster, timeoutMillis: number): Promise<string | undefined> {

@@ -67,7 +67,7 @@ The items are ${itemNames.join(", ")}.`,
     const { namespace, name } = cluster.metadata;
     const { "storage-class": className, "from-namespace": from = namespace } = optionValues;
     if (className !== undefined)
-      terminal.printError(`Trying a volume of the StorageClass ${printableText(className)}.\n`);
+      terminal.printError(`Checking a change to the StorageClass ${printableText(className)}.\n`);
     else if (!skip.includes("network")) terminal.printError(`Trying the members' port from the namespace ${from}.\n`);
     const report = async (item: string, finding: Promise<Finding> | undefined) => {
       const { result, message } = (await finding?.catch(toUnknown)) ?? skipped;

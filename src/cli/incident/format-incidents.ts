@@ -58,7 +58,9 @@ function formatCluster(output: Output, { cluster, incident, waitingJobs }: Expla
     paragraph(terminal, "Risk", `${type} is ${status} (${reason}): ${rewrite(message)}`),
   );
   return [
-    formatIncident(output, cluster, incident, adapt),
+    incident || waitingJobs.length === 0
+      ? formatIncident(output, cluster, incident, adapt)
+      : `${objectTitle(cluster)}: nothing is blocked except its JetJobs\n`,
     incident ? formatOtherCopies(output, cluster, incident) : formatStopped(output, cluster, waitingJobs),
     incident ? formatPendingChange(terminal, cluster) : "",
     ...risks,

@@ -13,6 +13,7 @@ import {
   resolveId,
 } from "../../backup/backup-catalog-and-ids.ts";
 import { bucketOfOption, parseSource, withSourceBucket } from "../../backup/choose-backup-source.ts";
+import { createProgressPrinter } from "../../backup/poll-and-print-progress.ts";
 import { type FoundCopy, findCopies, readContents } from "../../backup/run-backup-listing-job.ts";
 import { defineCommand } from "../../command-definition.ts";
 import { namespacedName, readCluster } from "../../fetch-clusters.ts";
@@ -48,12 +49,13 @@ Runs a short-lived Job that reads the manifests. Fails if the volume or the buck
     if (id !== undefined) checkBackupId(id);
     const source = await parseSource(optionValues, terminal);
     const session = connect();
+    const show = createProgressPrinter(terminal);
     const cluster = withSourceBucket(await readCluster(session, word), source);
     const { namespace, name } = cluster.metadata;
-    const catalog = buildCatalog(await findCopies(session, cluster, source.place));
+    const catalog = buildCatalog(await findCopies({ session, show }, cluster, source.place));
     if (id !== undefined) {
       const copy = resolveId(catalog, id);
-      const contents = await readContents(session, cluster, copy);
+      const contents = await readContents({ session, show }, cluster, copy);
       await terminal.print(
         json
           ? formatJson({ namespace, name, id: fullBackupId(copy), ...contents })

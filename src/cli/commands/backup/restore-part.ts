@@ -53,7 +53,7 @@ export async function restorePart(call: Call, part: RestoredPart, source: Backup
   const interrupted = await reportEarlierRestore(context);
   requireRunning(session, cluster);
   show(`Looking for ${id}.`);
-  const copies = await findCopies(session, cluster, source.place);
+  const copies = await findCopies({ session, show }, cluster, source.place);
   const copy = resolveId(buildCatalog(copies), id);
   if (copies.some(({ nonce, doubtful }) => nonce === copy.nonce && doubtful))
     show(`${id} was made after a possible loss, so it may be incomplete.`);

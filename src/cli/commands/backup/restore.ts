@@ -122,7 +122,7 @@ async function restore(
   if (!request) {
     rejectIfUnrestorable(session, initial);
     show(`Looking for ${id}.`);
-    const catalog = buildCatalog(await findCopies(session, initial, place));
+    const catalog = buildCatalog(await findCopies({ session, show }, initial, place));
     request = { ...resolveId(catalog, id), ...context.options };
     const chosen = catalog.find((entry) => hasId(entry, id));
     for (const line of chosen ? await describeNewerJetJobs(session, initial, chosen) : []) show(line);
@@ -143,9 +143,12 @@ async function restoreOnNewVolume(
   rejectIfUnrestorable(session, initial);
   await requireNotRunning(context);
   show(`Looking for ${id}.`);
-  const request = { ...resolveId(buildCatalog(await findCopies(session, initial, place)), id), ...context.options };
+  const request = {
+    ...resolveId(buildCatalog(await findCopies({ session, show }, initial, place)), id),
+    ...context.options,
+  };
   show(`Verifying ${id} in the bucket.`);
-  await findCopies(session, initial, place, request.nonce);
+  await findCopies({ session, show }, initial, place, request.nonce);
   const ledger = await requireNotRunning(context);
   const claim = { resource: resources.persistentVolumeClaims, namespace, name: childNames(name).archiveClaim };
   const oldVolume = await ignoreNotFound(session.client.get<KubeObject>(claim));

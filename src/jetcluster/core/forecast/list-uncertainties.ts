@@ -16,7 +16,11 @@ export function listUncertainties(present: Observation, steps: readonly Forecast
   const large = unfinishedJobs(present).filter(({ completeness }) => completeness.kind !== "Small");
   const membersLeave = [...members].some((name) => existingPods.has(name));
   const unlisted = (present.cluster.status?.jobs?.length ?? 0) >= statusLimit.jobs;
+  const lacksMembers = present.members.length < (present.statefulSet?.replicas ?? 0);
   return [
+    ...(lacksMembers && steps.some(({ reason }) => reason === "MemberReplaced")
+      ? ["whether the members that are missing now come back; until then, no running member is replaced"]
+      : []),
     ...(isStarted
       ? ["whether new pods start: room on the nodes, the image, what the engine makes of its configuration"]
       : []),

@@ -145,7 +145,7 @@ describe("why", () => {
       { ...deleted, metadata: { ...deleted.metadata, deletionTimestamp: since } },
     ];
     const { code, printed } = await api.plugin("why", "orders");
-    expect(printed).toMatch(/kubectl jet start orders.*Also +JetJob fraud waits/s);
+    expect(printed).toMatch(/except its JetJobs.*kubectl jet start orders.*Also +JetJob fraud waits/s);
     expect([code, printed.match(/(?<=^JetJob shop\/)\w+/gm)?.sort()]).toEqual([3, ["deleted", "invalid"]]);
   });
 

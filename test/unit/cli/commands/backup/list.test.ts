@@ -142,3 +142,11 @@ test("names the bucket's missing Secret instead of waiting for the pod", async (
   const result = await list(() => setPod(api, { bucket: { waiting: {} } }), "--from=bucket");
   expect(result).toMatchObject({ code: 1, errors: naming('secret "keys" not found', "namespace shop") });
 });
+
+test("names a quota that refuses its pod, and continues once the pod runs", async () => {
+  install(api);
+  const event = { metadata: { name: "quota", namespace: "shop" }, reason: "FailedCreate", message: "exceeded quota" };
+  api.objects["events"] = [event as never];
+  const result = await list(() => finishListing(api, [inventoryItem("archive", 2, "a")]), "--from=volume");
+  expect(result).toMatchObject({ code: 0, printed: naming("archive-2"), errors: naming("exceeded quota") });
+});

@@ -137,6 +137,18 @@ describe("the uncertainties of a forecast", () => {
     expect(forecastEdit({}).notKnown).toEqual([]);
   });
 
+  test("include whether a missing member, for which an update waits, comes back", () => {
+    const whole = observe({
+      size: 3,
+      ledger: formedLedger(3),
+      metadata: { finalizers: [finalizer] },
+      specHash: "other",
+    });
+    const missing = naming("missing now");
+    expect(forecast({ ...whole, members: whole.members.slice(0, 2) }).notKnown).toContainEqual(missing);
+    expect(forecast(whole).notKnown).not.toContainEqual(missing);
+  });
+
   test("include the jobs that do not fit into the status", () => {
     const statusJobs = Array.from({ length: 100 }, (_, id) => ({ id: `${id}`, status: "RUNNING" }));
     const { notKnown } = forecastEdit({ size: 5, spec: { replicas: 3 }, status: { jobs: statusJobs } });
