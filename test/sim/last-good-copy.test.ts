@@ -1,12 +1,16 @@
 /** A save with a deadline goes ahead after a loss. These workloads check that the copy from before the loss outlives it. */
 
 import { expect, test } from "vitest";
+import { withNextEpoch } from "../../src/jetcluster/core/ledger/transition-helpers.ts";
+import { clusterContext } from "../../src/jetcluster/core/model/cluster-context.ts";
+import { planEffect } from "../../src/jetcluster/core/plan/step/build-effect-step.ts";
 import { archiveMutants } from "./archive-mutants.ts";
 import { backupMutants } from "./backup-mutants.ts";
 import { Counters } from "./counters.ts";
 import { historyLane } from "./histories.ts";
 import { crashLane, faultFreeLane, mutationOptions } from "./lanes.ts";
 import { lossWorkloads } from "./loss-workloads.ts";
+import type { Planner } from "./operator.ts";
 import { expectLaneToPass } from "./report.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 
@@ -36,4 +40,24 @@ test.each([
   const { failures } = await historyLane(1, 60, mutationOptions(mutant));
   expect(failures.map(({ world }) => world.violation?.invariant)).toEqual([mutant.caughtBy]);
   expect((await historyLane(failures[0]!.seed, 1)).failures).toHaveLength(0);
+});
+
+test("a start that keeps writing the ledger while its archive is lost is detected", {
+  timeout: testTimeoutMillis,
+}, async () => {
+  const seedWithLostArchive = 298;
+  let writtenAt = 0;
+  const plan =
+    (real: Planner): Planner =>
+    (observation) => {
+      const step = real(observation);
+      const context = clusterContext(observation);
+      const hasFailed = step.kind === "blocked" && step.by.some(({ check }) => check === "RestoreFailed");
+      if (!context.ledger || !hasFailed || context.now < writtenAt + 20_000) return step;
+      writtenAt = context.now;
+      return planEffect(context, { kind: "WriteLedger", ledger: withNextEpoch(context.ledger) }, "written again");
+    };
+  const { failures } = await historyLane(seedWithLostArchive, 1, { plan });
+  expect(failures.map(({ world }) => world.violation?.invariant)).toEqual(["noWritesWhenIdle"]);
+  expect((await historyLane(seedWithLostArchive, 1)).failures).toHaveLength(0);
 });

@@ -43,7 +43,7 @@ export async function checkLiveness(world: World): Promise<void> {
   world.api.listen((commit) => {
     const backedUp = findCondition(commit.object as unknown as JetCluster, "BackedUp");
     if (backedUp?.reason === "BackupOverdue" && overdueReports.delete(backedUp.status)) return;
-    if (byOperator(commit))
+    if (byOperator(commit) && !(retriesLostArchive(world) && commit.resource !== resources.statefulSets))
       writes.push(`${commit.resource.plural} ${JSON.stringify(commit.object.status ?? commit.object.metadata)}`);
   });
   await world.timeline.advance(restMillis);
@@ -99,6 +99,12 @@ function isBlockedMidOperation(world: World): boolean {
  */
 function waitsForLostVolume({ truth, ledger }: World): boolean {
   return truth.claimGoneAt !== undefined && ledger?.operation?.kind === "Start";
+}
+
+/** A start from an archive that has gone with its volume is retried until the user chooses another copy. */
+function retriesLostArchive(world: World): boolean {
+  const { archive } = world.ledger ?? {};
+  return waitsForLostVolume(world) && archive !== undefined && !world.archiveTruth.generationOf(archive);
 }
 
 /**

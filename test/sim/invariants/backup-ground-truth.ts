@@ -40,6 +40,7 @@ export class BackupTruth {
    * had suspended.
    */
   #operatedAt = 0;
+  #vanishedJobs = 0;
   /** Jobs that the operator knew to be suspended without a request from the user. */
   readonly waited = new Set<string>();
   /** The backups that only the user may choose: those that a restore has discarded, and those of a second writer. */
@@ -68,6 +69,10 @@ export class BackupTruth {
     // that backup.
     const last = this.#reported.at(-1);
     if (last && last.since <= this.#operatedAt && truth.recently(last.reportedAt)) this.#overlapping.add(last.nonce);
+    // So does a vanished job, however long the operator takes to record that loss.
+    const vanishedJobs = engine.largest?.jobs.vanished.size ?? 0;
+    if (last && vanishedJobs > this.#vanishedJobs && truth.recently(last.reportedAt)) this.#overlapping.add(last.nonce);
+    this.#vanishedJobs = vanishedJobs;
     if (ledger?.archive) this.#recorded.add(ledger.archive.nonce);
     const isFirst = this.#reported.length === 0 && !ledger?.stateLost && ledger?.formedSize !== undefined;
     if (isFirst && engine.subclusters.length === 1) this.keeps();

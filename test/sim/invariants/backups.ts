@@ -28,18 +28,20 @@ const newestBackupIsRetained: Invariant = {
     // An interrupted download has the nonce of the backup in the bucket.
     if (!verified) return undefined;
     const { newest } = world.backupTruth;
-    return newest?.nonce === nonce && !isSupersededByStop(world, newest.savedAt)
-      ? `generation ${number} was the newest good backup`
-      : undefined;
+    if (newest?.nonce !== nonce) return undefined;
+    // A restore of this backup has undone the losses before it.
+    const { restored } = world.ledger ?? {};
+    const intactAt = restored?.nonce === nonce ? Date.parse(restored.at) : newest.savedAt;
+    return isSupersededByStop(world, intactAt) ? undefined : `generation ${number} was the newest good backup`;
   },
 };
 
 /** True if a later stop has saved the cluster before it lost anything. The members' own end does not count as a loss. */
-function isSupersededByStop({ ledger, archiveTruth, engine }: World, savedAt: number): boolean {
+function isSupersededByStop({ ledger, archiveTruth, engine }: World, intactAt: number): boolean {
   const generation = archiveTruth.generationOf(ledger?.archive);
   const stoppedAt = Date.parse(ledger?.archive?.at ?? "");
-  if (!generation || generation.manifest?.live || ledger?.archive?.doubtful || stoppedAt < savedAt) return false;
-  return !engine.losses.some(({ at, smallerSide }) => !smallerSide && at >= savedAt && at < stoppedAt);
+  if (!generation || generation.manifest?.live || ledger?.archive?.doubtful || stoppedAt < intactAt) return false;
+  return !engine.losses.some(({ at, smallerSide }) => !smallerSide && at >= intactAt && at < stoppedAt);
 }
 
 type RecordedArchive = { readonly nonce: string; readonly generation: number; readonly at: string } | undefined;

@@ -202,10 +202,19 @@ const lossWithDamagedBackup: Goal = {
   },
 };
 
+/** Kubernetes keeps a deleted PVC while a pod uses it. */
+function removeClaimWhenUnused(base: World): void {
+  const isInUse = base.api
+    .list(resources.pods)
+    .some(({ metadata, status }) => metadata.name.includes("-backup-") && status?.phase === "Running");
+  if (isInUse) base.timeline.after(50, () => removeClaimWhenUnused(base));
+  else base.api.remove("person", resources.persistentVolumeClaims, `${clusterName}-archive`);
+}
+
 const lostVolumeReported: Goal = {
   name: "a deleted volume is reported",
   begin({ base }) {
-    base.api.remove("person", resources.persistentVolumeClaims, `${clusterName}-archive`);
+    removeClaimWhenUnused(base);
     return () => statusNames(base, /no readable copy/);
   },
 };
