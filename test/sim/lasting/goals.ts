@@ -202,19 +202,20 @@ const lossWithDamagedBackup: Goal = {
   },
 };
 
-/** Kubernetes keeps a deleted PVC while a pod uses it. */
-function removeClaimWhenUnused(base: World): void {
-  const isInUse = base.api
+/** Kubernetes keeps a deleted PVC while a pod uses it, so no backup can begin on the old volume after a new PVC exists. */
+function removeClaim(base: World): void {
+  const isBackupAboutToBegin = base.api
     .list(resources.pods)
-    .some(({ metadata, status }) => metadata.name.includes("-backup-") && status?.phase === "Running");
-  if (isInUse) base.timeline.after(50, () => removeClaimWhenUnused(base));
+    .filter(({ metadata, status }) => metadata.name.includes("-backup-") && status?.phase === "Running")
+    .some(({ status }) => status?.conditions?.some((each) => each.type === "Ready" && each.status === "False"));
+  if (isBackupAboutToBegin) base.timeline.after(50, () => removeClaim(base));
   else base.api.remove("person", resources.persistentVolumeClaims, `${clusterName}-archive`);
 }
 
 const lostVolumeReported: Goal = {
   name: "a deleted volume is reported",
   begin({ base }) {
-    removeClaimWhenUnused(base);
+    removeClaim(base);
     return () => statusNames(base, /no readable copy/);
   },
 };
