@@ -46,7 +46,6 @@ spec:
             labelSelector:
               matchLabels: {jet-operator.io/cluster: payments}
   network:
-    failureDetection: Ping # Notices a dead node after 15 seconds instead of 60. See docs/guide/failures.md for the price.
     clients:
       - namespaceSelector:
           matchLabels: {kubernetes.io/metadata.name: checkout}

@@ -1455,7 +1455,7 @@ spec:
                                       messageExpression: "'must be a range of IPv4 addresses, such as 10.20.0.0/16 or 10.20.0.7/32 for one address, or of IPv6 addresses, such as 2001:db8::/32; it is ' + self"
                     failureDetection:
                       type: string
-                      description: Heartbeat, the default, removes a silent member after 60 seconds. Ping removes it after about 15 unless its node answers on TCP port 7, so a network outage of that length splits the cluster. Changing it triggers a rolling update.
+                      description: Heartbeat, the default, removes a silent member after 60 seconds. Ping removes it after 10 to 15 unless its node answers on TCP port 7. A network outage of that length then splits the cluster, which can destroy jobs, undo acknowledged writes and bring deleted entries back. Use Ping only for data that can be rebuilt. Changing it triggers a rolling update.
                       enum:
                         - Heartbeat
                         - Ping

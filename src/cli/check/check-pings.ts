@@ -27,15 +27,18 @@ case "$output" in
   *) echo blocked ;;
 esac`;
 
+const price =
+  "With Ping, a network outage of 10 s can destroy jobs, undo acknowledged writes and bring deleted entries back. " +
+  "Remove spec.network.failureDetection unless all data can be rebuilt.";
+
 interface Ping {
   readonly route: string;
   readonly outcome: string;
 }
 
 /**
- * The pings begin in the members' own containers, because an egress policy or a mesh would treat any other pod differently.
- * A cluster without the detector does not fail, because the detector has a price.
- * @throws Refused or an error of the API server if there is no certain answer
+ * Working pings pass, because they suit data that can be rebuilt. Every result states their price.
+ * @throws an error of the API server if there is no certain answer
  */
 export async function checkPings(session: Session, cluster: JetCluster): Promise<Finding> {
   const { spec } = cluster;
@@ -44,11 +47,18 @@ export async function checkPings(session: Session, cluster: JetCluster): Promise
       result: "Skipped",
       message: "spec.config.hazelcast.network.failure-detector configures your own detector.",
     };
-  if (!usesPings(spec)) {
-    const message =
-      "By default, a dead node stops clients and jobs for 60 s. Set spec.network.failureDetection to Ping for about 15 s.";
-    return { result: "Skipped", message };
-  }
+  if (!usesPings(spec))
+    return { result: "Skipped", message: "The cluster uses the default failure detector, which sends no pings." };
+  const { result, message } = await pingFromEachMember(session, cluster).catch((error: unknown): Finding => {
+    if (error instanceof Refused) return { result: "Unknown", message: error.message };
+    throw error;
+  });
+  return { result, message: `${message} ${price}` };
+}
+
+/** The pings begin in the members' own containers, because an egress policy or a mesh would treat any other pod differently. */
+async function pingFromEachMember(session: Session, cluster: JetCluster): Promise<Finding> {
+  const { spec } = cluster;
   const members = await listReadyMembers(session, cluster);
   if (members.length < 2) return { result: "Skipped", message: "A ping needs two ready members." };
   const outdated = members.find(
@@ -85,15 +95,15 @@ async function ping({ config, namespace }: Session, { spec }: JetCluster, from: 
 export function assessPings(pings: readonly Ping[]): Finding {
   const blocked = pings.find(({ outcome }) => outcome === "blocked");
   if (blocked) {
-    const remedy = `Allow TCP port ${port.ping} between the members in your NetworkPolicies and firewalls.`;
+    const remedy = `Pings need TCP port ${port.ping} between the members, in NetworkPolicies and in the nodes' firewalls or security groups.`;
     return {
       result: "Failed",
-      message: `A ping ${blocked.route} got no answer, so a member that pauses for 15 s is removed. ${remedy}`,
+      message: `A ping ${blocked.route} got no answer, so a member that pauses for 10 s splits the cluster. ${remedy}`,
     };
   }
   const proxied = pings.find(({ outcome }) => outcome === "connected");
   if (proxied) {
-    const remedy = `Exclude outbound port ${port.ping} from your service mesh.`;
+    const remedy = `Pings need outbound port ${port.ping} excluded from the service mesh, which Istio's ambient mode cannot do.`;
     return {
       result: "Failed",
       message: `A proxy accepted the ping ${proxied.route}, and may also answer for a dead node. ${remedy}`,

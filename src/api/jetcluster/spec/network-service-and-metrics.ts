@@ -63,8 +63,9 @@ export const network = z
     failureDetection: z
       .enum(["Heartbeat", "Ping"])
       .describe(
-        "Heartbeat, the default, removes a silent member after 60 seconds. Ping removes it after about 15 unless its node " +
-          "answers on TCP port 7, so a network outage of that length splits the cluster. Changing it triggers a rolling update.",
+        "Heartbeat, the default, removes a silent member after 60 seconds. Ping removes it after 10 to 15 unless its node " +
+          "answers on TCP port 7. A network outage of that length then splits the cluster, which can destroy jobs, undo " +
+          "acknowledged writes and bring deleted entries back. Use Ping only for data that can be rebuilt. Changing it triggers a rolling update.",
       )
       .exactOptional(),
     ipFamily: ipFamily

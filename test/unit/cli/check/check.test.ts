@@ -135,13 +135,16 @@ test("the pod never has the identity of a client or a member", async () => {
   expect(probe?.metadata?.namespace).toBe("other");
 });
 
-test("recommends pings without failing, and does not pass members that lack the detector", async () => {
+test("does not recommend pings", async () => {
+  expect(await check({}, "--skip=network")).toEqual([]);
+  expect((await api.plugin("check", "payments", "--skip=network")).printed).not.toContain("Ping");
+});
+
+test("states the price of pings, and does not pass members that lack the detector", async () => {
   api.objects["pods"] = [member(), member()];
-  expect(await check({}, "--skip=network")).toEqual([
-    expect.stringMatching(/^pings Unknown.*payments-0 has not been replaced/),
+  expect(await check({ spec: { network: { failureDetection: "Ping" } } }, "--skip=network")).toEqual([
+    expect.stringMatching(/^pings Unknown.*payments-0 has not been replaced.*undo acknowledged writes.*can be rebuilt/),
   ]);
-  expect(await check({ spec: { network: {} } }, "--skip=network")).toEqual([]);
-  expect((await api.plugin("check", "payments", "--skip=network")).printed).toContain("failureDetection to Ping");
 });
 
 test("a ping must be refused, because only a proxy accepts it", async () => {
@@ -150,7 +153,8 @@ test("a ping must be refused, because only a proxy accepts it", async () => {
   const command = ["bash", "-c", pingScript, String((server.address() as AddressInfo).port), "127.0.0.1"];
   const assess = (output: string) => assessPings([{ route: "from a to b", outcome: output.trim() }]);
   const accepted = await run(command).finally(() => server.close());
-  expect(assess(accepted)).toEqual({ result: "Failed", message: expect.stringContaining("mesh") });
+  expect(assess(accepted)).toEqual({ result: "Failed", message: expect.stringMatching(/mesh.*ambient/) });
+  expect(assess("blocked").message).toMatch(/pauses for 10 s.*security groups/);
   expect([await run(command), "blocked", ""].map((output) => assess(output).result)).toEqual([
     "Passed",
     "Failed",
