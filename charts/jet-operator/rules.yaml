@@ -96,7 +96,7 @@ groups:
         annotations:
           summary: JetCluster {{ $labels.namespace }}/{{ $labels.name }} has a {{ $labels.certainty }} loss of state.
           description: >-
-            Jobs or data were lost, or more members failed at once than there are partition backups. Run
+            Jobs or data were lost, the cluster was split, or more members failed at once than there are partition backups. Run
             `kubectl jet why` to see what happened. The alert fires until you restore a backup or acknowledge the loss.
       - alert: JetClusterSnapshotsIncomplete
         expr: jetcluster_job_snapshots{state="Incomplete"} > 0

@@ -5,8 +5,7 @@ import { podAddressPolicy } from "./allowed-address-policy.ts";
 import type { MemberTarget } from "./jobs/client.ts";
 import { requester } from "./jobs/client.ts";
 import type { Answer } from "./known-or-unknown.ts";
-import type { Message } from "./protocol/message.ts";
-import { textAt } from "./protocol/message-field-codec.ts";
+import { systemProperty } from "./protocol/messages/system-property.ts";
 
 interface TerminatingMember extends MemberTarget {
   /** When a held member hands its data to those that stay, even if it has not been released. Older agents ignore it. */
@@ -30,19 +29,8 @@ export function createTerminationClient(addresses: AddressPolicy = podAddressPol
     const deadline = handoverInMillis === undefined ? [] : [`handover-in-millis=${Math.round(handoverInMillis)}`];
     const labels = [instruction, ...deadline].map((label) => `jet-operator.io/${label}`);
     const labeled = { ...target, labels, sharesConnections: false };
-    return ask(labeled, signal, (session) => session.request(isStaying));
+    const state = systemProperty("jetoperator.termination");
+    return ask(labeled, signal, async (session) => (await session.request(state)) === "staying");
   };
   return { instruct, postponeRescale: (target, signal) => instruct(target, "postpone-rescale", signal) };
 }
-
-/** Requests the system properties, which arrive as alternating names and values. */
-const isStaying: Message<boolean> = {
-  type: 0x200a00,
-  read(_, [properties]) {
-    if (!Array.isArray(properties)) return false;
-    const index = properties.findIndex(
-      (_name, at) => at % 2 === 0 && textAt(properties, at) === "jetoperator.termination",
-    );
-    return index >= 0 && textAt(properties, index + 1) === "staying";
-  },
-};

@@ -5,7 +5,11 @@ import type { Condition, JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../api/jetjob/jet-job.ts";
 import { type BlockReason, blockReasons } from "../api/reasons/cluster-block-reasons.ts";
-import { automaticRestorePhrase, heldPodsWarning } from "../jetcluster/core/messages/recognized-phrases.ts";
+import {
+  automaticRestorePhrase,
+  heldPodsWarning,
+  isSplitNotice,
+} from "../jetcluster/core/messages/recognized-phrases.ts";
 import { findIncompleteMap, findObstacles, findRisks, type Obstacle } from "./blockers-and-risks.ts";
 import { currentJobError, findJetJobObstacles } from "./jet-job-summaries.ts";
 import { isOutdatedStatus } from "./outdated-status.ts";
@@ -95,9 +99,10 @@ const isReplacement = ({ check }: Obstacle) => check === "MembersReplaced";
 const isBlocker = ({ status }: JetCluster, { check }: Obstacle) =>
   status?.blockedBy?.some((each) => each.check === check) === true;
 
+/** The notice of a split causes nothing else, so it must not hide a current problem. */
 function reportsLoss(cluster: JetCluster): boolean {
-  const { status, reason } = findCondition(cluster, "StateLost") ?? {};
-  return status === "True" || reason === "StatePartlyLost";
+  const { status, reason, message } = findCondition(cluster, "StateLost") ?? {};
+  return status === "True" || (reason === "StatePartlyLost" && !isSplitNotice(message));
 }
 
 function isRestoreComing(cluster: JetCluster): boolean {
@@ -205,6 +210,7 @@ function describeLiveState(cluster: JetCluster): string {
   const { operation, replicas } = cluster.status ?? {};
   if (lost?.status === "True")
     return lost.reason === "StatePartlyLost" ? "partly lost" : "lost from the members' memory";
+  if (isSplitNotice(lost?.message)) return "writes and deletes from the time of the split may be undone";
   if (lost?.reason === "StatePartlyLost") return "a part may be lost";
   if (lost?.status !== "False") return "unknown until the operator has checked the members";
   if (replicas === 0 || operation?.kind === "Start") return "only what was saved comes back with the start";

@@ -6,6 +6,7 @@ import { jobLabel } from "../../src/api/jetjob/labels-annotations-and-names.ts";
 import type { TerminationClient } from "../../src/engine/instruct-terminating-member.ts";
 import type { EngineJobs, PooledJobsClient } from "../../src/engine/jobs/client.ts";
 import type { MarkerClient } from "../../src/engine/maps/partition-markers.ts";
+import type { SplitReportReader } from "../../src/engine/read-split-report.ts";
 import type { EngineRest } from "../../src/engine/rest/client.ts";
 import { type Children, withResumePrecondition } from "../../src/jetcluster/controller/apply/apply-child-objects.ts";
 import { ensurePvcs } from "../../src/jetcluster/controller/apply/reconcile-pvcs.ts";
@@ -56,6 +57,7 @@ export interface OperatorParts {
   readonly jobs: EngineJobs;
   readonly markers: MarkerClient;
   readonly termination: TerminationClient;
+  readonly readSplitReport: SplitReportReader;
   readonly postToArchivePod: (path: string) => boolean;
   readonly lag: Lag;
   readonly usage?: Usage | undefined;
@@ -170,6 +172,7 @@ export class OperatorProcess {
         pooledJobs: createIdleJobPoller(jobs, rest),
         markers,
         termination,
+        readSplitReport: this.#parts.readSplitReport,
         mapStats,
         heaps,
         jobLoad,

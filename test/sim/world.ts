@@ -35,6 +35,7 @@ import { Kubelet } from "./model/kubelet.ts";
 import { Network } from "./model/network.ts";
 import type { ProgramMutation } from "./model/program-mutation.ts";
 import { createRandom, type Random } from "./model/random.ts";
+import { createSimSplitReports } from "./model/split-reports.ts";
 import { StatefulSetController } from "./model/stateful-set-controller.ts";
 import type { Subcluster } from "./model/subcluster.ts";
 import { type AgentMutation, createSimTermination } from "./model/termination.ts";
@@ -304,6 +305,7 @@ export class World {
         (job, subcluster) => this.#resumed(job, subcluster),
       ),
       markers: createSimMarkers(this.engine, this.engineFaults),
+      readSplitReport: createSimSplitReports(this.engine),
       termination: createSimTermination(this.engine, this.engineFaults),
       lag,
       usage: this.options.usage,

@@ -67,6 +67,7 @@ public final class Agent {
             Termination.register(member);
             Node node = ((HazelcastInstanceProxy) member).getOriginal().node;
             AgentMetrics.register(node);
+            SplitWatcher.register(node.nodeEngine);
             JournalOverflows.register(node.nodeEngine);
             RescaleDelay.register(node.nodeEngine);
             PromptRestart.register(node.nodeEngine, instrumentation);

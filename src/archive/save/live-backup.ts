@@ -4,6 +4,7 @@ import { formatJobId, type JobId } from "../../engine/jobs/job-id.ts";
 import type { ClusterMaps, ClusterView } from "../../engine/maps/client.ts";
 import { NoAnswerError } from "../../engine/protocol/errors.ts";
 import { readLong } from "../../engine/protocol/hazelcast-serialization.ts";
+import { createSplitReportReader } from "../../engine/read-split-report.ts";
 import { withWatchdog } from "../async/run-with-periodic-check.ts";
 import { liveJobs, type OpenCluster, openCluster } from "../cluster/connection.ts";
 import { addedIndexes, saveRunTimeConfig } from "../cluster/copy-runtime-config.ts";
@@ -68,6 +69,7 @@ export async function copyRunningFrom(
   const { maps } = cluster;
   const before = await requireActive(maps);
   requireExpectedCluster(before, request);
+  await requireNoMerge(cluster);
   // Abort if a stop has begun or members have left. The copy is then useless, and a stop needs the disk space.
   const checkCluster = async () => checkNoMigration(before, await requireActive(maps));
   const copy = async (signal: AbortSignal) => {
@@ -160,6 +162,20 @@ function checkNoMigration(before: ClusterView, now: ClusterView): void {
     observed,
     "the next backup runs when partition migration has finished",
   );
+}
+
+/**
+ * A merge that begins later changes the members, which the other checks notice.
+ * @throws ArchiveRefusedError if a member has joined after a split, but has not yet copied the entries of its side
+ */
+async function requireNoMerge({ access, signal }: OpenCluster): Promise<void> {
+  if (access.isUnmanaged) return;
+  const read = createSplitReportReader(access.addresses);
+  const { members, clusterName } = access;
+  const reports = await Promise.all(members.map((address) => read({ address, clusterName }, signal)));
+  if (!reports.some((report) => report.known && report.value?.isMerging)) return;
+  const observed = "the sides of a split are still merging, so entries may be missing";
+  throw new ArchiveRefusedError("ClusterChanged", observed, "the next backup runs when the merge has ended");
 }
 
 async function listSnapshotCopies(maps: ClusterMaps): Promise<string[]> {

@@ -7,6 +7,7 @@ import type { HeapClient } from "../../engine/metrics/heap-client.ts";
 import type { JobLoadClient } from "../../engine/metrics/job-load-client.ts";
 import type { MapStatsSource } from "../../engine/metrics/read-map-and-object-stats.ts";
 import type { SessionPool } from "../../engine/protocol/session-pool.ts";
+import type { SplitReportReader } from "../../engine/read-split-report.ts";
 import type { EngineRest, PooledRestClient } from "../../engine/rest/client.ts";
 import type { StoreChange } from "../../kube/cache/store.ts";
 import type { KubeClient } from "../../kube/client/client.ts";
@@ -25,6 +26,7 @@ import { createLoadSource } from "./load/sample-job-load.ts";
 import { createMarkerSource } from "./loss/check-partition-markers.ts";
 import { createTerminationSource } from "./loss/instruct-deleted-members.ts";
 import { createMemorySource } from "./memory/memory-source.ts";
+import { createSplitReportSource } from "./observe/add-split-reports.ts";
 import { createSnapshotSource } from "./observe/check-snapshot-completeness.ts";
 import { createJobSource } from "./observe/list-and-cache-jet-jobs.ts";
 import { createStateSizeSource } from "./observe/measure-state-size.ts";
@@ -60,6 +62,7 @@ interface EngineClients {
   readonly pooledJobs: PooledJobsClient;
   readonly markers: MarkerClient;
   readonly termination: TerminationClient;
+  readonly readSplitReport: SplitReportReader;
   readonly mapStats: MapStatsSource;
   readonly heaps: HeapClient;
   readonly jobLoad: JobLoadClient;
@@ -132,6 +135,7 @@ function buildObserver(deps: JetClusterControllerDependencies): Observer {
     caches,
     jetJobs: deps.jetJobs,
     members: createMemberSource(engine.rest, elapsed, engine.pooledRest, engine.sessionPool),
+    splitReports: createSplitReportSource(engine.readSplitReport, elapsed),
     jobs: createJobSource(engine.jobs, snapshots, elapsed, engine.pooledJobs, now),
     deletedMembers: { client, rest: engine.rest },
     namespaceTerminating,

@@ -19,6 +19,7 @@ import type { MarkerState } from "./loss/check-partition-markers.ts";
 import type { TerminationState } from "./loss/instruct-deleted-members.ts";
 import type { MemoryRequest } from "./memory/memory-request.ts";
 import type { MemoryState } from "./memory/memory-source.ts";
+import type { SplitReportState } from "./observe/add-split-reports.ts";
 import type { HashState } from "./observe/desired-hashes-cache.ts";
 import type { JobState } from "./observe/list-and-cache-jet-jobs.ts";
 import type { StateSizeRequest, StateSizeState } from "./observe/measure-state-size.ts";
@@ -31,6 +32,7 @@ import type { StandbyRestoreState } from "./restore/begin-standby-restore.ts";
 /** The in-memory state of one cluster. Each interface that it extends is declared by the only module that uses it. */
 export interface PerClusterState
   extends MemberState,
+    SplitReportState,
     JobState,
     StateSizeState,
     MarkerState,

@@ -7,6 +7,7 @@ import { createHeapClient } from "../../engine/metrics/heap-client.ts";
 import { createJobLoadClient } from "../../engine/metrics/job-load-client.ts";
 import { createMapStatsSource } from "../../engine/metrics/read-map-and-object-stats.ts";
 import { sessionPool } from "../../engine/protocol/session-pool.ts";
+import { createSplitReportReader } from "../../engine/read-split-report.ts";
 import { createEngineRest, createPooledRestClient } from "../../engine/rest/client.ts";
 import { systemClock } from "../../kube/clock.ts";
 import type { Controller } from "../../kube/queue/reconcile-workers.ts";
@@ -88,6 +89,7 @@ function engineClients() {
     heaps: createHeapClient(),
     markers: createMarkerClient(),
     termination: createTerminationClient(),
+    readSplitReport: createSplitReportReader(),
     mapStats: createMapStatsSource(),
     jobLoad: createJobLoadClient(),
   };

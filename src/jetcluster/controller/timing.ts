@@ -89,6 +89,14 @@ export const memberTiming = {
   responseTimeoutMillis: 5_000,
 };
 
+/** The cached reports of the agents on splits. */
+export const splitReportTiming = {
+  maxAgeMillis: { Idle: 300_000, Leave: 5_000, Save: Number.POSITIVE_INFINITY },
+  /** The maximum age during a merge or a suspicion, and the delay after a request without an answer. */
+  unsettledMillis: 2_000,
+  attempts: 3,
+};
+
 /** The cached list of the engine's jobs. */
 export const jobListTiming = {
   /**

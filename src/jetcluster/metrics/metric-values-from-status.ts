@@ -1,5 +1,6 @@
 import type { JetCluster, JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
 import type { SourceLag } from "../../hazelcast/kafka-lag.ts";
+import { splitPhrase } from "../core/messages/recognized-phrases.ts";
 
 /** The data from which the metrics of one JetCluster are computed. The controller records it after each reconcile. */
 export interface ClusterFacts {
@@ -131,7 +132,7 @@ function jobLoads({ load, jobs }: JetClusterStatus, measurementsOf: Measurements
 function lossCertainty({ conditions = [] }: JetClusterStatus): Pick<ClusterFacts, "loss"> {
   const lost = conditions.find(({ type }) => type === "StateLost");
   if (lost?.status === "True") return { loss: "certain" };
-  return lost?.reason === "StatePartlyLost" ? { loss: "possible" } : {};
+  return lost?.reason === "StatePartlyLost" || lost?.message.includes(splitPhrase) ? { loss: "possible" } : {};
 }
 
 function latestBackupTimes({ archive, backupInBucket }: JetClusterStatus): ClusterFacts["backups"] {

@@ -102,5 +102,5 @@ test("kubectl jet check finds out whether an egress policy blocks the pings", as
   const policies = `/apis/networking.k8s.io/v1/namespaces/${namespace}/networkpolicies`;
   await cluster.api.request("POST", policies, { metadata: { name: "egress" }, spec });
   onTestFinished(async () => void (await cluster.api.request("DELETE", `${policies}/egress`)));
-  await expect.poll(check, { timeout: 90_000 }).toMatch(/^pings\tFailed\t.*Allow TCP port 7/m);
+  await expect.poll(check, { timeout: 90_000 }).toMatch(/^pings\tFailed\t.*Pings need TCP port 7/m);
 });

@@ -169,6 +169,16 @@ class EngineCompatibilityTest {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource("engines")
+    void theInternalsOfSuspicionsExist(Engine engine) throws Exception {
+        Class<?> membership = engine.load("com.hazelcast.internal.cluster.impl.MembershipManager");
+        Class<?> heartbeats = engine.load("com.hazelcast.internal.cluster.impl.ClusterHeartbeatManager");
+        Class<?> member = engine.load("com.hazelcast.cluster.Member");
+        assertDoesNotThrow(() -> membership.getDeclaredMethod("getSuspectedMembers"));
+        assertDoesNotThrow(() -> heartbeats.getDeclaredMethod("sendHeartbeat", member));
+    }
+
     /** JobTimers recognizes the restart and the scan by these signatures, so no other timer may share them. */
     @ParameterizedTest
     @MethodSource("engines")

@@ -7,6 +7,7 @@ import { finishOnlyWhenComplete } from "./finish-only-when-safe.ts";
 import { inMaintenanceWindow } from "./in-maintenance-window.ts";
 import type { Invariant } from "./invariant.ts";
 import { jobQuorumIsMajority } from "./job-quorum-is-majority.ts";
+import { waitsForMerge } from "./merges.ts";
 import { noLossCausedByOperator } from "./no-loss-by-operator.ts";
 import { oneAtATime } from "./one-at-a-time.ts";
 import { oneMajority } from "./one-majority.ts";
@@ -40,6 +41,7 @@ export const invariants: readonly Invariant[] = [
   writesHavePreconditions,
   epochGrowsByOne,
   readyIsAccurate,
+  waitsForMerge,
   saveFailureIsCurrent,
   oneMajority,
   jobQuorumIsMajority,

@@ -74,6 +74,8 @@ export class Engine {
   startedAnew = false;
   /** The range of the time between two attempts to start jobs. The agent brings some attempts forward. */
   restartMillis: readonly [number, number] = [50, 6_000];
+  /** False for the agents of operator 0.5.0 and earlier. */
+  reportsSplits = true;
   readonly options: EngineOptions;
   readonly timeline: Timeline;
   readonly random: Random;
@@ -185,6 +187,9 @@ export class Engine {
     else this.disks.save(subcluster);
     this.publish(subcluster);
     this.move(subcluster);
+    const suspect = wasMaster && subcluster.state === "ACTIVE" ? subcluster.members[0]?.suspect : undefined;
+    if (suspect && isInCluster(suspect))
+      this.divide(subcluster, [subcluster.members.filter((m) => m !== suspect), [suspect]]);
   }
 
   /** The new master takes a while to process the jobs (about 6 s was observed on real engines). */
@@ -319,12 +324,17 @@ export class Engine {
       const leaving = member.hasSigterm;
       member.phase = "gone";
       if (leaving) member.onExit("graceful");
-      else this.#rejoin(member);
+      else this.#rejoin(member, small.since);
     }
   }
 
-  #rejoin(member: Member): void {
-    const next = Object.assign(this.start(member), { startedAt: member.startedAt, isRejoining: true });
+  #rejoin(member: Member, splitSince: number): void {
+    const next = Object.assign(this.start(member), {
+      startedAt: member.startedAt,
+      isRejoining: true,
+      splitSince,
+      suspect: undefined,
+    });
     this.onChange(next);
     if (next.signaledAt !== undefined) awaitRelease(this, next);
   }

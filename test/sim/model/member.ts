@@ -37,6 +37,11 @@ export interface Member {
   killedAt?: number;
   /** Set after a merge, which the process and its agent outlive. */
   isRejoining?: boolean;
+  /** When the side from which this member has merged was split off. */
+  splitSince?: number;
+  isMergeStuck?: boolean;
+  /** A member that this one takes for failed, and would leave out if it became the master. */
+  suspect?: Member | undefined;
   /** True from the beginning of a demotion. */
   givesUpData?: boolean;
   liteSince?: number | undefined;

@@ -5,6 +5,7 @@ import type { Job } from "./jobs.ts";
 import { clientsMap, type Entries, executionRecordsMap, recordsMap, snapshotMapName } from "./maps.ts";
 import { partitionCount } from "./partitions.ts";
 import { ProgramAborted } from "./program-aborted.ts";
+import { isMerging } from "./split-reports.ts";
 import type { Subcluster } from "./subcluster.ts";
 
 /** The interval between two checks that the cluster is unchanged. */
@@ -34,6 +35,8 @@ export async function copyRunning(
   const before = requireActive(currentSubcluster());
   if (clusterId !== undefined && before.clusterId !== clusterId)
     throw new ProgramAborted(`OtherCluster: the cluster is ${before.clusterId}, not ${clusterId}`);
+  if (engine.reportsSplits && before.members.some((member) => isMerging(engine, member)))
+    throw new ProgramAborted("ClusterChanged: the sides of a split are still merging");
   const since = engine.timeline.now;
   const topology = topologyFingerprint(before);
   let checkedAt = since;

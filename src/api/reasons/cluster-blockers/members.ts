@@ -61,7 +61,7 @@ export const memberReasons = {
   PartitionsNotSafe: {
     resolution: "Transient",
     meaning:
-      "Partition backups are being rebuilt, partitions are migrating, or their [markers](failures.md#how-a-loss-is-detected) are being counted.",
+      "Partition backups are being rebuilt, partitions are migrating or being merged after a split, or their [markers](failures.md#how-a-loss-is-detected) are being counted.",
     advice:
       "Read the members' logs. After a member was wrongly suspected of failure, migrations can pause for five " +
       "minutes (`hazelcast.partition.migration.timeout`). " +
@@ -90,7 +90,8 @@ export const memberReasons = {
   },
   ViewsDiffer: {
     resolution: "Transient",
-    meaning: "The members disagree about who is in the cluster.",
+    meaning:
+      "The members disagree about who is in the cluster, or [suspect each other](failures.md#members-that-suspect-each-other).",
     advice:
       "See [Split brain](failures.md#split-brain). If only the pod that your last change replaced is isolated, revert the spec and delete that pod.",
   },

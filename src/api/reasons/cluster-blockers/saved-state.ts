@@ -115,7 +115,8 @@ export const savedStateReasons = {
   },
   StatePartlyLost: {
     resolution: "NeedsUser",
-    meaning: "Some jobs or data are lost, or may be. The cluster keeps running.",
+    meaning:
+      "Some jobs or data are lost, or may be, for example [after a split](failures.md#after-a-split). The cluster keeps running.",
     advice: "Restore a backup or acknowledge the loss. See [StatePartlyLost](#statepartlylost).",
   },
   TooFewForJobs: {

@@ -10,6 +10,7 @@ import { type MarkerClient, type MarkerTarget, markersName } from "../../../engi
 import { areMarkersMissing, type MarkerFacts } from "../../core/model/loss/partition-marker-facts.ts";
 import { memberIp, membershipViews, undividedView } from "../../core/model/membership/group-members-by-view.ts";
 import type { KnownMember } from "../../core/model/membership/member-facts.ts";
+import { mergingPods } from "../../core/model/membership/splits-and-merges.ts";
 import type { Observation } from "../../core/model/observation.ts";
 import { observedLedger } from "../../core/model/observed-ledger.ts";
 import { runningClusterName } from "../../core/model/spec/stop-or-restart-needed.ts";
@@ -91,8 +92,16 @@ function markerRequest(observation: Observation) {
     key: [clusterId, areWritten, ...members.map(({ uuid }) => uuid).sort()].join(" "),
     target: { ...member, clusterId, withMultiMap },
     areWritten,
-    isSettled: members.every(({ safe, clusterState }) => safe && clusterState === "ACTIVE"),
+    isSettled:
+      members.every(({ safe, clusterState }) => safe && clusterState === "ACTIVE") && !awaitsMerge(observation),
   };
+}
+
+/** A merge brings markers back. A save with a deadline does not wait for that, so what is missing by then counts as lost. */
+function awaitsMerge(observation: Observation): boolean {
+  const { cluster, pods } = observation;
+  const hasDeadline = cluster.metadata.deletionTimestamp !== undefined || pods.some(({ terminating }) => terminating);
+  return !hasDeadline && mergingPods(observation).length > 0;
 }
 
 /** Returns no members if one does not respond, or if a ready pod may be on another side of a split. */

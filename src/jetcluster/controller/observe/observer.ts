@@ -24,6 +24,7 @@ import { memoryRequest } from "../memory/memory-request.ts";
 import type { MemorySource } from "../memory/memory-source.ts";
 import type { PerClusterState } from "../per-cluster-state.ts";
 import { checkDeletedMembers, type DeletedMemberClients } from "../restore/check-deleted-members.ts";
+import type { SplitReportSource } from "./add-split-reports.ts";
 import { isUpToDate, mayResume, observeJobs, observeMinoritySides } from "./decide-when-to-list-jobs.ts";
 import { isAnyPending, pendingObjects } from "./find-pending-pods-and-pvcs.ts";
 import type { JobSource } from "./list-and-cache-jet-jobs.ts";
@@ -56,6 +57,7 @@ export interface Observer {
 
 export interface ObserverDependencies extends CacheReaderDependencies {
   readonly members: MemberSource;
+  readonly splitReports: SplitReportSource;
   readonly jobs: JobSource;
   readonly deletedMembers: DeletedMemberClients;
   /** Returns whether the namespace is being deleted. It is called only while a JetCluster in it is being deleted. */
@@ -187,6 +189,13 @@ async function queryEngine(
     deps.members.invalidate(state);
     members = await deps.members.observe(state, cached.pods, options, signal);
   }
+  const mayLeave = ledger?.changing !== undefined || !isUpToDate(cached.cluster);
+  const occasion = options.closeConnections ? "Save" : mayLeave ? "Leave" : "Idle";
+  members = await deps.splitReports.observe(
+    state,
+    { members, clusterName: runningClusterName(cached), occasion },
+    signal,
+  );
   return { members, jobs, sides: await observeMinoritySides(deps.jobs, state, cached, members, signal) };
 }
 

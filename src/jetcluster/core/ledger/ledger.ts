@@ -11,6 +11,7 @@ import {
   restoredSchema,
   searchSchema,
 } from "./restore-records.ts";
+import { splitRecordSchema } from "./split-record.ts";
 import { type StoredLoss, storedLossSchema } from "./stored-loss.ts";
 
 /**
@@ -169,6 +170,7 @@ export const ledgerSchema = z.object({
   /** Recorded only with `spec.backup.autoRestore`. After a total loss, these are the members of the lost cluster. */
   memberPods: z.array(memberPodSchema).optional(),
   ...storedLossSchema.shape,
+  splits: splitRecordSchema.optional(),
   /**
    * Set if this JetCluster is being deleted, or an earlier one was, without saving its state. It is kept until all
    * members have been seen, because they may be the same members, which still hold that state.

@@ -27,6 +27,7 @@ const claimRecordSchema = z.object({
   /** Set if the JetCluster was deleted without saving its state. */
   unsaved: unsavedSchema.optional(),
   ...storedLossSchema.shape,
+  splits: ledgerSchema.shape.splits,
   jobsOnHold: ledgerSchema.shape.jobsOnHold,
   /** Only later copies in the bucket may replace `archive`. Without it, as in the stamps of 0.4.0, none may. */
   passedOverUntil: z.string().optional(),
@@ -62,6 +63,7 @@ export function toClaimRecord(ledger: Ledger, clusterName: string): ClaimRecord 
     ...(lost && { unsaved: lost, ...(clusterId !== undefined && { clusterId }) }),
     ...(saved && isOnlyInArchive(ledger) && { stopped: true as const }),
     loss,
+    ...(ledger.splits && { splits: ledger.splits }),
     ...(ledger.jobsOnHold && { jobsOnHold: ledger.jobsOnHold }),
     ...(suspended.length > 0 && { suspended: [...suspended] }),
     ...(waiting.length > 0 && { waiting }),

@@ -16,6 +16,7 @@ interface RecoveredFields {
   readonly archive?: Archive | undefined;
   readonly unsaved?: Ledger["unsaved"];
   readonly loss?: Ledger["loss"];
+  readonly splits?: Ledger["splits"];
   readonly jobsOnHold?: Ledger["jobsOnHold"];
   readonly inherited?: Ledger["inherited"];
   readonly suspended?: readonly SuspendedJob[];
@@ -49,6 +50,7 @@ export function reopenLedger(recovered: RecoveredFields, start: ReopenOptions): 
     ...(recovered.clusterId !== undefined && { clusterId: recovered.clusterId }),
     ...(recovered.unsaved && { unsaved: recovered.unsaved }),
     ...(recovered.loss && { loss: recovered.loss }),
+    ...(recovered.splits && { splits: recovered.splits }),
     ...(recovered.jobsOnHold && { jobsOnHold: recovered.jobsOnHold }),
     ...(recovered.inherited && { inherited: recovered.inherited }),
     // If the members turn out to be a new cluster, the user can restore this archive.

@@ -34,6 +34,7 @@ export interface RecoveredState {
   /** What was lost when the earlier JetCluster was deleted. */
   readonly unsaved: ClaimRecord["unsaved"];
   readonly loss?: LossRecord | undefined;
+  readonly splits?: ClaimRecord["splits"];
   readonly jobsOnHold?: ClaimRecord["jobsOnHold"];
   readonly inherited?: Ledger["inherited"];
   /** The newest verified archive. */
@@ -77,6 +78,7 @@ export function recoverState(observation: Observation): RecoveredState | undefin
     clusterId: keepsStateOnMemberVolumes(observation) ? undefined : (status?.clusterId ?? newest?.clusterId),
     unsaved: newest?.unsaved,
     loss: newest?.loss,
+    splits: newest?.splits,
     jobsOnHold: newest?.jobsOnHold,
     inherited: inheritedFrom(newest, observation),
     archive: newest?.archive,

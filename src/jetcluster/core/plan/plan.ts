@@ -14,6 +14,7 @@ import { restoreAfterTotalLoss } from "./archive/restore-after-total-loss.ts";
 import { adoptLedger, forgetSearch, searchForNewerCopy } from "./archive/search-for-newer-copy.ts";
 import { healthy } from "./checks/cluster-health.ts";
 import { lockHolderKnown } from "./checks/jet-jobs-and-lock.ts";
+import { noSuspicion } from "./checks/merges-and-suspicions.ts";
 import { ledgerReadable, namesFree, notPaused, statefulSetNotDeleting } from "./checks/preconditions.ts";
 import { continueOperation } from "./continue-operation.ts";
 import { grantJobLock, releaseJobLock, withJobLockRespected } from "./jobs/grant-and-release-job-lock.ts";
@@ -38,6 +39,7 @@ import { detectLostPartitions } from "./loss/detect-lost-partitions.ts";
 import { detectPartialLoss } from "./loss/detect-partial-loss.ts";
 import { identifyCluster, recordMembers } from "./loss/record-current-members.ts";
 import { blockOnTotalLoss } from "./loss/total-loss.ts";
+import { trackSplits } from "./loss/track-splits.ts";
 import { firstStep, type Rule, requires, unlessDeleting, withRepair } from "./rule-combinators.ts";
 import { deleteSurplusClaim } from "./scaling/delete-surplus-pvcs.ts";
 import { followRecommendation } from "./scaling/follow-recommendation.ts";
@@ -64,6 +66,7 @@ const rules: readonly Rule[] = [
     deleteUnwantedArchiveJob,
     deleteUnwantedImageCheck,
     detectPartialLoss,
+    trackSplits,
     detectLostPartitions,
     releaseJobLock,
     trackJetJobsToResubmit,
@@ -98,6 +101,7 @@ const rules: readonly Rule[] = [
     // The cluster matches the spec. Let a JetJob replace its job, clean up, and report a change that waits for a maintenance window.
     grantJobLock,
     requires(healthy),
+    requires(noSuspicion),
     deleteSurplusClaim,
     requires(lockHolderKnown),
     postponeChange,

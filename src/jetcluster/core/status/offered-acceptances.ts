@@ -8,6 +8,7 @@ import { type AcceptedAction, requiredAcceptValue, usedAcceptances } from "../mo
 import { resumeBlocker, suspendedWaitingJobs } from "../plan/checks/job-may-resume.ts";
 import type { Assessment } from "./condition-inputs.ts";
 import { isRestoreOffered, reportedLoss } from "./conditions/state-lost.ts";
+import { splitNotice } from "./split-notice.ts";
 
 /**
  * Builds `status.acceptances`: the risky actions and losses that the user can accept now by setting the accept
@@ -16,7 +17,7 @@ import { isRestoreOffered, reportedLoss } from "./conditions/state-lost.ts";
 export function acceptancesStatus(assessment: Assessment): Pick<JetClusterStatus, "acceptances" | "usedAcceptances"> {
   const offers = [
     ...assessment.blockers.map(({ check, accepts = [] }) => [check, accepts] as const),
-    ["StateLost", reportedLoss(assessment)?.blocker.accepts ?? []] as const,
+    ["StateLost", (reportedLoss(assessment)?.blocker ?? splitNotice(assessment.context))?.accepts ?? []] as const,
     ["JobsHealthy", acceptancesForJobs(assessment)] as const,
     ["MemorySafe", offersEvictionDespiteMemory(assessment) ? (["lose-data"] as const) : []] as const,
   ];

@@ -11,6 +11,7 @@ import { effectiveBackupCount, formatFewBackups } from "../membership/effective-
 import { memberIp, membersMissingFrom, undividedView } from "../membership/group-members-by-view.ts";
 import { memberOfPod } from "../membership/member-of-pod.ts";
 import { observationTime } from "../observation.ts";
+import { currentSplitRecord } from "./current-split-record.ts";
 
 /**
  * Returns the lowest number of partition backups that protects any data. `backupCount` applies to the state of jobs,
@@ -122,8 +123,11 @@ function replacedAtOnce(context: LedgerContext): string | undefined {
     ...starts.map((from) => starts.filter((at) => at >= from && at - from < simultaneousStartMillis).length),
   );
   if (together <= allowed) return undefined;
+  // A merge gives a member a new UUID without restarting it.
+  const splitAt = Date.parse(currentSplitRecord(context).notice?.since ?? "");
+  const fate = starts.every((at) => at < splitAt) ? "cut off" : "replaced";
   return (
-    `${Math.min(together, gone.length)} of ${members.length} members were replaced ` +
+    `${Math.min(together, gone.length)} of ${members.length} members were ${fate} ` +
     `at once (seen ${observationTime(context)}), ${formatFewBackups(backupCount)}`
   );
 }

@@ -6,6 +6,7 @@ import { areSnapshotsPatched } from "../jobs/snapshot-patch.ts";
 import { afterMemberLoss, fitsInHeap } from "../memory/predict-heap-use.ts";
 import { userAccepted } from "../spec/risk-acceptance-annotation.ts";
 import { evictionMayFailJobs, mayLeaveAsLiteMember } from "./outdated-agent.ts";
+import { findSuspicions } from "./splits-and-merges.ts";
 
 /**
  * Returns how many members may be evicted now. One may be evicted if the cluster is in steady state, a partition backup
@@ -16,6 +17,8 @@ import { evictionMayFailJobs, mayLeaveAsLiteMember } from "./outdated-agent.ts";
 export function allowedDisruptions(context: ClusterContext, quiet: boolean, quorumBase: number | undefined): 0 | 1 {
   const size = context.replicas;
   if (!quiet || quorumBase === undefined || context.cluster.spec.backupCount === 0) return 0;
+  // The budget cannot exempt the master, whose leave would split these members.
+  if (findSuspicions(context).length > 0) return 0;
   return size - 1 >= majorityOf(quorumBase) && jobsKeepTheirState(context) && !isTooFullToEvict(context) ? 1 : 0;
 }
 

@@ -112,7 +112,7 @@ export function minoritySides(views: Views, size: number): View[] {
   return splitSides(views).filter((side) => dataMemberCount(side) * 2 < size);
 }
 
-function shareMember(a: View, b: View): boolean {
+export function shareMember(a: View, b: View): boolean {
   return a.members.some(({ uuid }) => b.members.some((other) => other.uuid === uuid));
 }
 

@@ -1,5 +1,7 @@
 /** What an observation contains about the members, as they report it themselves. */
 
+import type { SplitReport } from "../../../../hazelcast/split-report.ts";
+
 export type ClusterState = "ACTIVE" | "NO_MIGRATION" | "FROZEN" | "PASSIVE" | "IN_TRANSITION";
 
 export interface SeenMember {
@@ -26,6 +28,8 @@ export type MemberFacts = { readonly pod: string; readonly podUid: string } & (
       readonly clusterState: ClusterState;
       readonly safe: boolean;
       readonly migrations: number;
+      /** Absent if the member's agent reports nothing. */
+      readonly splitReport?: SplitReport;
     }
 );
 

@@ -27,6 +27,8 @@ export interface StopPolicy {
   readonly waitsForJobFacts: boolean;
   /** A pod on an unreachable node is waited for, because its member may still hold data. */
   readonly waitsForUnreachableNodes: boolean;
+  /** The merge after a split finishes first. It has no time limit, and any wait could cost a save with a deadline everything. */
+  readonly waitsForMerge: boolean;
   /** A job gets its full timeout to be suspended. The second half of a deletion's timeout is reserved for the copy. */
   readonly waitsFullJobTimeout: boolean;
   /** A rolling update finishes first, although it may never finish if its pod template keeps being rejected. */
@@ -56,6 +58,7 @@ export function stopPolicy(context: ClusterContext): StopPolicy {
     blocksOnLoss: hasNoDeadline && !isCopyChosen(context.cluster),
     waitsForJobFacts: keepsEverything,
     waitsForUnreachableNodes: hasNoDeadline,
+    waitsForMerge: hasNoDeadline,
     waitsFullJobTimeout: !isDeletionTimeoutHalfSpent(context) && !isGraceShort,
     finishesRollingUpdate: hasNoDeadline,
     keepsUsersClusterState: hasNoDeadline,

@@ -17,6 +17,7 @@ import { nonMembers } from "../../model/pods/find-stuck-and-non-member-pods.ts";
 import type { PodFacts } from "../../model/pods/pod-facts.ts";
 import type { Blocker } from "../step/step.ts";
 import { firstBlocker, type Gate, noActionNeeded } from "./gates.ts";
+import { mergeEnded } from "./merges-and-suspicions.ts";
 import { expectedPods } from "./pods-ready-or-terminated.ts";
 import { checkPassiveSide } from "./split-brain-with-passive-side.ts";
 
@@ -161,6 +162,8 @@ const noLiteMember: Gate = ({ members, views, cluster }) => {
  * queried member.
  */
 export const allPartitionsSafe: Gate = (context) => {
+  const merging = mergeEnded(context);
+  if (merging) return merging;
   const unsafe = context.members.filter((m) => m.known && (!m.safe || m.migrations > 0)).map((m) => m.pod);
   if (unsafe.length === 0) return undefined;
   const stuck = explainStuckMigration(context);

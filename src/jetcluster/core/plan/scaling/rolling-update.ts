@@ -23,6 +23,7 @@ import {
 } from "../checks/job-snapshots-complete.ts";
 import { jobsKnown, jobsStarted } from "../checks/job-status-and-quorum.ts";
 import { remainingMembersSafe } from "../checks/members-connected-and-safe.ts";
+import { masterStaysDuringSuspicion } from "../checks/merges-and-suspicions.ts";
 import { allNodesReachable, evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
 import { protectionNotRaisedAbove } from "../checks/split-brain-minimum-size.ts";
 import { noLossDuringChange } from "../checks/unacknowledged-data-loss.ts";
@@ -144,8 +145,11 @@ function isFinishedRepair(context: ClusterContext, { since }: MembershipChange):
 /** Replaces one outdated pod at a time. */
 function replaceNext(context: LedgerContext, outdated: readonly PodFacts[]): Step {
   const size = context.replicas;
+  const next = nextToReplace(context, outdated);
+  if (!next) throw new RangeError("no pod has an outdated template");
   const blocker = firstBlocker(context, [
     healthy,
+    masterStaysDuringSuspicion(next.ordinal),
     noLossDuringChange,
     placementKnown,
     fitsDuringRollingUpdate,
@@ -158,8 +162,6 @@ function replaceNext(context: LedgerContext, outdated: readonly PodFacts[]): Ste
   if (held) return held;
   const starting = firstBlocker(context, [jobsStarted]);
   if (starting) return waitOrBlocked(starting);
-  const next = nextToReplace(context, outdated);
-  if (!next) throw new RangeError("no pod has an outdated template");
   return planEffect(
     context,
     { kind: "DeletePod", name: next.name, uid: next.uid },

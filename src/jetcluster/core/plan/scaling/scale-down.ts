@@ -16,6 +16,7 @@ import {
   snapshotLossAcceptance,
 } from "../checks/job-snapshots-complete.ts";
 import { jobsKnown, jobsStarted, jobsWouldStrand } from "../checks/job-status-and-quorum.ts";
+import { masterStaysDuringSuspicion } from "../checks/merges-and-suspicions.ts";
 import { evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
 import { runningProtectionMet } from "../checks/split-brain-minimum-size.ts";
 import { noLossDuringChange } from "../checks/unacknowledged-data-loss.ts";
@@ -41,6 +42,7 @@ export function scaleDown(context: LedgerContext, desiredSize: number): Step | u
   const staysUsable = [jobsKnown, jobsCanRestart, runningProtectionMet(desiredSize)];
   const gates = [
     ...scaleDownGates(context, desiredSize),
+    masterStaysDuringSuspicion(size - 1),
     noLossDuringChange,
     ...staysUsable,
     noUnacceptedSnapshotLoss(reliance),

@@ -26,7 +26,7 @@ export function describeStorageClassChange(
     context.jobs?.known && ledger?.clusterId !== undefined && context.jobs.clusterId === ledger.clusterId;
   const isIntact = isSameCluster && isHealthy(context) && stateLost?.status === "False";
   if (!isRunning || !isIntact || isLossRecorded(ledger))
-    return `${pending}. Keep it until the cluster is ready, because it may hold the only good copy.`;
+    return `${pending}. Keep it until the cluster is ready and StateLost is False, because it may hold the only good copy.`;
   const backUp = `kubectl jet backup create ${metadata.name} -n ${metadata.namespace}`;
   const steps = [
     storageClassCheckCommand(context.cluster, wanted),

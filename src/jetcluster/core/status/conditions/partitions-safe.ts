@@ -2,6 +2,7 @@ import { hasUnresolvablePartitionGroups } from "../../../../api/jetcluster/engin
 import { formatCount } from "../../../../lib/format-numbers.ts";
 import { currentBackupCount } from "../../model/membership/effective-backup-count.ts";
 import { membersByZone } from "../../model/membership/group-members-by-zone.ts";
+import { mergingPods } from "../../model/membership/splits-and-merges.ts";
 import { currentClusterSize } from "../../model/spec/desired-and-current-replicas.ts";
 import type { Assessment } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
@@ -12,6 +13,11 @@ import type { ConditionResult } from "../condition-result.ts";
 export function partitionsSafe(assessment: Assessment): ConditionResult {
   const type = "PartitionsSafe";
   const { members } = assessment.context;
+  const merging = mergingPods(assessment.context);
+  if (merging.length > 0) {
+    const message = `The data of ${merging.join(", ")} has no backups until it has been merged.`;
+    return { type, status: "False", reason: "BackupsMissing", message };
+  }
   const unsafe = members.filter((m) => m.known && (!m.safe || m.migrations > 0)).map((m) => m.pod);
   if (unsafe.length > 0) {
     return {

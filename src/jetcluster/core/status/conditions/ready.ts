@@ -6,10 +6,12 @@ import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { heldPods } from "../../model/pods/held-pods.ts";
 import { currentClusterSize, targetReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { healthy } from "../../plan/checks/cluster-health.ts";
+import { noSuspicion } from "../../plan/checks/merges-and-suspicions.ts";
 import type { Step } from "../../plan/step/step.ts";
 import { previousCondition } from "../carry-over-previous-status.ts";
 import { type Assessment, capitalizeSentence, explainCheck, explainCheckWithOperation } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
+import { splitNotice } from "../split-notice.ts";
 import { reportedLoss } from "./state-lost.ts";
 
 const type = "Ready";
@@ -27,7 +29,7 @@ export function ready(assessment: Assessment): ConditionResult {
   if (!context.statefulSet && currentClusterSize(context) > 0 && assessment.step.kind === "effect")
     return aboutToAct(assessment.step);
   if (!context.statefulSet || context.statefulSet.replicas === 0) return readyWithoutMembers(assessment);
-  const blockers = healthy(context);
+  const blockers = healthy(context) ?? noSuspicion(context);
   if (blockers) {
     const status = blockers.check === "MembersUnknown" ? "Unknown" : "False";
     if (assessment.currentOperation)
@@ -73,7 +75,7 @@ function readyWhenHealthy(assessment: Assessment, size: number): ConditionResult
     return { type, status: "False", reason: refused.check, message: explainCheckWithOperation(assessment, refused) };
   }
   // The cluster works, so clients and `kubectl wait` can continue. The reason is what `kubectl get` shows as STATUS.
-  const loss = reportedLoss(assessment)?.blocker;
+  const loss = reportedLoss(assessment)?.blocker ?? splitNotice(assessment.context);
   if (loss) {
     const message = `All members are connected, but ${loss.observed}. See the condition StateLost.`;
     return { type, status: "True", reason: loss.check, message };
@@ -103,11 +105,11 @@ function isBookkeepingOnly(assessment: Assessment): boolean {
   // A change of the spec that waited for the lock, or that is refused, is not fulfilled by granting or releasing it.
   const movesLock = ledger.jobLock?.token !== assessment.ledger?.jobLock?.token;
   const wasReady = previousCondition(assessment.cluster, type)?.status !== "False";
-  // Markers are recorded before the spec is compared with the cluster, so that write does not fulfill it either.
+  // Markers and splits are recorded before the spec is compared with the cluster, so that write does not fulfill it either.
   const changesMarkers = ledger.markers?.clusterId !== assessment.ledger?.markers?.clusterId;
   // The same holds for the autoscaled size, which is also written directly after an edit.
   if (ledger.autoscaledReplicas !== assessment.ledger?.autoscaledReplicas) return false;
-  if ((movesLock || changesMarkers) && !wasReady) return false;
+  if ((movesLock || changesMarkers || ledger.splits !== assessment.ledger?.splits) && !wasReady) return false;
   return isLedgerIdle(ledger) && !totalLoss(ledger);
 }
 

@@ -1,12 +1,13 @@
 import { formatCount } from "../../../../lib/format-numbers.ts";
 import { formatViews } from "../../model/membership/group-members-by-view.ts";
 import { currentClusterSize } from "../../model/spec/desired-and-current-replicas.ts";
-import { type Assessment, largestView, unknownIfStopped } from "../condition-inputs.ts";
+import { noSuspicion } from "../../plan/checks/merges-and-suspicions.ts";
+import { type Assessment, explainCheck, largestView, unknownIfStopped } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 
 /**
  * Reports whether all members have the same view (member list). It is False during a split, with the sides in the
- * message, and Unknown while members are joining or do not respond.
+ * message, and while members suspect each other. It is Unknown while members are joining or do not respond.
  */
 export function singleView(assessment: Assessment): ConditionResult {
   const type = "SingleView";
@@ -21,6 +22,8 @@ export function singleView(assessment: Assessment): ConditionResult {
       message: `Members disagree on who is connected: ${formatViews(assessment.views)}.`,
     };
   }
+  const suspicion = noSuspicion(assessment.context);
+  if (suspicion) return { type, status: "False", reason: suspicion.check, message: explainCheck(suspicion) };
   const size = currentClusterSize(assessment.context);
   const seen = largestView(assessment.views)?.members.length ?? 0;
   if (joining.length > 0 || seen !== size) {

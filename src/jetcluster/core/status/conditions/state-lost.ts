@@ -14,17 +14,26 @@ import {
 import type { Blocker } from "../../plan/step/step.ts";
 import { type Assessment, explainCheck, largestView } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
+import { splitNotice } from "../split-notice.ts";
 
 /**
  * Reports a total or partial loss of state. It occurs when all members, or all members that hold a partition,
- * are lost outside a planned stop.
+ * are lost outside a planned stop. A split can also lose single writes.
  */
 export function stateLost(assessment: Assessment): ConditionResult {
   const type = "StateLost";
   const loss = reportedLoss(assessment);
-  if (loss) return { type, status: loss.status, reason: loss.reason, message: explainCheck(loss.blocker) };
+  const split = splitNotice(assessment.context);
+  if (loss) {
+    const observed = split ? `${loss.blocker.observed}; also, ${split.observed}` : loss.blocker.observed;
+    return { type, status: loss.status, reason: loss.reason, message: explainCheck({ ...loss.blocker, observed }) };
+  }
   const unseen = whyLossUnknown(assessment);
-  if (unseen) return { type, status: "Unknown", ...unseen };
+  if (unseen) {
+    const message = split ? `${unseen.message} Also, ${split.observed}.` : unseen.message;
+    return { type, status: "Unknown", reason: unseen.reason, message };
+  }
+  if (split) return { type, status: "Unknown", reason: split.check, message: explainCheck(split) };
   const uncounted = markersCounted(assessment.context);
   if (uncounted) return { type, status: "Unknown", reason: uncounted.check, message: explainCheck(uncounted) };
   const { step } = assessment;

@@ -1,0 +1,76 @@
+/**
+ * Adds the agents' reports on splits to the members' facts. Each request opens a connection that the member logs, so a
+ * report is reused while the member's view and health stay the same. A merge changes the view, and the outage that
+ * causes a suspicion changes the health.
+ */
+
+import type { SplitReportReader } from "../../../engine/read-split-report.ts";
+import type { SplitReport } from "../../../hazelcast/split-report.ts";
+import type { KnownMember, MemberFacts } from "../../core/model/membership/member-facts.ts";
+import { splitReportTiming } from "../timing.ts";
+import { selectMemberTarget } from "./select-member-to-query.ts";
+
+export interface SplitReportSource {
+  observe(state: SplitReportState, request: SplitReportRequest, signal: AbortSignal): Promise<MemberFacts[]>;
+}
+
+export interface SplitReportState {
+  /** By member UUID, which changes with a restart and with a merge. */
+  splitReports?: Map<string, CachedReport>;
+}
+
+interface SplitReportRequest {
+  readonly members: readonly MemberFacts[];
+  readonly clusterName: string;
+  /** A leave needs a recent report. The Job of a save would mistake the connection for a client's. */
+  readonly occasion: keyof typeof splitReportTiming.maxAgeMillis;
+}
+
+interface CachedReport {
+  readonly member: KnownMember;
+  readonly report: SplitReport | undefined;
+  readonly at: number;
+  /** The number of requests in a row that got no answer. */
+  readonly failures: number;
+}
+
+/** @param now returns monotonic time in milliseconds. */
+export function createSplitReportSource(read: SplitReportReader, now: () => number): SplitReportSource {
+  return {
+    async observe(state, { members, clusterName, occasion }, signal) {
+      const refresh = async (member: KnownMember): Promise<CachedReport> => {
+        const last = state.splitReports?.get(member.uuid);
+        if (last && isSame(last.member, member) && now() - last.at < maxAge(last, occasion)) return { ...last, member };
+        const target = isServing(member) ? selectMemberTarget([member], clusterName) : undefined;
+        const answer = target && (await read(target, signal));
+        if (answer?.known) return { member, report: answer.value, at: now(), failures: 0 };
+        // A refusal is final, for example with `trusted-interfaces`, and holds up nothing.
+        const failures = answer?.why === "NoAnswer" ? (last?.failures ?? 0) + 1 : 0;
+        return { member, report: failures > 0 ? last?.report : undefined, at: now(), failures };
+      };
+      const cached = await Promise.all(members.filter((member) => member.known).map(refresh));
+      const byUuid = new Map(cached.map((each) => [each.member.uuid, each]));
+      state.splitReports = byUuid;
+      return members.map((member) => (member.known ? withReport(member, byUuid.get(member.uuid)) : member));
+    },
+  };
+}
+
+/** A merge can keep a member too busy to answer, so it counts as safe only after further attempts. */
+function withReport(member: KnownMember, cached: CachedReport | undefined): KnownMember {
+  if (cached?.report) return { ...member, splitReport: cached.report };
+  return cached && isRetrying(cached) ? { ...member, safe: false } : member;
+}
+
+const isRetrying = ({ failures }: CachedReport) => failures > 0 && failures < splitReportTiming.attempts;
+const isServing = ({ reportsJoined, nodeState }: KnownMember) => reportsJoined !== false && nodeState === "ACTIVE";
+const uuids = ({ view }: KnownMember) => view.map(({ uuid }) => uuid).join();
+
+function isSame(before: KnownMember, now: KnownMember): boolean {
+  return before.safe === now.safe && isServing(before) === isServing(now) && uuids(before) === uuids(now);
+}
+
+function maxAge(cached: CachedReport, occasion: SplitReportRequest["occasion"]): number {
+  const isUnsettled = isRetrying(cached) || cached.report?.isMerging || cached.report?.suspects.length;
+  return isUnsettled ? splitReportTiming.unsettledMillis : splitReportTiming.maxAgeMillis[occasion];
+}

@@ -1,0 +1,35 @@
+import { toApiTimestamp } from "../../../lib/truncate-text-and-format-time.ts";
+import { splitPhrase } from "../messages/recognized-phrases.ts";
+import { type ClusterContext, hasLedger } from "../model/cluster-context.ts";
+import { currentSplitRecord } from "../model/loss/current-split-record.ts";
+import { isSplitNow } from "../model/membership/splits-and-merges.ts";
+import { acceptCommand } from "../model/spec/risk-acceptance-annotation.ts";
+import type { Blocker } from "../plan/step/step.ts";
+
+const format = (time: string) => toApiTimestamp(Date.parse(time) || 0);
+
+/** Describes the splits that the user has not acknowledged. The result has the form of a blocker, but no rule waits for it. */
+export function splitNotice(context: ClusterContext): Blocker | undefined {
+  const notice = hasLedger(context) ? currentSplitRecord(context).notice : undefined;
+  if (!notice) return undefined;
+  // The members of a paused cluster are observed, but nothing is recorded, and the current time would change the status each time.
+  const { since, until } = context.ledger?.splits?.notice ?? {};
+  const period = since && (until ? ` between ${format(since)} and ${format(until)}` : ` at ${format(since)}`);
+  const check = "StatePartlyLost";
+  const observed =
+    `${splitPhrase}${period ?? ""}, so acknowledged writes may be undone, deleted entries and taken queue items may return, ` +
+    "and jobs without split-brain protection may have run twice";
+  if (isSplitNow(context) || !since) {
+    const remedy = "repair the network between the pods if it is still down, delete no pod, and wait for the merge";
+    return { check, observed, needed: "the end of the split", remedy };
+  }
+  return {
+    check,
+    observed,
+    needed: "your check of the data; backups and operations continue meanwhile",
+    remedy:
+      "compare what was written or deleted in that period, and in the minute before, with its source; " +
+      `then, to clear this message (the command deletes nothing): ${acceptCommand(context, "acknowledge-loss")}`,
+    accepts: ["acknowledge-loss"],
+  };
+}
