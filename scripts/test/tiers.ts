@@ -51,9 +51,11 @@ export const fullOnlyFiles = [
     "archive/helper-pods", // desired/helper-pods
     "archive/stop-and-start", // lifecycle/main-story and lifecycle/create-to-delete
     "backup/scheduled-backups", // backup/automatic-restore
-    "chaos/short-run", // failures/split-brain and failures/lost-partitions
+    "chaos/short-run", // failures/outage and failures/lost-partitions
     "failures/deleted-pods", // lifecycle/main-story
     "failures/last-good-copy", // failures/lost-partitions and lifecycle/main-story
+    "failures/split-brain", // failures/outage
+    "install/upgrade-and-remove-pings", // install/upgrade-and-rollback
     "failures/dead-node", // failures/absent-pod
     "hot-restart/volumes", // hot-restart/stop-and-start
     "install/publish-release", // install/dockerfile
@@ -74,6 +76,7 @@ export const fullOnlyFiles = [
     "controller/claim-retention", // desired/claims and lifecycle/create-to-delete
     "controller/operator-lease", // kube/leader-election
     "engine/termination", // lifecycle/main-story
+    "engine/splits", // failures/outage
     "engine/prompt-restart", // engine/agent
     "engine/untested-version", // engine/agent
     "engine/suspension", // lifecycle/create-to-delete

@@ -1,4 +1,4 @@
-import { type SplitReport, splitReportSchema } from "../hazelcast/split-report.ts";
+import { type SplitReport, splitReportSchema } from "../hazelcast/agent/split-report.ts";
 import { type AddressPolicy, podAddressPolicy } from "./allowed-address-policy.ts";
 import { type MemberTarget, requester } from "./jobs/client.ts";
 import type { Answer } from "./known-or-unknown.ts";

@@ -5,11 +5,8 @@ import type { Condition, JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../api/jetjob/jet-job.ts";
 import { type BlockReason, blockReasons } from "../api/reasons/cluster-block-reasons.ts";
-import {
-  automaticRestorePhrase,
-  heldPodsWarning,
-  isSplitNotice,
-} from "../jetcluster/core/messages/recognized-phrases.ts";
+import { isSplitNotice } from "../api/reasons/split-phrase.ts";
+import { automaticRestorePhrase, heldPodsWarning } from "../jetcluster/core/messages/recognized-phrases.ts";
 import { findIncompleteMap, findObstacles, findRisks, type Obstacle } from "./blockers-and-risks.ts";
 import { currentJobError, findJetJobObstacles } from "./jet-job-summaries.ts";
 import { isOutdatedStatus } from "./outdated-status.ts";

@@ -34,7 +34,7 @@ final class SplitHistory<Address> {
         isMerging = false;
     }
 
-    /** Every later operator must be able to read this format (src/hazelcast/split-report.ts). */
+    /** Every later operator must be able to read this format (src/hazelcast/agent/split-report.ts). */
     synchronized String toJson(Collection<UUID> suspects) {
         String quoted = suspects.stream().map(uuid -> "\"" + uuid + "\"").collect(joining(","));
         return "{\"isMerging\":" + isMerging + ",\"suspects\":[" + quoted + "]" + lastSplit + "}";

@@ -15,11 +15,11 @@ import { createRejectedWrites, type RejectedWrite } from "../../runtime/rejected
 import { createStatusCache } from "../../runtime/status-writer.ts";
 import type { EnginePollingState } from "./engine-polling.ts";
 import type { LoadSamplingState } from "./load/sample-job-load.ts";
+import type { SplitReportState } from "./loss/add-split-reports.ts";
 import type { MarkerState } from "./loss/check-partition-markers.ts";
 import type { TerminationState } from "./loss/instruct-deleted-members.ts";
 import type { MemoryRequest } from "./memory/memory-request.ts";
 import type { MemoryState } from "./memory/memory-source.ts";
-import type { SplitReportState } from "./observe/add-split-reports.ts";
 import type { HashState } from "./observe/desired-hashes-cache.ts";
 import type { JobState } from "./observe/list-and-cache-jet-jobs.ts";
 import type { StateSizeRequest, StateSizeState } from "./observe/measure-state-size.ts";

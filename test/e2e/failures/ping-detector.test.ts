@@ -1,7 +1,9 @@
 /** Three members with `failureDetection: Ping` and the engine's own timeouts. Each test depends on the one before. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, onTestFinished, test } from "vitest";
-import { label, port } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { port } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { isSplitNotice } from "../../../src/api/reasons/split-phrase.ts";
 import { clusterHost } from "../../cluster/cluster.ts";
 import { healNetwork, splitNetwork } from "../../cluster/network-split.ts";
 import { userShell } from "../../integration/cli/user-shell.ts";
@@ -17,10 +19,12 @@ import {
   versionedSpec,
 } from "../support/jobs/versioned-job.ts";
 import { newestEngine } from "../support/members/engines.ts";
-import { testedCluster } from "../support/members/jet-clusters.ts";
+import { condition, testedCluster } from "../support/members/jet-clusters.ts";
 import { signalMembers } from "../support/members/member-processes.ts";
+import { cutLinks, masterAndOthers, memberLogs } from "../support/members/outages.ts";
 import { operatorFor, printState } from "../support/operator/operator-for.ts";
 import type { Release } from "../support/operator/operator-release.ts";
+import { runPlugin } from "../support/operator/plugin-from-source.ts";
 
 const namespace = "jet-e2e-pings";
 const cluster = testedCluster(namespace, "pinged");
@@ -48,8 +52,7 @@ afterAll(async () => {
   await operator?.end();
 });
 
-const logs = () =>
-  cluster.kubectl("logs", `--selector=${label.cluster}=${cluster.name}`, "--container=engine", "--tail=-1");
+const logs = () => memberLogs(cluster);
 const countMemberLists = async () => (await logs()).split("Members {size:").length;
 
 async function isolateMaster(seconds: number): Promise<void> {
@@ -83,6 +86,17 @@ test("an outage of 5 s changes nothing", async () => {
   expect(await countMemberLists()).toBe(before);
 });
 
+test("two members that lost their link for 25 s stay together when the master leaves", async () => {
+  const [master, ...others] = await masterAndOthers(cluster);
+  await cutLinks(others, 25);
+  await expect.poll(logs, { timeout: 90_000, interval: 2_000 }).toMatch(/(Removed suspicion[\s\S]*){2}/);
+  await cluster.ready(3);
+  await cluster.kubectl("delete", "pod", master.pod);
+  await cluster.ready(3);
+  await cluster.waitFor("the check for a loss", (now) => condition(now, "StateLost")?.status === "False");
+  expect(await logs()).not.toContain("is MERGING");
+});
+
 test("a member that is silent for 30 s is removed, and a protected job keeps its exact state", async () => {
   await isolateMaster(30);
   expect(await logs()).toMatch(/could not ping[\s\S]*Members \{size:2/);
@@ -101,6 +115,16 @@ test("kubectl jet check finds out whether an egress policy blocks the pings", as
   const spec = { podSelector: {}, policyTypes: ["Egress"], egress: [{ ports: [{ port: port.member }] }] };
   const policies = `/apis/networking.k8s.io/v1/namespaces/${namespace}/networkpolicies`;
   await cluster.api.request("POST", policies, { metadata: { name: "egress" }, spec });
-  onTestFinished(async () => void (await cluster.api.request("DELETE", `${policies}/egress`)));
   await expect.poll(check, { timeout: 90_000 }).toMatch(/^pings\tFailed\t.*Pings need TCP port 7/m);
+});
+
+test("while the pings are blocked, a pause of 13 s splits the cluster, and the status says so", async () => {
+  await runPlugin(namespace, "accept", cluster.name, "acknowledge-loss");
+  await cluster.waitFor("the acknowledgment", (now) => condition(now, "StateLost")?.status === "False");
+  const [, { pod }] = await masterAndOthers(cluster);
+  const frozen = (await cluster.pods()).filter(({ metadata }) => metadata.name === pod);
+  signalMembers(frozen, "SIGSTOP");
+  await sleep(13_000);
+  signalMembers(frozen, "SIGCONT");
+  await cluster.waitFor("the notice", (now) => isSplitNotice(condition(now, "StateLost")?.message));
 });

@@ -2,7 +2,7 @@ import type { V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
 import { findCondition } from "../../../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { archiveContainerName, uploadContainerName } from "../../../api/jetcluster/labels-annotations-and-names.ts";
-import { isSplitNotice } from "../../../jetcluster/core/messages/recognized-phrases.ts";
+import { isSplitNotice } from "../../../api/reasons/split-phrase.ts";
 import type { ArchiveJobFacts } from "../../../jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import type { ArchiveResult } from "../../../jetcluster/core/model/archive/parse-archive-job-result.ts";
 import { backupFacts } from "../../../jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";

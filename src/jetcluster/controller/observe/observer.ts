@@ -18,13 +18,13 @@ import { runningClusterName } from "../../core/model/spec/stop-or-restart-needed
 import { unreadableKinds } from "../informer-caches.ts";
 import type { LoadRequest, LoadSource } from "../load/sample-job-load.ts";
 import { hasConcurrentCollector } from "../load/sample-member-cpu.ts";
+import type { SplitReportSource } from "../loss/add-split-reports.ts";
 import type { MarkerSource } from "../loss/check-partition-markers.ts";
 import type { TerminationSource } from "../loss/instruct-deleted-members.ts";
 import { memoryRequest } from "../memory/memory-request.ts";
 import type { MemorySource } from "../memory/memory-source.ts";
 import type { PerClusterState } from "../per-cluster-state.ts";
 import { checkDeletedMembers, type DeletedMemberClients } from "../restore/check-deleted-members.ts";
-import type { SplitReportSource } from "./add-split-reports.ts";
 import { isUpToDate, mayResume, observeJobs, observeMinoritySides } from "./decide-when-to-list-jobs.ts";
 import { isAnyPending, pendingObjects } from "./find-pending-pods-and-pvcs.ts";
 import type { JobSource } from "./list-and-cache-jet-jobs.ts";

@@ -3,7 +3,3 @@
 export const automaticRestorePhrase = "the automatic restore, which";
 export const heldPodsWarning = "do not delete the pods with --force, which loses what is not saved";
 export const incompleteMapPhrase = "may be incomplete, also in new backups, because its restore failed";
-export const splitPhrase = "the members split into separate clusters";
-
-/** Whether a message of the StateLost condition reports a split and no other loss. */
-export const isSplitNotice = (message = "") => message.toLowerCase().startsWith(splitPhrase);

@@ -1,7 +1,7 @@
 import { findCondition } from "../../../api/common/condition-and-blocker-entries.ts";
 import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { autoscalingAdvice } from "../../../api/reasons/autoscaling-reasons.ts";
-import { isSplitNotice } from "../messages/recognized-phrases.ts";
+import { isSplitNotice } from "../../../api/reasons/split-phrase.ts";
 
 /** A Kubernetes event that reports a change of the status. */
 export interface StatusEvent {

@@ -1,5 +1,5 @@
+import { splitPhrase } from "../../../api/reasons/split-phrase.ts";
 import { toApiTimestamp } from "../../../lib/truncate-text-and-format-time.ts";
-import { splitPhrase } from "../messages/recognized-phrases.ts";
 import { type ClusterContext, hasLedger } from "../model/cluster-context.ts";
 import { currentSplitRecord } from "../model/loss/current-split-record.ts";
 import { isSplitNow } from "../model/membership/splits-and-merges.ts";
@@ -20,7 +20,7 @@ export function splitNotice(context: ClusterContext): Blocker | undefined {
     `${splitPhrase}${period ?? ""}, so acknowledged writes may be undone, deleted entries and taken queue items may return, ` +
     "and jobs without split-brain protection may have run twice";
   if (isSplitNow(context) || !since) {
-    const remedy = "repair the network between the pods if it is still down, delete no pod, and wait for the merge";
+    const remedy = "delete no pod, and wait for the merge; if none begins, look for a network fault or a slow member";
     return { check, observed, needed: "the end of the split", remedy };
   }
   return {

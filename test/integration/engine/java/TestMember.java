@@ -28,7 +28,7 @@ import static com.hazelcast.jet.Util.entry;
  * {@code export map name} (copies a job's snapshot map to an exported snapshot),
  * {@code safe} (whether all partition backups are in place), {@code liveHeapShare} (after a garbage collection),
  * {@code large kind name megabytes}, {@code drain queue items} and {@code churn} (see {@link LargeStructures}),
- * {@code lagBehind replicatedMap} (see {@link OtherStructures}), {@code journal …} (see {@link Journals}),
+ * {@code lagBehind replicatedMap} (see {@link OtherStructures}), {@code journal …} (see {@link Journals}), {@code split …} (see {@link Splits}),
  * {@code timedJob name protected autoScaling} (see {@link TimedJob}), {@code memberCount}, {@code disconnect} (closes all connections),
  * {@code stall millis} (see {@link Stall}), {@code replicatedLookup} (see {@link ReplicatedLookup}), {@code negativeDnsSeconds},
  * {@code leave} (shuts down gracefully), {@code forgetful map}, {@code fill map entries valueBytes}, {@code clear map}, {@code right map valueBytes}, {@code show map},
@@ -110,6 +110,8 @@ public final class TestMember {
                 return TimedJob.submit(jet, command[1], command[2], command[3]);
             case "journal":
                 return Journals.answer(jet, command);
+            case "split":
+                return Splits.answer(jet.getHazelcastInstance(), command);
             case "lagBehind":
                 return OtherStructures.lagBehind(jet.getHazelcastInstance(), command[1]);
             case "negativeDnsSeconds":

@@ -7,15 +7,17 @@ import {
 import { jetClusterKind } from "../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import { type LedgerReading, writeLedger } from "../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
-
 import type { ArchiveFacts } from "../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import type {
   BudgetFacts,
   ClaimFacts,
   StatefulSetFacts,
 } from "../../../../src/jetcluster/core/model/child-object-facts.ts";
+import { clusterContext, hasLedger } from "../../../../src/jetcluster/core/model/cluster-context.ts";
 import type { JobFacts, JobsFacts } from "../../../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
+import { currentSplitRecord } from "../../../../src/jetcluster/core/model/loss/current-split-record.ts";
 import type { KnownMember, MemberFacts } from "../../../../src/jetcluster/core/model/membership/member-facts.ts";
+import { isSplitNow } from "../../../../src/jetcluster/core/model/membership/splits-and-merges.ts";
 import type { Observation } from "../../../../src/jetcluster/core/model/observation.ts";
 import type { PodFacts, PreviousPod } from "../../../../src/jetcluster/core/model/pods/pod-facts.ts";
 import type { SharedSettingChange } from "../../../../src/jetcluster/core/model/spec/config-facts.ts";
@@ -81,7 +83,15 @@ export interface Case {
   readonly jetJobs?: Observation["jetJobs"];
 }
 
+/** The planner records a split before it reacts to it, so the ledger of a split cluster already has that record. */
 export function observe(scenario: Case = {}): Observation {
+  const observation = observeAsGiven(scenario);
+  const context = clusterContext({ ...observation });
+  if (!hasLedger(context) || !isSplitNow(context)) return observation;
+  return observeAsGiven({ ...scenario, ledger: { ...context.ledger, splits: currentSplitRecord(context) } });
+}
+
+function observeAsGiven(scenario: Case): Observation {
   const ordinals = scenario.pods ?? Array.from({ length: scenario.size ?? 0 }, (_, ordinal) => ordinal);
   const pods = ordinals.map((ordinal) => buildPod(ordinal, scenario));
   return {

@@ -1,6 +1,7 @@
 import { Counter, Registry } from "prom-client";
 import { describe, expect, test } from "vitest";
 import type { JetCluster, JetClusterStatus } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { splitPhrase } from "../../../../src/api/reasons/split-phrase.ts";
 import { createClusterMetrics } from "../../../../src/jetcluster/metrics/cluster-metrics.ts";
 import { type ClusterFacts, clusterFacts } from "../../../../src/jetcluster/metrics/metric-values-from-status.ts";
 import { StreamingRegistry } from "../../../../src/observability/high-cardinality-gauge.ts";
@@ -224,4 +225,13 @@ describe("jetcluster metrics", () => {
     metrics.record(facts({ clusterState: "ACTIVE, PASSIVE" }));
     expect(await samples()).toContain('jetcluster_state{namespace="shop",name="orders",state="Other"} 1');
   });
+});
+
+test.each([
+  ["StatePartlyLost", splitPhrase, "possible"],
+  ["MembersUnknown", `No member answers. Also, ${splitPhrase}.`, "possible"],
+  ["MembersUnknown", "No member answers.", undefined],
+])("the loss metric follows the notice of a split: %s, %s", (reason, message, loss) => {
+  const condition = { type: "StateLost", status: "Unknown", reason, message, lastTransitionTime: startedAt } as const;
+  expect(facts({ conditions: [condition] }).loss).toBe(loss);
 });

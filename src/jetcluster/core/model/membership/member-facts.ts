@@ -1,6 +1,6 @@
 /** What an observation contains about the members, as they report it themselves. */
 
-import type { SplitReport } from "../../../../hazelcast/split-report.ts";
+import type { SplitReport } from "../../../../hazelcast/agent/split-report.ts";
 
 export type ClusterState = "ACTIVE" | "NO_MIGRATION" | "FROZEN" | "PASSIVE" | "IN_TRANSITION";
 

@@ -17,9 +17,9 @@ import { nonMembers } from "../../model/pods/find-stuck-and-non-member-pods.ts";
 import type { PodFacts } from "../../model/pods/pod-facts.ts";
 import type { Blocker } from "../step/step.ts";
 import { firstBlocker, type Gate, noActionNeeded } from "./gates.ts";
-import { mergeEnded } from "./merges-and-suspicions.ts";
 import { expectedPods } from "./pods-ready-or-terminated.ts";
-import { checkPassiveSide } from "./split-brain-with-passive-side.ts";
+import { mergeEnded } from "./splits/merges-and-suspicions.ts";
+import { checkPassiveSide } from "./splits/passive-side.ts";
 
 /**
  * Every expected member has responded within the last few seconds. An unresponsive member is not assumed to be down, so

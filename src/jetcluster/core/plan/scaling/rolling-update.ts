@@ -23,9 +23,9 @@ import {
 } from "../checks/job-snapshots-complete.ts";
 import { jobsKnown, jobsStarted } from "../checks/job-status-and-quorum.ts";
 import { remainingMembersSafe } from "../checks/members-connected-and-safe.ts";
-import { masterStaysDuringSuspicion } from "../checks/merges-and-suspicions.ts";
 import { allNodesReachable, evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
 import { protectionNotRaisedAbove } from "../checks/split-brain-minimum-size.ts";
+import { masterStaysDuringSuspicion } from "../checks/splits/merges-and-suspicions.ts";
 import { noLossDuringChange } from "../checks/unacknowledged-data-loss.ts";
 import { placementKnown } from "../checks/zone-and-address-assigned.ts";
 import { holdForSnapshots } from "../jobs/block-or-accept-snapshot-loss.ts";

@@ -6,7 +6,7 @@ import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { heldPods } from "../../model/pods/held-pods.ts";
 import { currentClusterSize, targetReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { healthy } from "../../plan/checks/cluster-health.ts";
-import { noSuspicion } from "../../plan/checks/merges-and-suspicions.ts";
+import { noSuspicion } from "../../plan/checks/splits/merges-and-suspicions.ts";
 import type { Step } from "../../plan/step/step.ts";
 import { previousCondition } from "../carry-over-previous-status.ts";
 import { type Assessment, capitalizeSentence, explainCheck, explainCheckWithOperation } from "../condition-inputs.ts";

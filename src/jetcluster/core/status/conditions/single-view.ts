@@ -1,7 +1,7 @@
 import { formatCount } from "../../../../lib/format-numbers.ts";
 import { formatViews } from "../../model/membership/group-members-by-view.ts";
 import { currentClusterSize } from "../../model/spec/desired-and-current-replicas.ts";
-import { noSuspicion } from "../../plan/checks/merges-and-suspicions.ts";
+import { noSuspicion } from "../../plan/checks/splits/merges-and-suspicions.ts";
 import { type Assessment, explainCheck, largestView, unknownIfStopped } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 

@@ -46,8 +46,11 @@ describe("StateLost is Unknown", () => {
     expect(stateLost(scenario)).toMatchObject({ status: "Unknown", reason });
   });
 
-  test("but not if the partition backups cover the separated members", () => {
-    expect(stateLost({ size: 3, subclusters: [[0, 1], [2]] })).toMatchObject({ status: "False" });
+  test("even if the partition backups cover the separated members, because both sides accept writes", () => {
+    expect(stateLost({ size: 3, subclusters: [[0, 1], [2]] })).toMatchObject({
+      status: "Unknown",
+      reason: "StatePartlyLost",
+    });
   });
 
   test("while an unresponsive member may be separated and there are no partition backups", () => {

@@ -5,10 +5,10 @@
  */
 
 import type { SplitReportReader } from "../../../engine/read-split-report.ts";
-import type { SplitReport } from "../../../hazelcast/split-report.ts";
+import type { SplitReport } from "../../../hazelcast/agent/split-report.ts";
 import type { KnownMember, MemberFacts } from "../../core/model/membership/member-facts.ts";
+import { selectMemberTarget } from "../observe/select-member-to-query.ts";
 import { splitReportTiming } from "../timing.ts";
-import { selectMemberTarget } from "./select-member-to-query.ts";
 
 export interface SplitReportSource {
   observe(state: SplitReportState, request: SplitReportRequest, signal: AbortSignal): Promise<MemberFacts[]>;

@@ -1,8 +1,8 @@
-import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
-import { setActiveCommand, setActiveExecCommand } from "../../messages/change-cluster-state-commands.ts";
-import type { ClusterContext } from "../../model/cluster-context.ts";
-import { dataMemberCount, splitSides, type View } from "../../model/membership/group-members-by-view.ts";
-import type { Blocker } from "../step/step.ts";
+import { majorityOf } from "../../../../../hazelcast/majority-arithmetic.ts";
+import { setActiveCommand, setActiveExecCommand } from "../../../messages/change-cluster-state-commands.ts";
+import type { ClusterContext } from "../../../model/cluster-context.ts";
+import { dataMemberCount, splitSides, type View } from "../../../model/membership/group-members-by-view.ts";
+import type { Blocker } from "../../step/step.ts";
 
 /**
  * Detects a split with a PASSIVE side. If the split happened during a change of the cluster state, one side is ACTIVE

@@ -1,10 +1,10 @@
 /** Gates on what the agents report about splits. They pass for members whose agent reports nothing. */
 
-import { deletePodCommand } from "../../messages/kubectl-commands.ts";
-import { findMasterPod } from "../../model/membership/member-of-pod.ts";
-import { findSuspicions, mergingPods } from "../../model/membership/splits-and-merges.ts";
-import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
-import type { Gate } from "./gates.ts";
+import { deletePodCommand } from "../../../messages/kubectl-commands.ts";
+import { findMasterPod } from "../../../model/membership/member-of-pod.ts";
+import { findSuspicions, mergingPods } from "../../../model/membership/splits-and-merges.ts";
+import { stopPolicy } from "../../../model/spec/deletion-waivers.ts";
+import type { Gate } from "../gates.ts";
 
 /** A merging member joins empty and reports that it is safe. Only then does it copy the data of its side. */
 export const mergeEnded: Gate = (context) => {
