@@ -123,6 +123,7 @@ export const fullOnlyFiles = [
     "chaos/outage-with-pings",
     "chaos/removed-gate",
     "failures/conditions",
+    "failures/job-repair",
     "failures/crash-loop",
     "failures/data-safety",
     "failures/example-claims",

@@ -26,3 +26,8 @@ const damagedSnapshotMessages = [
 export function isDamagedSnapshotMessage(message: string): boolean {
   return damagedSnapshotMessages.some((pattern) => pattern.test(message));
 }
+
+/** Whether a loss of partitions explains a job's failure. A job that has lost its JAR fails before its snapshot is checked. */
+export function showsLostJobData(message: string): boolean {
+  return isDamagedSnapshotMessage(message) || /ClassNotFoundException|NoClassDefFoundError/.test(message);
+}

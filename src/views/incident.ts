@@ -9,6 +9,7 @@ import { isSplitNotice } from "../api/reasons/split-phrase.ts";
 import { automaticRestorePhrase, heldPodsWarning } from "../jetcluster/core/messages/recognized-phrases.ts";
 import { findIncompleteMap, findObstacles, findRisks, type Obstacle } from "./blockers-and-risks.ts";
 import { currentJobError, findJetJobObstacles } from "./jet-job-summaries.ts";
+import { withJobRepair } from "./job-repair.ts";
 import { isOutdatedStatus } from "./outdated-status.ts";
 
 export interface Incident {
@@ -41,7 +42,7 @@ const waitsForCluster = ["ClusterBusy", "ClusterStateLost", "ClusterStopped", "C
 /** @returns undefined if nothing is blocked */
 export function explainCluster(cluster: JetCluster, jobs: readonly JetJob[]): ClusterIncident | undefined {
   const found = findObstacles(cluster);
-  const obstacles = found.map(splitMessage);
+  const obstacles = found.map((each) => withJobRepair(cluster, jobs, splitMessage(each)));
   const loss = reportsLoss(cluster) ? obstacles.find(({ check }) => lossReasons.includes(check)) : undefined;
   const chosen = chooseCause(cluster, obstacles, loss);
   if (!chosen) return undefined;
@@ -102,7 +103,7 @@ function reportsLoss(cluster: JetCluster): boolean {
   return status === "True" || (reason === "StatePartlyLost" && !isSplitNotice(message));
 }
 
-function isRestoreComing(cluster: JetCluster): boolean {
+export function isRestoreComing(cluster: JetCluster): boolean {
   const accepted = cluster.metadata.annotations?.[annotation.accept];
   if (cluster.status?.acceptances?.some(({ action, value }) => action === "restore-archive" && value === accepted))
     return true;

@@ -65,13 +65,19 @@ export function withAcceptCommands(session: CommandFormatter, cluster: JetCluste
   return mapObstacleTexts(obstacle, shorten, shorten);
 }
 
+const patchArgument = /( --patch=(?:'[^']*'|\\')+)/;
+
 export function withConnectionFlags(
   session: CommandFormatter,
   object: JetCluster | JetJob,
   obstacle: Obstacle,
 ): Obstacle {
   // A command contains no job names, so a job must not be able to exempt it from the flags. Its patch is only data.
-  const rewriteCommand = (command: string) => command.replace(/^.*?(?= --patch=|$)/s, (head) => session.kubectl(head));
+  const rewriteCommand = (command: string) =>
+    command
+      .split(patchArgument)
+      .map((part, index) => (index % 2 === 0 ? session.kubectl(part) : part))
+      .join("");
   return mapObstacleTexts(obstacle, createCommandRewriter(session, object), rewriteCommand);
 }
 

@@ -20,18 +20,25 @@ export function targetName({ kind, as }: RestoredPart, copy: RestoreRequest): st
   return kind === "map" ? as : namedSnapshot(as, fullBackupId(copy));
 }
 
-/** @returns undefined while the CronJob lacks the cluster ID, as it does during an operation or after a loss */
+/**
+ * @param clusterId Used while the CronJob lacks the cluster ID, as it does during an operation or after a loss.
+ * @returns undefined without a cluster ID
+ */
 export function partialRestoreJob(
   cluster: JetCluster,
   cronJob: V1CronJob,
   copy: RestoreRequest,
   part: RestoredPart,
+  clusterId?: string,
 ): V1Job | undefined {
   const { initContainers = [], containers = [] } = cronJob.spec?.jobTemplate.spec?.template.spec ?? {};
   const backupArguments =
     [...initContainers, ...containers].find(({ name }) => name === archiveContainerName)?.args ?? [];
   const connection = backupArguments.filter((argument) => /^--(cluster-name|cluster-id|members-of)=/.test(argument));
-  if (!connection.some((argument) => argument.startsWith("--cluster-id="))) return undefined;
+  if (!connection.some((argument) => argument.startsWith("--cluster-id="))) {
+    if (clusterId === undefined) return undefined;
+    connection.push(`--cluster-id=${clusterId}`);
+  }
   // Kubernetes expands $(NAME) in arguments unless the dollar sign is doubled.
   const names = [`--name=${part.name}`, `--target=${targetName(part, copy)}`].map((each) =>
     each.replaceAll("$", () => "$$"),

@@ -12,7 +12,7 @@ import { recordsChanged, scanJobRecords } from "./job-coordinator.ts";
 import type { Job } from "./jobs.ts";
 import { clientsMap, type Entries, executionRecordsMap, recordsMap, snapshotMapName } from "./maps.ts";
 import { isInCluster } from "./member.ts";
-import { restoreOne } from "./partial-restore.ts";
+import { restoreOne, restoreOneJob } from "./partial-restore.ts";
 import { ProgramAborted } from "./program-aborted.ts";
 import type { ProgramMutation } from "./program-mutation.ts";
 import { copyRunning } from "./running-copy.ts";
@@ -128,6 +128,13 @@ export class ArchiveProgram {
     if (task.kind === "copy-snapshot") throw new Error("the archive Job of a JetCluster never copies a snapshot");
     if (task.kind === "restore-one") {
       this.onReady();
+      if (task.part === "job")
+        return restoreOneJob(
+          task,
+          this.volume,
+          () => this.#requireSingleView().subcluster,
+          (name) => this.#step(name),
+        );
       return restoreOne(
         task,
         () => this.#requireSingleView().subcluster,

@@ -1,14 +1,16 @@
 import type { StoredGeneration } from "./archive-volume.ts";
-import { recordsMap } from "./maps.ts";
+import type { Job } from "./jobs.ts";
+import { executionRecordsMap, recordsMap } from "./maps.ts";
 
 /** Builds the termination message of a program that succeeded. */
 export function successResult({ number, nonce, files, manifest }: StoredGeneration) {
   const { digest = "", clusterId = "", version = "", jobs = 0, live } = manifest ?? {};
+  const records = (files.get(executionRecordsMap)?.value ?? {}) as Record<string, Job>;
   const copied = live && {
     since: live.since,
     savedAt: live.savedAt,
     quorum: live.quorum,
-    names: files.get(recordsMap)?.value,
+    names: (files.get(recordsMap)?.value as string[] | undefined)?.map((id) => records[id]?.deployment?.name ?? id),
   };
   return {
     generation: number,

@@ -1,4 +1,7 @@
 import type { RestoreOneTask } from "../../../src/archive/partial/arguments.ts";
+import type { ArchiveVolume } from "./archive-volume.ts";
+import { asExportedSnapshots } from "./engine-versions.ts";
+import { exportedSnapshotMapName } from "./maps.ts";
 import { ProgramAborted } from "./program-aborted.ts";
 import type { Subcluster } from "./subcluster.ts";
 
@@ -19,4 +22,21 @@ export async function restoreOne(
     await step(`writes ${task.target}`, 2_000);
   }
   return { entries: partialRestoreSteps, warnings: [] };
+}
+
+/** Models `archive restore-one --part=job` for a backup on the volume. */
+export async function restoreOneJob(
+  task: RestoreOneTask,
+  volume: ArchiveVolume,
+  currentSubcluster: () => Subcluster,
+  step: (name: string) => Promise<void>,
+) {
+  const copy = volume.backups.good.find(({ nonce }) => nonce === task.source.nonce);
+  const state = copy && asExportedSnapshots(copy.files).files.get(exportedSnapshotMapName(task.name));
+  if (!state) throw new ProgramAborted(`no backup has the state of ${task.name}`);
+  await step(`writes ${task.target}`);
+  const { clusterId, maps } = currentSubcluster();
+  if (clusterId !== task.clusterId) throw new ProgramAborted("the cluster has changed");
+  maps.write(exportedSnapshotMapName(task.target), structuredClone(state), false);
+  return { entries: state.size, warnings: [] };
 }

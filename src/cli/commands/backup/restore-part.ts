@@ -15,6 +15,8 @@ import { belongsTo } from "../../../jetcluster/core/model/pods/belongs-to-jetclu
 import { resources } from "../../../kube/resource-types.ts";
 import { shellQuote } from "../../../lib/shell-quote.ts";
 import { printableText } from "../../../terminal/escape-control-characters.ts";
+import { isRestoreComing } from "../../../views/incident.ts";
+import { repairCommand } from "../../../views/job-repair.ts";
 import type { Session } from "../../api-server-session.ts";
 import { buildCatalog, resolveId } from "../../backup/backup-catalog-and-ids.ts";
 import { type BackupSource, withSourceBucket } from "../../backup/choose-backup-source.ts";
@@ -33,6 +35,7 @@ import { findCopies } from "../../backup/run-backup-listing-job.ts";
 import type { Invocation } from "../../command-definition.ts";
 import { Refused } from "../../errors.ts";
 import { namespacedName, readCluster } from "../../fetch-clusters.ts";
+import { readJetJob } from "../../jetjob/fetch-jet-jobs.ts";
 import { formatJson } from "../../terminal-output-formatting.ts";
 
 type Call = Omit<Invocation, "optionValues">;
@@ -51,7 +54,7 @@ export async function restorePart(call: Call, part: RestoredPart, source: Backup
   const cluster = withSourceBucket(await readCluster(session, word), source);
   const context = { session, cluster, part, show };
   const interrupted = await reportEarlierRestore(context);
-  requireRunning(session, cluster);
+  requireRunning(session, cluster, part);
   show(`Looking for ${id}.`);
   const copies = await findCopies({ session, show }, cluster, source.place);
   const copy = resolveId(buildCatalog(copies), id);
@@ -77,7 +80,7 @@ export async function restorePart(call: Call, part: RestoredPart, source: Backup
     show(
       "While the original job runs, give the copy's sinks another broker or database, because the state names the original's transactions.",
     );
-  await call.terminal.print(formatResult(call, context, copy, outcome.entries));
+  await call.terminal.print(await formatResult(call, context, copy, outcome.entries));
   return 0;
 }
 
@@ -141,14 +144,32 @@ async function waitForBackups({ session, cluster, show }: PartContext): Promise<
   }
 }
 
-function requireRunning(session: Session, cluster: JetCluster): void {
+function requireRunning(session: Session, cluster: JetCluster, part: RestoredPart): void {
   const { namespace, name } = cluster.metadata;
   const refusal = (problem: string, command: string) =>
     new Refused(`${namespacedName(cluster)} ${problem}: ${session.plugin(`${command} ${name} -n ${namespace}`)}`);
   if (cluster.spec.suspend || cluster.spec.replicas === 0)
     throw refusal("is stopped or stopping, and --map and --job need a running cluster", "start");
-  if (findCondition(cluster, "StateLost")?.status === "True")
+  if (findCondition(cluster, "StateLost")?.status === "True" && !mayRepairJob(cluster, part))
     throw refusal("has lost state, so decide first how it continues", "why");
+}
+
+/** A job's state becomes a new snapshot, which decides nothing. A restore of the whole cluster would discard it, though. */
+function mayRepairJob(cluster: JetCluster, { kind }: RestoredPart): boolean {
+  const isPartlyLost = findCondition(cluster, "StateLost")?.reason === "StatePartlyLost";
+  return kind === "job" && isPartlyLost && !isRestoreComing(cluster);
+}
+
+/**
+ * A merge would discard the snapshot, so the members must have settled. An operation that waits for the decision about
+ * the loss changes no member, and would never end before the repair.
+ */
+function isSettledAfterLoss(cluster: JetCluster): boolean {
+  const { operation, blockedBy = [] } = cluster.status ?? {};
+  const isWhole =
+    findCondition(cluster, "SingleView")?.status === "True" &&
+    findCondition(cluster, "PartitionsSafe")?.reason !== "BackupsMissing";
+  return isWhole && (!operation || blockedBy.some(({ check }) => check === "StatePartlyLost"));
 }
 
 const idleMillis = 120_000;
@@ -156,22 +177,32 @@ const idleMillis = 120_000;
 function jobWhenIdle({ session, cluster, part, show }: PartContext, copy: RestoreRequest): Promise<V1Job> {
   return poll(session, async (waitedMillis) => {
     const now = await readCluster(session, cluster.metadata.name);
-    requireRunning(session, now);
-    const job = partialRestoreJob(cluster, await readBackupCronJob(session, cluster), copy, part);
-    if (job && !now.status?.operation) return job;
+    requireRunning(session, now, part);
+    const isRepair = mayRepairJob(now, part) && isSettledAfterLoss(now);
+    const clusterId = isRepair ? now.status?.clusterId : undefined;
+    const job = partialRestoreJob(cluster, await readBackupCronJob(session, cluster), copy, part, clusterId);
+    if (job && (isRepair || !now.status?.operation)) return job;
     if (waitedMillis >= idleMillis)
-      throw new Refused(`${namespacedName(cluster)} is busy; try again when its operation or JetJob rollout has ended`);
-    show("Waiting until the cluster has no operation or JetJob rollout.");
+      throw new Refused(
+        `${namespacedName(cluster)} is busy; try again when its members have settled, and its operation or JetJob rollout has ended`,
+      );
+    show("Waiting until the cluster has settled and has no operation or JetJob rollout.");
     return undefined;
   });
 }
 
-function formatResult(
+/** A user may run both the patch of the JetJob's status and the printed one, which must set the job back only once. */
+async function offeredToken(session: Session, name: string, snapshot: string): Promise<string | undefined> {
+  const command = await readJetJob(session, name).then(repairCommand, () => undefined);
+  return command?.includes(snapshot) ? /"token":"([\w-]+)"/.exec(command)?.[1] : undefined;
+}
+
+async function formatResult(
   { json, now, positionals }: Call,
   { session, cluster, part }: PartContext,
   copy: RestoreRequest,
   entries: number,
-): string {
+): Promise<string> {
   const { namespace, name } = cluster.metadata;
   const common = { namespace, name, id: fullBackupId(copy), source: copy.source };
   const target = targetName(part, copy);
@@ -183,9 +214,13 @@ function formatResult(
       ? formatJson({ ...common, map: target, entries })
       : `${summary} into ${printableText(target)} (${entries} entries)\n`;
   // A JetJob applies each value of startFrom only once.
-  const startFrom = { snapshot: target, token: `restored-${now}` };
+  const startFrom = { snapshot: target, token: (await offeredToken(session, part.as, target)) ?? `restored-${now}` };
   if (json) return formatJson({ ...common, job: part.name, startFrom });
   const patch = shellQuote(JSON.stringify({ spec: { startFrom: { ...startFrom, empty: null } } }));
+  const why = session.plugin(`why ${name} -n ${namespace}`);
+  const decision = mayRepairJob(cluster, part)
+    ? `JetJobs wait for your decision about the cluster's loss: ${why}\n`
+    : "";
   return `${summary} as a snapshot
 If the job's maps lack its output from before this copy, first restore them with --map.
 To replace a JetJob's state with it, add this to its spec:
@@ -193,7 +228,8 @@ To replace a JetJob's state with it, add this to its spec:
 or, if that JetJob exists, run:
   ${session.kubectl(`kubectl patch jetjob ${shellQuote(part.as)} -n ${namespace} --type=merge -p ${patch}`)}
 If its uploaded JAR is gone, also submit that JAR again with the same arguments.
-The job then repeats its output since the backup. Afterwards, free the snapshot's memory:
+Without a JetJob, submit the job from that snapshot with the engine's own tools.
+${decision}The job then repeats its output since the backup. Afterwards, free the snapshot's memory:
   ${session.plugin(`snapshot ${shellQuote(`jetjob/${part.as}`)} ${fullBackupId(copy)} -n ${namespace} --delete`)}
 `;
 }

@@ -8,6 +8,14 @@ export const evidenceSchema = z.object({
   certain: z.boolean(),
 });
 
+const repairSourceSchema = z.object({
+  id: z.string(),
+  nonce: z.string(),
+  at: z.string(),
+  jetJobs: z.array(z.string()),
+});
+export type RepairSource = z.output<typeof repairSourceSchema>;
+
 /**
  * An archive that was saved and verified. The ledger, not the volume's content, determines which archive a restore
  * uses.
@@ -35,6 +43,8 @@ export const archiveSchema = z.object({
   doubtful: z.boolean().optional(),
   /** The unresolved loss that preceded this copy, while the copy serves as the last good one for a later loss. */
   lacks: evidenceSchema.optional(),
+  /** The copy that is kept for JetJobs whose loss is acknowledged but not repaired. Each new copy inherits this. */
+  repairSource: repairSourceSchema.optional(),
   /** The location of the copy in object storage: `s3://bucket/prefix/generation-…`. */
   location: z.string().optional(),
   /** For a backup: the engine's ID of the cluster that was copied. */

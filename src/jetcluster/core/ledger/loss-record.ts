@@ -35,6 +35,11 @@ export const partialLossSchema = z.object({
   duringChange: z.literal(true).optional(),
   /** The only evidence is that members were missing, and the markers are older than that. */
   refutable: z.literal(true).optional(),
+  /**
+   * JobState means that the markers of users' data have outlived the loss. Uncounted means that they may still show this
+   * when all members are present. Without the field, anything may be lost.
+   */
+  extent: z.enum(["JobState", "Uncounted"]).optional(),
 });
 
 export type Evidence = z.output<typeof evidenceSchema>;

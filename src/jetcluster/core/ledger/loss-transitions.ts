@@ -120,8 +120,16 @@ export function withoutLossInChange(ledger: Ledger): Ledger {
 
 /** Records that the partition markers were written. Without a record, they are written again. */
 export function withMarkers(ledger: Ledger, markers: Ledger["markers"]): Ledger {
-  const { markers: _, ...rest } = withLossIrrefutable(ledger);
+  const next = partialLoss(ledger)?.extent === "Uncounted" ? withLossExtent(ledger, undefined) : ledger;
+  const { markers: _, ...rest } = withLossIrrefutable(next);
   return { ...rest, ...(markers && { markers }) };
+}
+
+/** Records how far a partial loss reaches, within the same epoch. */
+export function withLossExtent(ledger: Ledger, extent: PartialLoss["extent"]): Ledger {
+  if (ledger.loss?.kind !== "Partial") return ledger;
+  const { extent: _, ...loss } = ledger.loss;
+  return { ...ledger, loss: { ...loss, ...(extent && { extent }) } };
 }
 
 /** Markers that were missing or have been written again cannot show that nothing was lost. */

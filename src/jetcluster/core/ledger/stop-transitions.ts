@@ -187,7 +187,9 @@ export function recordArchive(ledger: Ledger, archive: Archive, doubt?: Evidence
 }
 
 /** Every new copy enters the ledger here. A doubtful one hands the last good copy over to the record of the loss. */
-function withNewestCopy(ledger: Ledger, archive: Archive, doubt: Evidence | undefined): Ledger {
+function withNewestCopy(ledger: Ledger, newest: Archive, doubt: Evidence | undefined): Ledger {
+  const { repairSource } = ledger.archive ?? {};
+  const archive = { ...newest, ...(repairSource && { repairSource }) };
   if (!doubt) return { ...ledger, archive };
   const next = { ...ledger, archive: { ...archive, doubtful: true } };
   const copy = lastGoodCopy(ledger);

@@ -112,3 +112,8 @@ function nodeOf({ namespace, name }: Ref): string {
 export function listBackupsCommand({ namespace, name }: { readonly namespace: string; readonly name: string }): string {
   return `kubectl jet backup list ${name} -n ${namespace}`;
 }
+
+/** @param job Must not need quoting. */
+export function restoreJobCommand({ namespace, name }: Ref, copyId: string, job: string): string {
+  return `kubectl jet backup restore ${name} ${copyId} -n ${namespace} --job=${job}`;
+}

@@ -3,3 +3,5 @@
 export const automaticRestorePhrase = "the automatic restore, which";
 export const heldPodsWarning = "do not delete the pods with --force, which loses what is not saved";
 export const incompleteMapPhrase = "may be incomplete, also in new backups, because its restore failed";
+export const jobRepairPhrase = "to keep the maps and repair only the jobs";
+export const manualRepairPhrase = "as a separate step,";

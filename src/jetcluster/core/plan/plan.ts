@@ -37,6 +37,7 @@ import { stopIfRequested } from "./lifecycle/stop.ts";
 import { trackJobs } from "./lifecycle/track-lost-and-resubmitted-jobs.ts";
 import { detectLostPartitions } from "./loss/detect-lost-partitions.ts";
 import { detectPartialLoss } from "./loss/detect-partial-loss.ts";
+import { releaseRepairSource } from "./loss/keep-repair-source.ts";
 import { identifyCluster, recordMembers } from "./loss/record-current-members.ts";
 import { blockOnTotalLoss } from "./loss/total-loss.ts";
 import { trackSplits } from "./loss/track-splits.ts";
@@ -76,6 +77,7 @@ const rules: readonly Rule[] = [
     recordMembers,
     discardOverlappingBackup,
     recordNewestBackup,
+    releaseRepairSource,
     recordBackupTarget,
     recordLostVolume,
     forgetSearch,

@@ -5,10 +5,12 @@
 
 import { namedSnapshot } from "../../../api/jetjob/snapshot-request.ts";
 import { isDamagedSnapshotMessage } from "../../../hazelcast/job-status.ts";
+import { restoreJobCommand } from "../../../jetcluster/core/messages/kubectl-commands.ts";
 import type { JobLedger } from "../ledger/ledger.ts";
 import { type JobContext, timeOf } from "../model/job-context.ts";
 import { describeEndOfMain } from "../model/launcher-result.ts";
 import { requestedRevision } from "../model/requested-revision.ts";
+import { findRepairSource, repairFromCopy } from "./checks/repair-from-copy.ts";
 import { withDoubtfulStartFrom } from "./checks/start-from-is-new.ts";
 import { nameInUse } from "./identify-job.ts";
 import { pendingSubmission } from "./rollout/submit.ts";
@@ -59,8 +61,13 @@ export function findLoss(context: JobContext): JobBlocker | undefined {
   if (observed === undefined) return undefined;
   const { jetJob, ledger, cluster } = context;
   const needed = "the job's state, or your decision where to start";
+  // The cluster knows of no loss if a user has canceled the job, and its next backup may displace the copy.
+  const isCopyKept = cluster.restoreOffer || cluster.repairSource?.jetJobs.includes(jetJob.metadata.name);
+  const repair = isCopyKept && repairFromCopy(context);
+  if (repair) return { check: "StateLost", observed, needed, ...repair };
+  const isRestoreUseless = cluster.copyForRepair && !findRepairSource(context);
   // A new `startFrom` would apply after the restore, and replace the state that the restore has brought back.
-  if (cluster.restoreOffer) {
+  if (cluster.restoreOffer && !isRestoreUseless) {
     const { copy, stateAt, command } = cluster.restoreOffer;
     const remedy =
       `restore the whole cluster from ${copy} of ${stateAt}, which discards what the members hold now; ` +
@@ -69,7 +76,7 @@ export function findLoss(context: JobContext): JobBlocker | undefined {
   }
   const { source, effect } = bestRemainingStart(context);
   const { name, namespace } = jetJob.metadata;
-  const restore = `kubectl jet backup restore ${jetJob.spec.cluster} ID -n ${namespace} --job=${name}`;
+  const restore = restoreJobCommand({ namespace, name: jetJob.spec.cluster }, "ID", name);
   const mayLackJar = jetJob.spec.jar?.upload !== undefined && !context.owned;
   const upload = mayLackJar ? "; afterwards, repeat kubectl jet submit, because the uploaded JAR may be lost too" : "";
   return {

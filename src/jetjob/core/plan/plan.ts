@@ -4,6 +4,7 @@ import { type JobContext, jobContext } from "../model/job-context.ts";
 import type { JobObservation } from "../model/observation.ts";
 import { requestedRevision } from "../model/requested-revision.ts";
 import { clusterAcceptsJobs, clusterAvailable, jobsMayStart } from "./checks/cluster-available.ts";
+import { failedInLoss } from "./checks/repair-from-copy.ts";
 import { suspendedSnapshotComplete } from "./checks/snapshots-complete.ts";
 import { recordStartFromDecision } from "./checks/start-from-is-new.ts";
 import { clearRejection, deleteUnusedCopy, deleteUnusedHelper } from "./clean-up.ts";
@@ -129,7 +130,8 @@ function finishBeforeOrphaning(observation: JobObservation): JobStep | undefined
 function reportWithoutCluster(context: JobContext): JobStep | undefined {
   const { cluster, engine, ledger, jetJob, active, owned } = context;
   const kind = cluster.unavailable?.kind;
-  const loss = kind === "StateLost" && engine.problem === undefined ? findLoss(context) : undefined;
+  const loss =
+    kind === "StateLost" && engine.problem === undefined ? (findLoss(context) ?? failedInLoss(context)) : undefined;
   // Once the user has decided about the job, the cluster's own loss is what remains to be resolved.
   if (loss && !hasNewStartFrom(context)) return waitFor(loss);
   // Without protection, a copy of the job may still run on the members that are missing.

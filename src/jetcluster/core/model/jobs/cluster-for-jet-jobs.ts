@@ -8,10 +8,11 @@ import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
-import { archiveName } from "../../ledger/archive-record-schema.ts";
+import { type Archive, archiveName, type RepairSource } from "../../ledger/archive-record-schema.ts";
 import { awaitsEmptyMembers, isLossRecorded, type JobLock, type Ledger, suspendedJobs } from "../../ledger/ledger.ts";
 import { hasGoodCopy, lastGoodCopy } from "../../ledger/loss-record.ts";
 import { expectsAutomaticRestore } from "../archive/automatic-restore.ts";
+import { copyForJobRepair } from "../loss/job-repair-source.ts";
 import { observedLedger } from "../observed-ledger.ts";
 import { belongsTo } from "../pods/belongs-to-jetcluster.ts";
 import { podFacts, statefulSetFacts } from "../pods/kubernetes-objects-to-facts.ts";
@@ -38,6 +39,10 @@ interface SavedCopy {
 interface RestoreForJobs {
   /** The restore that the cluster offers after a loss, with the command that accepts it. */
   readonly restoreOffer?: SavedCopy & { readonly command: string };
+  /** The copy from which single jobs can be restored now. It is absent if more than job state may be lost. */
+  readonly copyForRepair?: Archive;
+  /** The copy that is kept for the JetJobs of an acknowledged loss. */
+  readonly repairSource?: RepairSource;
   /** Whether a restore after a loss is in progress, or will begin without the user. */
   readonly isRestoring?: boolean;
   /** The last restore that set the cluster back in time. */
@@ -113,6 +118,7 @@ export function describeClusterForJobs(cluster: JetCluster, statefulSet: V1State
   const changesMinorVersion = ledger && version !== undefined && minorVersion(version) !== minorVersion(ledger.version);
   return {
     ...(ledger && describeRestore(cluster, ledger)),
+    ...(ledger && describeJobRepair(cluster, ledger)),
     ledgerEpoch: ledger?.epoch,
     version: ledger?.version,
     clusterName: runningClusterName({ cluster, statefulSet: facts }),
@@ -147,6 +153,13 @@ function describeRestore(cluster: JetCluster, ledger: Ledger): RestoreForJobs {
   if (!archive || archive.doubtful || !usesArchive({ cluster }) || !isLossRecorded(ledger)) return { ...last };
   const command = acceptValueCommand(cluster.metadata, acceptanceValue(cluster, ledger.accepted, "restore-archive"));
   return { ...last, restoreOffer: { copy: archiveName(archive), stateAt: archive.at, command } };
+}
+
+function describeJobRepair({ spec }: JetCluster, ledger: Ledger): RestoreForJobs {
+  const copyForRepair = copyForJobRepair(ledger);
+  if (!spec.backup || spec.suspend || spec.replicas === 0 || (ledger.loss && !copyForRepair)) return {};
+  const { repairSource } = ledger.archive ?? {};
+  return { ...(copyForRepair && { copyForRepair }), ...(repairSource && { repairSource }) };
 }
 
 function whyUnavailable(cluster: JetCluster, ledger: Ledger | undefined): ClusterUnavailable | undefined {

@@ -35,7 +35,7 @@ export function backupSource(context: ClusterContext): BackupSource | undefined 
   const isLost = hasLoss(context, "Total") || partial?.certain || findLoss(context, "BeforeStop")?.certain;
   // Backups already pause for a request, so that none starts as the lock is granted and none keeps a JetJob waiting.
   const isJobBeingReplaced = ledger.jobLock !== undefined || nextLockRequest(context) !== undefined;
-  const pinnedNonce = partialRestoreSource(context);
+  const pinnedNonce = partialRestoreSource(context) ?? ledger.archive?.repairSource?.nonce;
   return {
     ...prefixTakeOver(context),
     ...(ledger.jobsOnHold && { held: ledger.jobsOnHold }),

@@ -11,6 +11,7 @@ import { mayHaveNewerCopy } from "../../model/archive/newer-copy-search.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { nameAndId } from "../../model/jobs/job-status-queries.ts";
 import { missingJobs } from "../../model/loss/detect-vanished-jobs.ts";
+import { copyForJobRepair } from "../../model/loss/job-repair-source.ts";
 import { findLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
 import { areMarkersMissing } from "../../model/loss/partition-marker-facts.ts";
@@ -18,6 +19,7 @@ import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
 import { automaticRestoreVerdict, type RestoreVerdict } from "./archive/automatic-restore-allowed.ts";
 import type { Gate } from "./gates.ts";
+import { jobRepairRemedy } from "./job-repair-remedy.ts";
 
 /**
  * Blocks all changes to a cluster that has lost its state with all its members, until the user acknowledges the loss.
@@ -96,6 +98,7 @@ function describeCopy({ generation, at, jobs, live }: Archive): string {
   return `archive ${generation}, saved ${at}, ${names === "" ? "without jobs" : `with the jobs ${names}${more}`}`;
 }
 
+const uncountedNote = "a smaller repair is offered if the maps prove complete once all members have settled; ";
 const completeCheck = "a check of all partitions in a settled cluster";
 
 /**
@@ -116,8 +119,17 @@ export const noLossSinceArchive: Gate = (context) => {
   if (!archive) return { ...blocker, remedy: keep, accepts: ["acknowledge-loss"] };
   const restore = `to stop all members, restore ${describeArchiveContents(archive)}, and lose what they hold now: ${acceptCommand(context, "restore-archive")}`;
   const accepts = ["restore-archive", "acknowledge-loss"] as const;
-  if (loss.certain || !partialLoss(context.ledger)?.refutable)
-    return { ...blocker, remedy: `${restore}; or, ${keep}`, accepts };
+  if (copyForJobRepair(context.ledger))
+    return {
+      ...blocker,
+      remedy: `${jobRepairRemedy(context, archive)}; or, ${restore}`,
+      accepts: accepts.toReversed(),
+    };
+  const { refutable, extent } = partialLoss(context.ledger) ?? {};
+  if (loss.certain || !refutable) {
+    const note = refutable || extent === "Uncounted" ? uncountedNote : "";
+    return { ...blocker, remedy: `${note}${restore}; or, ${keep}`, accepts };
+  }
   // The members may have handed their data over, and a restore would then discard it for nothing.
   const keepNow = `to keep the current data: ${acknowledge}`;
   const { markers } = context;

@@ -13,6 +13,7 @@ import { lossAcknowledgement, requiredAcceptValue, userAccepted } from "../../mo
 import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
 import { suspendMinorityJobs } from "../jobs/suspend-minority-side-jobs.ts";
 import { syncJobRecords } from "../jobs/sync-ledger-job-records.ts";
+import { withRepairSource } from "../loss/keep-repair-source.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
 
@@ -120,6 +121,6 @@ function acknowledgeJobLoss(context: LedgerContext): Step | undefined {
   const isStopWaiting = partialLossSinceArchive(context) !== undefined || ledger.jobLock !== undefined;
   const acknowledged = lossAcknowledgement(context, stops && !isStopWaiting);
   if (acknowledged === undefined) return undefined;
-  const next = acknowledgeLostJobs(ledger, acknowledged);
+  const next = acknowledgeLostJobs(withRepairSource(context), acknowledged);
   return planEffect(context, { kind: "WriteLedger", ledger: next }, "the loss of jobs is confirmed");
 }

@@ -1,6 +1,7 @@
 import type { Ledger } from "../../ledger/ledger.ts";
 import { type PartialLoss, partialLoss } from "../../ledger/loss-record.ts";
 import {
+  withLossExtent,
   withLossIrrefutable,
   withMarkers,
   withoutLossInChange,
@@ -56,15 +57,20 @@ function recordMissingMarkers(context: LedgerContext, count: CountedMarkers): St
   // The user may have acknowledged a refutable loss only because the markers were still complete.
   const consumed = (!earlier || earlier.refutable) && consumeEarlierAcceptance(context);
   const record = (loss: PartialLoss) => ({ ...withPartialLoss(ledger, loss), ...consumed });
+  // Markers that were written after an earlier loss say nothing about its extent.
+  const showsExtent = !ledger.loss || earlier?.refutable || earlier?.extent;
+  const write = (next: Ledger, extent: PartialLoss["extent"], message: string) =>
+    writeLedger(context, withLossExtent(next, showsExtent ? extent : undefined), message);
   // An absent member may be cut off and bring its data back, so the markers stay as they are until all are present.
   if ((undividedView(context.views)?.members.length ?? 0) < context.replicas) {
-    if (earlier?.refutable)
-      return writeLedger(context, { ...withLossIrrefutable(ledger), ...consumed }, "partition markers are missing");
-    return found && !earlier ? writeLedger(context, record({ ...found, certain: false }), found.says) : undefined;
+    if (earlier?.refutable || earlier?.extent === "JobState")
+      return write({ ...withLossIrrefutable(ledger), ...consumed }, "Uncounted", "partition markers are missing");
+    return found && !earlier ? write(record({ ...found, certain: false }), "Uncounted", found.says) : undefined;
   }
-  if (!found) return writeLedger(context, withMarkers(ledger, undefined), "partitions lost only their markers");
+  const extent = count.missingInMultiMap === 0 ? "JobState" : undefined;
+  if (!found) return write(withMarkers(ledger, undefined), extent, "partitions lost only their markers");
   const { markers: _, ...next } = record(found);
-  return writeLedger(context, next, found.says);
+  return write(next, extent, found.says);
 }
 
 function writeLedger(context: LedgerContext, ledger: Ledger, message: string): Step {

@@ -43,12 +43,15 @@ const unavailableReasons: Record<ClusterUnavailable["kind"], readonly [JobBlockR
   Stopped: ["ClusterStopped", "start the cluster"],
 };
 
+const afterJobRepair = "acknowledge the loss on the JetCluster when the state of all lost jobs is restored";
+
 /** Requires an idle cluster whose running members are all in one safe view, and a confirmed list of its jobs. */
 export function clusterAvailable({ jetJob, cluster, engine }: Observed): JobBlocker | undefined {
   const command = explainClusterCommand(jetJob);
   if (cluster?.unavailable) {
     const needed = `a cluster ${jetJob.spec.cluster} that runs without an operation or an unresolved loss`;
-    const [check, remedy] = unavailableReasons[cluster.unavailable.kind];
+    const [check, usual] = unavailableReasons[cluster.unavailable.kind];
+    const remedy = check === "ClusterStateLost" && cluster.copyForRepair ? afterJobRepair : usual;
     const isStoppedDuringDeletion = check === "ClusterStopped" && jetJob.metadata.deletionTimestamp !== undefined;
     const alternative = isStoppedDuringDeletion
       ? ", because its archive would bring the job back, or set spec.deletionPolicy to Orphan"

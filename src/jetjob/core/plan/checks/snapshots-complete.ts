@@ -4,6 +4,7 @@ import type { EngineJob } from "../../model/observation.ts";
 import { acceptanceValue, isAccepted } from "../../model/requested-revision.ts";
 import { offerAcceptance, patchJobCommand } from "../step/kubectl-commands.ts";
 import type { JobBlocker } from "../step/step.ts";
+import { repairFromCopy } from "./repair-from-copy.ts";
 
 /**
  * The engine can silently lose entries of a large snapshot (decision 0013). A running job still has them in memory, so
@@ -61,7 +62,8 @@ export function suspendedSnapshotComplete(context: JobContext): JobBlocker | und
   );
 }
 
-function snapshotDamaged({ jetJob, ledger }: JobContext, observed: string): JobBlocker {
+function snapshotDamaged(context: JobContext, observed: string): JobBlocker {
+  const { jetJob, ledger } = context;
   return {
     check: "SnapshotDamaged",
     observed,
@@ -72,5 +74,6 @@ function snapshotDamaged({ jetJob, ledger }: JobContext, observed: string): JobB
       ...(jetJob.spec.suspend && { suspend: false }),
       startFrom: { snapshot: null, empty: true, token: String(ledger.epoch) },
     }),
+    ...repairFromCopy(context),
   };
 }

@@ -1,0 +1,73 @@
+/** Describes the repair of a loss that has affected only jobs. Each JetJob's own status has its complete command. */
+
+import { knownJobs, showsLostJobData } from "../../../../hazelcast/job-status.ts";
+import { truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
+import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
+import { patchCommand, restoreJobCommand } from "../../messages/kubectl-commands.ts";
+import { jobRepairPhrase, manualRepairPhrase } from "../../messages/recognized-phrases.ts";
+import type { ClusterContext } from "../../model/cluster-context.ts";
+import { knownJetJobs } from "../../model/jobs/managed-jobs.ts";
+import { missingJobs } from "../../model/loss/detect-vanished-jobs.ts";
+import { asRepairSource, mayHaveJob } from "../../model/loss/job-repair-source.ts";
+import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
+import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
+
+export function jobRepairRemedy(context: ClusterContext, copy: Archive): string {
+  const affected = affectedJobs(context);
+  const saved = affected.filter((name) => mayHaveJob(copy, name));
+  const unsaved = affected.filter((name) => !saved.includes(name));
+  const steps = [
+    ...(saved.length > 0 ? restoreSteps(context, copy, saved) : []),
+    ...(unsaved.length > 0 ? [`start ${listNames(unsaved)} again, for which ${archiveName(copy)} has no state`] : []),
+    ...(affected.length === 0 ? ["check that all jobs run"] : []),
+    // A damaged snapshot alone is not recorded, so its report ends when the job is replaced.
+    ...(hasLoss(context, "Partial", "VanishedJobs")
+      ? [`let the operator continue: ${acceptCommand(context, "acknowledge-loss")}`]
+      : []),
+  ];
+  return `${jobRepairPhrase}, ${steps.join("; then ")}`;
+}
+
+function affectedJobs(context: ClusterContext): string[] {
+  const failed = hasLoss(context, "Partial", "VanishedJobs")
+    ? knownJobs(context.jobs).filter(
+        ({ status, suspension = "" }) => status === "SUSPENDED" && showsLostJobData(suspension),
+      )
+    : (findLoss(context, "DamagedSnapshots")?.jobs ?? []);
+  const jobs = [...(findLoss(context, "VanishedJobs")?.jobs ?? []), ...missingJobs(context), ...failed];
+  const running = knownJobs(context.jobs).flatMap(({ status, name }) => (status === "RUNNING" ? [name] : []));
+  return [...new Set(jobs.map(({ id, name = id }) => name))].filter((name) => !running.includes(name));
+}
+
+function restoreSteps(context: ClusterContext, copy: Archive, names: readonly string[]): string[] {
+  const { metadata, spec } = context.cluster;
+  const managed = names.filter((name) => knownJetJobs(context).some((jetJob) => jetJob.name === name));
+  const others = names.filter((name) => !managed.includes(name));
+  const restore = (some: readonly string[]) => {
+    // Any text can be a job's name, so only a plain one becomes part of a command.
+    const job = /^[\w.-]{1,100}$/.test(some.join(" ")) ? some.join() : "NAME";
+    return `restore ${listNames(some)} (${restoreJobCommand(metadata, asRepairSource(copy).id, job)})`;
+  };
+  const cost = `which repeats the output since ${copy.at}`;
+  const edit = {
+    ...(!spec.backup && { backup: {} }),
+    ...(spec.suspend && { suspend: false }),
+    ...(spec.replicas === 0 && { replicas: context.replicas }),
+  };
+  return [
+    ...(Object.keys(edit).length > 0
+      ? [`${manualRepairPhrase} allow the restore of single jobs (${patchCommand(metadata, edit)})`]
+      : []),
+    ...(managed.length > 0 ? [`${restore(managed)} and set the printed spec.startFrom, ${cost}`] : []),
+    ...(others.length > 0
+      ? [
+          `${manualRepairPhrase} ${restore(others)}, cancel what is left of each such job without a JetJob, ` +
+            `and submit it from the printed snapshot with the engine's own tools, ${cost}`,
+        ]
+      : []),
+  ];
+}
+
+/** The commands after the names must still fit into the status. */
+const listNames = (names: readonly string[]) =>
+  `the job${names.length > 1 ? "s" : ""} ${truncateText(names.join(", "), 300)}`;

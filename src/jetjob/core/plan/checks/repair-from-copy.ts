@@ -1,0 +1,50 @@
+/** Offers to restore only this job from the cluster's last good copy, which leaves the maps and the other jobs alone. */
+
+import { namedSnapshot } from "../../../../api/jetjob/snapshot-request.ts";
+import { showsLostJobData } from "../../../../hazelcast/job-status.ts";
+import { restoreJobCommand } from "../../../../jetcluster/core/messages/kubectl-commands.ts";
+import { asRepairSource, mayHaveJob } from "../../../../jetcluster/core/model/loss/job-repair-source.ts";
+import type { JobContext } from "../../model/job-context.ts";
+import { requestedRevision } from "../../model/requested-revision.ts";
+import { patchJobCommand } from "../step/kubectl-commands.ts";
+import type { JobBlocker } from "../step/step.ts";
+
+/** Returns the copy that has this job's state, if the cluster has lost nothing but job state. */
+export function findRepairSource({ jetJob, ledger, cluster }: JobContext) {
+  const { name } = jetJob.metadata;
+  const { repairSource, copyForRepair } = cluster;
+  if (ledger.job?.revision.takesSnapshots === false) return undefined;
+  if (repairSource?.jetJobs.includes(name)) return repairSource;
+  return copyForRepair && mayHaveJob(copyForRepair, name) ? asRepairSource(copyForRepair) : undefined;
+}
+
+export function repairFromCopy(context: JobContext): Pick<JobBlocker, "remedy" | "command"> | undefined {
+  const { jetJob, ledger, cluster, active } = context;
+  const source = findRepairSource(context);
+  // A `startFrom` that is pending or was rolled back is the user's own decision, or this repair that has not helped.
+  if (!source || requestedRevision(jetJob, ledger).startFrom !== undefined) return undefined;
+  const { name, namespace } = jetJob.metadata;
+  const startFrom = { snapshot: namedSnapshot(name, source.id), empty: null, token: `repair-${ledger.lastRevision}` };
+  const steps = [
+    `the command restores only this job from ${source.id}, so the maps stay as they are and the job repeats its output since ${source.at}`,
+    ...(cluster.unavailable?.kind === "StateLost" ? ["then acknowledge the loss on the JetCluster"] : []),
+    ...(jetJob.spec.suspend && active ? ["the damaged job is replaced only when spec.suspend is false"] : []),
+    ...(jetJob.spec.jar?.upload ? ["if the uploaded JAR is lost too, repeat kubectl jet submit"] : []),
+    "or set spec.startFrom to another snapshot, or to empty",
+  ];
+  const restore = restoreJobCommand({ namespace, name: jetJob.spec.cluster }, source.id, name);
+  return { remedy: steps.join("; "), command: `${restore} && ${patchJobCommand(jetJob, { startFrom })}` };
+}
+
+/** Reports a job that cannot start from what the cluster's unacknowledged loss has left of it. */
+export function failedInLoss(context: JobContext): JobBlocker | undefined {
+  const { active, owned } = context;
+  const repair = repairFromCopy(context);
+  if (!repair || active !== owned || !active?.error || !showsLostJobData(active.error)) return undefined;
+  return {
+    check: "StateLost",
+    observed: `the job cannot start: ${active.error}`,
+    needed: "the job's state",
+    ...repair,
+  };
+}

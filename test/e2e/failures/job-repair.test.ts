@@ -1,0 +1,85 @@
+/** Splits three members from each other, after which the engine merges the maps but not the state of jobs. */
+
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { port } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { clusterHost } from "../../cluster/cluster.ts";
+import { healNetwork, splitNetwork } from "../../cluster/network-split.ts";
+import { type UserShell, userShell } from "../../integration/cli/user-shell.ts";
+import { cleanCluster, nextReader } from "../support/archive/archived-clusters.ts";
+import type { EngineClient } from "../support/clients/clients.ts";
+import { testedJob } from "../support/jobs/jet-jobs.ts";
+import { connectionTarget } from "../support/jobs/job-cluster.ts";
+import {
+  historyAfterProgress,
+  jetJobClusterSpec,
+  uploadVersionedJar,
+  versionedSpec,
+} from "../support/jobs/versioned-job.ts";
+import { newestEngine as version } from "../support/members/engines.ts";
+import { fastFailureDetection } from "../support/members/failure-detection.ts";
+import { condition, testedCluster } from "../support/members/jet-clusters.ts";
+import { operatorFor } from "../support/operator/operator-for.ts";
+import type { Release } from "../support/operator/operator-release.ts";
+import { runPlugin } from "../support/operator/plugin-from-source.ts";
+
+const namespace = "jet-e2e-job-repair";
+const cluster = testedCluster(namespace, "orders");
+const counter = testedJob(cluster, "counter", () => operator);
+const stock = { entries: 1_000, length: 20 };
+const patiently = { timeout: 240_000, interval: 5_000 };
+
+let operator: Release | undefined;
+let client: EngineClient;
+let shell: UserShell;
+
+beforeAll(async () => {
+  operator = await operatorFor(namespace, { name: "job-repair", version });
+  shell = userShell(clusterHost.kubeconfigPath);
+  await cleanCluster(namespace, cluster.name);
+  await cluster.apply({ ...jetJobClusterSpec(version, 3), backup: {}, config: { properties: fastFailureDetection } });
+  const jar = await uploadVersionedJar(cluster, version);
+  await cluster.ready(3);
+  const args = versionedSpec(counter.name, { version: "v1", keys: 100 }).jar.arguments;
+  await runPlugin(namespace, "submit", cluster.name, jar, "-n", namespace, `--name=${counter.name}`, "--", ...args);
+  await counter.ready();
+  await runPlugin(namespace, "backup", "create", cluster.name);
+}, 1_200_000);
+afterAll(async () => {
+  await healNetwork();
+  shell?.end();
+  await client?.stop();
+  await operator?.end();
+});
+
+test("the command of kubectl jet why repairs the job and keeps the entries that are newer than the backup", async () => {
+  client = await nextReader(undefined, connectionTarget(cluster, version));
+  await client.fill("stock", stock);
+  await splitNetwork(
+    (await cluster.pods()).map(({ status }) => [status.podIP!]),
+    port.member,
+  );
+  await cluster.waitFor(
+    "three sides",
+    ({ status }) => status?.views?.filter(({ members }) => members.length === 1).length === 3,
+    180_000,
+  );
+  await healNetwork();
+
+  let advice = "";
+  const why = async () => (advice = await shell.run(`kubectl jet why orders -n ${namespace} || [ $? = 3 ]`));
+  const repair = /^ {2}Run +(kubectl jet backup restore .* --job=counter .* acknowledge-loss .*)/m;
+  await expect.poll(why, patiently).toMatch(repair);
+  console.log(advice);
+  console.log(await shell.run(repair.exec(advice)![1]!));
+
+  await counter.ready();
+  client = await nextReader(client, connectionTarget(cluster, version));
+  expect(await historyAfterProgress(client, counter.name, "v1")).toMatchObject({
+    emptyStarts: 1,
+    wrong: 0,
+    missing: 0,
+  });
+  expect([await client.size("stock"), await client.differing("stock", stock)]).toEqual([stock.entries, 0]);
+  await expect.poll(why, patiently).toMatch(/^.*nothing is blocked/);
+  expect(condition(await cluster.read(), "StateLost")?.status).toBe("False");
+}, 900_000);
