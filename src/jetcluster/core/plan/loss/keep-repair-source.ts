@@ -1,6 +1,6 @@
 /**
  * A JetJob starts again only after its loss has been acknowledged, which also lets backups continue. These lack the
- * job, so the last good copy is exempt from retention until the job has a snapshot of its own again.
+ * job, so the last good copy is exempt from retention until the job runs again and a newer copy has it.
  */
 
 import { knownJobs } from "../../../../hazelcast/job-status.ts";
@@ -21,7 +21,7 @@ export function withRepairSource(context: LedgerContext): Ledger {
   if (!copy || !ledger.archive || ledger.archive.repairSource || !context.cluster.spec.backup) return ledger;
   const candidates = areJetJobsUnknown(context)
     ? (copy.live?.names ?? copy.jobs.flatMap(({ name }) => name ?? []))
-    : jetJobsWithoutState(context);
+    : jetJobsWithout(context, hasOwnState);
   const jetJobs = candidates.filter((name) => mayHaveJob(copy, name));
   if (jetJobs.length === 0) return ledger;
   return { ...ledger, archive: { ...ledger.archive, repairSource: { ...asRepairSource(copy), jetJobs } } };
@@ -33,15 +33,17 @@ export function releaseRepairSource(context: LedgerContext): Step | undefined {
   if (!ledger.archive || ledger.operation || areJetJobsUnknown(context)) return undefined;
   const { repairSource, ...newest } = ledger.archive;
   if (!repairSource) return undefined;
-  const jetJobs = jetJobsWithoutState(context).filter((name) => repairSource.jetJobs.includes(name));
+  const isRepaired = (job: JobFacts) =>
+    job.status === "COMPLETED" || (hasOwnState(job) && job.submittedAt < Date.parse(newest.at));
+  const jetJobs = jetJobsWithout(context, isRepaired).filter((name) => repairSource.jetJobs.includes(name));
   if (jetJobs.length === repairSource.jetJobs.length) return undefined;
   const archive = { ...newest, ...(jetJobs.length > 0 && { repairSource: { ...repairSource, jetJobs } }) };
   const message = `JetJobs that still need ${repairSource.id}: ${jetJobs.join(", ") || "none"}`;
   return planEffect(context, { kind: "WriteLedger", ledger: { ...withNextEpoch(ledger), archive } }, message);
 }
 
-function jetJobsWithoutState(context: LedgerContext): string[] {
-  const intact = knownJobs(context.jobs).filter(hasOwnState);
+function jetJobsWithout(context: LedgerContext, isIntact: (job: JobFacts) => boolean): string[] {
+  const intact = knownJobs(context.jobs).filter(isIntact);
   return knownJetJobs(context)
     .filter(({ jobId }) => !intact.some(({ id }) => id === jobId))
     .map(({ name }) => name);

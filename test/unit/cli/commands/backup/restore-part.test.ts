@@ -1,5 +1,5 @@
 import type { V1Job } from "@kubernetes/client-node";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { parsePartialTask } from "../../../../../src/archive/partial/arguments.ts";
 import { naming } from "../../../../naming.ts";
 import { type ApiServer, apiServer } from "../../fake-api-server.ts";
@@ -139,4 +139,67 @@ test.each([
   "--map=a --bucket-of=- --from=volume",
 ])("rejects %s instead of restoring the whole cluster", async (options) => {
   expect([(await restore(succeeds, ...options.split(" "))).code, api.requests]).toEqual([2, []]);
+});
+
+describe("before a loss is acknowledged", () => {
+  const condition = (type: string, status: string, reason = "") => ({ type, status, reason, message: "" });
+  const partlyLost = condition("StateLost", "True", "StatePartlyLost");
+  const whole = condition("SingleView", "True");
+  const operation = { kind: "Shrink" };
+
+  function installLoss(more: object = {}): void {
+    const orders = install(api, withBucket, "busy");
+    const metadata = { ...orders.metadata, annotations: { "jet-operator.io/accept": "given" } };
+    const status = { clusterId: "merged", conditions: [partlyLost, whole], ...more };
+    api.objects["jetclusters"] = [{ ...orders, metadata, status } as never];
+  }
+
+  test.each([{}, { operation, blockedBy: [{ check: "StatePartlyLost" }] }])(
+    "restores a job with the status %j",
+    async (status) => {
+      installLoss(status);
+      expect(await restore(succeeds, "--job=fraud")).toMatchObject({
+        code: 0,
+        task: { clusterId: "merged" },
+        printed: naming("your decision"),
+      });
+    },
+  );
+
+  test.each([
+    ["a map", "--map=stock", {}],
+    [
+      "a job after a total loss",
+      "--job=fraud",
+      { conditions: [condition("StateLost", "True", "MembersReplaced"), whole] },
+    ],
+    ["a job during a split", "--job=fraud", { conditions: [partlyLost, condition("SingleView", "False")] }],
+    [
+      "a job during migrations",
+      "--job=fraud",
+      { conditions: [partlyLost, whole, condition("PartitionsSafe", "False", "BackupsMissing")] },
+    ],
+    ["a job during an operation", "--job=fraud", { operation }],
+    [
+      "a job once the full restore is accepted",
+      "--job=fraud",
+      { acceptances: [{ action: "restore-archive", value: "given" }] },
+    ],
+  ])("does not restore %s", async (_, option, status) => {
+    installLoss(status);
+    expect(await restore(succeeds, option)).toMatchObject({
+      code: 1,
+      errors: expect.stringMatching(/lost state|busy/),
+      job: undefined,
+    });
+  });
+
+  test("prints the token that the JetJob's status suggests", async () => {
+    installLoss();
+    const command = 'kubectl jet backup restore … {"snapshot":"fraud.backup-3-3333333333333333","token":"repair-2"}';
+    api.objects["jetjobs"] = [
+      { metadata: { name: "fraud", namespace: "shop" }, status: { blockedBy: [{ command }] } } as never,
+    ];
+    expect((await restore(succeeds, "--job=fraud")).printed).toContain("token: repair-2");
+  });
 });

@@ -47,7 +47,11 @@ describe("partition markers", () => {
 
     test("can no longer clear an earlier possible loss", () => {
       const ledger = formedLedger(3, { markers, loss: refutable });
-      expect(writtenLedger(stepFor({ ...missing, ledger }))?.loss).toEqual({ ...refutable, refutable: undefined });
+      expect(writtenLedger(stepFor({ ...missing, ledger }))?.loss).toEqual({
+        ...refutable,
+        refutable: undefined,
+        extent: "Uncounted",
+      });
     });
 
     test("show no loss if they stand for job state and there are no jobs", () => {
