@@ -102,6 +102,9 @@ async function run(world: JobWorld, commands: readonly string[]): Promise<void> 
 async function followAdvice(world: JobWorld, rounds: number): Promise<void> {
   for (let round = 0; round < rounds && !allReady(world); round++) {
     await run(world, advice(world));
+    await world.base.timeline.advance(30_000);
+    // A rollout waits for a backup that the damaged job makes fail, until its retries are used up.
+    await within(world, 600, () => jobs.every((name) => !world.jetJob(name)?.status?.rollout));
     await world.base.timeline.advance(150_000);
   }
   await within(world, 1, () => true);
@@ -143,6 +146,17 @@ describe.each(seeds)("a loss of job state (seed %i)", (seed) => {
     await world.base.timeline.advance(400_000);
     await followAdvice(world, 1);
     expect(engineJob(world, "a")?.deployment?.initialSnapshot).toContain(nonce);
+  });
+
+  test.each(["before", "after"])("repairs a job that has lost its classes, %s the acknowledgment", async (when) => {
+    const world = await afterSplit(seed);
+    const { nonce } = world.base.ledger!.archive!;
+    for (const job of world.base.engine.largest!.jobs.all()) job.cause = "java.lang.ClassNotFoundException: State";
+    await world.base.timeline.advance(90_000);
+    if (when === "after") accept(world, "acknowledge-loss");
+    await world.base.timeline.advance(90_000);
+    await followAdvice(world, jobs.length);
+    for (const name of jobs) expect(engineJob(world, name)?.deployment?.initialSnapshot).toContain(nonce);
   });
 
   test("can still be undone by a full restore after the repair has begun", async () => {

@@ -31,6 +31,7 @@ const patiently = { timeout: 240_000, interval: 5_000 };
 let operator: Release | undefined;
 let client: EngineClient;
 let shell: UserShell;
+let submit: () => Promise<string>;
 
 beforeAll(async () => {
   operator = await operatorFor(namespace, { name: "job-repair", version });
@@ -40,7 +41,8 @@ beforeAll(async () => {
   const jar = await uploadVersionedJar(cluster, version);
   await cluster.ready(3);
   const args = versionedSpec(counter.name, { version: "v1", keys: 100 }).jar.arguments;
-  await runPlugin(namespace, "submit", cluster.name, jar, "-n", namespace, `--name=${counter.name}`, "--", ...args);
+  submit = () => runPlugin(namespace, "submit", cluster.name, jar, "-n", namespace, `--name=${counter.name}`, "--", ...args);
+  await submit();
   await counter.ready();
   await runPlugin(namespace, "backup", "create", cluster.name);
 }, 1_200_000);
@@ -72,9 +74,13 @@ test("the command of kubectl jet why repairs the job and keeps the entries that 
   console.log(advice);
   console.log(await shell.run(repair.exec(advice)![1]!));
 
+  // Whether the uploaded JAR survives depends on the members that had its partitions.
+  await expect.poll(why, patiently).toMatch(/upload the JAR again|counter: nothing is blocked\n(?! {2}Rollout)/);
+  if (advice.includes("upload the JAR again")) console.log(await submit());
   await counter.ready();
   client = await nextReader(client, connectionTarget(cluster, version));
-  expect(await historyAfterProgress(client, counter.name, "v1")).toMatchObject({
+  // The results that the job could not write during the split are missing until it has caught up.
+  await expect.poll(() => historyAfterProgress(client, counter.name, "v1"), patiently).toMatchObject({
     emptyStarts: 1,
     wrong: 0,
     missing: 0,

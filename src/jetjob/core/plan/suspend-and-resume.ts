@@ -1,5 +1,6 @@
 /** Keeps the job running or suspended, as the spec says, and resumes it after a failure. */
 
+import { failedInLoss } from "./checks/repair-from-copy.ts";
 import { exponentialDelay } from "../../../lib/backoff.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import { toApiTimestamp } from "../../../lib/truncate-text-and-format-time.ts";
@@ -67,7 +68,7 @@ function resume(context: JobContext, job: EngineJob, owned: OwnedJob): JobStep {
   const recordedAt = job.details?.recordedAt ?? 0;
   const isRecorded = failure !== undefined && (failure.resumedAt ?? recordedAt) === recordedAt;
   if (job.error !== undefined && !isRecorded) return recordFailure(context, owned, job.error);
-  const damage = snapshotUndamaged(context, job);
+  const damage = snapshotUndamaged(context, job) ?? failedInLoss(context);
   const waiting = (damage && waitFor(damage)) ?? awaitBackOff(context, job, owned) ?? awaitSettledCluster(context, job);
   if (waiting) return waiting;
   const effect = { kind: "Resume", jobId: job.id } as const;

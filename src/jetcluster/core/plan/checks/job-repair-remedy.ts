@@ -14,7 +14,8 @@ import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
 
 export function jobRepairRemedy(context: ClusterContext, copy: Archive): string {
   const affected = affectedJobs(context);
-  const saved = affected.filter((name) => mayHaveJob(copy, name));
+  const stateless = knownJobs(context.jobs).flatMap(({ keepsState, name }) => (keepsState === false ? [name] : []));
+  const saved = affected.filter((name) => mayHaveJob(copy, name) && !stateless.includes(name));
   const unsaved = affected.filter((name) => !saved.includes(name));
   const steps = [
     ...(saved.length > 0 ? restoreSteps(context, copy, saved) : []),

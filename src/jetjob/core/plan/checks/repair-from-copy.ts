@@ -36,10 +36,12 @@ export function repairFromCopy(context: JobContext): Pick<JobBlocker, "remedy" |
   return { remedy: steps.join("; "), command: `${restore} && ${patchJobCommand(jetJob, { startFrom })}` };
 }
 
-/** Reports a job that cannot start from what the cluster's unacknowledged loss has left of it. */
+/** Reports a job that cannot start from what the cluster's loss has left of it. A newer job has another problem. */
 export function failedInLoss(context: JobContext): JobBlocker | undefined {
-  const { active, owned } = context;
-  const repair = repairFromCopy(context);
+  const { active, owned, cluster } = context;
+  const source = findRepairSource(context);
+  const wasInLoss = source && source === cluster.repairSource && active && active.submittedAt < Date.parse(source.at);
+  const repair = (cluster.restoreOffer || wasInLoss) && repairFromCopy(context);
   if (!repair || active !== owned || !active?.error || !showsLostJobData(active.error)) return undefined;
   return {
     check: "StateLost",

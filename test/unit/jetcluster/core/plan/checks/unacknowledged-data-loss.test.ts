@@ -78,7 +78,7 @@ describe("a partial loss", () => {
   });
 
   test.each<[string, LossCase, RegExp]>([
-    ["a snapshot is damaged", { ...damaged, markers: counted(0) }, /^to stop all members/],
+    ["a snapshot is damaged", { ...damaged, markers: counted(0) }, /^a smaller repair [^;]*; to stop all members/],
     [
       "no markers stand for data with one backup",
       { markers: { ...counted(0), missingInMultiMap: undefined } },
