@@ -2,8 +2,10 @@
 
 import type { V1CronJob } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
+import { findCondition } from "../../src/api/common/condition-and-blocker-entries.ts";
 import { jetClusterResource } from "../../src/api/jetcluster/group-version-resource.ts";
 import { annotation, childNames } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { isSplitNotice } from "../../src/api/reasons/split-phrase.ts";
 import { partialRestoreJob } from "../../src/cli/backup/partial-restore-job.ts";
 import { resources } from "../../src/kube/resource-types.ts";
 import { noFaults } from "./faults.ts";
@@ -99,14 +101,21 @@ async function run(world: JobWorld, commands: readonly string[]): Promise<void> 
   }
 }
 
+/** The notice of the split appears after the loss, and needs an acknowledgment of its own. */
+async function clearSplitNotice(world: JobWorld): Promise<void> {
+  if (isSplitNotice(findCondition(world.base.cluster!, "StateLost")?.message)) await run(world, advice(world));
+}
+
 async function followAdvice(world: JobWorld, rounds: number): Promise<void> {
   for (let round = 0; round < rounds && !allReady(world); round++) {
+    await clearSplitNotice(world);
     await run(world, advice(world));
     await world.base.timeline.advance(30_000);
     // A rollout waits for a backup that the damaged job makes fail, until its retries are used up.
     await within(world, 600, () => jobs.every((name) => !world.jetJob(name)?.status?.rollout));
     await world.base.timeline.advance(150_000);
   }
+  await clearSplitNotice(world);
   await within(world, 1, () => true);
   expect(why(world).match(/nothing is blocked/g), why(world)).toHaveLength(1 + jobs.length);
 }

@@ -41,7 +41,8 @@ beforeAll(async () => {
   const jar = await uploadVersionedJar(cluster, version);
   await cluster.ready(3);
   const args = versionedSpec(counter.name, { version: "v1", keys: 100 }).jar.arguments;
-  submit = () => runPlugin(namespace, "submit", cluster.name, jar, "-n", namespace, `--name=${counter.name}`, "--", ...args);
+  submit = () =>
+    runPlugin(namespace, "submit", cluster.name, jar, "-n", namespace, `--name=${counter.name}`, "--", ...args);
   await submit();
   await counter.ready();
   await runPlugin(namespace, "backup", "create", cluster.name);
@@ -80,12 +81,17 @@ test("the command of kubectl jet why repairs the job and keeps the entries that 
   await counter.ready();
   client = await nextReader(client, connectionTarget(cluster, version));
   // The results that the job could not write during the split are missing until it has caught up.
-  await expect.poll(() => historyAfterProgress(client, counter.name, "v1"), patiently).toMatchObject({
-    emptyStarts: 1,
-    wrong: 0,
-    missing: 0,
-  });
+  await expect
+    .poll(() => historyAfterProgress(client, counter.name, "v1"), patiently)
+    .toMatchObject({
+      emptyStarts: 1,
+      wrong: 0,
+      missing: 0,
+    });
   expect([await client.size("stock"), await client.differing("stock", stock)]).toEqual([stock.entries, 0]);
+  // The notice of the split has an acknowledgment of its own.
+  expect(await why()).toContain("your check of the data");
+  await shell.run(/^ {2}Run +(.*)/m.exec(advice)![1]!);
   await expect.poll(why, patiently).toMatch(/^.*nothing is blocked/);
   expect(condition(await cluster.read(), "StateLost")?.status).toBe("False");
 }, 900_000);

@@ -5,6 +5,7 @@ import { findCondition } from "../../../api/common/condition-and-blocker-entries
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { annotation, childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { repairRun } from "../../../api/jetcluster/partial-restore-reports.ts";
+import { isSplitNotice } from "../../../api/reasons/split-phrase.ts";
 import { partialRestoreFacts } from "../../../jetcluster/core/model/archive/partial-restore.ts";
 import { backupFacts } from "../../../jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
 import {
@@ -156,7 +157,8 @@ function requireRunning(session: Session, cluster: JetCluster, part: RestoredPar
 
 /** A job's state becomes a new snapshot, which decides nothing. A restore of the whole cluster would discard it, though. */
 function mayRepairJob(cluster: JetCluster, { kind }: RestoredPart): boolean {
-  const isPartlyLost = findCondition(cluster, "StateLost")?.reason === "StatePartlyLost";
+  const { reason, message } = findCondition(cluster, "StateLost") ?? {};
+  const isPartlyLost = reason === "StatePartlyLost" && !isSplitNotice(message);
   return kind === "job" && isPartlyLost && !isRestoreComing(cluster);
 }
 

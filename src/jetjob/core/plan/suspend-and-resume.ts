@@ -1,6 +1,5 @@
 /** Keeps the job running or suspended, as the spec says, and resumes it after a failure. */
 
-import { failedInLoss } from "./checks/repair-from-copy.ts";
 import { exponentialDelay } from "../../../lib/backoff.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import { toApiTimestamp } from "../../../lib/truncate-text-and-format-time.ts";
@@ -9,6 +8,7 @@ import { isBeingRetained, type JobContext, timeOf } from "../model/job-context.t
 import type { EngineJob } from "../model/observation.ts";
 import { heldByCluster } from "./checks/cluster-available.ts";
 import { awaitTransition } from "./checks/job-in-transition.ts";
+import { failedInLoss } from "./checks/repair-from-copy.ts";
 import { snapshotsComplete, snapshotUndamaged } from "./checks/snapshots-complete.ts";
 import { lateRollback } from "./rollout/late-rollback.ts";
 import { awaitProof, hasProvenItself, interruptVerification, verified } from "./rollout/verify.ts";
