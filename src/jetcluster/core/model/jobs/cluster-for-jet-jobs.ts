@@ -8,11 +8,11 @@ import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
-import { type Archive, archiveName, type RepairSource } from "../../ledger/archive-record-schema.ts";
+import { archiveName, type RepairSource } from "../../ledger/archive-record-schema.ts";
 import { awaitsEmptyMembers, isLossRecorded, type JobLock, type Ledger, suspendedJobs } from "../../ledger/ledger.ts";
 import { hasGoodCopy, lastGoodCopy } from "../../ledger/loss-record.ts";
 import { expectsAutomaticRestore } from "../archive/automatic-restore.ts";
-import { copyForJobRepair } from "../loss/job-repair-source.ts";
+import { asRepairSource, copyForJobRepair, savedJobNames } from "../loss/job-repair-source.ts";
 import { observedLedger } from "../observed-ledger.ts";
 import { belongsTo } from "../pods/belongs-to-jetcluster.ts";
 import { podFacts, statefulSetFacts } from "../pods/kubernetes-objects-to-facts.ts";
@@ -40,7 +40,7 @@ interface RestoreForJobs {
   /** The restore that the cluster offers after a loss, with the command that accepts it. */
   readonly restoreOffer?: SavedCopy & { readonly command: string };
   /** The copy from which single jobs can be restored now. It is absent if more than job state may be lost. */
-  readonly copyForRepair?: Archive;
+  readonly copyForRepair?: Omit<RepairSource, "jetJobs"> & { readonly jobs: readonly string[] | undefined };
   /** The copy that is kept for the JetJobs of an acknowledged loss. */
   readonly repairSource?: RepairSource;
   /** Whether a restore after a loss is in progress, or will begin without the user. */
@@ -156,7 +156,8 @@ function describeRestore(cluster: JetCluster, ledger: Ledger): RestoreForJobs {
 }
 
 function describeJobRepair({ spec }: JetCluster, ledger: Ledger): RestoreForJobs {
-  const copyForRepair = copyForJobRepair(ledger);
+  const copy = copyForJobRepair(ledger);
+  const copyForRepair = copy && { ...asRepairSource(copy), jobs: savedJobNames(copy) };
   if (!spec.backup || spec.suspend || spec.replicas === 0 || (ledger.loss && !copyForRepair)) return {};
   const { repairSource } = ledger.archive ?? {};
   return { ...(copyForRepair && { copyForRepair }), ...(repairSource && { repairSource }) };

@@ -17,11 +17,15 @@ export function copyForJobRepair(ledger: Ledger | undefined): Archive | undefine
   return (ledger.markers?.withMultiMap ?? copy.repairSource) ? copy : undefined;
 }
 
-/** The record of a backup names only as many jobs as its Job could report. */
-export function mayHaveJob({ live, jobs }: Archive, jobName: string): boolean {
-  if (!live) return jobs.some(({ id, name = id }) => name === jobName);
+/** Returns undefined if a backup has more jobs than its Job could report. */
+export function savedJobNames({ live, jobs }: Archive): string[] | undefined {
+  if (!live) return jobs.map(({ id, name = id }) => name);
   const { names = [] } = live;
-  return names.includes(jobName) || names.length < live.jobs;
+  return names.length < live.jobs ? undefined : names;
+}
+
+export function mayHaveJob(copy: Archive, name: string): boolean {
+  return savedJobNames(copy)?.includes(name) ?? true;
 }
 
 export function asRepairSource(copy: Archive): Omit<RepairSource, "jetJobs"> {

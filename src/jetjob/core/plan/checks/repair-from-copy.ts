@@ -3,7 +3,6 @@
 import { namedSnapshot } from "../../../../api/jetjob/snapshot-request.ts";
 import { showsLostJobData } from "../../../../hazelcast/job-status.ts";
 import { restoreJobCommand } from "../../../../jetcluster/core/messages/kubectl-commands.ts";
-import { asRepairSource, mayHaveJob } from "../../../../jetcluster/core/model/loss/job-repair-source.ts";
 import type { JobContext } from "../../model/job-context.ts";
 import { requestedRevision } from "../../model/requested-revision.ts";
 import { patchJobCommand } from "../step/kubectl-commands.ts";
@@ -15,7 +14,7 @@ export function findRepairSource({ jetJob, ledger, cluster }: JobContext) {
   const { repairSource, copyForRepair } = cluster;
   if (ledger.job?.revision.takesSnapshots === false) return undefined;
   if (repairSource?.jetJobs.includes(name)) return repairSource;
-  return copyForRepair && mayHaveJob(copyForRepair, name) ? asRepairSource(copyForRepair) : undefined;
+  return copyForRepair?.jobs?.includes(name) === false ? undefined : copyForRepair;
 }
 
 export function repairFromCopy(context: JobContext): Pick<JobBlocker, "remedy" | "command"> | undefined {

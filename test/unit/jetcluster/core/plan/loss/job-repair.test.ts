@@ -56,7 +56,7 @@ const written = (step: Step | undefined) =>
 /** With four replicas, one member is absent during the count. */
 function counted(ledger: Ledger, missingInMultiMap: number | undefined, replicas = 3): Ledger {
   const count = { kind: "Counted", partitions: 271, missingInMap: 90, missingInMultiMap } as const;
-  return written(detectLostPartitions({ ...contextOf(ledger), replicas, markers: count }))!;
+  return written(detectLostPartitions(Object.assign(contextOf(ledger), { replicas, markers: count })))!;
 }
 
 const inferred = withInferredLoss(lost, { at, says: "2 of 3 members were replaced", certain: false });
