@@ -13,7 +13,7 @@ import java.util.Set;
 
 import static com.hazelcast.jet.pipeline.JournalInitialPosition.START_FROM_OLDEST;
 
-/** Counts the events of each number that an {@link OutsideWriter} writes. It passes if every number was counted once. */
+/** Counts the events of each positive key of an {@link OutsideWriter}. It passes if each was counted once and no write was undone. */
 final class WrittenJournalJob extends MatrixJob.OfPipeline<Row> {
 
     static final Row ROW = new Row("Sources.mapJournal/outside-writer", "written-journal") { };
@@ -38,12 +38,11 @@ final class WrittenJournalJob extends MatrixJob.OfPipeline<Row> {
 
     @Override
     Map<Row, Finding> check() throws Exception {
-        Set<Long> acknowledged = OutsideWriter.of(input).acknowledged;
-        int before = acknowledged.size();
-        await("new writes", () -> acknowledged.size() >= before + NEW_WRITES);
-        Set<Long> gone = new HashSet<>(acknowledged);
+        OutsideWriter writer = OutsideWriter.of(input);
+        int before = writer.acknowledgedRounds.get();
+        await("new writes", () -> writer.acknowledgedRounds.get() >= before + NEW_WRITES);
+        Finding writes = writer.map.check();
         Set<Long> miscounted = new HashSet<>(Main.client().<Long, Long>getMap(input).keySet());
-        gone.removeAll(miscounted);
         miscounted.removeIf(key -> key < 0);
         int written = miscounted.size();
         Wait.until(RESULT_SECONDS, () -> {
@@ -51,9 +50,7 @@ final class WrittenJournalJob extends MatrixJob.OfPipeline<Row> {
             return miscounted.isEmpty();
         });
         // The next check ignores the numbers that this one reports.
-        acknowledged.removeAll(gone);
         miscounted.forEach(number -> Main.client().getMap(name).set(number, 1L));
-        Finding writes = gone.isEmpty() ? Finding.EXACT : Finding.lost("acknowledged writes", gone.size() + " are not in the map");
         return Collections.singletonMap(ROW, miscounted.isEmpty() ? writes : Finding.wrong(miscounted.size() + " of " + written + " writes were not counted once"));
     }
 }
