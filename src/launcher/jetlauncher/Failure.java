@@ -19,7 +19,7 @@ final class Failure extends RuntimeException {
     /** The engine's exceptions that say nothing about the program. Not every version has each class. */
     private static final Pattern UNAVAILABLE = Pattern.compile("com\\.hazelcast\\..*\\."
             + "(HazelcastClientNotActive|HazelcastClientOffline|HazelcastInstanceNotActive"
-            + "|TargetDisconnected|TargetNotMember|MemberLeft|OperationTimeout)Exception");
+            + "|TargetDisconnected|TargetNotMember|MemberLeft|OperationTimeout|IndeterminateOperationState)Exception");
 
     final int exitCode;
 

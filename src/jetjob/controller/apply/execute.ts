@@ -99,7 +99,7 @@ async function submit(context: EffectContext, effect: Extract<JobEffect, { kind:
     : await deployer.submitJar(commandTarget(context), { key: marker, jobId: jobId ?? "", snapshot }, signal);
   if (answer.known) return;
   deps.logger?.warn("a submission was not confirmed", { name, revision: revision.number, reason: answer.reason });
-  if (answer.why !== "Refused" || unrelatedRejections.test(answer.exception ?? "")) return;
+  if (!rejectsProgram(answer)) return;
   // The rejection of an SQL job has only the text of the exception.
   const wasNameTaken = /JobAlreadyExists|equal name/.test(answer.reason);
   state.refusal = { marker, message: answer.reason.replace(/^Refused: /, ""), wasNameTaken };
@@ -107,7 +107,13 @@ async function submit(context: EffectContext, effect: Extract<JobEffect, { kind:
 
 /** These rejections say nothing about the program, and the job may still appear. */
 const unrelatedRejections =
-  /NotPrepared|NotActive|MemberLeft|TargetNotMember|TargetDisconnected|Timeout|Retryable|WrongTarget/;
+  /NotPrepared|NotActive|MemberLeft|TargetNotMember|TargetDisconnected|Timeout|Retryable|WrongTarget|Indeterminate/;
+
+export function rejectsProgram(answer: Answer<unknown>): boolean {
+  if (answer.known || answer.why !== "Refused") return false;
+  // For an SQL job, only the text shows that the outcome is indeterminate.
+  return !unrelatedRejections.test(answer.exception ?? "") && !/Indeterminate|backup acks missed/.test(answer.reason);
+}
 
 /**
  * Deletes what a helper has staged in the cluster, because a staged pipeline can contain the values of Secrets and a
