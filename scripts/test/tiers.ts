@@ -35,6 +35,7 @@ export const fullOnlyFiles = [
   ...paths("integration", [
     "engine/blocked-step",
     "engine/consensus",
+    "engine/late-backups",
     "engine/plain-engine-limits",
     "engine/partition-groups",
     "engine/surviving-clients",
@@ -124,6 +125,7 @@ export const fullOnlyFiles = [
     "chaos/removed-gate",
     "failures/conditions",
     "failures/job-repair",
+    "failures/consistency-recipe",
     "failures/crash-loop",
     "failures/data-safety",
     "failures/example-claims",

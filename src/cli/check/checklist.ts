@@ -5,6 +5,7 @@ import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import type { ConditionType } from "../../api/reasons/cluster-conditions.ts";
 import { parseQuantity } from "../../lib/quantity.ts";
+import { discardingMergeProblems } from "./check-discarding-merges.ts";
 
 export interface Finding {
   readonly result: "Passed" | "Failed" | "Unknown" | "Skipped";
@@ -24,12 +25,7 @@ export const clusterItems = {
   ready: { passed: "The cluster is ready.", conditions: ["Ready"] },
   members: {
     passed: "The cluster survives the loss of a node, or of any minority of its members.",
-    problems: ({ spec, status: { readyMembers = 0, replicas = 0, operation } = {} }) => [
-      spec.replicas < 3 && `spec.replicas is ${spec.replicas}. Set it to 3 or more.`,
-      !operation &&
-        readyMembers < replicas &&
-        `Only ${readyMembers} of ${replicas} members are ready, so the cluster tolerates fewer failures.`,
-    ],
+    problems: (cluster) => [...tooFewMembers(cluster), ...discardingMergeProblems(cluster)],
     conditions: ["MinorityLossSafe"],
   },
   zones: {
@@ -74,6 +70,16 @@ export const clusterItems = {
     conditions: ["JobsHealthy", "JobsProtected"],
   },
 } as const satisfies Record<string, Item>;
+
+function tooFewMembers({ spec, status }: JetCluster): (string | false)[] {
+  const { readyMembers = 0, replicas = 0, operation } = status ?? {};
+  return [
+    spec.replicas < 3 && `spec.replicas is ${spec.replicas}. Set it to 3 or more.`,
+    !operation &&
+      readyMembers < replicas &&
+      `Only ${readyMembers} of ${replicas} members are ready, so the cluster tolerates fewer failures.`,
+  ];
+}
 
 function isBelow(request: string | number | undefined, limit: string | number | undefined): boolean {
   return (

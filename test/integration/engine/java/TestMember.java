@@ -35,7 +35,7 @@ import static com.hazelcast.jet.Util.entry;
  * {@code hold kind name from count} and {@code held kind name} (fill and show any structure), {@code put map key liveSeconds idleSeconds},
  * {@code view map key} (how long it has to live), {@code sample jar autoScaling name=value …} where the sample job is on the class path,
  * {@code lookup millis name=value …} where the versioned job is on the class path,
- * {@code kafka command …} where KafkaJobs is on the class path,
+ * {@code lateBackups command} (see {@link LateBackups}), {@code kafka command …} where KafkaJobs is on the class path,
  * and the commands of {@link Settings}: {@code configure kind name setting…}, {@code configured kind name setting…},
  * {@code index map type attribute…}, {@code indexes map}, {@code orders map count},
  * {@code replicatedOrders replicatedMap count} and {@code sql statement}.
@@ -104,6 +104,8 @@ public final class TestMember {
                 return String.valueOf((runtime.totalMemory() - runtime.freeMemory()) / (double) runtime.maxMemory());
             case "stall":
                 return Stall.nextSnapshot(jet.getHazelcastInstance(), Long.parseLong(command[1]));
+            case "lateBackups":
+                return LateBackups.answer(jet, command[1]);
             case "replicatedLookup":
                 return ReplicatedLookup.submit(jet);
             case "timedJob":

@@ -101,6 +101,12 @@ test.each<[RegExp, Situation]>([
   [/^network Unknown.*ErrImagePull/, { state: { waiting: { reason: "ErrImagePull" } } }],
   [/^members Failed.*2 of 3 members/, { status: { readyMembers: 2 } }],
   [/^members Failed.*spec.replicas is 1/, { spec: { replicas: 1 } }],
+  [
+    /^members Failed: DiscardMergePolicy.*map.orders.backup-count is 1/,
+    {
+      spec: { config: { hazelcast: { map: { orders: { "merge-policy": { "class-name": "DiscardMergePolicy" } } } } } },
+    },
+  ],
   [/^zones Failed.*zoneAware/, { spec: { zoneAware: false } }],
   [
     /^resources Failed.*1G .*1Gi.*cpu/,
