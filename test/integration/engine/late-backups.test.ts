@@ -71,23 +71,22 @@ async function acknowledgedWrites(): Promise<string[]> {
   return outcomes.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
 }
 
-async function failedSinks(): Promise<(string | undefined)[]> {
+async function failedSinks(): Promise<string[]> {
   await rig.command("lateBackups sinks");
   const settle = () =>
     eventually(
-      () => rig.list(),
-      (jobs) => jobs.every(({ status }) => status === "RUNNING" || status === "FAILED"),
+      () => rig.command("jobs"),
+      (jobs) => jobs.match(/ (RUNNING|FAILED);/g)?.length === 4,
     );
   await settle();
   await withLateBackups(() => sleep(15_000));
   await sleep(3_000);
   const jobs = await settle();
-  expect(jobs).toHaveLength(4);
-  for (const { id, status } of jobs) if (status === "RUNNING") await rig.cancel(id);
-  return jobs.flatMap(({ name, status }) => (status === "FAILED" ? [name] : [])).sort();
+  for (const name of jobs.match(/\w+(?= RUNNING)/g) ?? []) await rig.command(`cancel ${name}`);
+  return jobs.match(/\w+(?= FAILED)/g)?.sort() ?? [];
 }
 
-describe("without the members' property", { timeout: 180_000 }, () => {
+describe("without the members' property", () => {
   useMembers();
 
   test("a client without smart routing is not protected", async () => {
@@ -99,7 +98,7 @@ describe("without the members' property", { timeout: 180_000 }, () => {
   });
 });
 
-describe("with the members' property", { timeout: 180_000 }, () => {
+describe("with the members' property", () => {
   useMembers(recipeSpec().config?.properties);
 
   test("a restore fails in a way that is retried, and the next attempt duplicates nothing", async () => {
@@ -164,7 +163,7 @@ describe("with the members' property", { timeout: 180_000 }, () => {
   });
 
   test("a failed submission of an SQL job does not blame the statement", async () => {
-    const mappings = ["CREATE MAPPING once TYPE IMap OPTIONS ('keyFormat'='int', 'valueFormat'='int')"];
+    const mappings = ["CREATE OR REPLACE MAPPING once TYPE IMap OPTIONS ('keyFormat'='int', 'valueFormat'='int')"];
     const statement = "SINK INTO once SELECT v, v FROM TABLE(generate_series(1, 2))";
     const { report } = await rig.prepare({ spec: { sql: { mappings, statement } } });
     const job = {
