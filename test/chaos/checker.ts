@@ -3,13 +3,14 @@
  * in one episode cannot excuse a loss in another.
  */
 
+import { type Anomaly, formatAnomalies } from "../consistency/checker.ts";
 import { accounts, type Total } from "../e2e/support/jobs/kafka.ts";
-import type { AcknowledgedWrite, Checkpoint, EngineSample, EpisodeRecord, History, View } from "./history.ts";
+import type { Checkpoint, EngineSample, EpisodeRecord, History, View } from "./history.ts";
 
 export type Property =
   /** Every result of every job arrived exactly once. */
   | "ExactlyOnce"
-  /** Every acknowledged write is in the map. */
+  /** No acknowledged insert, update, delete, offer or poll was undone. */
   | "WritesKept"
   /** No protected job ran on two sides of a split. */
   | "OneSide"
@@ -30,7 +31,6 @@ type Finding = Omit<Violation, "episode">;
 interface CheckedEpisode extends EpisodeRecord {
   readonly checkpoint: Checkpoint;
   readonly earlier: readonly Checkpoint[];
-  readonly history: History;
   readonly samples: readonly EngineSample[];
   readonly exceedsBackups: boolean;
   /** Whether the JetCluster, or the JetJob with this name, reported a loss during the episode. */
@@ -53,7 +53,6 @@ function checkedEpisode(history: History, record: Required<EpisodeRecord>, index
   const reports = history.statuses.filter((change) => change.reportsLoss && isDuring(change));
   return {
     ...record,
-    history,
     earlier: history.episodes.slice(0, index).flatMap(({ checkpoint }) => checkpoint ?? []),
     samples: history.samples.filter(isDuring),
     exceedsBackups: new Set(record.steps.flatMap(({ victims = [] }) => victims)).size > history.backupCount,
@@ -89,13 +88,11 @@ function findResultErrors(account: string, totals: readonly Total[], rounds: num
 }
 
 function checkWrites(episode: CheckedEpisode): Finding[] {
-  const { history, checkpoint, earlier } = episode;
-  const lostBefore = new Set(earlier.flatMap((each) => findLostWrites(history, each)));
-  const lost = findLostWrites(history, checkpoint).filter((write) => !lostBefore.has(write));
+  const lost = episode.checkpoint.data?.anomalies ?? [];
   const atRiskSince = episode.exceedsBackups ? Number.NEGATIVE_INFINITY : minoritySince(episode);
-  const unexplained = lost.filter(({ at }) => at < atRiskSince);
-  const describe = (writes: readonly AcknowledgedWrite[]) =>
-    `acknowledged writes are missing: ${formatSome(writes.map(({ key }) => key))}`;
+  const unexplained = lost.filter(({ at = episode.checkpoint.at }) => at < atRiskSince);
+  const describe = (anomalies: readonly Anomaly[]) =>
+    `acknowledged operations were undone (${formatAnomalies(anomalies)}): ${formatSome(anomalies.map(({ key }) => key))}`;
   if (unexplained.length > 0) return [{ property: "WritesKept", message: describe(unexplained) }];
   return lost.length === 0 || episode.isReported() ? [] : [unreported(describe(lost))];
 }
@@ -107,11 +104,6 @@ function checkBallast({ checkpoint, earlier, exceedsBackups, isReported }: Check
   const message = `${lost} entries of the ballast are missing`;
   if (!exceedsBackups) return [{ property: "WritesKept", message }];
   return isReported() ? [] : [unreported(message)];
-}
-
-export function findLostWrites({ writes }: History, { at, keys }: Pick<Checkpoint, "at" | "keys">) {
-  const present = new Set(keys);
-  return keys === undefined ? [] : writes.filter((write) => write.at < at && !present.has(write.key));
 }
 
 /**

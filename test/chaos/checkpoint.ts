@@ -1,13 +1,13 @@
-/** Reads the map and the jobs' results after an episode. Only the checker evaluates them. */
+/** Reads the clients' data and the jobs' results after an episode. Only the checker evaluates them. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../cluster/run.ts";
+import { findAnomalies, isAcknowledged } from "../consistency/checker.ts";
+import type { Workload } from "../consistency/workload.ts";
 import { accounts, type Total } from "../e2e/support/jobs/kafka.ts";
-import { findLostWrites } from "./checker.ts";
 import { type Environment, type Pipeline, unlimitedRounds } from "./environment.ts";
-import type { Checkpoint, History, JobOutput } from "./history.ts";
+import type { CheckedData, Checkpoint, History, JobOutput } from "./history.ts";
 import { waitForRecovery } from "./recovery.ts";
-import type { Writers } from "./writers.ts";
 
 /** An abandoned transaction holds back all later results until the Kafka example's timeout of five minutes. */
 const resultsMillis = 420_000;
@@ -17,7 +17,7 @@ const missingWritesMillis = 45_000;
 /** @throws Error if the cluster has recovered, but the clients cannot use it */
 export async function takeCheckpoint(
   environment: Environment,
-  writers: Writers,
+  workload: Workload,
   history: History,
 ): Promise<Checkpoint> {
   const obstacle = await waitForRecovery(environment, history);
@@ -25,17 +25,17 @@ export async function takeCheckpoint(
   const readOutputs = (timeoutMillis: number) =>
     Promise.all(environment.jobs.map((job) => readOutput(job, history, timeoutMillis)));
   if (obstacle !== undefined) {
-    const keys = await readMap(writers, history, at).catch(() => undefined);
+    const data = await checkData(workload, history).catch(() => undefined);
     const outputs = await readOutputs(10_000);
     const missingBallast = await countMissingBallast(environment).catch(() => undefined);
-    return { at, endedAt: Date.now(), obstacle, outputs, missingBallast, ...(keys && { keys }) };
+    return { at, endedAt: Date.now(), obstacle, outputs, missingBallast, data };
   }
-  const [outputs, keys] = await Promise.all([
+  const [outputs, data] = await Promise.all([
     readOutputs(resultsMillis),
-    writers.waitForProgress().then(() => readMap(writers, history, at)),
+    workload.waitForProgress().then(() => checkData(workload, history)),
   ]);
   const missingBallast = await countMissingBallast(environment);
-  return { at, endedAt: Date.now(), outputs, keys, missingBallast };
+  return { at, endedAt: Date.now(), outputs, data, missingBallast };
 }
 
 async function countMissingBallast({ weight }: Environment): Promise<number | undefined> {
@@ -48,9 +48,13 @@ async function countMissingBallast({ weight }: Environment): Promise<number | un
   );
 }
 
-function readMap(writers: Writers, history: History, at: number): Promise<string[]> {
-  const isComplete = (keys: string[]) => findLostWrites(history, { at, keys }).length === 0;
-  return readUntilComplete("the map", writers.readKeys, isComplete, missingWritesMillis);
+function checkData(workload: Workload, { episodes }: History): Promise<CheckedData> {
+  const known = episodes.flatMap(({ checkpoint }) => checkpoint?.data?.anomalies ?? []);
+  const check = async () => {
+    const audit = await workload.audit();
+    return { acknowledged: audit.operations.filter(isAcknowledged).length, anomalies: findAnomalies(audit, known) };
+  };
+  return readUntilComplete("the clients' data", check, ({ anomalies }) => anomalies.length === 0, missingWritesMillis);
 }
 
 async function readOutput({ output, traffic }: Pipeline, history: History, timeoutMillis: number): Promise<JobOutput> {

@@ -1,24 +1,22 @@
 /** Runs the episodes of a schedule against the environment, and records the history. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Progress } from "../cluster/binaries.ts";
-import { until } from "../cluster/run.ts";
-import type { TestedCluster } from "../e2e/support/members/jet-clusters.ts";
+import { startClientSides } from "../consistency/client-pod.ts";
+import { startWorkload } from "../consistency/workload.ts";
 import { actions } from "./actions.ts";
 import { findViolations } from "./checker.ts";
 import { takeCheckpoint } from "./checkpoint.ts";
-import type { Environment } from "./environment.ts";
+import { clientLabels, type Environment } from "./environment.ts";
 import { faults } from "./faults.ts";
 import type { EpisodeRecord, History, StepRecord, StepResult } from "./history.ts";
 import { lastingFaults } from "./lasting-faults.ts";
 import { startObserver } from "./observer.ts";
 import type { Episode, Schedule } from "./schedule.ts";
-import { clusterReportsLoss } from "./statuses.ts";
+import { acknowledgeLoss } from "./statuses.ts";
 import type { StepContext } from "./step-context.ts";
 import { formatCheckpoint, formatStep } from "./timeline.ts";
 import { weightedSteps } from "./weight.ts";
-import { startWriters } from "./writers.ts";
 
 const runners = { ...actions, ...faults, ...weightedSteps };
 /** The duration of a short episode. An episode begins only if this much time remains for it. */
@@ -27,8 +25,9 @@ const episodeMillis = 60_000;
 /** Ends after the first episode that violates a property, so that the cluster's state still shows the cause. */
 export async function drive(schedule: Schedule, environment: Environment, history: History, progress: Progress) {
   await using observer = startObserver(environment, history);
-  using writers = startWriters(environment.clients, history);
-  await writers.waitForProgress();
+  using sides = await startClientSides(environment.cluster, clientLabels);
+  using workload = await startWorkload(sides.clients, { operationsPerSecond: 5 });
+  await workload.waitForProgress();
   if (schedule.lasting) await lastingFaults[schedule.lasting](environment);
   for (const steps of episodesInTime(schedule)) {
     await acknowledgeLoss(environment.cluster, progress);
@@ -36,12 +35,12 @@ export async function drive(schedule: Schedule, environment: Environment, histor
     const episode = history.episodes.push(record) - 1;
     progress(`episode ${episode}: ${steps.map(({ kind }) => kind).join(", ") || "no steps"}`);
     const stepRuns = steps.map(async (step) => {
-      const result = await runStep({ step, episode, environment, observer });
+      const result = await runStep({ step, episode, environment, observer, sides });
       record.steps.push(result);
       progress(`  ${formatStep(result)}`);
     });
     await Promise.all(stepRuns);
-    record.checkpoint = await takeCheckpoint(environment, writers, history);
+    record.checkpoint = await takeCheckpoint(environment, workload, history);
     progress(`  ${formatCheckpoint(record.checkpoint)}`);
     if (findViolations(history).length > 0) return;
   }
@@ -65,21 +64,4 @@ async function runStep(context: StepContext): Promise<StepRecord> {
   const failed = (error: unknown): StepResult => ({ outcome: "Failed", detail: String(error) });
   const result = await runners[kind](context).catch(failed);
   return { kind, startedAt, endedAt: Date.now(), ...result };
-}
-
-/**
- * Acknowledges a possible loss from the previous episode, as a user would after checking the data. The cluster has
- * already recovered at this point. A report that stayed would block every stop and excuse later losses.
- */
-async function acknowledgeLoss(cluster: TestedCluster, progress: Progress): Promise<void> {
-  const isCleared = async () => {
-    const now = await cluster.read();
-    if (!clusterReportsLoss(now)) return true;
-    const offer = now.status?.acceptances?.find(({ action }) => action === "acknowledge-loss");
-    if (!offer) throw new Error("the status reports a loss, but does not offer acknowledge-loss");
-    progress("acknowledging the reported loss");
-    await cluster.kubectl("annotate", "--overwrite", "jetcluster", cluster.name, `${annotation.accept}=${offer.value}`);
-    return undefined;
-  };
-  await until("a status without a loss", isCleared, { timeoutMillis: 120_000, everyMillis: 5_000 });
 }

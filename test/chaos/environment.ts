@@ -1,4 +1,4 @@
-/** Sets up what a chaos run acts on: three nodes, Kafka, the operator, a JetCluster, its JetJobs and its clients. */
+/** Sets up what a chaos run acts on: three nodes, Kafka, the operator, a JetCluster and its JetJobs. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ import { addresses, nodePlans } from "../cluster/paths.ts";
 import { until } from "../cluster/run.ts";
 import { archiveModeSpec } from "../e2e/support/archive/archived-clusters.ts";
 import { createSecrets, type TestedBucket } from "../e2e/support/archive/bucket.ts";
-import { type EngineClient, startClient } from "../e2e/support/clients/clients.ts";
+import type { EngineClient } from "../e2e/support/clients/clients.ts";
 import { type JobSpec, type TestedJob, testedJob } from "../e2e/support/jobs/jet-jobs.ts";
 import { startKafka, startTraffic, type Traffic } from "../e2e/support/jobs/kafka.ts";
 import { testedDetection } from "../e2e/support/members/failure-detection.ts";
@@ -43,8 +43,11 @@ export interface Environment {
   readonly operator: Release;
   readonly bucket: TestedBucket;
   readonly jobs: readonly (TestedJob & Pipeline)[];
-  readonly clients: readonly EngineClient[];
-  readonly weight?: { readonly sqlJob: TestedJob; countMissingBallast(): Promise<number> };
+  readonly weight?: {
+    readonly sqlJob: TestedJob;
+    readonly client: EngineClient;
+    countMissingBallast(): Promise<number>;
+  };
   /** The size that was last requested. */
   replicas: number;
   /** How many of these pods a lasting fault keeps away. */
@@ -56,7 +59,7 @@ const exampleSpec = (file: string) =>
 const exampleCluster: JetClusterSpecInput = exampleSpec("cluster.yaml");
 const exampleJob: JetJobSpecInput = exampleSpec("job.yaml");
 const jarConfigMap = { name: "totals", key: "totals.jar" };
-const clientLabels = { "jet-e2e/client": "yes" };
+export const clientLabels = { "jet-e2e/client": "yes" };
 
 function clusterSpec(bucket: TestedBucket): JetClusterSpecInput {
   return {
@@ -111,7 +114,7 @@ interface EnvironmentParts {
   readonly removedGate: RemovedGate | undefined;
 }
 
-/** Adds the other nodes, and resolves when the cluster and its jobs are Ready and the clients are connected. */
+/** Adds the other nodes, and resolves when the cluster and its jobs are Ready. */
 export async function startEnvironment(parts: EnvironmentParts, progress: Progress): Promise<Environment> {
   const { pipelines, bucket, removedGate } = parts;
   await up({ nodes: 3 }, progress);
@@ -123,10 +126,9 @@ export async function startEnvironment(parts: EnvironmentParts, progress: Progre
   const jobs = pipelines.map((pipeline) => ({ ...testedJob(cluster, pipeline.output, () => operator), ...pipeline }));
   for (const job of jobs) await job.apply(jobSpec(job, "initial"));
   await cluster.ready(clusterSizes.small);
-  progress("starting the jobs and the clients");
-  const clients = await startClients(cluster);
+  progress("starting the jobs");
   for (const job of jobs) await job.ready();
-  return { cluster, operator, bucket, jobs, clients, replicas: clusterSizes.small, absentPods: 0 };
+  return { cluster, operator, bucket, jobs, replicas: clusterSizes.small, absentPods: 0 };
 }
 
 async function startOperator(removedGate: RemovedGate | undefined, progress: Progress): Promise<Release> {
@@ -144,16 +146,4 @@ async function prepareMembers(cluster: TestedCluster, progress: Progress): Promi
   const jar = await kafkaExampleJar(progress);
   await cluster.kubectl("create", "configmap", jarConfigMap.name, `--from-file=${jarConfigMap.key}=${jar}`);
   await createSecrets(cluster);
-}
-
-/** There are two clients, so that they can end up on different sides of a split. */
-async function startClients({ name }: TestedCluster): Promise<EngineClient[]> {
-  const engine = { clusterName: name, address: `${name}.${namespace}.svc.cluster.local:5701` };
-  const clients: EngineClient[] = [];
-  for (const pod of ["writer-0", "writer-1"]) {
-    const client = await startClient(clusterHost, { namespace, name: pod, labels: clientLabels, engine });
-    await client.waitConnected(180_000);
-    clients.push(client);
-  }
-  return clients;
 }

@@ -48,8 +48,8 @@ const freezeMember: StepRunner = async (context) => {
 };
 
 /**
- * Separates one member from the others. The rules follow the pods' addresses, because a new pod would otherwise reach
- * both sides. A pod that replaces the victim is isolated too.
+ * Separates one member and half of the clients from the others. The rules follow the pods' addresses, because a new pod
+ * would otherwise reach both sides. A pod that replaces the victim is isolated too.
  */
 const isolateMember: StepRunner = async (context) => {
   const [victim] = await chooseVictims(context, 1);
@@ -58,7 +58,7 @@ const isolateMember: StepRunner = async (context) => {
   let applied = "";
   try {
     while (Date.now() < end) {
-      const sides = sidesAround(victim, context.observer.memberPods());
+      const sides = sidesAround(victim, context);
       if (JSON.stringify(sides) !== applied) await splitNetwork(sides, port.member);
       applied = JSON.stringify(sides);
       await sleep(250);
@@ -69,10 +69,14 @@ const isolateMember: StepRunner = async (context) => {
   return affected([victim], "isolated");
 };
 
-function sidesAround(victim: Pod, pods: readonly Pod[]): string[][] {
+function sidesAround(victim: Pod, { observer, sides }: StepContext): string[][] {
+  const pods = observer.memberPods();
   const isVictim = (pod: Pod) => pod.metadata.name === victim.metadata.name;
-  const sides = [pods.filter(isVictim), pods.filter((pod) => !isVictim(pod))];
-  return sides.map((side) => side.flatMap(({ status }) => status.podIP ?? []));
+  const addresses = (side: readonly Pod[]) => side.flatMap(({ status }) => status.podIP ?? []);
+  return [
+    [sides.victimClients, ...addresses(pods.filter(isVictim))],
+    [sides.otherClients, ...addresses(pods.filter((pod) => !isVictim(pod)))],
+  ];
 }
 
 /**

@@ -1,5 +1,6 @@
 /** What a chaos run records, and all that the checker may use. Times are milliseconds since the epoch. */
 
+import type { Anomaly } from "../consistency/checker.ts";
 import type { Total } from "../e2e/support/jobs/kafka.ts";
 import type { Step } from "./schedule.ts";
 
@@ -10,7 +11,6 @@ export interface History {
   readonly startedAt: number;
   /** The first episode has no steps. It shows that the workload is correct before any fault. */
   readonly episodes: EpisodeRecord[];
-  readonly writes: AcknowledgedWrite[];
   readonly statuses: StatusChange[];
   readonly samples: EngineSample[];
 }
@@ -39,13 +39,13 @@ export interface StepRecord extends StepResult {
 
 /** The state of the cluster and its data after an episode. */
 export interface Checkpoint {
-  /** When the cluster had recovered, or when the wait for that ended. Earlier writes must be in `keys`. */
+  /** When the cluster had recovered, or when the wait for that ended. */
   readonly at: number;
   readonly endedAt: number;
   /** What still prevented the recovery when the wait ended. */
   readonly obstacle?: string;
-  /** The map's keys that have the written value. Absent if a cluster that had not recovered could not be read. */
-  readonly keys?: readonly string[];
+  /** Absent if a cluster that had not recovered could not be read. */
+  readonly data?: CheckedData | undefined;
   /** The number of missing or changed entries among those that a weighted run wrote before its first episode. */
   readonly missingBallast?: number | undefined;
   readonly outputs: readonly JobOutput[];
@@ -59,10 +59,11 @@ export interface JobOutput {
   readonly totals: readonly Total[];
 }
 
-/** Each key is written only once. */
-export interface AcknowledgedWrite {
-  readonly key: string;
-  readonly at: number;
+export interface CheckedData {
+  /** The number of acknowledged operations since the start of the run. */
+  readonly acknowledged: number;
+  /** Only those that no earlier checkpoint has. */
+  readonly anomalies: readonly Anomaly[];
 }
 
 export interface StatusChange {

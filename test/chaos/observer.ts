@@ -67,7 +67,7 @@ function watchStatuses({ api, namespace }: TestedCluster, { statuses }: History)
   return [clusters, jobs];
 }
 
-/** Queries the members directly. A split affects only the traffic between them, so both sides respond. */
+/** Queries the members directly. A split affects only the traffic between pods, so both sides respond. */
 async function sampleViews(clusterName: string, pods: () => Pod[], history: History, signal: AbortSignal) {
   const client = createPooledJobsClient();
   const hosts = new Set<string>();

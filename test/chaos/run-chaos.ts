@@ -34,7 +34,7 @@ const progress = (line: string) => console.log(`${formatTime(Date.now())} ${line
 
 export async function runChaos(options: ChaosOptions): Promise<ChaosResult> {
   const { seed } = options.schedule;
-  const recorded = { episodes: [], writes: [], statuses: [], samples: [] };
+  const recorded = { episodes: [], statuses: [], samples: [] };
   const history: History = { seed, backupCount, startedAt: Date.now(), ...recorded };
   await down({ purge: true }, progress);
   try {
@@ -61,7 +61,7 @@ async function setUpAndDrive({ schedule, removedGate }: ChaosOptions, history: H
 }
 
 async function report(history: History, errors: readonly string[]): Promise<ChaosResult> {
-  const { seed, startedAt, episodes, writes } = history;
+  const { seed, startedAt, episodes } = history;
   const directory = join(reports, `seed-${seed}-${new Date(startedAt).toISOString().replaceAll(/[-:]|\.\d+/g, "")}`);
   const violations = findViolations(history);
   const causes = [
@@ -71,7 +71,8 @@ async function report(history: History, errors: readonly string[]): Promise<Chao
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, "timeline.txt"), [formatTimeline(history, startedAt), ...causes, ""].join("\n"));
   if (causes.length === 0) {
-    progress(`seed ${seed} passed with ${episodes.length - 1} episodes and ${writes.length} writes; see ${directory}`);
+    const operations = episodes.findLast(({ checkpoint }) => checkpoint?.data)?.checkpoint?.data?.acknowledged;
+    progress(`seed ${seed} passed with ${episodes.length - 1} episodes and ${operations} operations; see ${directory}`);
     return { history, violations };
   }
   writeFileSync(join(directory, "history.json"), JSON.stringify(history));

@@ -1,4 +1,5 @@
 import { until } from "../cluster/run.ts";
+import type { ClientSides } from "../consistency/client-pod.ts";
 import type { Environment } from "./environment.ts";
 import type { StepResult } from "./history.ts";
 import type { Observer } from "./observer.ts";
@@ -10,6 +11,7 @@ export interface StepContext {
   readonly episode: number;
   readonly environment: Environment;
   readonly observer: Observer;
+  readonly sides: ClientSides;
 }
 
 /** Performs a step. A fault has ended and a node is schedulable again when it returns, even if it throws. */

@@ -1,5 +1,6 @@
 /** Formats the history of a chaos run for the reader. This file is pure. */
 
+import { formatAnomalies } from "../consistency/checker.ts";
 import type { Checkpoint, EngineSample, History, StepRecord } from "./history.ts";
 
 interface Entry {
@@ -40,11 +41,12 @@ export function formatStep({ kind, outcome, detail }: StepRecord): string {
   return `${kind} ends (${outcome}): ${detail}`;
 }
 
-export function formatCheckpoint({ obstacle, keys, outputs, missingBallast }: Checkpoint): string {
+export function formatCheckpoint({ obstacle, data, outputs, missingBallast }: Checkpoint): string {
   const recovery = obstacle === undefined ? "recovered" : `not recovered, because ${obstacle}`;
   const results = outputs.map(({ job, totals }) => `${totals.length} new results of ${job}`);
   const ballast = missingBallast === undefined ? [] : [`${missingBallast} ballast entries missing`];
-  return [recovery, keys ? `${keys.length} map entries` : "the map is unreadable", ...ballast, ...results].join("; ");
+  const undone = data && `${formatAnomalies(data.anomalies)} of ${data.acknowledged} operations undone`;
+  return [recovery, undone ?? "the data is unreadable", ...ballast, ...results].join("; ");
 }
 
 function formatViews({ views }: EngineSample): string {

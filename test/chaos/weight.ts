@@ -2,12 +2,14 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
+import { clusterHost } from "../cluster/cluster.ts";
 import { until } from "../cluster/run.ts";
+import { startClient } from "../e2e/support/clients/clients.ts";
 import { testedJob } from "../e2e/support/jobs/jet-jobs.ts";
 import { readMemberHealth } from "../e2e/support/members/health-sampler.ts";
 import { signalMembers } from "../e2e/support/members/member-processes.ts";
 import { patchSpec } from "./actions.ts";
-import type { Environment } from "./environment.ts";
+import { clientLabels, type Environment } from "./environment.ts";
 import { affected, chooseVictims, noMember } from "./faults.ts";
 import type { StepRunner } from "./step-context.ts";
 
@@ -23,20 +25,25 @@ const filteringSql = {
 };
 
 export async function addWeight(environment: Environment): Promise<Environment> {
-  const { cluster, operator, clients } = environment;
+  const { cluster, operator } = environment;
+  const { name, namespace } = cluster;
+  const engine = { clusterName: name, address: `${name}.${namespace}.svc.cluster.local:5701` };
+  const client = await startClient(clusterHost, { namespace, name: "ballast", labels: clientLabels, engine });
+  await client.waitConnected(180_000);
   const sqlJob = testedJob(cluster, "filter", () => operator);
   await sqlJob.apply({ sql: filteringSql });
-  await clients[0]!.fill("ballast", ballast);
+  await client.fill("ballast", ballast);
   await sqlJob.ready();
-  const countMissingBallast = () => clients[0]!.differing("ballast", ballast);
-  return { ...environment, weight: { sqlJob, countMissingBallast } };
+  const countMissingBallast = () => client.differing("ballast", ballast);
+  return { ...environment, weight: { sqlJob, client, countMissingBallast } };
 }
 
 /** Requests one member right after the data has grown, so an outdated measurement would allow the change. */
-const scaleDownTooFar: StepRunner = async ({ environment: { cluster, clients, replicas } }) => {
+const scaleDownTooFar: StepRunner = async ({ environment: { cluster, weight, replicas } }) => {
+  if (!weight) throw new Error("only a weighted run has too much data for one member");
   const findRefusal = ({ status }: JetCluster) => status?.blockedBy?.find(({ check }) => check === "NotEnoughMemory");
   const hasShrunk = ({ status }: JetCluster) => status?.replicas !== replicas;
-  await clients[0]!.fill("surplus", surplus);
+  await weight.client.fill("surplus", surplus);
   await patchSpec(cluster, { replicas: 1 });
   try {
     const seen = await cluster.waitFor("a refusal", (now) => hasShrunk(now) || findRefusal(now) !== undefined, 180_000);
@@ -44,7 +51,7 @@ const scaleDownTooFar: StepRunner = async ({ environment: { cluster, clients, re
     return { outcome: "Done", detail: `refused, because ${findRefusal(seen)?.observed}` };
   } finally {
     await patchSpec(cluster, { replicas });
-    await clients[0]!.fill("surplus", { ...surplus, length: 8 });
+    await weight.client.fill("surplus", { ...surplus, length: 8 });
   }
 };
 

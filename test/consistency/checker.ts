@@ -13,12 +13,22 @@ export interface Anomaly {
 
 const anomalyKinds = [...operationKinds, "phantom"] as const;
 
-export function findAnomalies({ operations, maps, queues }: Audit): Anomaly[] {
-  return [...Map.groupBy(operations, ({ structure }) => structure)].flatMap(([name, own]) =>
-    own.some(({ kind }) => kind === "offer" || kind === "poll")
-      ? checkQueue(name, own, queues[name] ?? [])
-      : checkMap(name, own, maps[name] ?? {}),
+/** @param known what earlier audits of this workload have found, which is not returned again */
+export function findAnomalies({ operations, maps, queues }: Audit, known: readonly Anomaly[] = []): Anomaly[] {
+  const identify = ({ kind, structure, key }: Anomaly | Operation) => `${kind} ${structure} ${key}`;
+  const identities = new Set(known.map(identify));
+  const isNew = (each: Anomaly | Operation) => !identities.has(identify(each));
+  // An item that is known to be lost must not use up the excuse of a later poll without a response.
+  const expected = operations.map(
+    (each): Operation => (each.kind !== "offer" || isNew(each) ? each : { ...each, outcome: "Failed" }),
   );
+  return [...Map.groupBy(expected, ({ structure }) => structure)]
+    .flatMap(([name, own]) =>
+      own.some(({ kind }) => kind === "offer" || kind === "poll")
+        ? checkQueue(name, own, queues[name] ?? [])
+        : checkMap(name, own, maps[name] ?? {}),
+    )
+    .filter(isNew);
 }
 
 /** Returns a text such as "3 updates, 1 delete", or "nothing". */

@@ -10,7 +10,7 @@ import { until } from "../cluster/run.ts";
 import type { TestedCluster } from "../e2e/support/members/jet-clusters.ts";
 import { type EnginePod, engineProcesses } from "../e2e/support/members/member-processes.ts";
 import { ensureImage } from "../images/images.ts";
-import { type ClientOptions, startWorkloadClient, type WorkloadClient } from "./clients.ts";
+import { type ClientOptions, languages, startWorkloadClient, type WorkloadClient } from "./clients.ts";
 
 export interface ClientPod {
   /** The address by which a network fault selects the pod's clients. */
@@ -52,6 +52,34 @@ export async function startClientPod(cluster: TestedCluster, metadata: PodMetada
         ...options,
       });
     },
+  };
+}
+
+/** A Java and a Node client in each of two pods. Disposing ends the clients. */
+export interface ClientSides extends Disposable {
+  readonly clients: readonly WorkloadClient[];
+  /** The address of the pod that a fault may isolate together with its victim. */
+  readonly victimClients: string;
+  readonly otherClients: string;
+}
+
+export async function startClientSides(
+  cluster: TestedCluster,
+  labels: Readonly<Record<string, string>>,
+): Promise<ClientSides> {
+  const other = await startClientPod(cluster, { name: "other-side", labels });
+  const victim = await startClientPod(cluster, { name: "victim-side", labels });
+  using stack = new DisposableStack();
+  const clients: WorkloadClient[] = [];
+  for (const pod of [other, victim]) {
+    for (const language of languages) clients.push(stack.use(await pod.startClient({ language })));
+  }
+  const started = stack.move();
+  return {
+    clients,
+    victimClients: victim.address,
+    otherClients: other.address,
+    [Symbol.dispose]: () => started.dispose(),
   };
 }
 

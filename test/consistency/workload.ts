@@ -88,10 +88,18 @@ async function audit(clients: readonly WorkloadClient[], structures: Structures,
   while (Date.now() < end && recorded.some(({ outcome }) => outcome === "Pending")) await sleep(100);
   // The copy comes first, because the contents may lack an operation that is acknowledged while they are read.
   const operations = [...recorded];
+  return { operations, ...(await callAny(clients, (client) => readContents(client, structures))) };
+}
+
+/** Reads with one client after another, because a client may need a long time to reconnect after a fault. */
+export async function callAny<T>(
+  clients: readonly WorkloadClient[],
+  read: (client: WorkloadClient) => Promise<T>,
+): Promise<T> {
   const errors: unknown[] = [];
   for (const client of clients) {
     try {
-      return { operations, ...(await within(30_000, "reading", readContents(client, structures))) };
+      return await within(30_000, "reading", read(client));
     } catch (error) {
       errors.push(error);
     }

@@ -4,11 +4,11 @@ import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
 import type { JetCluster, JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
-import type { History } from "../../chaos/history.ts";
-import type { Writers } from "../../chaos/writers.ts";
-import { startWriters } from "../../chaos/writers.ts";
 import { clusterHost } from "../../cluster/cluster.ts";
 import { run } from "../../cluster/run.ts";
+import { findAnomalies } from "../../consistency/checker.ts";
+import { startClientPod } from "../../consistency/client-pod.ts";
+import { startWorkload, type Workload } from "../../consistency/workload.ts";
 import { cleanCluster, nextReader } from "../support/archive/archived-clusters.ts";
 import type { EngineClient } from "../support/clients/clients.ts";
 import { testedJob } from "../support/jobs/jet-jobs.ts";
@@ -30,13 +30,13 @@ import type { Release } from "../support/operator/operator-release.ts";
 
 const namespace = "jet-e2e-deleted-pods";
 const heap = { resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "1Gi" } } };
-const history: Pick<History, "writes"> = { writes: [] };
+const resources = new DisposableStack();
 const waitMessage = "waits for the operator to save the cluster";
 let stock = { entries: 0, length: 20_000 };
 let operator: Release;
 let cluster: TestedCluster;
 let client: EngineClient;
-let writers: Writers;
+let workload: Workload;
 
 function apply(replicas: number, more: JetClusterSpecInput = {}) {
   const spec = jetJobClusterSpec(newestEngine, replicas);
@@ -53,10 +53,8 @@ async function fillHeaps(replicas: number): Promise<void> {
 
 async function expectNothingLost(replicas: number): Promise<void> {
   await cluster.ready(replicas);
-  await writers.waitForProgress();
-  const acknowledged = history.writes.map(({ key }) => key);
-  const found = new Set(await writers.readKeys());
-  expect(acknowledged.filter((key) => !found.has(key))).toEqual([]);
+  await workload.waitForProgress();
+  expect(findAnomalies(await workload.audit())).toEqual([]);
   expect(await client.differing("stock", stock)).toBe(0);
   await expectExactlyOnce(client, "counter", ["v1"]);
   expect(condition(await cluster.read(), "StateLost")?.status).toBe("False");
@@ -81,12 +79,15 @@ beforeAll(async () => {
   const job = testedJob(cluster, "counter", () => operator);
   await job.apply(versionedSpec(job.name, { version: "v1", rate: 2 }));
   await job.ready();
-  client = await nextReader(undefined, connectionTarget(cluster, newestEngine));
-  writers = startWriters([client], history);
+  const target = connectionTarget(cluster, newestEngine);
+  client = await nextReader(undefined, target);
+  const pod = await startClientPod(cluster, { name: "workload", labels: { ...target.labels } });
+  const writer = resources.use(await pod.startClient({ language: "Node" }));
+  workload = resources.use(await startWorkload([writer], { queues: [], operationsPerSecond: 5 }));
 });
 beforeEach(() => onTestFailed(() => printState(cluster, operator)));
 afterAll(async () => {
-  writers?.[Symbol.dispose]();
+  resources.dispose();
   await operator?.end();
 });
 

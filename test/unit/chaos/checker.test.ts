@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import { findViolations, type Property } from "../../chaos/checker.ts";
 import type { EngineSample, StatusChange } from "../../chaos/history.ts";
-import { type Changes, history, results, step } from "./history-fixture.ts";
+import { type Changes, history, results, step, undoneAt } from "./history-fixture.ts";
 
 const report = (more: Partial<StatusChange> = {}) => [{ at: 160, summary: "", reportsLoss: true, ...more }];
 const oneKilled = [step("killMember", "m-0")];
 const twoKilled = [step("exceedBackups", "m-0", "m-1")];
 const split = [step("splitNetwork", "m-0")];
-const earlyLost = { keys: ["during"] };
-const duringLost = { keys: ["early"] };
+const earlyLost = { data: undoneAt(10) };
+const duringLost = { data: undoneAt(130) };
 const notReady = { obstacle: "the JetCluster is not Ready" };
 
 /** Returns samples in which the members b and c run the job, and the member a has this view. */
@@ -23,7 +23,6 @@ function samples(count: number, members: readonly string[], runningJobs: readonl
 test.each<[string, Changes]>([
   ["a run without a loss", { steps: oneKilled }],
   ["results that arrive out of order or ahead of the checkpoint", { totals: results(4, 3, 5) }],
-  ["a write that was applied but not acknowledged", { checkpoint: { keys: ["early", "during", "other"] } }],
   ["faults beyond the backups that lose nothing", { steps: twoKilled }],
   ["a reported loss of writes beyond the backups", { steps: twoKilled, checkpoint: earlyLost, statuses: report() }],
   [
@@ -48,6 +47,11 @@ test.each<[Property, string, Changes]>([
   ["ExactlyOnce", "a result of an earlier episode is repeated", { totals: results(2, 3, 4) }],
   ["ExactlyOnce", "a total is wrong", { totals: results(3, 4).map((each) => ({ ...each, total: 6 })) }],
   ["ExactlyOnce", "a split loses results, even if reported", { steps: split, totals: results(4), statuses: report() }],
+  [
+    "WritesKept",
+    "data appears that no client wrote",
+    { checkpoint: { data: { acknowledged: 9, anomalies: [{ kind: "phantom", structure: "map", key: "k" }] } } },
+  ],
   ["WritesKept", "a write is lost without a fault", { checkpoint: duringLost }],
   [
     "WritesKept",
@@ -96,14 +100,15 @@ test.each<[Property, string, Changes]>([
 });
 
 test("an excused loss stays excused, but does not excuse a loss in the next episode", () => {
-  const withNextEpisode = (keys: readonly string[]) => {
+  const withNextEpisode = (...times: readonly number[]) => {
+    const data = undoneAt(...times);
     const past = history({ steps: split, checkpoint: duringLost, statuses: report() });
-    past.episodes.push({ startedAt: 200, steps: [], checkpoint: { at: 280, endedAt: 290, keys, outputs: [] } });
+    past.episodes.push({ startedAt: 200, steps: [], checkpoint: { at: 280, endedAt: 290, data, outputs: [] } });
     return findViolations(past);
   };
-  expect(withNextEpisode(["early", "late"])).toEqual([]);
-  expect(withNextEpisode(["early"])).toMatchObject([
-    { property: "WritesKept", episode: 2, message: expect.stringContaining("late") },
+  expect(withNextEpisode()).toEqual([]);
+  expect(withNextEpisode(185)).toMatchObject([
+    { property: "WritesKept", episode: 2, message: expect.stringContaining("key-185") },
   ]);
 });
 

@@ -1,4 +1,4 @@
-import type { Checkpoint, EpisodeRecord, History, StepRecord } from "../../chaos/history.ts";
+import type { CheckedData, Checkpoint, EpisodeRecord, History, StepRecord } from "../../chaos/history.ts";
 import { accounts, type Total } from "../../e2e/support/jobs/kafka.ts";
 
 /** Returns the correct results of these rounds for every account. */
@@ -18,17 +18,19 @@ export interface Changes extends Partial<Pick<History, "statuses" | "samples">> 
   readonly checkpoint?: Partial<Checkpoint>;
 }
 
-/**
- * Returns a correct history with these changes to episode 1, which lasts from 100 to 190. The key `early` is written
- * before its steps, `during` while they run, and `late` after the recovery.
- */
+/** Returns the data of a checkpoint that misses the updates that were acknowledged at these times. */
+export const undoneAt = (...times: readonly number[]): CheckedData => ({
+  acknowledged: 9,
+  anomalies: times.map((at) => ({ kind: "update", structure: "map", key: `key-${at}`, at })),
+});
+
+/** Returns a correct history with these changes to episode 1, which lasts from 100 to 190. */
 export function history({ steps = [], totals = results(3, 4), checkpoint, ...recorded }: Changes = {}): History {
-  const first = { at: 80, endedAt: 90, keys: ["early"], outputs: [{ job: "job", rounds: 2, totals: results(1, 2) }] };
-  const second = { at: 180, endedAt: 190, keys: ["early", "during"], outputs: [{ job: "job", rounds: 4, totals }] };
+  const first = { at: 80, endedAt: 90, data: undoneAt(), outputs: [{ job: "job", rounds: 2, totals: results(1, 2) }] };
+  const second = { at: 180, endedAt: 190, data: undoneAt(), outputs: [{ job: "job", rounds: 4, totals }] };
   const episodes: EpisodeRecord[] = [
     { startedAt: 0, steps: [], checkpoint: first },
     { startedAt: 100, steps, checkpoint: { ...second, ...checkpoint } },
   ];
-  const writes = Object.entries({ early: 10, during: 130, late: 185 }).map(([key, at]) => ({ key, at }));
-  return { seed: 1, backupCount: 1, startedAt: 0, episodes, writes, statuses: [], samples: [], ...recorded };
+  return { seed: 1, backupCount: 1, startedAt: 0, episodes, statuses: [], samples: [], ...recorded };
 }

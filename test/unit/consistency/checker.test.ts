@@ -50,3 +50,12 @@ test("a failed poll excuses neither an item of another queue nor one that was of
     { kind: "offer", structure: "s", key: "a", at: 600_001 },
   ]);
 });
+
+test("a later audit finds only new anomalies", () => {
+  const audit = (steps: string) => ({ operations: parse(steps), maps: {}, queues: { s: ["b"] } });
+  const earlier = "offer:a offer:b poll:b";
+  const known = findAnomalies(audit(earlier));
+  expect(formatAnomalies(known)).toBe("1 offer, 1 poll");
+  expect(findAnomalies(audit(`${earlier} offer:c poll!`), known)).toEqual([]);
+  expect(findAnomalies(audit(`${earlier} offer:c`), known)).toMatchObject([{ kind: "offer", key: "c" }]);
+});
