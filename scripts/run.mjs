@@ -13,6 +13,7 @@ const tasks = {
   demo: "scripts/demo.ts",
   cluster: "test/cluster/main.ts",
   chaos: "test/chaos/main.ts",
+  compare: "test/comparison/main.ts",
   conformance: "test/conformance/main.ts",
   check: "scripts/check.ts",
   format: "scripts/format.ts",
@@ -44,7 +45,7 @@ const readJson = (path) => JSON.parse(readFileSync(join(root, path), "utf8"));
 /** A selected part of the tests may not need the cluster, so only a whole task counts. */
 function startsCluster(name, [part]) {
   if (name === "cluster") return part === "up";
-  if (name === "chaos") return true;
+  if (name === "chaos" || name === "compare") return true;
   return ["demo", "screenshot", "test:cluster", "test:full", "test:e2e"].includes(name) && part === undefined;
 }
 

@@ -31,17 +31,40 @@ export async function healNetwork(): Promise<void> {
  * node's bridge passes them to it (bridge-nf-call-iptables).
  */
 export function rulesetFor(sides: readonly (readonly string[])[], port: number): string {
-  const rules = sides.flatMap((from) =>
-    sides
-      .filter((to) => to !== from && from.length > 0 && to.length > 0)
-      .flatMap((to) =>
-        ["dport", "sport"].map(
-          (end) => `    ip saddr { ${from.join(", ")} } ip daddr { ${to.join(", ")} } tcp ${end} { ${port}, 7 } drop\n`,
-        ),
-      ),
-  );
+  return rulesetForCuts(tableName, cutsBetween(sides), port);
+}
+
+/** One direction of the traffic between two groups of pod addresses. */
+export interface Cut {
+  readonly from: readonly string[];
+  readonly to: readonly string[];
+  /** Resets open connections, as a firewall does that has lost its state. New connections still get no response. */
+  readonly resets?: true;
+}
+
+export function cutsBetween(sides: readonly (readonly string[])[]): Cut[] {
+  return sides.flatMap((from) => sides.filter((to) => to !== from).map((to) => ({ from, to })));
+}
+
+/**
+ * Replaces the cuts with this name, so an empty list heals them. Cuts with different names are independent of each other
+ * and of `healNetwork`.
+ */
+export async function cutNetwork(name: string, cuts: readonly Cut[], port: number): Promise<void> {
+  await applyOnEveryNode(rulesetForCuts(`${tableName}-${name}`, cuts, port));
+}
+
+function rulesetForCuts(table: string, cuts: readonly Cut[], port: number): string {
+  const rules = cuts
+    .filter(({ from, to }) => from.length > 0 && to.length > 0)
+    .flatMap(({ from, to, resets }) =>
+      ["dport", "sport"].map((end) => {
+        const match = `    ip saddr { ${from.join(", ")} } ip daddr { ${to.join(", ")} } tcp ${end} { ${port}, 7 }`;
+        return `${resets ? `${match} tcp flags & (syn | rst) == 0 reject with tcp reset\n` : ""}${match} drop\n`;
+      }),
+    );
   const chain = `  chain between {\n    type filter hook forward priority -10; policy accept;\n${rules.join("")}  }\n`;
-  return `${removal}table ip ${tableName} {\n${chain}}\n`;
+  return `${deleteTableRuleset("ip", table)}table ip ${table} {\n${chain}}\n`;
 }
 
 /**
