@@ -60,7 +60,7 @@ export const plainEngine = {
     ],
   },
   config: {
-    properties: { "hazelcast.wait.seconds.before.join": "5", "hazelcast.socket.connect.timeout.seconds": "10" },
+    properties: { "hazelcast.wait.seconds.before.join": "5" },
   },
 } satisfies JetClusterSpecInput;
 

@@ -4,12 +4,13 @@ import type { DesiredContext } from "../desired-state-inputs.ts";
 /**
  * Returns JVM options that shorten the fixed delays during which jobs stand still. They are system properties, so that
  * both `config.properties` and a later option in `jvm.options` override them.
+ *
+ * The connect timeout must keep its default. After a reset, three timeouts remove a member even if it is alive, so a
+ * shorter one would split the cluster in an outage that the engine survives.
  */
 export function shorterDelayOptions(context: DesiredContext): string[] {
   if (keepsStateOnMemberVolumes(context)) return [];
   return [
-    // The master removes a member whose address is gone after four attempts, of 10 s each by default.
-    "-Dhazelcast.socket.connect.timeout.seconds=3",
     // Each join suspends migrations for this long, and no job starts until they have finished. The default is 5.
     "-Dhazelcast.wait.seconds.before.join=1",
     // A new master restarts the jobs at its next scan, by default after up to 5 s.
