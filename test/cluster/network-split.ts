@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { clusterHost, up } from "./cluster.ts";
 import { nodeProcesses, removeCgroups } from "./holder.ts";
 import { linkTo } from "./network.ts";
@@ -46,20 +47,34 @@ export function cutsBetween(sides: readonly (readonly string[])[]): Cut[] {
   return sides.flatMap((from) => sides.filter((to) => to !== from).map((to) => ({ from, to })));
 }
 
-/**
- * Replaces the cuts with this name, so an empty list heals them. Cuts with different names are independent of each other
- * and of `healNetwork`.
- */
-export async function cutNetwork(name: string, cuts: readonly Cut[], port: number): Promise<void> {
-  await applyOnEveryNode(rulesetForCuts(`${tableName}-${name}`, cuts, port));
+export interface Outage {
+  /** Outages with different names are independent of each other and of `healNetwork`. */
+  readonly name: string;
+  readonly cuts: readonly Cut[];
+  readonly port: number;
+  readonly seconds: number;
 }
 
-function rulesetForCuts(table: string, cuts: readonly Cut[], port: number): string {
+/**
+ * Resolves when the outage has ended. The kernel starts and ends it, because `nft` takes seconds on a busy machine. TCP
+ * doubles its delay after each retransmission, so two more seconds can double the time for which a member is silent.
+ */
+export async function causeOutage({ name, cuts, port, seconds }: Outage): Promise<void> {
+  const table = `${tableName}-${name}`;
+  const start = Math.ceil(Date.now() / 1_000) + 8;
+  const end = start + seconds;
+  await applyOnEveryNode(rulesetForCuts(table, cuts, port, `meta time >= ${start} meta time < ${end} `));
+  if (Date.now() > (start + 1) * 1_000) throw new Error("the machine is too busy to begin the outage on time");
+  await sleep(end * 1_000 - Date.now());
+  await applyOnEveryNode(deleteTableRuleset("ip", table));
+}
+
+function rulesetForCuts(table: string, cuts: readonly Cut[], port: number, condition = ""): string {
   const rules = cuts
     .filter(({ from, to }) => from.length > 0 && to.length > 0)
     .flatMap(({ from, to, resets }) =>
       ["dport", "sport"].map((end) => {
-        const match = `    ip saddr { ${from.join(", ")} } ip daddr { ${to.join(", ")} } tcp ${end} { ${port}, 7 }`;
+        const match = `    ${condition}ip saddr { ${from.join(", ")} } ip daddr { ${to.join(", ")} } tcp ${end} { ${port}, 7 }`;
         return `${resets ? `${match} tcp flags & (syn | rst) == 0 reject with tcp reset\n` : ""}${match} drop\n`;
       }),
     );
@@ -112,5 +127,5 @@ async function applyOnNode(node: NodePlan, ruleset: string): Promise<void> {
 
 async function applyOnEveryNode(ruleset: string): Promise<void> {
   const running = (node: NodePlan) => nodeProcesses(node).running("holder") !== undefined;
-  for (const node of nodePlans.filter(running)) await applyOnNode(node, ruleset);
+  await Promise.all(nodePlans.filter(running).map((node) => applyOnNode(node, ruleset)));
 }

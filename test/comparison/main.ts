@@ -2,6 +2,7 @@
 
 import process from "node:process";
 import { parseArgs } from "node:util";
+import { parsePositiveInteger } from "../../scripts/bench/arguments.ts";
 import { findFailures, formatResults, variantNames } from "./results.ts";
 import type { ComparisonOptions } from "./run-comparison.ts";
 
@@ -12,19 +13,20 @@ process.env["JET_TEST_CLASS_ARCHIVE"] ??= "1";
 const { allCases, faults, selectCases } = await import("./cases.ts");
 const { runComparison } = await import("./run-comparison.ts");
 
-const usage = `npm run compare -- [--cases=LIST] [--variants=LIST] [--ping] [--operator=COMMIT]
+const usage = `npm run compare -- [--cases=LIST] [--variants=LIST] [--partitions=N] [--ping] [--operator=COMMIT]
 
-  --cases      selects faults, durations or single cases, such as frozen,25,isolated:80
-               (${faults.join(", ")})
-  --variants   selects what is compared (${variantNames.join(", ")})
-  --ping       adds failureDetection: Ping to the recommended manifests
-  --operator   uses the operator of an earlier commit`;
+  --cases        selects faults, durations or single cases, such as frozen,25,isolated:80
+                 (${faults.join(", ")})
+  --variants     selects what is compared (${variantNames.join(", ")})
+  --partitions   replaces the engine's 271 partitions in all variants; fewer need less CPU time
+  --ping         adds failureDetection: Ping to the recommended manifests
+  --operator     uses the operator of an earlier commit`;
 
 function parseOptions(args: string[]): ComparisonOptions {
   const text = { type: "string" } as const;
   const { values } = parseArgs({
     args,
-    options: { cases: text, variants: text, operator: text, ping: { type: "boolean" } },
+    options: { cases: text, variants: text, partitions: text, operator: text, ping: { type: "boolean" } },
   });
   const wanted: readonly string[] = values.variants?.split(",") ?? variantNames;
   const variants = variantNames.filter((name) => wanted.includes(name));
@@ -32,7 +34,9 @@ function parseOptions(args: string[]): ComparisonOptions {
     throw new RangeError(`--variants "${values.variants}": expected a selection of ${variantNames.join(", ")}`);
   }
   const cases = values.cases === undefined ? allCases : selectCases(values.cases);
-  return { cases, variants, operator: values.operator, failureDetection: values.ping ? "Ping" : undefined };
+  const partitions = values.partitions === undefined ? undefined : parsePositiveInteger("partitions", values.partitions);
+  const properties = { ...(partitions && { "hazelcast.partition.count": String(partitions) }) };
+  return { cases, variants, properties, operator: values.operator, failureDetection: values.ping ? "Ping" : undefined };
 }
 
 function parseOptionsOrExit(args: string[]) {

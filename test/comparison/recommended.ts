@@ -13,7 +13,7 @@ import { sampleJobArguments } from "../e2e/support/jobs/sample-job.ts";
 import { condition, type TestedCluster } from "../e2e/support/members/jet-clusters.ts";
 import { removeClusters } from "../e2e/support/operator/operator-release.ts";
 import { sampleJobJar } from "../images/sample-job.ts";
-import { clientLabels, memberResources, sampleJob, type Variant } from "./variant.ts";
+import { clientLabels, memberResources, sampleJob, type SharedProperties, type Variant } from "./variant.ts";
 
 const files = { readme: "README.md", production: "examples/production.yaml" };
 
@@ -27,17 +27,19 @@ export function readManifests(name: keyof typeof files): { cluster: JetClusterSp
 interface Adaptation {
   readonly bucket: TestedBucket;
   readonly failureDetection: "Ping" | undefined;
+  readonly properties: SharedProperties;
 }
 
 /** Replaces only what the test cluster lacks: a node for each member, the resources, the bucket and the clients. */
 function adapt(
   { scheduling: _, ...spec }: JetClusterSpecInput,
-  { bucket, failureDetection }: Adaptation,
+  { bucket, failureDetection, properties }: Adaptation,
 ): JetClusterSpecInput {
   // The address range admits the API server's proxy, through which the members are queried.
   const clients = [{ podSelector: { matchLabels: clientLabels } }, { ipBlock: { cidr: addresses.nodeLinks } }];
   return {
     ...spec,
+    config: { ...spec.config, properties: { ...spec.config?.properties, ...properties } },
     resources: memberResources,
     network: { ...spec.network, clients, ...(failureDetection && { failureDetection }) },
     ...(spec.backup?.to && { backup: { ...spec.backup, to: { s3: bucket.s3() } } }),

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { port } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Progress } from "../cluster/binaries.ts";
-import { cutNetwork } from "../cluster/network-split.ts";
+import { causeOutage } from "../cluster/network-split.ts";
 import { until } from "../cluster/run.ts";
 import { findAnomalies, isAcknowledged } from "../consistency/checker.ts";
 import { startWorkload, structuresNamed, type Workload } from "../consistency/workload.ts";
@@ -47,12 +47,7 @@ async function causeFault({ cluster, sides }: Subject, { fault, seconds }: Case,
   }
   const address = ({ status }: typeof victim) => status.podIP ?? "";
   const layout = { ...sides, master: address(master), victim: address(victim), younger: younger.map(address) };
-  try {
-    // The rules take as long to remove as to add, so the time counts from the request.
-    await Promise.all([cutNetwork(cluster.name, networkFaults[fault](layout), port.member), sleep(seconds * 1_000)]);
-  } finally {
-    await cutNetwork(cluster.name, [], port.member);
-  }
+  await causeOutage({ name: cluster.name, cuts: networkFaults[fault](layout), port: port.member, seconds });
 }
 
 /** Unlike an eviction, a deletion cannot be refused, so the master leaves in every variant. */

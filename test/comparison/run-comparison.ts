@@ -17,11 +17,12 @@ import { recommended } from "./recommended.ts";
 import { formatResults, type Result, type VariantName } from "./results.ts";
 import { type Findings, runCase } from "./run-case.ts";
 import { type Subject, startSubject } from "./subject.ts";
-import { namespaceOf, type Variant } from "./variant.ts";
+import { namespaceOf, type SharedProperties, type Variant } from "./variant.ts";
 
 export interface ComparisonOptions {
   readonly cases: readonly Case[];
   readonly variants: readonly VariantName[];
+  readonly properties: SharedProperties;
   /** Is added to the recommended manifests. */
   readonly failureDetection?: "Ping" | undefined;
   /** The commit of the operator's image. The default is the working tree. */
@@ -31,7 +32,7 @@ export interface ComparisonOptions {
 const progress = (line: string) => console.log(`${formatTime(Date.now())} ${line}`);
 
 export async function runComparison(options: ComparisonOptions): Promise<Result[]> {
-  const { cases, variants: names, failureDetection, operator } = options;
+  const { cases, variants: names, failureDetection, operator, properties } = options;
   const time = new Date().toISOString().replaceAll(/[-:]|\.\d+/g, "");
   const directory = join(import.meta.dirname, "../../test-reports/comparison", time);
   mkdirSync(directory, { recursive: true });
@@ -56,7 +57,7 @@ export async function runComparison(options: ComparisonOptions): Promise<Result[
     restrictedNamespace(namespaceOf("plain")),
   ]);
   const variants = names.map((name) =>
-    name === "plain" ? plainEngine : recommended(name, { bucket, failureDetection }),
+    name === "plain" ? plainEngine(properties) : recommended(name, { bucket, failureDetection, properties }),
   );
   await Promise.all(variants.map((variant) => runVariant(variant, cases, record)));
   return results;

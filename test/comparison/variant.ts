@@ -14,6 +14,9 @@ export interface Variant {
   readStatus?(cluster: TestedCluster): Promise<LossStatus>;
 }
 
+/** Engine properties that all variants get alike. */
+export type SharedProperties = Readonly<Record<string, string>>;
+
 export const namespaceOf = (variant: VariantName) => `jet-compare-${variant}`;
 export const clientLabels = { "jet-e2e/client": "yes" };
 export const memberResources = { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "700Mi" } };
