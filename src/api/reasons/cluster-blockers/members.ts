@@ -61,7 +61,8 @@ export const memberReasons = {
   PartitionsNotSafe: {
     resolution: "Transient",
     meaning:
-      "Partition backups are being rebuilt, partitions are migrating or being merged after a split, or their [markers](failures.md#how-a-loss-is-detected) are being counted.",
+      "Partition backups are being rebuilt, partitions are migrating or being merged after a split, " +
+      "or their [markers](failures.md#how-a-loss-is-detected) are being counted.",
     advice:
       "Read the members' logs. After a member was wrongly suspected of failure, migrations can pause for five " +
       "minutes (`hazelcast.partition.migration.timeout`). " +

@@ -7,7 +7,9 @@ const at = (hour: number) => `2026-01-01T0${hour}:00:00.000Z`;
 const splits = { notice: { since: at(4), until: at(5) }, lastMerge: at(5) };
 
 test("reads the stored record", () => {
-  const stored = `{"v":1,"epoch":9,"uid":"u","version":"5.7.0","quorumBase":3,"splits":{"notice":{"since":"${at(4)}","until":"${at(5)}"},"lastMerge":"${at(5)}"}}`;
+  const stored =
+    `{"v":1,"epoch":9,"uid":"u","version":"5.7.0","quorumBase":3,` +
+    `"splits":{"notice":{"since":"${at(4)}","until":"${at(5)}"},"lastMerge":"${at(5)}"}}`;
   expect(readLedger(stored)).toMatchObject({ ledger: { splits } });
 });
 
