@@ -111,8 +111,8 @@ const unrelatedRejections =
 
 export function rejectsProgram(answer: Answer<unknown>): boolean {
   if (answer.known || answer.why !== "Refused") return false;
-  // For an SQL job, only the text shows that the outcome is indeterminate.
-  return !unrelatedRejections.test(answer.exception ?? "") && !/Indeterminate|backup acks missed/.test(answer.reason);
+  // SQL keeps only the text of an indeterminate write, which begins with the invocation and is cut off before the cause.
+  return !unrelatedRejections.test(answer.exception ?? "") && !answer.reason.includes("SqlException: Invocation{");
 }
 
 /**
