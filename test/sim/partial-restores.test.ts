@@ -18,6 +18,7 @@ import { mutateObservation } from "./mutants.ts";
 import { expectLaneToPass } from "./report.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 import { clusterName } from "./stored-cluster.ts";
+import { until } from "./until.ts";
 import { allGone, allJobsRun, deleteCluster, deletePods, edit, isSteady, isStopped, submit } from "./user-actions.ts";
 import { World, type WorldOptions } from "./world.ts";
 
@@ -36,12 +37,6 @@ const ignoresRestore = mutateObservation((observation) => {
   const { partialRestore: _, ...archive } = observation.archive;
   return { ...observation, archive };
 });
-
-async function until(world: World, holds: (world: World) => boolean): Promise<void> {
-  for (let step = 0; step < 1_800 && !holds(world) && !world.violation; step++) await world.timeline.advance(500);
-  if (world.violation) throw new Error(JSON.stringify(world.violation));
-  expect(holds(world)).toBe(true);
-}
 
 async function duringRestore(
   options: Partial<WorldOptions> = {},
