@@ -67,8 +67,9 @@ async function splitAndMerge(world: World): Promise<void> {
   await world.timeline.advance(120_000);
 }
 
-async function acknowledge(world: World): Promise<void> {
-  const value = acceptanceValue(world.cluster!, world.ledger?.accepted, "acknowledge-loss");
+const acknowledgment = ({ cluster, ledger }: World) => acceptanceValue(cluster!, ledger?.accepted, "acknowledge-loss");
+
+async function acknowledge(world: World, value = acknowledgment(world)): Promise<void> {
   world.api.change("person", jetClusterResource, clusterName, (object) => ({
     ...object,
     metadata: { ...object.metadata, annotations: { [annotation.accept]: value } },
@@ -149,6 +150,19 @@ describe("the notice of a split", () => {
     await until(world, isReady);
     expect([hasNotice(world), world.ledger?.archive?.doubtful]).toEqual([true, undefined]);
   });
+
+  test.each([[[0, 1]], [[0, 1, 2]]])(
+    "has a command that does not acknowledge the later loss of %j",
+    async (ordinals) => {
+      const world = await runningCluster();
+      await splitAndMerge(world);
+      const copied = acknowledgment(world);
+      for (const ordinal of ordinals) crash(ordinal).act(world);
+      await world.timeline.advance(180_000);
+      await acknowledge(world, copied);
+      expect(world.ledger?.partLost ?? world.ledger?.stateLost).toBeDefined();
+    },
+  );
 
   test("accompanies the loss after a split into three, which replaced no member", async () => {
     const world = await runningCluster();

@@ -31,6 +31,8 @@ const sizeReplies = new Map<number, Reply>([
   [0x200100, { fixed: [longField(1n)], fields: [[emptyStateMetrics], longField(1n)] }],
   [0x000800, { fields: [[]] }],
   [0x200500, { fields: [Buffer.from("<hazelcast></hazelcast>")] }],
+  // The system properties, with the agent's report on splits.
+  [0x200a00, { fields: [[Buffer.from("jetoperator.splitReport"), Buffer.from('{"isMerging":false,"suspects":[]}')]] }],
   // The writes and the counts of the partition markers.
   [0x012c00, {}],
   [0x020100, {}],

@@ -46,7 +46,8 @@ export function createSplitReportSource(read: SplitReportReader, now: () => numb
         if (answer?.known) return { member, report: answer.value, at: now(), failures: 0 };
         // A refusal is final, for example with `trusted-interfaces`, and holds up nothing.
         const failures = answer?.why === "NoAnswer" ? (last?.failures ?? 0) + 1 : 0;
-        return { member, report: failures > 0 ? last?.report : undefined, at: now(), failures };
+        const isStillValid = failures > 0 && (failures < splitReportTiming.attempts || last?.report?.isMerging);
+        return { member, report: isStillValid ? last?.report : undefined, at: now(), failures };
       };
       const cached = await Promise.all(members.filter((member) => member.known).map(refresh));
       const byUuid = new Map(cached.map((each) => [each.member.uuid, each]));

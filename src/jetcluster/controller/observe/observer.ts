@@ -189,7 +189,8 @@ async function queryEngine(
     deps.members.invalidate(state);
     members = await deps.members.observe(state, cached.pods, options, signal);
   }
-  const mayLeave = ledger?.changing !== undefined || !isUpToDate(cached.cluster);
+  const { metadata, status } = cached.cluster;
+  const mayLeave = ledger?.changing !== undefined || status?.observedGeneration !== metadata.generation;
   const occasion = options.closeConnections ? "Save" : mayLeave ? "Leave" : "Idle";
   members = await deps.splitReports.observe(
     state,

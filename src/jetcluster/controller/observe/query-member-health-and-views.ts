@@ -3,6 +3,7 @@
  * reads the health, the view and, from version 5.2, the ready endpoint.
  */
 
+import { type Answer, known } from "../../../engine/known-or-unknown.ts";
 import type { SessionPool } from "../../../engine/protocol/session-pool.ts";
 import type {
   MemberAddress,
@@ -220,21 +221,40 @@ async function queryMember(
   ) {
     return { ...last, at, healthAt: undefined };
   }
-  const [view, ready] = await Promise.all([
-    rest.view(address, signal),
-    options.readyEndpoint ? rest.ready(address, signal) : undefined,
-  ]);
-  if (!view.known) return noResponse(view.reason);
-  if (ready && !ready.known) return noResponse(ready.reason);
-  // A member reports itself as safe before it joins. The first health response may predate the join, so read it again.
-  const justJoined = ready?.value === true && !(last?.facts.known && last.facts.reportsJoined);
-  const newest = justJoined ? await rest.health(address, signal) : health;
-  if (!newest.known) return noResponse(newest.reason);
-  const facts = buildMemberFacts(pod, newest.value, view.value, ready?.value);
-  const hasLiteMember = view.value.members.some(({ lite }) => lite);
+  const hadJoined = last?.facts.known === true && last.facts.reportsJoined === true;
+  const answer = await queryView(rest, { address, health: health.value, hadJoined }, options, signal);
+  if (!answer.known) return noResponse(answer.reason);
+  const { view, ready, health: newest } = answer.value;
+  const facts = buildMemberFacts(pod, newest, view, ready);
+  const hasLiteMember = view.members.some(({ lite }) => lite);
   const isSteady =
     !hasLiteMember && facts.known && facts.safe && facts.migrations === 0 && facts.reportsJoined !== false;
-  return { address, at, fullAt: at, startedAt: pod.startedAt, isSteady, health: newest.value, facts };
+  return { address, at, fullAt: at, startedAt: pod.startedAt, isSteady, health: newest, facts };
+}
+
+/** Before it joins, a member reports that it is safe and alone. Responses that may predate the join are therefore read again. */
+async function queryView(
+  rest: ReadOnlyRestClient,
+  {
+    address,
+    health,
+    hadJoined,
+  }: { readonly address: MemberAddress; readonly health: MemberHealth; readonly hadJoined: boolean },
+  { readyEndpoint }: MemberQueryOptions,
+  signal: AbortSignal,
+): Promise<Answer<{ health: MemberHealth; view: MemberView; ready: boolean | undefined }>> {
+  const [view, ready] = await Promise.all([
+    rest.view(address, signal),
+    readyEndpoint ? rest.ready(address, signal) : undefined,
+  ]);
+  if (!view.known) return view;
+  if (ready && !ready.known) return ready;
+  if (hadJoined || !ready?.value) return known({ health, view: view.value, ready: ready?.value });
+  const newest = await rest.health(address, signal);
+  if (!newest.known) return newest;
+  const predatesJoin = view.value.members.length === 1 && newest.value.clusterSize > 1;
+  const current = predatesJoin ? await rest.view(address, signal) : view;
+  return current.known ? known({ health: newest.value, view: current.value, ready: true }) : current;
 }
 
 /** Returns undefined if the response is too old to stand for a new one. */

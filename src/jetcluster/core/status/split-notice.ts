@@ -4,6 +4,7 @@ import { type ClusterContext, hasLedger } from "../model/cluster-context.ts";
 import { currentSplitRecord } from "../model/loss/current-split-record.ts";
 import { isSplitNow } from "../model/membership/splits-and-merges.ts";
 import { acceptCommand } from "../model/spec/risk-acceptance-annotation.ts";
+import { markersCounted } from "../plan/checks/unacknowledged-data-loss.ts";
 import type { Blocker } from "../plan/step/step.ts";
 
 const format = (time: string) => toApiTimestamp(Date.parse(time) || 0);
@@ -23,6 +24,8 @@ export function splitNotice(context: ClusterContext): Blocker | undefined {
     const remedy = "delete no pod, and wait for the merge; if none begins, look for a network fault or a slow member";
     return { check, observed, needed: "the end of the split", remedy };
   }
+  const uncounted = markersCounted(context);
+  if (uncounted) return { ...uncounted, check, observed };
   return {
     check,
     observed,

@@ -1,11 +1,16 @@
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { isLossRecorded } from "../../ledger/ledger.ts";
 import { withInferredLoss, withPartialLoss } from "../../ledger/loss-transitions.ts";
 import { isArchiveBeingChecked } from "../../model/archive/find-archive-job.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { lostAtOnce, restartedWhilePassive } from "../../model/loss/detect-simultaneous-member-loss.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { observationTime } from "../../model/observation.ts";
-import { consumeExistingAcceptance, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
+import {
+  consumeExistingAcceptance,
+  requiredAcceptValue,
+  userAccepted,
+} from "../../model/spec/risk-acceptance-annotation.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
 
@@ -36,5 +41,12 @@ export function detectPartialLoss(context: LedgerContext): Step | undefined {
  */
 export function consumeEarlierAcceptance(context: LedgerContext) {
   const wasReported = hasLoss(context, "Partial", "BeforeStop", "VanishedJobs") || isArchiveBeingChecked(context);
-  return wasReported && userAccepted(context, "restore-archive") ? {} : consumeExistingAcceptance(context);
+  if (wasReported && userAccepted(context, "restore-archive")) return {};
+  return { ...withdrawSplitAcknowledgment(context), ...consumeExistingAcceptance(context) };
+}
+
+/** The user may run the command in the notice of a split much later. It must not acknowledge a loss that is recorded meanwhile. */
+export function withdrawSplitAcknowledgment(context: LedgerContext): { readonly accepted?: string } {
+  const isOffered = context.ledger.splits?.notice !== undefined && !isLossRecorded(context.ledger);
+  return isOffered ? { accepted: requiredAcceptValue(context, "acknowledge-loss") } : {};
 }

@@ -58,3 +58,14 @@ test.each([known(undefined), unknown("Refused", "not trusted")])(
     expect(await sourceWith(answer).observe()).toEqual(member);
   },
 );
+
+test("a suspicion that can no longer be confirmed expires", async () => {
+  const { read, observe } = sourceWith(known({ isMerging: false, suspects: ["b"] }));
+  await observe();
+  read.mockResolvedValue(unknown("NoAnswer", "timeout"));
+  expect([await observe(), await observe(), await observe()].map((each) => "splitReport" in each!)).toEqual([
+    true,
+    true,
+    false,
+  ]);
+});

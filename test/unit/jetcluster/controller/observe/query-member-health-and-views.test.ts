@@ -226,3 +226,17 @@ test("reads the health only once a second until the awaited member has joined", 
   for (; now <= 1_600; now += 200) await source.observe(cluster, pods, options, signal);
   expect(healthRequests).toEqual([0, 1_000, 1_400, 1_600]);
 });
+
+test("reads the view again if the member has joined in between, because it would look like a split", async () => {
+  const self = { uuid: "a", address: `[${addressAt(0)}]:5701`, local: true };
+  const views = [[self], [{ uuid: "b", address: `[${addressAt(1)}]:5701`, local: false }, self]];
+  const rest = {
+    health: async () => known({ ...health, clusterSize: 2 }),
+    view: async () => known({ members: views.shift() }),
+    ready: async () => known(true),
+  } as unknown as EngineRest;
+  const options = { port: 5701, readyEndpoint: true, forceFullQuery: false };
+  expect(await createMemberSource(rest, () => 0).observe({}, pods, options, signal)).toMatchObject([
+    { view: [{ uuid: "b" }, { uuid: "a" }] },
+  ]);
+});
