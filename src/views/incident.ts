@@ -46,7 +46,8 @@ export function explainCluster(cluster: JetCluster, jobs: readonly JetJob[]): Cl
   const loss = reportsLoss(cluster) ? obstacles.find(({ check }) => lossReasons.includes(check)) : undefined;
   const chosen = chooseCause(cluster, obstacles, loss);
   if (!chosen) return undefined;
-  const cause = chosen === loss && isRestoreComing(cluster) ? awaitingRestore(chosen) : chosen;
+  const cause =
+    chosen === loss && isRestoreComing(cluster) ? awaitingRestore(chosen) : withoutPrematureCommands(chosen);
   const isFolded = (each: Obstacle) => followsFrom(cluster, each, { cause: chosen, loss });
   const rest = obstacles.filter((each) => each !== chosen);
   const risks = findRisks(cluster);
@@ -125,6 +126,12 @@ function chooseCause(
   // New members that are still settling must not hide that all of the old ones are gone.
   const onlyWaits = blockers.every((each) => isTransient(each) && !each.command);
   return loss ?? obstacles.find((each) => onlyWaits && isReplacement(each)) ?? obstacles[0];
+}
+
+/** Users copy the suggested command. While the extent of a loss is unchecked, only the text of the remedy has the choices. */
+function withoutPrematureCommands(obstacle: Obstacle): Obstacle {
+  const { command: _, otherCommands: __, ...waiting } = obstacle;
+  return /^first wait until/i.test(obstacle.remedy ?? "") ? waiting : obstacle;
 }
 
 function awaitingRestore({ check, observed, needed, since }: Obstacle): Obstacle {

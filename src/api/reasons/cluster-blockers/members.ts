@@ -42,7 +42,9 @@ export const memberReasons = {
   MembersUnknown: {
     resolution: "Transient",
     meaning: "A member does not respond to the operator.",
-    advice: "Check its log, its CPU throttling, and NetworkPolicies between the operator and the members.",
+    advice:
+      "Check its log, its CPU throttling, and NetworkPolicies between the operator and the members. " +
+      "Check [the links between the members](failures.md#members-that-suspect-each-other) too.",
   },
   MemoryUnchecked: {
     resolution: "Transient",

@@ -31,7 +31,8 @@ export function splitNotice(context: ClusterContext): Blocker | undefined {
     observed,
     needed: "your check of the data; backups and operations continue meanwhile",
     remedy:
-      "compare what was written or deleted in that period, and in the minute before, with its source; " +
+      "compare what was written or deleted within two minutes of that period with its source " +
+      "(a side whose members ended before the merge has lost all its writes); " +
       `then, to clear this message (the command deletes nothing): ${acceptCommand(context, "acknowledge-loss")}`,
     accepts: ["acknowledge-loss"],
   };

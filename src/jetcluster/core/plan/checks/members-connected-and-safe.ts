@@ -42,7 +42,8 @@ function allMembersRespondExcept(excused: readonly PodFacts[]): Gate {
       needed: "a response from every member",
       remedy:
         "wait: the member may just be slow; if this persists, check the pod's log, " +
-        "its heap (the MemorySafe condition), its CPU usage, and network policies between operator and members",
+        "its heap (the MemorySafe condition), its CPU usage, network policies between operator and members, " +
+        "and the network between the members, because a member that cannot reach another one does not answer either",
     };
   };
 }
@@ -91,7 +92,7 @@ function viewsDiffer(views: Views): Blocker {
     needed: "all members connected to each other",
     remedy:
       "no action needed at first: the engine reconnects the members within minutes, even if one was too slow to " +
-      "respond to the others; if this persists, check the network between the pods. No pod needs to be deleted",
+      "respond to the others; if this persists, check the network between the pods. Delete no pod, because it may hold the only copy of recent writes",
   };
 }
 

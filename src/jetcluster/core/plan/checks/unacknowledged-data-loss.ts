@@ -138,7 +138,7 @@ export const noLossSinceArchive: Gate = (context) => {
     return {
       ...blocker,
       needed,
-      remedy: `first wait until the members have settled and the partitions are checked; ${restore}; or, ${keepNow}`,
+      remedy: `first wait until the members have settled and the partitions are checked, which may allow a smaller repair; ${restore}; or, ${keepNow}`,
       accepts,
     };
   const remedy = `no partition was lost, so this clears by itself when the cluster has settled; ${keepNow}; or, ${restore}`;

@@ -86,6 +86,11 @@ function healthyUnlessInDoubt(assessment: Assessment): ConditionResult {
     const message = `These jobs have been ending, restarting or stopping for more than a minute: ${stuck.join(", ")}.`;
     return { type, status: "Unknown", reason: "JobMoving", message };
   }
+  const stalled = jobs.filter(({ status }) => status === "NOT_RUNNING" || status === "STARTING").map(nameAndId);
+  if (stalled.length > 0 && assessment.views.unknown.length > 0) {
+    const message = `These jobs wait to start, and may be held up by the members that do not answer: ${stalled.join(", ")}.`;
+    return { type, status: "Unknown", reason: "MembersUnknown", message };
+  }
   const doubt = uncertainSuspensions(assessment, jobs);
   if (doubt) return { type, status: "Unknown", ...doubt };
   const missing = unlistedJobs(assessment).map(nameAndId);

@@ -26,3 +26,17 @@ test.each(stages)("does not blame only the network for a slow member: %s", (_, m
   expect(suspecting).not.toEqual([]);
   for (const text of suspecting) expect(text).toMatch(/slow|processor|CPU/i);
 });
+
+test("two members without a link do not answer, so the advice names that link, and a waiting job is not healthy", () => {
+  const observation = observe({
+    size: 3,
+    member: { 1: silent, 2: silent },
+    jobs: [{ id: "a", status: "NOT_RUNNING" }],
+  });
+  const { conditions } = buildStatus(assess(observation, plan(observation)));
+  expect(conditions?.find(({ type }) => type === "Ready")?.message).toContain("the network between the members");
+  expect(conditions?.find(({ type }) => type === "JobsHealthy")).toMatchObject({
+    status: "Unknown",
+    reason: "MembersUnknown",
+  });
+});
