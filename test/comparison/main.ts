@@ -34,7 +34,8 @@ function parseOptions(args: string[]): ComparisonOptions {
     throw new RangeError(`--variants "${values.variants}": expected a selection of ${variantNames.join(", ")}`);
   }
   const cases = values.cases === undefined ? allCases : selectCases(values.cases);
-  const partitions = values.partitions === undefined ? undefined : parsePositiveInteger("partitions", values.partitions);
+  const partitions =
+    values.partitions === undefined ? undefined : parsePositiveInteger("partitions", values.partitions);
   const properties = { ...(partitions && { "hazelcast.partition.count": String(partitions) }) };
   return { cases, variants, properties, operator: values.operator, failureDetection: values.ping ? "Ping" : undefined };
 }

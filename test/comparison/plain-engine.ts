@@ -7,7 +7,7 @@ import { submitSampleJob } from "../e2e/support/jobs/sample-job.ts";
 import { importEngineImage, newestEngine } from "../e2e/support/members/engines.ts";
 import { withLowCpuSettings } from "../e2e/support/members/jet-clusters.ts";
 import { waitForOneCluster } from "./members.ts";
-import { memberResources, sampleJob, type SharedProperties, type Variant } from "./variant.ts";
+import { memberResources, type SharedProperties, sampleJob, type Variant } from "./variant.ts";
 
 const replicas = 3;
 const lowCpu = withLowCpuSettings({});
@@ -40,7 +40,12 @@ function objects(name: string, image: string, properties: SharedProperties) {
   const template = { metadata: { labels }, spec: podSpec(name, image) };
   const spec = { replicas: 1, serviceName, selector: { matchLabels: labels }, template };
   return [
-    { apiVersion: "v1", kind: "ConfigMap", metadata: { name }, data: { "hazelcast.yaml": config(name, serviceName, properties) } },
+    {
+      apiVersion: "v1",
+      kind: "ConfigMap",
+      metadata: { name },
+      data: { "hazelcast.yaml": config(name, serviceName, properties) },
+    },
     { apiVersion: "v1", kind: "Service", metadata: { name }, spec: service },
     { apiVersion: "v1", kind: "Service", metadata: { name: serviceName }, spec: headless },
     { apiVersion: "apps/v1", kind: "StatefulSet", metadata: { name }, spec },

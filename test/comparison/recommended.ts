@@ -13,7 +13,7 @@ import { sampleJobArguments } from "../e2e/support/jobs/sample-job.ts";
 import { condition, type TestedCluster } from "../e2e/support/members/jet-clusters.ts";
 import { removeClusters } from "../e2e/support/operator/operator-release.ts";
 import { sampleJobJar } from "../images/sample-job.ts";
-import { clientLabels, memberResources, sampleJob, type SharedProperties, type Variant } from "./variant.ts";
+import { clientLabels, memberResources, type SharedProperties, sampleJob, type Variant } from "./variant.ts";
 
 const files = { readme: "README.md", production: "examples/production.yaml" };
 

@@ -51,12 +51,14 @@ async function readProgress({ clients }: ClientSides): Promise<JobProgress | und
 }
 
 async function checkJob(sides: ClientSides, origin: number, timeoutMillis: number): Promise<Finding["job"]> {
-  const before = await readProgress(sides);
+  let lowest = (await readProgress(sides))?.count ?? 0;
   const judge = async () => {
     const now = await readProgress(sides);
     if (!now) return undefined;
     if (now.bad > 0 || now.origin !== origin) return "inexact";
-    return now.keys === sampleJob.keys && now.count >= (before?.count ?? 0) + 3 * sampleJob.keys ? "exact" : undefined;
+    // The count goes back when the job restarts from a snapshot.
+    lowest = Math.min(lowest, now.count);
+    return now.keys === sampleJob.keys && now.count >= lowest + 3 * sampleJob.keys ? "exact" : undefined;
   };
   return await until("the job's progress", judge, { timeoutMillis, everyMillis: 2_000 }).catch(
     () => "stopped" as const,
