@@ -167,8 +167,6 @@ describe("the notice of a split", () => {
   test("accompanies the loss after a split into three, which replaced no member", async () => {
     const world = await runningCluster();
     await outage(world, [[0], [1], [2]]);
-    await until(world, (now) => stateLost(now)?.message.includes("First wait") === true);
-    expect(explainCluster(world.cluster!, [])?.cause.command).toBeUndefined();
     await world.timeline.advance(300_000);
     expect(stateLost(world)?.message).toContain("also, the members split");
     expect(stateLost(world)?.message).not.toContain("were replaced");

@@ -12,6 +12,9 @@ import { clusterContext } from "../../../../../../src/jetcluster/core/model/clus
 import type { MarkerFacts } from "../../../../../../src/jetcluster/core/model/loss/partition-marker-facts.ts";
 import { noLossSinceArchive } from "../../../../../../src/jetcluster/core/plan/checks/unacknowledged-data-loss.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
+import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
+import { explainCluster } from "../../../../../../src/views/incident.ts";
 import * as firstRelease from "../../../../../fixtures/planners/f63df2d.mjs";
 import { type Case, clusterUid, formedLedger, observe } from "../../observation-fixture.ts";
 import { plannedLedger } from "../absent-pods-fixture.ts";
@@ -104,6 +107,9 @@ describe("a possible loss after members were missing together", () => {
     const blocker = noLossSinceArchive(clusterContext({ ...observation, markers }));
     expect(blocker?.remedy).toMatch(new RegExp(`^${beginning}`));
     expect(blocker?.accepts?.[0]).toBe(firstChoice);
+    const status = buildStatus(assess({ ...observation, markers }, { kind: "done" }));
+    const suggested = explainCluster({ ...observation.cluster, status }, [])?.cause.command;
+    expect(suggested).toEqual(beginning === "first wait" ? undefined : expect.stringContaining(firstChoice));
   });
 
   test("needs a new acknowledgment once markers are missing", () => {
