@@ -13,7 +13,7 @@ test("npm test runs the checks, the unit tests, a short simulation and one end-t
 
 test.each([
   "lifecycle/create-to-delete",
-  "failures/split-brain",
+  "failures/outage",
   "hot-restart/stop-and-start",
   "install/upgrade-and-rollback",
   "backup/automatic-restore",

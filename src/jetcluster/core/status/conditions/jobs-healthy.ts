@@ -86,9 +86,9 @@ function healthyUnlessInDoubt(assessment: Assessment): ConditionResult {
     const message = `These jobs have been ending, restarting or stopping for more than a minute: ${stuck.join(", ")}.`;
     return { type, status: "Unknown", reason: "JobMoving", message };
   }
-  const stalled = jobs.filter(({ status }) => status === "NOT_RUNNING" || status === "STARTING").map(nameAndId);
+  const stalled = jobs.filter(({ status }) => status === "STARTING").map(nameAndId);
   if (stalled.length > 0 && assessment.views.unknown.length > 0) {
-    const message = `These jobs wait to start, and may be held up by the members that do not answer: ${stalled.join(", ")}.`;
+    const message = `These jobs are still starting, and may be held up by the members that do not answer: ${stalled.join(", ")}.`;
     return { type, status: "Unknown", reason: "MembersUnknown", message };
   }
   const doubt = uncertainSuspensions(assessment, jobs);

@@ -31,7 +31,7 @@ test("two members without a link do not answer, so the advice names that link, a
   const observation = observe({
     size: 3,
     member: { 1: silent, 2: silent },
-    jobs: [{ id: "a", status: "NOT_RUNNING" }],
+    jobs: [{ id: "a", status: "STARTING" }],
   });
   const { conditions } = buildStatus(assess(observation, plan(observation)));
   expect(conditions?.find(({ type }) => type === "Ready")?.message).toContain("the network between the members");
