@@ -76,8 +76,12 @@ test("the command of kubectl jet why repairs the job and keeps the entries that 
   console.log(await shell.run(repair.exec(advice)![1]!));
 
   // Whether the uploaded JAR survives depends on the members that had its partitions.
-  await expect.poll(why, patiently).toMatch(/upload the JAR again|counter: nothing is blocked\n(?! {2}Rollout)/);
-  if (advice.includes("upload the JAR again")) console.log(await submit());
+  const nextAdvice = /replaces the master|counter: nothing is blocked\n(?! {2}Rollout)/;
+  await expect.poll(why, patiently).toMatch(new RegExp(`upload the JAR again|${nextAdvice.source}`));
+  if (advice.includes("upload the JAR again")) console.log(await submit().catch(String));
+  // The job's name stays taken if its old master has won the merge without the job's record.
+  await expect.poll(why, patiently).toMatch(nextAdvice);
+  if (advice.includes("replaces the master")) console.log(await shell.run(/kubectl jet restart .*/.exec(advice)![0]));
   await counter.ready();
   client = await nextReader(client, connectionTarget(cluster, version));
   // The results that the job could not write during the split are missing until it has caught up.

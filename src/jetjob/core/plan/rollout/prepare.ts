@@ -25,6 +25,7 @@ import {
 } from "../step/step.ts";
 import { awaitLateSnapshot, endHangingJob, isHanging } from "../stop-job.ts";
 import { dropOutdatedRollout } from "./begin.ts";
+import { heldNameAdvice, heldNamePhrase } from "./held-name.ts";
 import { acquireLock, releaseLock } from "./lock.ts";
 import { pinnedJarRemedy, pinnedProgram, unpinRevertedRollback, warnOfOverwrittenJar } from "./pinned-jar.ts";
 import { beginStandbyPreparation } from "./standby-preparation.ts";
@@ -160,6 +161,8 @@ function describeFailure(context: RolloutContext, failure: RolloutFailure, retry
     const remedy = `upload the JAR again with kubectl jet submit; ${retry}`;
     return { check: reason, observed: message, needed: "the JAR in the members' memory", remedy };
   }
+  if (message.endsWith(heldNamePhrase))
+    return { check: reason, observed: message, ...heldNameAdvice(context.jetJob, retry) };
   const { needed, remedy } = failureTexts[reason];
   // The pod of a failed copy is deleted at once, so it has no log. The message has its error.
   const command = reason === "CopyFailed" ? undefined : jobLogsCommand(context.jetJob);

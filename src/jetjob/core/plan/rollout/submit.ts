@@ -9,6 +9,7 @@ import { nextLedger, type Start, type Submission } from "../../ledger/ledger.ts"
 import { availableMillisSince, type JobContext, type RolloutContext, timeOf } from "../../model/job-context.ts";
 import { startSnapshotExists } from "../checks/state-fits-revision.ts";
 import { act, inProgress, type JobStep, normal, record, warning } from "../step/step.ts";
+import { heldNamePhrase } from "./held-name.ts";
 import { acquireLock } from "./lock.ts";
 import { unusedPreparation } from "./prepare.ts";
 import { backToPreparing, newFailure, rollBack } from "./transitions.ts";
@@ -84,9 +85,11 @@ function abandon(context: RolloutContext, pending: Submission, refusal: string |
   if (refusal === undefined && sent.length < maxSilentSubmissions) {
     return record(context, { ...backToPreparing(context), sent }, "the submission has not arrived");
   }
+  const isNameHeld = context.refusal?.marker === pending.marker && context.refusal.wasNameTaken;
+  const cause = isNameHeld ? heldNamePhrase : "Hazelcast lists no job for it; the operator's log has the responses";
   const message =
     refusal === undefined
-      ? `revision ${pending.revision.number} was submitted repeatedly, but Hazelcast lists no job for it; the operator's log has the responses`
+      ? `revision ${pending.revision.number} was submitted repeatedly, but ${cause}`
       : `Hazelcast rejected revision ${pending.revision.number}: ${refusal}`;
   const failure = newFailure(context, "SubmissionFailed", message);
   return (

@@ -270,6 +270,13 @@ describe("a submission with an unknown outcome", () => {
     expect(nextStep(edit(sent, { observation: { refusal: { ...refusal, marker: "other" } } }))).toBe("wait Submitting");
   });
 
+  test("advises a new master if a job that is not listed keeps the name", () => {
+    const third = loseSubmission(loseSubmission(sent));
+    const refusal = { marker: ledgerOf(third).sent?.at(-1)?.marker ?? "", message: "equal name", wasNameTaken: true };
+    const failed = runUntil("wait SubmissionFailed", edit(third, { observation: { refusal } }));
+    expect(planJob(failed)).toMatchObject({ for: { command: expect.stringMatching(/^kubectl jet restart /) } });
+  });
+
   test("is accepted if it arrives late", () => {
     const late = edit(runUntil("wait Preparing", sent), { observation: { engine: submitted.engine } });
     expect(commands(late)).toEqual(["done"]);
