@@ -1,4 +1,4 @@
-/** Tells the agent of a member what to do about SIGTERM. The other side is src/agent/jetagent/Termination.java. */
+/** Tells the agent of a member what to do about SIGTERM. The other side is src/agent/jetagent/leaving/Termination.java. */
 
 import type { AddressPolicy } from "./allowed-address-policy.ts";
 import { podAddressPolicy } from "./allowed-address-policy.ts";
@@ -19,7 +19,7 @@ export interface TerminationClient {
     instruction: "hold" | "allow" | "leave",
     signal: AbortSignal,
   ): Promise<Answer<boolean>>;
-  /** Tells a member that stays that another one leaves after the next join (src/agent/jetagent/RescaleDelay.java). */
+  /** Tells a member that stays that another one leaves after the next join (src/agent/jetagent/restarts/RescaleDelay.java). */
   postponeRescale(target: MemberTarget, signal: AbortSignal): Promise<unknown>;
 }
 

@@ -13,6 +13,7 @@ import com.hazelcast.nio.serialization.DataSerializable;
 import com.hazelcast.spi.impl.NodeEngine;
 import java.io.IOException;
 import java.util.concurrent.Callable;
+import jetagent.common.Duty;
 
 /**
  * The task that a restore submits to put events back into one partition of an event journal, which the client protocol can
@@ -35,10 +36,9 @@ public final class RestoreJournal implements Callable<Long>, DataSerializable, H
 
     @Override
     public Long call() throws Exception {
-        if ("false".equals(System.getProperty("jetoperator.journals"))) {
+        if (!Duty.JOURNALS.isEnabledOrThrow()) {
             throw new UnsupportedOperationException("jetoperator.journals is false");
         }
-        EngineVersion.requireTested();
         if (service.equals(MapService.SERVICE_NAME)) {
             MapConfig map = member.getConfig().findMapConfig(name);
             return map.getEventJournalConfig().isEnabled() ? write(map.getTotalBackupCount()) : NO_JOURNAL;

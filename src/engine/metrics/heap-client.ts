@@ -57,7 +57,7 @@ function heapOf(metrics: CollectedMetrics | undefined): HeapSample | undefined {
 
 const firstCollectingAgent = 3;
 
-/** The connection's label is the request. The other side is src/agent/jetagent/CollectionRequests.java. */
+/** The connection's label is the request. The other side is src/agent/jetagent/metrics/CollectionRequests.java. */
 async function sampleAfterCollection(
   session: ProtocolSession,
   kind: CollectionKind,

@@ -138,7 +138,7 @@ class EngineCompatibilityTest {
     @ParameterizedTest
     @MethodSource("engines")
     void theSnapshotPatchAcceptsTheEngine(Engine engine) throws Exception {
-        Method check = engine.load("jetagent.SnapshotWriterPatch").getDeclaredMethod("requireKnownEngine");
+        Method check = engine.load("jetagent.results.SnapshotWriterPatch").getDeclaredMethod("requireKnownEngine");
         check.setAccessible(true);
         assertDoesNotThrow(() -> check.invoke(null));
     }

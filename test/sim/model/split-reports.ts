@@ -1,4 +1,4 @@
-/** Models src/agent/jetagent/SplitWatcher.java, and the suspicions that it reports. */
+/** Models src/agent/jetagent/splits/SplitWatcher.java, and the suspicions that it reports. */
 
 import { known, unknown } from "../../../src/engine/known-or-unknown.ts";
 import type { SplitReportReader } from "../../../src/engine/read-split-report.ts";

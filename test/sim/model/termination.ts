@@ -1,4 +1,4 @@
-/** Models src/agent/jetagent/Termination.java, which keeps a member running after SIGTERM. */
+/** Models src/agent/jetagent/leaving/Termination.java, which keeps a member running after SIGTERM. */
 
 import type { TerminationClient } from "../../../src/engine/instruct-terminating-member.ts";
 import { known, unknown } from "../../../src/engine/known-or-unknown.ts";

@@ -1,0 +1,51 @@
+package jetagent.common;
+
+/**
+ * Everything that the agent does, with the name of its switch and the oldest engine on which it runs. A duty without a
+ * version runs on every engine, even an untested one. DutyTest compares this list with docs/guide/architecture.md.
+ */
+public enum Duty {
+    PATCH_SNAPSHOTS("patchSnapshots", "4.5"),
+    PATCH_JOB_CLASSES("patchJobClasses", "5.2"),
+    JOURNALS("journals", "4.5"),
+    HOLD("hold"),
+    SPLITS("splits"),
+    HEAL_SUSPICIONS("healSuspicions", "4.5"),
+    DEMOTE("demote", "4.5"),
+    PROMPT_RESTART("promptRestart", "5.2"),
+    POSTPONE_RESCALE("postponeRescale", "5.2"),
+    UNBLOCK_SHUTDOWN("unblockShutdown", "4.5"),
+    HEAP_METRICS("heapMetrics", "4.5"),
+    KAFKA_LAG("kafkaLag", "5.2"),
+    REPORT("report");
+
+    final String switchName;
+    /** Null if the duty runs on every engine. */
+    final String oldestEngine;
+
+    Duty(String switchName) {
+        this(switchName, null);
+    }
+
+    Duty(String switchName, String oldestEngine) {
+        this.switchName = switchName;
+        this.oldestEngine = oldestEngine;
+    }
+
+    /** Whether the duty runs on this engine, and the user has not set {@code -Djetoperator.NAME=false}. */
+    public boolean isEnabled() {
+        return !isSwitchedOff() && (oldestEngine == null || EngineVersion.isTestedAndAtLeast(oldestEngine));
+    }
+
+    /** Like {@link #isEnabled}, but throws on an untested engine, so that the caller can log what the member lacks. */
+    public boolean isEnabledOrThrow() {
+        if (!isSwitchedOff() && oldestEngine != null) {
+            EngineVersion.requireTested();
+        }
+        return isEnabled();
+    }
+
+    private boolean isSwitchedOff() {
+        return "false".equals(System.getProperty("jetoperator." + switchName));
+    }
+}

@@ -1,0 +1,178 @@
+package jetagent.leaving;
+
+import com.hazelcast.cluster.Cluster;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.instance.impl.HazelcastInstanceProxy;
+import com.hazelcast.jet.Job;
+import com.hazelcast.jet.core.JobNotFoundException;
+import com.hazelcast.jet.core.JobStatus;
+import com.hazelcast.jet.impl.JobExecutionRecord;
+import com.hazelcast.jet.impl.JobRepository;
+import com.hazelcast.logging.ILogger;
+import com.hazelcast.version.Version;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import jetagent.common.Duty;
+import jetagent.common.Time;
+
+/**
+ * Moves a member's data to the other members. Hazelcast stops all jobs for the whole migration of a
+ * member that shuts down, but not for that of a member that asks to be demoted.
+ *
+ * <p>The calls that Jet 4 lacks use reflection, because the agent must load on every engine.
+ */
+final class Demotion implements Callable<Void> {
+    private static final long STEP_SECONDS = 30;
+    /** A job is COMPLETING from the restart request until its old execution has ended. */
+    private static final Set<JobStatus> RESTARTING =
+            EnumSet.of(JobStatus.COMPLETING, JobStatus.NOT_RUNNING, JobStatus.STARTING);
+
+    private final HazelcastInstance member;
+    private final Cluster cluster;
+    private final ILogger logger;
+
+    Demotion(HazelcastInstance member) {
+        this.member = member;
+        this.cluster = member.getCluster();
+        this.logger = member.getLoggingService().getLogger(Demotion.class);
+    }
+
+    @Override
+    public Void call() throws Exception {
+        if (!Duty.DEMOTE.isEnabled()
+                || Time.within(STEP_SECONDS, this::activeJobs).isEmpty()) {
+            return null;
+        }
+        Time.within(STEP_SECONDS, this::awaitScaleUp);
+        if (!isPossible()) {
+            return null;
+        }
+        logger.info("Moving this member's data to the other members while jobs keep running.");
+        if (migratePartitions()) {
+            logger.info("This member holds no more data and shuts down.");
+        } else {
+            logger.warning("Hazelcast refused the demotion, so jobs pause for the rest of the migration.");
+        }
+        return null;
+    }
+
+    /**
+     * After a join, the master checks every 2 s whether the cluster is safe, and then restarts the jobs to use the new member.
+     * A rolling update removes the next member at that same moment, and a job that is restarting when the migration begins
+     * stands still until its end. Without a demotion, the shutdown can leave such a job hanging for good.
+     * The second check here takes as long as the master's, however busy the members are.
+     */
+    private Void awaitScaleUp() throws ReflectiveOperationException, InterruptedException {
+        if (!isSafe()) {
+            return null;
+        }
+        Thread.sleep(2_000);
+        if (isSafe()) {
+            awaitStart(activeJobs(), 10);
+            // A job is RUNNING before its members have started it. On Jet 4, a final snapshot can hang at that moment.
+            Thread.sleep(isJet4() ? 2_000 : 0);
+        }
+        return null;
+    }
+
+    /**
+     * Performs only the first half of a demotion. The second would make this a lite member, which has no replicated maps
+     * and therefore fails the jobs that read one. The cluster counts as unsafe until this member has left, so
+     * jobs cannot be moved to the other members beforehand. The shutdown restarts them.
+     */
+    private boolean migratePartitions() throws ReflectiveOperationException {
+        Object partitions = ((HazelcastInstanceProxy) member).getOriginal().node.getPartitionService();
+        Method onDemote = partitions.getClass().getMethod("onDemote", long.class, TimeUnit.class);
+        return (Boolean) onDemote.invoke(partitions, 1L, TimeUnit.DAYS);
+    }
+
+    /** With two data members, Hazelcast abandons a demotion after a second, because it counts the leaving member twice. */
+    private boolean isPossible() {
+        return cluster.getClusterVersion().isGreaterOrEqual(Version.of(5, 4))
+                && !cluster.getLocalMember().isLiteMember()
+                && dataMembers() > 2;
+    }
+
+    private List<Job> activeJobs() throws ReflectiveOperationException {
+        List<Job> active = new ArrayList<>();
+        for (Object job : allJobs()) {
+            boolean isLight =
+                    !isJet4() && (Boolean) Job.class.getMethod("isLightJob").invoke(job);
+            if (!isLight && isActive(status((Job) job))) {
+                active.add((Job) job);
+            }
+        }
+        return active;
+    }
+
+    private List<?> allJobs() throws ReflectiveOperationException {
+        Object owner = isJet4()
+                ? ((HazelcastInstanceProxy) member)
+                        .getOriginal()
+                        .node
+                        .getNodeEngine()
+                        .getService("hz:impl:jetService")
+                : member;
+        Method getJet =
+                isJet4() ? owner.getClass().getMethod("getJetInstance") : HazelcastInstance.class.getMethod("getJet");
+        return (List<?>) getJet.getReturnType().getMethod("getJobs").invoke(getJet.invoke(owner));
+    }
+
+    private boolean isJet4() {
+        return cluster.getClusterVersion().getMajor() < 5;
+    }
+
+    private void awaitStart(List<Job> jobs, long seconds) throws InterruptedException {
+        await(
+                () -> {
+                    jobs.removeIf(job -> !RESTARTING.contains(status(job)) || !hasQuorum(job));
+                    return jobs.isEmpty();
+                },
+                seconds);
+    }
+
+    private boolean isSafe() {
+        return member.getPartitionService().isClusterSafe();
+    }
+
+    /** A job without its quorum does not start, so it is not worth waiting for. */
+    private boolean hasQuorum(Job job) {
+        Object record =
+                member.getMap(JobRepository.JOB_EXECUTION_RECORDS_MAP_NAME).get(job.getId());
+        return record != null && ((JobExecutionRecord) record).getQuorumSize() <= dataMembers();
+    }
+
+    private long dataMembers() {
+        return cluster.getMembers().stream()
+                .filter(each -> !each.isLiteMember())
+                .count();
+    }
+
+    private static boolean isActive(JobStatus status) {
+        return status == JobStatus.RUNNING || RESTARTING.contains(status);
+    }
+
+    private static JobStatus status(Job job) {
+        try {
+            return job.getStatus();
+        } catch (JobNotFoundException expired) {
+            return JobStatus.COMPLETED;
+        }
+    }
+
+    private static void await(BooleanSupplier condition, long seconds) throws InterruptedException {
+        long start = System.nanoTime();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(seconds)) {
+                return;
+            }
+            Thread.sleep(200);
+        }
+    }
+}

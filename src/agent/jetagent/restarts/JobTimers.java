@@ -1,0 +1,87 @@
+package jetagent.restarts;
+
+import com.hazelcast.spi.impl.NodeEngineImpl;
+import java.lang.instrument.Instrumentation;
+import java.lang.reflect.Field;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+
+/**
+ * Finds the timers with which the master starts jobs. Each is a future that runs at most once, so running it early
+ * replaces the engine's attempt and adds none.
+ */
+final class JobTimers {
+    /** Stands for the scan in which a new master discovers its jobs. No job has this ID. */
+    static final long SCAN = -1;
+
+    private static final Class<?> ADAPTER = Executors.callable(() -> {}).getClass();
+
+    private final ScheduledThreadPoolExecutor scheduler;
+    private final Executor coordinatorThreads;
+
+    JobTimers(NodeEngineImpl engine, Instrumentation instrumentation) throws ReflectiveOperationException {
+        scheduler = (ScheduledThreadPoolExecutor) read(engine.getExecutionService(), "scheduledExecutorService");
+        coordinatorThreads = engine.getExecutionService().getExecutor("jet:coordinator");
+        openFutures(instrumentation);
+    }
+
+    /**
+     * Returns the pending timers by job ID. The coordinator's lambdas have no names, so they are recognized by what
+     * they capture. A job's timeout captures the same as its restart, but does not use the coordinator's threads.
+     */
+    Map<Long, Runnable> pending() throws ReflectiveOperationException {
+        Map<Long, Runnable> timers = new HashMap<>();
+        Field callable = FutureTask.class.getDeclaredField("callable");
+        callable.setAccessible(true);
+        for (Runnable timer : scheduler.getQueue()) {
+            Object adapter = timer instanceof FutureTask ? callable.get(timer) : null;
+            Object task = ADAPTER.isInstance(adapter) ? read(adapter, "task") : null;
+            if (task == null || !task.getClass().getName().endsWith(".DelegatingTaskDecorator")) {
+                continue;
+            }
+            Object action = read(task, "runnable");
+            if (!action.getClass().getName().startsWith("com.hazelcast.jet.impl.JobCoordinationService$$Lambda")) {
+                continue;
+            }
+            Field[] captured = action.getClass().getDeclaredFields();
+            if (captured.length == 1) {
+                timers.put(SCAN, timer);
+            } else if (capturesJobId(captured) && read(task, "executor") == coordinatorThreads) {
+                timers.put((Long) read(action, captured[1].getName()), timer);
+            }
+        }
+        return timers;
+    }
+
+    private static boolean capturesJobId(Field[] captured) {
+        return captured.length == 2
+                && captured[0].getType().getName().endsWith(".JobCoordinationService")
+                && captured[1].getType() == long.class;
+    }
+
+    static Object read(Object owner, String name) throws ReflectiveOperationException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(owner);
+    }
+
+    /** Has the effect of {@code --add-opens}, with which Java 8 would not start. */
+    private static void openFutures(Instrumentation instrumentation) throws ReflectiveOperationException {
+        if ("1.8".equals(System.getProperty("java.specification.version"))) {
+            return;
+        }
+        Object base = Class.class.getMethod("getModule").invoke(FutureTask.class);
+        Object own = Class.class.getMethod("getModule").invoke(JobTimers.class);
+        Map<?, ?> opens = Collections.singletonMap("java.util.concurrent", Collections.singleton(own));
+        Set<?> none = Collections.emptySet();
+        Instrumentation.class
+                .getMethod("redefineModule", base.getClass(), Set.class, Map.class, Map.class, Set.class, Map.class)
+                .invoke(instrumentation, base, none, Collections.emptyMap(), opens, none, Collections.emptyMap());
+    }
+}

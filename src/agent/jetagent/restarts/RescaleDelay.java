@@ -1,0 +1,72 @@
+package jetagent.restarts;
+
+import com.hazelcast.client.Client;
+import com.hazelcast.client.ClientListener;
+import com.hazelcast.cluster.MembershipAdapter;
+import com.hazelcast.cluster.MembershipEvent;
+import com.hazelcast.config.Config;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.spi.impl.NodeEngineImpl;
+import java.util.concurrent.TimeUnit;
+import jetagent.common.Duty;
+
+/**
+ * Raises {@code scale-up-delay-millis} for the next join, when the operator announces that another member will leave after it.
+ * That leave restarts the jobs anyway. If it never comes, jobs only begin to use the new member later.
+ */
+public final class RescaleDelay extends MembershipAdapter implements ClientListener {
+    private static final String LABEL = "jet-operator.io/postpone-rescale";
+    private static final long POSTPONED_MILLIS = 300_000;
+
+    private final NodeEngineImpl engine;
+    private final Object jetConfig;
+    private final long configuredMillis;
+
+    private RescaleDelay(NodeEngineImpl engine) throws ReflectiveOperationException {
+        this.engine = engine;
+        this.jetConfig = Config.class.getMethod("getJetConfig").invoke(engine.getConfig());
+        this.configuredMillis =
+                (Long) jetConfig.getClass().getMethod("getScaleUpDelayMillis").invoke(jetConfig);
+    }
+
+    public static void register(NodeEngineImpl engine) {
+        if (!Duty.POSTPONE_RESCALE.isEnabled()) {
+            return;
+        }
+        try {
+            RescaleDelay delay = new RescaleDelay(engine);
+            HazelcastInstance member = engine.getHazelcastInstance();
+            member.getCluster().addMembershipListener(delay);
+            member.getClientService().addClientListener(delay);
+        } catch (ReflectiveOperationException jet4) {
+            // Jet 4 has its settings elsewhere, and keeps the delay.
+        }
+    }
+
+    @Override
+    public void clientConnected(Client client) {
+        if (client.getLabels().contains(LABEL)) {
+            set(Math.max(configuredMillis, POSTPONED_MILLIS));
+        }
+    }
+
+    @Override
+    public void clientDisconnected(Client client) {
+        // The announcement outlasts its connection.
+    }
+
+    /** Jet learns of the join on another thread, and reads the delay then. */
+    @Override
+    public void memberAdded(MembershipEvent event) {
+        engine.getExecutionService().schedule(() -> set(configuredMillis), 1, TimeUnit.SECONDS);
+    }
+
+    private void set(long millis) {
+        try {
+            jetConfig.getClass().getMethod("setScaleUpDelayMillis", long.class).invoke(jetConfig, millis);
+        } catch (ReflectiveOperationException failure) {
+            engine.getLogger(RescaleDelay.class)
+                    .warning("The delay before jobs use a new member cannot be set.", failure);
+        }
+    }
+}
