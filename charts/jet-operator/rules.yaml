@@ -47,7 +47,7 @@ groups:
         annotations:
           summary: JetCluster {{ $labels.namespace }}/{{ $labels.name }} is not ready.
           description: >-
-            The Ready condition has not been True for 15 minutes. Run `kubectl describe jetcluster` to see what the
+            The Ready condition has not been True for 15 minutes. Run `kubectl describe jetcluster {{ $labels.name }} -n {{ $labels.namespace }}` to see what the
             cluster is waiting for.
       - alert: JetClusterSplit
         expr: jetcluster_views > 1
@@ -97,7 +97,8 @@ groups:
           summary: JetCluster {{ $labels.namespace }}/{{ $labels.name }} has a {{ $labels.certainty }} loss of state.
           description: >-
             Jobs or data were lost, the cluster was split, or more members failed at once than there are partition backups. Run
-            `kubectl jet why` to see what happened. The alert fires until you restore a backup or acknowledge the loss.
+            `kubectl jet why {{ $labels.name }} -n {{ $labels.namespace }}` to see what happened.
+            The alert fires until you restore a backup or acknowledge the loss.
       - alert: JetClusterSnapshotsIncomplete
         expr: jetcluster_job_snapshots{state="Incomplete"} > 0
         for: 5m
@@ -127,7 +128,8 @@ groups:
         annotations:
           summary: Job {{ $labels.job }} of JetCluster {{ $labels.namespace }}/{{ $labels.name }} is falling behind.
           description: >-
-            The job's Kafka lag or watermark lag is not falling. `kubectl jet jobs` and the label `stage` name any slow stage. Make
+            The job's Kafka lag or watermark lag is not falling. `kubectl jet jobs {{ $labels.name }} -n {{ $labels.namespace }}`
+            and the label `stage` name any slow stage. Make
             that stage or the source faster, raise its parallelism, or add members.
       - alert: JetClusterDataNotKept
         # Jobs, queries and configuration are excluded because users choose not to persist them. Maps, queues and
@@ -202,7 +204,7 @@ groups:
         annotations:
           summary: JetJob {{ $labels.namespace }}/{{ $labels.name }} is not ready.
           description: >-
-            The Ready condition has not been True for 15 minutes. Run `kubectl jet why jetjob/{{ $labels.name }}` to see
+            The Ready condition has not been True for 15 minutes. Run `kubectl jet why jetjob/{{ $labels.name }} -n {{ $labels.namespace }}` to see
             what the job is waiting for.
       - alert: JetJobStalled
         # The reason is not a label of the alert, so that a job that alternates between two reasons raises it too.
@@ -228,7 +230,7 @@ groups:
           summary: JetJob {{ $labels.namespace }}/{{ $labels.name }} is running, but makes no progress.
           description: >-
             Its snapshots are overdue, or a stage takes no items. A connector may be retrying. Run
-            `kubectl jet why jetjob/{{ $labels.name }}` to see the stage.
+            `kubectl jet why jetjob/{{ $labels.name }} -n {{ $labels.namespace }}` to see the stage.
       - alert: JetJobRolledBack
         expr: jetjob_phase{phase="RolledBack"} == 1
         labels:

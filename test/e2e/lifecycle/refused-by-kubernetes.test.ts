@@ -168,7 +168,7 @@ test("reports why a PVC does not bind, and proceeds once a volume exists", async
     new RegExp(`data-diskless-0\\b.*: .*${storageClass}.* not found`),
   );
   expect(blocker.observed).toMatch(/diskless-0: Unschedulable/);
-  expect(blocker.remedy).toContain("kubectl describe persistentvolumeclaim");
+  expect(blocker.remedy).toContain("storage class");
   await makeVolume();
   const bound = async () => {
     const phase = await withoutVolume.kubectl("get", "pvc", "data-diskless-0", "-o", "jsonpath={.status.phase}");

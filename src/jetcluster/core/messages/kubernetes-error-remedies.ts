@@ -67,7 +67,7 @@ const remedies: readonly (readonly [pattern: RegExp, remedy: string, command?: C
   [/cannot [a-z]+ resource/, "grant the operator this permission: upgrade its Helm release, or add it to its role"],
   [
     /unbound immediate PersistentVolumeClaims|ProvisioningFailed|FailedBinding|storageclass\S* "[^"]*" not found/,
-    "create the missing storage class, provisioner or volume: kubectl describe persistentvolumeclaim",
+    "create the missing storage class, provisioner or volume",
     describeClaimCommand,
   ],
   [
@@ -81,7 +81,7 @@ const remedies: readonly (readonly [pattern: RegExp, remedy: string, command?: C
   ],
   [
     /FailedMount|FailedAttachVolume|FailedMapVolume/,
-    "repair the volume, its storage, or the node that cannot mount it: kubectl describe pod",
+    "repair the volume, its storage, or the node that cannot mount it",
     (pod) => describeCommand("pod", pod),
   ],
   [
@@ -101,7 +101,7 @@ const remedies: readonly (readonly [pattern: RegExp, remedy: string, command?: C
     editSpec,
   ],
   [/^OOMKilled$/, "give it more memory: spec.losslessRestart.archive.resources.limits"],
-  [/CrashLoopBackOff/, "check why the engine exited: kubectl logs --previous", previousLogCommand],
+  [/CrashLoopBackOff/, "check the container's previous log for why the engine exited", previousLogCommand],
   [
     /already exists/,
     "if this cluster may use it, label it app.kubernetes.io/managed-by=jet-operator; otherwise remove it, or choose another name",

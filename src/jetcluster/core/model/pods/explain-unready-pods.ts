@@ -201,7 +201,7 @@ function explainWithRemedy(ref: PodRef, why: string, inspectCommand: string): Un
   return {
     pod: ref.name,
     observed: why,
-    remedy: remedyFor(why) ?? "look at the pod's events: kubectl describe pod",
+    remedy: remedyFor(why) ?? "look at the pod's events",
     command: remedyCommandFor(why, ref, inspectCommand),
   };
 }

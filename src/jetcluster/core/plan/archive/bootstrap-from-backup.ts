@@ -101,7 +101,7 @@ function conflictingRestoreSources({ cluster }: ClusterContext, archive: Archive
     check: "ForeignVolumes",
     observed: `${claim} has ${archiveName(archive)} of ${archive.at}, from an earlier JetCluster with this name, but spec.restoreFrom requests a backup`,
     needed: "either the archive or the backup, not both",
-    remedy: `to start from the volume, remove spec.restoreFrom; to start from the backup: kubectl delete pvc ${claim}`,
+    remedy: `to start from the volume, remove spec.restoreFrom; to start from the backup: kubectl delete pvc ${claim} -n ${namespace}`,
     command: `kubectl describe pvc -n ${namespace} ${claim}`,
   };
 }

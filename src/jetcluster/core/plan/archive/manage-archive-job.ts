@@ -139,7 +139,7 @@ export function deleteOutdatedArchiveJob(context: ClusterContext): Step | undefi
   );
 }
 
-const inspectPodRemedy = "check the pod's events and log: kubectl describe job, kubectl logs";
+const inspectPodRemedy = "check the pod's events and log";
 
 /**
  * Reports that the archive Job is not ready yet, and why. A restore Job reads the whole archive before it becomes

@@ -246,7 +246,7 @@ export function remainingPodsReady(target: number): Gate {
       check: "PodsNotReady",
       observed: `scaling down to ${formatCount(target, "pod")}, of which only ${ready} ${ready === 1 ? "is" : "are"} ready`,
       needed: `${formatCount(target, "pod")} ready before any pod is removed`,
-      remedy: "wait; if this persists, check the pods' events: kubectl describe pod",
+      remedy: "wait; if this persists, check the pods' events",
       command: `kubectl describe pod -n ${cluster.metadata.namespace} -l ${label.cluster}=${cluster.metadata.name}`,
     };
   };

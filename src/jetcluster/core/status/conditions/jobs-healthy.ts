@@ -185,7 +185,7 @@ function statusProblem(job: JobFacts, context: ClusterContext): JobProblem | und
 function unmanagedRemedy({ name }: JobFacts, context: ClusterContext): string {
   if (!context.jetJobs?.known || knownJetJobs(context).some((jetJob) => jetJob.name === name)) return "";
   return (
-    ". No JetJob resumes it. If kubectl jet retained list shows it, apply its JetJob again, " +
+    `. No JetJob resumes it. If kubectl jet retained list -n ${context.cluster.metadata.namespace} shows it, apply its JetJob again, ` +
     "or discard it with kubectl jet retained delete; otherwise resume or cancel it with the engine's own tools"
   );
 }

@@ -64,7 +64,7 @@ export const noForeignArchive: Gate = (context) => {
       `of another JetCluster with clusterName ${stamp.clusterName} and mode Archive`,
     needed: "a PVC without an archive, or with an archive of this cluster",
     remedy:
-      `kubectl delete pvc ${name}, if that archive is not needed any more; ` +
+      `kubectl delete pvc ${name} -n ${context.cluster.metadata.namespace}, if that archive is not needed any more; ` +
       `to start from it, create this JetCluster again with clusterName ${stamp.clusterName} and mode Archive; ` +
       "to keep both, choose another name for this JetCluster",
     command: `kubectl delete pvc -n ${context.cluster.metadata.namespace} ${name}`,

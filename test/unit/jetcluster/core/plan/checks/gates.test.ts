@@ -200,7 +200,7 @@ describe("the steady-state and partition safety gates", () => {
         ],
       },
       /data-orders-2\b.*: ProvisioningFailed: storageclass\.storage\.k8s\.io "fast" not found/,
-      /kubectl describe persistentvolumeclaim/,
+      /storage class/,
     ],
     [
       "a volume that is attached to another node",
@@ -212,7 +212,7 @@ describe("the steady-state and partition safety gates", () => {
       "a volume that cannot be mounted",
       unmounted('FailedMount: MountVolume.MountDevice failed for volume "pvc-1" : rpc error: code = Internal'),
       "MountDevice failed",
-      /kubectl describe pod/,
+      /repair the volume/,
     ],
     [
       "a missing Secret",
@@ -220,7 +220,7 @@ describe("the steady-state and partition safety gates", () => {
       'secret "tls"',
       /KEY=VALUE/,
     ],
-    ["an unknown cause", pending("SchedulerError: unexpected error"), "unexpected error", /kubectl describe pod/],
+    ["an unknown cause", pending("SchedulerError: unexpected error"), "unexpected error", /events/],
   ])("report the cause and a remedy for a pod that is blocked by %s", (_, scenario, given, remedy) => {
     const blocker = firstBlocker(clusterContext(observe(scenario)), steadyStateGates);
     expect(blocker?.check).toBe("PodsNotReady");
