@@ -61,7 +61,8 @@ async function compileClasses(sources: string, debugInfo: DebugInfo): Promise<Fi
     const ecj = await memberCompiler();
     const api = [await mavenArtifact(engine, console.log), await kafkaClientApi()].join(delimiter);
     const options = ["--release", "8", `-g:${debugInfo}`, "-proc:none", "-failOnWarning", "-cp", api, "-d", classes];
-    await run(["java", "-jar", ecj, ...options, sources], { timeoutMillis: 300_000 });
+    // This compiler does not know the names of Error Prone's checks in @SuppressWarnings.
+    await run(["java", "-jar", ecj, "-warn:-warningToken", ...options, sources], { timeoutMillis: 300_000 });
     const files = readdirSync(classes, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".class"));
     return Object.fromEntries(files.sort().map((file) => [file, readFileSync(join(classes, file))]));
   } finally {

@@ -2,11 +2,10 @@ package jetagent;
 
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.instance.impl.HazelcastInstanceProxy;
-import com.hazelcast.instance.impl.Node;
 import java.lang.instrument.Instrumentation;
 import java.security.Security;
 import java.util.Set;
+import jetagent.engine.MemberInternals;
 import jetagent.journals.JournalOverflows;
 import jetagent.leaving.SigtermHandler;
 import jetagent.leaving.Termination;
@@ -51,14 +50,14 @@ public final class Agent {
 
     private static void registerWithMember(Instrumentation instrumentation) {
         try {
-            HazelcastInstance member = awaitMember();
-            Termination.register(member);
-            Node node = ((HazelcastInstanceProxy) member).getOriginal().node;
-            AgentMetrics.register(node);
-            SplitWatcher.register(node.nodeEngine);
-            JournalOverflows.register(node.nodeEngine);
-            RescaleDelay.register(node.nodeEngine);
-            PromptRestart.register(node.nodeEngine, instrumentation);
+            HazelcastInstance proxy = awaitMember();
+            Termination.register(proxy);
+            HazelcastInstance member = MemberInternals.withoutProxy(proxy);
+            AgentMetrics.register(member);
+            SplitWatcher.register(member);
+            JournalOverflows.register(member);
+            RescaleDelay.register(member);
+            PromptRestart.register(member, instrumentation);
         } catch (InterruptedException | RuntimeException | LinkageError failure) {
             System.out.println("The agent cannot report to the operator, because of " + failure);
         }

@@ -2,7 +2,7 @@ package jetagent;
 
 import com.hazelcast.spi.impl.AllowedDuringPassiveState;
 import com.hazelcast.spi.impl.operationservice.Operation;
-import jetagent.leaving.SigtermHandler;
+import jetagent.common.Sigterm;
 
 /** What a member asks the other members. */
 public final class OtherMembers {
@@ -12,7 +12,7 @@ public final class OtherMembers {
     public static final class HasSigterm extends Operation implements AllowedDuringPassiveState {
         @Override
         public Object getResponse() {
-            return SigtermHandler.hasSigterm();
+            return Sigterm.isReceived();
         }
     }
 }

@@ -4,8 +4,6 @@ import com.hazelcast.config.CacheSimpleConfig;
 import com.hazelcast.config.MapConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceAware;
-import com.hazelcast.instance.impl.HazelcastInstanceImpl;
-import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.map.impl.MapService;
 import com.hazelcast.nio.ObjectDataInput;
 import com.hazelcast.nio.ObjectDataOutput;
@@ -14,6 +12,7 @@ import com.hazelcast.spi.impl.NodeEngine;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import jetagent.common.Duty;
+import jetagent.engine.MemberInternals;
 
 /**
  * The task that a restore submits to put events back into one partition of an event journal, which the client protocol can
@@ -53,9 +52,7 @@ public final class RestoreJournal implements Callable<Long>, DataSerializable, H
     }
 
     private long write(int backups) throws Exception {
-        HazelcastInstance original =
-                member instanceof HazelcastInstanceProxy ? ((HazelcastInstanceProxy) member).getOriginal() : member;
-        NodeEngine engine = ((HazelcastInstanceImpl) original).node.nodeEngine;
+        NodeEngine engine = MemberInternals.engineOf(member);
         engine.getOperationService()
                 .invokeOnPartition(service, new WriteJournalOperation(this, backups), partition)
                 .get();

@@ -1,13 +1,10 @@
 package jetagent.journals;
 
-import static jetagent.common.Fields.field;
-
+import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.jet.Util;
-import com.hazelcast.jet.impl.execution.ExecutionContext;
 import com.hazelcast.logging.LogEvent;
 import com.hazelcast.logging.LogListener;
 import com.hazelcast.map.IMap;
-import com.hazelcast.spi.impl.NodeEngine;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +12,8 @@ import java.util.logging.Level;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import jetagent.common.Duty;
+import jetagent.engine.JobExecution;
+import jetagent.engine.MemberInternals;
 
 /**
  * Counts the events that left a journal before a job read them, which the engine only logs. A listener gets the warning
@@ -32,22 +31,22 @@ public final class JournalOverflows implements LogListener {
     private static final Pattern WARNING =
             Pattern.compile("(\\d+) events lost for partition .*nextSequenceToReadFrom=(\\d+), readCount=(\\d+)");
 
-    private final NodeEngine engine;
+    private final HazelcastInstance member;
     /** By job ID. */
     private final Map<String, Long> unreported = new ConcurrentHashMap<>();
 
-    private JournalOverflows(NodeEngine engine) {
-        this.engine = engine;
+    private JournalOverflows(HazelcastInstance member) {
+        this.member = member;
     }
 
-    public static void register(NodeEngine engine) {
+    public static void register(HazelcastInstance member) {
         try {
             if (!Duty.JOURNALS.isEnabledOrThrow()) {
                 return;
             }
-            JournalOverflows overflows = new JournalOverflows(engine);
-            engine.getHazelcastInstance().getLoggingService().addLogListener(Level.WARNING, overflows);
-            engine.getExecutionService().scheduleWithRepetition(overflows::report, 1, 1, TimeUnit.SECONDS);
+            JournalOverflows overflows = new JournalOverflows(member);
+            member.getLoggingService().addLogListener(Level.WARNING, overflows);
+            new MemberInternals(member).runEverySecond(overflows::report);
         } catch (Exception | LinkageError unsupported) {
             System.out.println("Overflows of event journals are not reported, because of " + unsupported);
         }
@@ -82,11 +81,9 @@ public final class JournalOverflows implements LogListener {
 
     /** The message has "[job/stage#0]". Names can contain slashes, so the longest match counts. */
     private String findJob(String message) throws ReflectiveOperationException {
-        Object executions = field(engine.getService("hz:impl:jetService"), "jobExecutionService");
         String found = null;
         int longest = -1;
-        for (Object each : ((Map<?, ?>) field(executions, "executionContexts")).values()) {
-            ExecutionContext execution = (ExecutionContext) each;
+        for (JobExecution execution : JobExecution.listIn(member)) {
             String id = Util.idToString(execution.jobId());
             String name = execution.jobName() == null ? id : execution.jobName();
             if (name.length() > longest && message.contains("[" + name + "/")) {
@@ -109,7 +106,7 @@ public final class JournalOverflows implements LogListener {
     }
 
     private void add(String key, long lost) {
-        IMap<String, Long> reports = engine.getHazelcastInstance().getMap(MAP);
+        IMap<String, Long> reports = member.getMap(MAP);
         reports.lock(key, 30, TimeUnit.SECONDS);
         try {
             reports.set(key, reports.getOrDefault(key, 0L) + lost, REPORT_HOURS, TimeUnit.HOURS);

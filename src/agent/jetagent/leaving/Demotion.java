@@ -2,15 +2,11 @@ package jetagent.leaving;
 
 import com.hazelcast.cluster.Cluster;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.jet.Job;
 import com.hazelcast.jet.core.JobNotFoundException;
 import com.hazelcast.jet.core.JobStatus;
-import com.hazelcast.jet.impl.JobExecutionRecord;
-import com.hazelcast.jet.impl.JobRepository;
 import com.hazelcast.logging.ILogger;
 import com.hazelcast.version.Version;
-import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -20,12 +16,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import jetagent.common.Duty;
 import jetagent.common.Time;
+import jetagent.engine.MemberInternals;
 
 /**
  * Moves a member's data to the other members. Hazelcast stops all jobs for the whole migration of a
  * member that shuts down, but not for that of a member that asks to be demoted.
- *
- * <p>The calls that Jet 4 lacks use reflection, because the agent must load on every engine.
  */
 final class Demotion implements Callable<Void> {
     private static final long STEP_SECONDS = 30;
@@ -34,11 +29,13 @@ final class Demotion implements Callable<Void> {
             EnumSet.of(JobStatus.COMPLETING, JobStatus.NOT_RUNNING, JobStatus.STARTING);
 
     private final HazelcastInstance member;
+    private final MemberInternals internals;
     private final Cluster cluster;
     private final ILogger logger;
 
     Demotion(HazelcastInstance member) {
         this.member = member;
+        this.internals = new MemberInternals(member);
         this.cluster = member.getCluster();
         this.logger = member.getLoggingService().getLogger(Demotion.class);
     }
@@ -54,7 +51,7 @@ final class Demotion implements Callable<Void> {
             return null;
         }
         logger.info("Moving this member's data to the other members while jobs keep running.");
-        if (migratePartitions()) {
+        if (internals.migratePartitions()) {
             logger.info("This member holds no more data and shuts down.");
         } else {
             logger.warning("Hazelcast refused the demotion, so jobs pause for the rest of the migration.");
@@ -81,17 +78,6 @@ final class Demotion implements Callable<Void> {
         return null;
     }
 
-    /**
-     * Performs only the first half of a demotion. The second would make this a lite member, which has no replicated maps
-     * and therefore fails the jobs that read one. The cluster counts as unsafe until this member has left, so
-     * jobs cannot be moved to the other members beforehand. The shutdown restarts them.
-     */
-    private boolean migratePartitions() throws ReflectiveOperationException {
-        Object partitions = ((HazelcastInstanceProxy) member).getOriginal().node.getPartitionService();
-        Method onDemote = partitions.getClass().getMethod("onDemote", long.class, TimeUnit.class);
-        return (Boolean) onDemote.invoke(partitions, 1L, TimeUnit.DAYS);
-    }
-
     /** With two data members, Hazelcast abandons a demotion after a second, because it counts the leaving member twice. */
     private boolean isPossible() {
         return cluster.getClusterVersion().isGreaterOrEqual(Version.of(5, 4))
@@ -101,27 +87,12 @@ final class Demotion implements Callable<Void> {
 
     private List<Job> activeJobs() throws ReflectiveOperationException {
         List<Job> active = new ArrayList<>();
-        for (Object job : allJobs()) {
-            boolean isLight =
-                    !isJet4() && (Boolean) Job.class.getMethod("isLightJob").invoke(job);
-            if (!isLight && isActive(status((Job) job))) {
-                active.add((Job) job);
+        for (Job job : internals.jobs()) {
+            if (isActive(status(job))) {
+                active.add(job);
             }
         }
         return active;
-    }
-
-    private List<?> allJobs() throws ReflectiveOperationException {
-        Object owner = isJet4()
-                ? ((HazelcastInstanceProxy) member)
-                        .getOriginal()
-                        .node
-                        .getNodeEngine()
-                        .getService("hz:impl:jetService")
-                : member;
-        Method getJet =
-                isJet4() ? owner.getClass().getMethod("getJetInstance") : HazelcastInstance.class.getMethod("getJet");
-        return (List<?>) getJet.getReturnType().getMethod("getJobs").invoke(getJet.invoke(owner));
     }
 
     private boolean isJet4() {
@@ -143,9 +114,7 @@ final class Demotion implements Callable<Void> {
 
     /** A job without its quorum does not start, so it is not worth waiting for. */
     private boolean hasQuorum(Job job) {
-        Object record =
-                member.getMap(JobRepository.JOB_EXECUTION_RECORDS_MAP_NAME).get(job.getId());
-        return record != null && ((JobExecutionRecord) record).getQuorumSize() <= dataMembers();
+        return internals.hasQuorum(job, dataMembers());
     }
 
     private long dataMembers() {

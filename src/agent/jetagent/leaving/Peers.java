@@ -3,10 +3,8 @@ package jetagent.leaving;
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.DistributedObject;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.map.IMap;
 import com.hazelcast.map.LocalMapStats;
-import com.hazelcast.spi.impl.NodeEngine;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -15,8 +13,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import jetagent.OtherMembers;
 import jetagent.common.Time;
+import jetagent.engine.MemberInternals;
 import jetagent.metrics.HeapMetrics;
 
 /**
@@ -63,14 +61,10 @@ final class Peers {
     }
 
     private Map<Member, Future<Boolean>> askForSigterm() {
-        NodeEngine engine = ((HazelcastInstanceProxy) member).getOriginal().node.nodeEngine;
         Map<Member, Future<Boolean>> answers = new HashMap<>();
         for (Member other : member.getCluster().getMembers()) {
             if (!other.localMember() && !other.isLiteMember() && !signaled.contains(other)) {
-                answers.put(
-                        other,
-                        engine.getOperationService()
-                                .invokeOnTarget(null, new OtherMembers.HasSigterm(), other.getAddress()));
+                answers.put(other, new MemberInternals(member).askForSigterm(other));
             }
         }
         return answers;

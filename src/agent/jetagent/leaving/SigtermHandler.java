@@ -4,14 +4,10 @@ import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.ClusterState;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.instance.impl.HazelcastInstanceProxy;
-import java.lang.reflect.Field;
-import java.lang.reflect.Proxy;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import jetagent.common.Duty;
+import jetagent.common.Sigterm;
 import jetagent.common.Time;
+import jetagent.engine.MemberInternals;
 
 /**
  * Handles SIGTERM so that jobs pause only briefly when the
@@ -23,38 +19,14 @@ import jetagent.common.Time;
  */
 public final class SigtermHandler {
     private static final int SIGTERM_EXIT_CODE = 143;
-    private static final AtomicBoolean LEAVING = new AtomicBoolean();
 
     private SigtermHandler() {}
 
     public static void install(long limitSeconds) throws ReflectiveOperationException {
-        onSigterm(() -> leave(limitSeconds));
-    }
-
-    public static boolean hasSigterm() {
-        return LEAVING.get();
-    }
-
-    /** Every JDK exports sun.misc.Signal, but compilers hide it. */
-    private static void onSigterm(Runnable action) throws ReflectiveOperationException {
-        Class<?> signal = Class.forName("sun.misc.Signal");
-        Class<?> handler = Class.forName("sun.misc.SignalHandler");
-        Object proxy = Proxy.newProxyInstance(
-                SigtermHandler.class.getClassLoader(), new Class<?>[] {handler}, (self, method, arguments) -> {
-                    if (method.getDeclaringClass() == Object.class) {
-                        return method.invoke(action, arguments);
-                    }
-                    action.run();
-                    return null;
-                });
-        signal.getMethod("handle", signal, handler)
-                .invoke(null, signal.getConstructor(String.class).newInstance("TERM"), proxy);
+        Sigterm.handleOnce(() -> leave(limitSeconds));
     }
 
     private static void leave(long limitSeconds) {
-        if (LEAVING.getAndSet(true)) {
-            return;
-        }
         try {
             Termination.awaitRelease(2 * limitSeconds);
             // The lookup blocks while the member is starting.
@@ -79,7 +51,6 @@ public final class SigtermHandler {
      * Jet 4 asks the master to stop this member's jobs, and waits for the answer without a limit. When all members stop at
      * once, the answer may never come. A PASSIVE cluster runs no jobs, so the request is not needed.
      */
-    @SuppressWarnings("unchecked")
     private static void skipJobShutdownIfPassive(HazelcastInstance member) throws ReflectiveOperationException {
         Cluster cluster = member.getCluster();
         if (cluster.getClusterState() != ClusterState.PASSIVE
@@ -87,11 +58,7 @@ public final class SigtermHandler {
                 || !Duty.UNBLOCK_SHUTDOWN.isEnabled()) {
             return;
         }
-        Object jet =
-                ((HazelcastInstanceProxy) member).getOriginal().node.nodeEngine.getService("hz:impl:jetService");
-        Field answer = jet.getClass().getDeclaredField("shutdownFuture");
-        answer.setAccessible(true);
-        ((AtomicReference<Object>) answer.get(jet)).compareAndSet(null, CompletableFuture.completedFuture(null));
+        new MemberInternals(member).skipJobShutdown();
     }
 
     private static boolean leavesRunningCluster(HazelcastInstance member) {

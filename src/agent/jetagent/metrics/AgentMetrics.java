@@ -1,44 +1,37 @@
 package jetagent.metrics;
 
-import com.hazelcast.instance.impl.Node;
-import com.hazelcast.internal.metrics.DynamicMetricsProvider;
-import com.hazelcast.internal.metrics.MetricDescriptor;
-import com.hazelcast.internal.metrics.MetricsCollectionContext;
-import com.hazelcast.internal.metrics.ProbeLevel;
-import com.hazelcast.internal.metrics.ProbeUnit;
+import com.hazelcast.core.HazelcastInstance;
 import jetagent.common.Duty;
+import jetagent.engine.MemberMetrics;
+import jetagent.engine.MemberMetrics.Unit;
 import jetagent.results.JobClassesPatch;
 import jetagent.results.SnapshotWriterPatch;
 
 /** Tells the operator about the agent through the engine's own metrics, which need no further port. */
-public final class AgentMetrics implements DynamicMetricsProvider {
+public final class AgentMetrics {
     static final String PREFIX = "jetOperator";
     /** The agent of operator 0.3.0 counts as version 1, and publishes no metrics. Version 3 collects garbage on request. */
     private static final long VERSION = 4;
 
-    private static final AgentMetrics INSTANCE = new AgentMetrics();
-
     private AgentMetrics() {}
 
     /** The report has no version check, because it tells the operator what an untested engine lacks. */
-    public static void register(Node node) {
+    public static void register(HazelcastInstance member) {
         if (!Duty.REPORT.isEnabled()) {
             return;
         }
-        CollectionRequests.register(node.nodeEngine);
-        // The registry holds its providers weakly.
-        node.nodeEngine.getMetricsRegistry().registerDynamicMetricsProvider(INSTANCE);
-        HeapMetrics.register(node.nodeEngine);
-        KafkaLagMetrics.register(node.nodeEngine);
+        CollectionRequests.register(member);
+        MemberMetrics.register(member, AgentMetrics::provide);
+        HeapMetrics.register(member);
+        KafkaLagMetrics.register(member);
     }
 
-    @Override
-    public void provideDynamicMetrics(MetricDescriptor root, MetricsCollectionContext context) {
-        MetricDescriptor own = root.withPrefix(PREFIX);
-        context.collect(own.copy(), "agentVersion", ProbeLevel.MANDATORY, ProbeUnit.ENUM, VERSION);
+    private static void provide(MemberMetrics root) {
+        MemberMetrics own = root.withPrefix(PREFIX);
+        own.publish("agentVersion", Unit.ENUM, VERSION);
         long patched = SnapshotWriterPatch.isInstalled() ? 1 : 0;
-        context.collect(own.copy(), "snapshotsPatched", ProbeLevel.MANDATORY, ProbeUnit.BOOLEAN, patched);
+        own.publish("snapshotsPatched", Unit.BOOLEAN, patched);
         long separated = JobClassesPatch.isInstalled() ? 1 : 0;
-        context.collect(own.copy(), "jobClassesPatched", ProbeLevel.MANDATORY, ProbeUnit.BOOLEAN, separated);
+        own.publish("jobClassesPatched", Unit.BOOLEAN, separated);
     }
 }

@@ -2,22 +2,19 @@ package jetagent.metrics;
 
 import com.hazelcast.client.Client;
 import com.hazelcast.client.ClientListener;
-import com.hazelcast.internal.metrics.DynamicMetricsProvider;
-import com.hazelcast.internal.metrics.MetricDescriptor;
-import com.hazelcast.internal.metrics.MetricsCollectionContext;
-import com.hazelcast.internal.metrics.ProbeLevel;
-import com.hazelcast.internal.metrics.ProbeUnit;
+import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.logging.ILogger;
-import com.hazelcast.spi.impl.NodeEngineImpl;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import jetagent.engine.MemberMetrics;
+import jetagent.engine.MemberMetrics.Unit;
 
 /**
  * Collects garbage when the operator connects with a label that asks for it, and publishes the remaining heap under that
  * label until the connection ends. The last collection runs while the engine gathers its metrics, so that the heap and
  * the map statistics describe the same moment.
  */
-final class CollectionRequests implements ClientListener, DynamicMetricsProvider {
+final class CollectionRequests implements ClientListener {
     private static final String LABEL_PREFIX = "jet-operator.io/collect/";
     private static final long PREPARING = -2;
     private static final long DUE = -1;
@@ -32,10 +29,11 @@ final class CollectionRequests implements ClientListener, DynamicMetricsProvider
         this.logger = logger;
     }
 
-    static void register(NodeEngineImpl engine) {
-        CollectionRequests instance = new CollectionRequests(engine.getLogger(CollectionRequests.class));
-        engine.getHazelcastInstance().getClientService().addClientListener(instance);
-        engine.getMetricsRegistry().registerDynamicMetricsProvider(instance);
+    static void register(HazelcastInstance member) {
+        CollectionRequests instance =
+                new CollectionRequests(member.getLoggingService().getLogger(CollectionRequests.class));
+        member.getClientService().addClientListener(instance);
+        MemberMetrics.register(member, instance::provide);
     }
 
     @Override
@@ -66,16 +64,15 @@ final class CollectionRequests implements ClientListener, DynamicMetricsProvider
         }
     }
 
-    @Override
-    public void provideDynamicMetrics(MetricDescriptor root, MetricsCollectionContext context) {
+    private void provide(MemberMetrics root) {
         requests.forEach((label, state) -> {
             if (state == PREPARING) {
                 return;
             }
             long used = state == DUE ? collect(label.split("/")[2]) : state;
             requests.replace(label, used);
-            MetricDescriptor own = root.copy().withPrefix(AgentMetrics.PREFIX).withDiscriminator("request", label);
-            context.collect(own, "collectedHeap", ProbeLevel.MANDATORY, ProbeUnit.BYTES, used);
+            MemberMetrics own = root.withPrefix(AgentMetrics.PREFIX).withDiscriminator("request", label);
+            own.publish("collectedHeap", Unit.BYTES, used);
         });
     }
 

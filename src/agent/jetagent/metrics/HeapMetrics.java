@@ -1,12 +1,6 @@
 package jetagent.metrics;
 
-import com.hazelcast.instance.impl.OutOfMemoryErrorDispatcher;
-import com.hazelcast.internal.metrics.DynamicMetricsProvider;
-import com.hazelcast.internal.metrics.MetricDescriptor;
-import com.hazelcast.internal.metrics.MetricsCollectionContext;
-import com.hazelcast.internal.metrics.ProbeLevel;
-import com.hazelcast.internal.metrics.ProbeUnit;
-import com.hazelcast.spi.impl.NodeEngineImpl;
+import com.hazelcast.core.HazelcastInstance;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -14,37 +8,38 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import jetagent.common.Duty;
+import jetagent.engine.MemberInternals;
+import jetagent.engine.MemberMetrics;
+import jetagent.engine.MemberMetrics.Unit;
+import jetagent.engine.PartitionSizer;
 
 /** Publishes what the memory check needs and the engine's own metrics lack. */
-public final class HeapMetrics implements DynamicMetricsProvider {
+public final class HeapMetrics {
     /** A member takes part in this many migrations at once by default. */
     private static final int MAX_UNITS = 10;
     /** The engine drops a metric with a tag of more than 255 characters. */
     private static final int MAX_NAME_LENGTH = 200;
 
-    /** The registry holds its providers weakly. */
-    private static HeapMetrics instance;
-
     private static volatile long uncountedBytes;
 
     private final List<PartitionSizer> sizers = new ArrayList<>();
-    private final NodeEngineImpl engine;
+    private final HazelcastInstance member;
     private int errors;
     private long lastErrorNanos;
 
-    private HeapMetrics(NodeEngineImpl engine) {
-        this.engine = engine;
-        for (int id = 0; id < engine.getPartitionService().getPartitionCount(); id++) {
-            sizers.add(new PartitionSizer(engine, id));
+    private HeapMetrics(HazelcastInstance member) {
+        this.member = member;
+        int partitions = member.getPartitionService().getPartitions().size();
+        for (int id = 0; id < partitions; id++) {
+            sizers.add(new PartitionSizer(member, id));
         }
     }
 
-    static void register(NodeEngineImpl engine) {
+    static void register(HazelcastInstance member) {
         if (!Duty.HEAP_METRICS.isEnabled()) {
             return;
         }
-        instance = new HeapMetrics(engine);
-        engine.getMetricsRegistry().registerDynamicMetricsProvider(instance);
+        MemberMetrics.register(member, new HeapMetrics(member)::provide);
     }
 
     /** The newest size of this member's partitions and their backups, without what the statistics of maps count. */
@@ -52,12 +47,11 @@ public final class HeapMetrics implements DynamicMetricsProvider {
         return uncountedBytes;
     }
 
-    @Override
-    public synchronized void provideDynamicMetrics(MetricDescriptor root, MetricsCollectionContext context) {
-        MetricDescriptor own = root.withPrefix(AgentMetrics.PREFIX);
-        context.collect(own.copy(), "pauseTime", ProbeLevel.MANDATORY, ProbeUnit.MS, pauseMillis());
-        provideErrors(own, context);
-        provideSizes(own, context);
+    private synchronized void provide(MemberMetrics root) {
+        MemberMetrics own = root.withPrefix(AgentMetrics.PREFIX);
+        own.publish("pauseTime", Unit.MS, pauseMillis());
+        provideErrors(own);
+        provideSizes(own);
     }
 
     /** The engine's own sum includes the concurrent cycles of ZGC and Shenandoah, which pause nothing. */
@@ -68,21 +62,21 @@ public final class HeapMetrics implements DynamicMetricsProvider {
                 .sum();
     }
 
-    private void provideErrors(MetricDescriptor own, MetricsCollectionContext context) {
-        int count = OutOfMemoryErrorDispatcher.getOutOfMemoryErrorCount();
+    private void provideErrors(MemberMetrics own) {
+        int count = MemberInternals.countOutOfMemoryErrors();
         if (count != errors) {
             errors = count;
             lastErrorNanos = System.nanoTime();
         }
         if (errors > 0) {
             long age = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastErrorNanos);
-            context.collect(own.copy(), "outOfMemoryErrorAge", ProbeLevel.MANDATORY, ProbeUnit.MS, age);
+            own.publish("outOfMemoryErrorAge", Unit.MS, age);
         }
     }
 
     /** Publishes nothing unless every partition has been measured, so that the operator uses its own estimate. */
-    private void provideSizes(MetricDescriptor own, MetricsCollectionContext context) {
-        Map<Integer, List<PartitionSizer.NamedCollection>> collections = PartitionSizer.collectionsByPartition(engine);
+    private void provideSizes(MemberMetrics own) {
+        Map<Integer, List<PartitionSizer.NamedCollection>> collections = PartitionSizer.collectionsByPartition(member);
         List<PartitionSizer.Sizes> all = new ArrayList<>();
         for (PartitionSizer sizer : sizers) {
             all.add(sizer.newest());
@@ -92,19 +86,18 @@ public final class HeapMetrics implements DynamicMetricsProvider {
             return;
         }
         long replicated = all.stream().mapToLong(sizes -> sizes.replicatedBytes).sum();
-        context.collect(own.copy(), "replicatedBytes", ProbeLevel.MANDATORY, ProbeUnit.BYTES, replicated);
+        own.publish("replicatedBytes", Unit.BYTES, replicated);
         long uncounted = all.stream().mapToLong(sizes -> sizes.uncountedBytes).sum();
         uncountedBytes = uncounted;
-        context.collect(own.copy(), "uncountedBytes", ProbeLevel.MANDATORY, ProbeUnit.BYTES, uncounted);
+        own.publish("uncountedBytes", Unit.BYTES, uncounted);
         all.removeIf(sizes -> sizes.unitBytes < Runtime.getRuntime().maxMemory() / 100);
         all.sort((a, b) -> Long.compare(b.unitBytes, a.unitBytes));
         for (int rank = 0; rank < Math.min(MAX_UNITS, all.size()); rank++) {
             PartitionSizer.Sizes sizes = all.get(rank);
-            MetricDescriptor unit = own.copy()
-                    .withDiscriminator("rank", String.valueOf(rank))
+            MemberMetrics unit = own.withDiscriminator("rank", String.valueOf(rank))
                     .withTag("kind", sizes.kind)
                     .withTag("name", sizes.name.substring(0, Math.min(MAX_NAME_LENGTH, sizes.name.length())));
-            context.collect(unit, "migrationUnitBytes", ProbeLevel.MANDATORY, ProbeUnit.BYTES, sizes.unitBytes);
+            unit.publish("migrationUnitBytes", Unit.BYTES, sizes.unitBytes);
         }
     }
 }

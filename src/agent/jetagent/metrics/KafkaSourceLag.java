@@ -3,7 +3,6 @@ package jetagent.metrics;
 import static jetagent.common.Fields.field;
 
 import com.hazelcast.jet.core.Processor;
-import com.hazelcast.jet.impl.execution.ExecutionContext;
 import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,8 +10,8 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Future;
 import java.util.function.Function;
+import jetagent.engine.JobExecution;
 
 /**
  * Measures how far one source's processors in this member are behind the ends of their partitions. A consumer's own lag
@@ -31,11 +30,11 @@ final class KafkaSourceLag extends Thread {
 
     final Processor.Context context;
 
-    private final ExecutionContext execution;
+    private final JobExecution execution;
     private final List<Object> processors = new ArrayList<>();
     private volatile Long records = NOT_MEASURED;
 
-    KafkaSourceLag(ExecutionContext execution, Processor.Context context) {
+    KafkaSourceLag(JobExecution execution, Processor.Context context) {
         super("jet-operator-kafka-lag");
         this.execution = execution;
         this.context = context;
@@ -84,7 +83,7 @@ final class KafkaSourceLag extends Thread {
 
     private boolean isRunningAfterPause() throws ReflectiveOperationException, InterruptedException {
         sleep(INTERVAL_MILLIS);
-        return !((Future<?>) field(execution, "executionFuture")).isDone();
+        return !execution.isDone();
     }
 
     private Long measure(Object consumer) throws ReflectiveOperationException {

@@ -2,15 +2,17 @@ package jetagent.restarts;
 
 import com.hazelcast.cluster.MembershipAdapter;
 import com.hazelcast.cluster.MembershipEvent;
+import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.logging.ILogger;
-import com.hazelcast.spi.impl.NodeEngineImpl;
 import java.lang.instrument.Instrumentation;
-import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import jetagent.common.Duty;
 import jetagent.common.Time;
+import jetagent.engine.DepartedMembers;
+import jetagent.engine.JobTimers;
+import jetagent.engine.MemberInternals;
 
 /**
  * After a member has gone, the master tries every two seconds to restart its jobs. This makes the next attempt as soon
@@ -25,29 +27,24 @@ public final class PromptRestart extends MembershipAdapter {
     /** A refused attempt begins another two seconds, so it is repeated. A job without its quorum refuses them all. */
     private static final int ATTEMPTS = 3;
 
-    private final NodeEngineImpl engine;
+    private final HazelcastInstance member;
     private final ILogger logger;
-    private final Object coordinator;
-    private final Method shouldStartJobs;
     private final JobTimers timers;
     private final AtomicInteger removals = new AtomicInteger();
 
-    private PromptRestart(NodeEngineImpl engine, Instrumentation instrumentation) throws ReflectiveOperationException {
-        this.engine = engine;
-        logger = engine.getLogger(PromptRestart.class);
-        Object jet = engine.getService("hz:impl:jetService");
-        coordinator = jet.getClass().getMethod("getJobCoordinationService").invoke(jet);
-        shouldStartJobs = coordinator.getClass().getDeclaredMethod("shouldStartJobs");
-        shouldStartJobs.setAccessible(true);
-        timers = new JobTimers(engine, instrumentation);
+    private PromptRestart(HazelcastInstance member, Instrumentation instrumentation)
+            throws ReflectiveOperationException {
+        this.member = member;
+        logger = member.getLoggingService().getLogger(PromptRestart.class);
+        timers = new JobTimers(member, instrumentation);
     }
 
     /** Jet 4 keeps its delay, because a job can hang there if the next member leaves while it starts. */
-    public static void register(NodeEngineImpl engine, Instrumentation instrumentation) {
+    public static void register(HazelcastInstance member, Instrumentation instrumentation) {
         try {
             if (Duty.PROMPT_RESTART.isEnabled()) {
-                engine.getClusterService().addMembershipListener(new PromptRestart(engine, instrumentation));
-                engine.getNode().getServer().addConnectionListener(new DepartedMembers(engine.getNode()));
+                member.getCluster().addMembershipListener(new PromptRestart(member, instrumentation));
+                DepartedMembers.register(member);
             }
         } catch (ReflectiveOperationException | RuntimeException unsupported) {
             System.out.println("Jobs will restart up to two seconds later, because of " + unsupported);
@@ -67,16 +64,14 @@ public final class PromptRestart extends MembershipAdapter {
         long limit = Time.millis() + LIMIT_MILLIS;
         long end = Time.millis() + IDLE_MILLIS;
         try {
-            while (Time.millis() < end
-                    && removals.get() == removal
-                    && engine.getClusterService().isMaster()) {
+            while (Time.millis() < end && removals.get() == removal && new MemberInternals(member).isMaster()) {
                 if (startWaitingJobs(attempts)) {
                     end = Math.min(limit, Time.millis() + IDLE_MILLIS);
                 }
                 Thread.sleep(POLL_MILLIS);
             }
         } catch (InterruptedException | ReflectiveOperationException | RuntimeException failure) {
-            if (engine.isRunning()) {
+            if (member.getLifecycleService().isRunning()) {
                 logger.warning("Jobs restart up to two seconds later.", failure);
             }
         }
@@ -89,7 +84,7 @@ public final class PromptRestart extends MembershipAdapter {
         waiting.keySet().removeIf(id -> attempts.getOrDefault(id, 0) >= ATTEMPTS);
         Runnable scan = waiting.remove(JobTimers.SCAN);
         // Once is enough, because a master repeats its scan every 100 ms until the cluster is safe.
-        if (scan != null && !(Boolean) JobTimers.read(coordinator, "jobsScanned")) {
+        if (scan != null && !timers.hasScanned()) {
             logger.info("This new master looks for its jobs without the usual delay.");
             attempts.put(JobTimers.SCAN, ATTEMPTS);
             scan.run();
@@ -98,7 +93,7 @@ public final class PromptRestart extends MembershipAdapter {
             return false;
         }
         long askedAt = Time.millis();
-        if ((Boolean) shouldStartJobs.invoke(coordinator)) {
+        if (timers.mayStartJobs()) {
             logger.info("The cluster is safe, so waiting jobs try to start without the usual delay.");
             waiting.keySet().forEach(id -> attempts.merge(id, 1, Integer::sum));
             waiting.values().forEach(Runnable::run);

@@ -6,9 +6,8 @@ import com.hazelcast.cluster.MembershipAdapter;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.spi.impl.NodeEngineImpl;
-import java.util.concurrent.TimeUnit;
 import jetagent.common.Duty;
+import jetagent.engine.MemberInternals;
 
 /**
  * Raises {@code scale-up-delay-millis} for the next join, when the operator announces that another member will leave after it.
@@ -18,28 +17,27 @@ public final class RescaleDelay extends MembershipAdapter implements ClientListe
     private static final String LABEL = "jet-operator.io/postpone-rescale";
     private static final long POSTPONED_MILLIS = 300_000;
 
-    private final NodeEngineImpl engine;
+    private final HazelcastInstance member;
     private final Object jetConfig;
     private final long configuredMillis;
 
-    private RescaleDelay(NodeEngineImpl engine) throws ReflectiveOperationException {
-        this.engine = engine;
-        this.jetConfig = Config.class.getMethod("getJetConfig").invoke(engine.getConfig());
+    private RescaleDelay(HazelcastInstance member) throws ReflectiveOperationException {
+        this.member = member;
+        this.jetConfig = Config.class.getMethod("getJetConfig").invoke(member.getConfig());
         this.configuredMillis =
                 (Long) jetConfig.getClass().getMethod("getScaleUpDelayMillis").invoke(jetConfig);
     }
 
-    public static void register(NodeEngineImpl engine) {
+    public static void register(HazelcastInstance member) {
         if (!Duty.POSTPONE_RESCALE.isEnabled()) {
             return;
         }
         try {
-            RescaleDelay delay = new RescaleDelay(engine);
-            HazelcastInstance member = engine.getHazelcastInstance();
+            RescaleDelay delay = new RescaleDelay(member);
             member.getCluster().addMembershipListener(delay);
             member.getClientService().addClientListener(delay);
-        } catch (ReflectiveOperationException jet4) {
-            // Jet 4 has its settings elsewhere, and keeps the delay.
+        } catch (ReflectiveOperationException unsupported) {
+            System.out.println("Jobs will restart after each join, because of " + unsupported);
         }
     }
 
@@ -58,14 +56,15 @@ public final class RescaleDelay extends MembershipAdapter implements ClientListe
     /** Jet learns of the join on another thread, and reads the delay then. */
     @Override
     public void memberAdded(MembershipEvent event) {
-        engine.getExecutionService().schedule(() -> set(configuredMillis), 1, TimeUnit.SECONDS);
+        new MemberInternals(member).runInOneSecond(() -> set(configuredMillis));
     }
 
     private void set(long millis) {
         try {
             jetConfig.getClass().getMethod("setScaleUpDelayMillis", long.class).invoke(jetConfig, millis);
         } catch (ReflectiveOperationException failure) {
-            engine.getLogger(RescaleDelay.class)
+            member.getLoggingService()
+                    .getLogger(RescaleDelay.class)
                     .warning("The delay before jobs use a new member cannot be set.", failure);
         }
     }

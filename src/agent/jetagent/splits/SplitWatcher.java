@@ -10,13 +10,13 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.LifecycleEvent;
 import com.hazelcast.core.LifecycleEvent.LifecycleState;
 import com.hazelcast.core.LifecycleListener;
-import com.hazelcast.spi.impl.NodeEngineImpl;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import jetagent.common.Duty;
 import jetagent.common.EngineVersion;
+import jetagent.engine.Suspicions;
 
 /**
  * Reports what the engine's health does not show: a running merge, the last split, and the members that this one
@@ -35,16 +35,16 @@ public final class SplitWatcher extends MembershipAdapter implements LifecycleLi
     }
 
     /** Merges need only the public API, so they are reported on untested engines too. */
-    public static void register(NodeEngineImpl engine) {
+    public static void register(HazelcastInstance member) {
         if (!Duty.SPLITS.isEnabled()) {
             return;
         }
-        SplitWatcher watcher = new SplitWatcher(engine.getHazelcastInstance());
-        watcher.member.getCluster().addMembershipListener(watcher);
-        watcher.member.getLifecycleService().addLifecycleListener(watcher);
+        SplitWatcher watcher = new SplitWatcher(member);
+        member.getCluster().addMembershipListener(watcher);
+        member.getLifecycleService().addLifecycleListener(watcher);
         watcher.publish();
         if (EngineVersion.isTested()) {
-            Thread thread = new Thread(() -> watcher.watchSuspicions(engine), "jet-operator-suspicions");
+            Thread thread = new Thread(watcher::watchSuspicions, "jet-operator-suspicions");
             thread.setDaemon(true);
             thread.start();
         }
@@ -74,9 +74,9 @@ public final class SplitWatcher extends MembershipAdapter implements LifecycleLi
         return member.getCluster().getMembers().stream().map(Member::getAddress).collect(toList());
     }
 
-    private void watchSuspicions(NodeEngineImpl engine) {
+    private void watchSuspicions() {
         try {
-            Suspicions suspicions = new Suspicions(engine);
+            Suspicions suspicions = new Suspicions(member);
             while (true) {
                 Collection<Member> current = suspicions.list();
                 suspects = current.stream().map(Member::getUuid).collect(toList());

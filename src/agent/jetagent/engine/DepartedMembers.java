@@ -1,6 +1,7 @@
-package jetagent.restarts;
+package jetagent.engine;
 
 import com.hazelcast.cluster.Address;
+import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.nio.ConnectionListener;
 import com.hazelcast.internal.partition.IPartition;
@@ -14,13 +15,18 @@ import java.net.Socket;
  * A member that shuts down never announces that it is gone, so jobs wait until it has refused several connections.
  * For a member that has handed over all of its partitions, this accepts the first refusal (docs/decisions/0088).
  */
-final class DepartedMembers implements ConnectionListener<ServerConnection> {
+public final class DepartedMembers implements ConnectionListener<ServerConnection> {
     private static final int CONNECT_MILLIS = 200;
 
     private final Node node;
 
-    DepartedMembers(Node node) {
+    private DepartedMembers(Node node) {
         this.node = node;
+    }
+
+    public static void register(HazelcastInstance member) {
+        Node node = MemberInternals.engineOf(member).getNode();
+        node.getServer().addConnectionListener(new DepartedMembers(node));
     }
 
     @Override

@@ -1,8 +1,12 @@
-package jetagent.restarts;
+package jetagent.engine;
 
+import static jetagent.common.Fields.field;
+
+import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.spi.impl.NodeEngineImpl;
 import java.lang.instrument.Instrumentation;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,17 +20,24 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
  * Finds the timers with which the master starts jobs. Each is a future that runs at most once, so running it early
  * replaces the engine's attempt and adds none.
  */
-final class JobTimers {
+public final class JobTimers {
     /** Stands for the scan in which a new master discovers its jobs. No job has this ID. */
-    static final long SCAN = -1;
+    public static final long SCAN = -1;
 
     private static final Class<?> ADAPTER = Executors.callable(() -> {}).getClass();
 
+    private final Object coordinator;
+    private final Method shouldStartJobs;
     private final ScheduledThreadPoolExecutor scheduler;
     private final Executor coordinatorThreads;
 
-    JobTimers(NodeEngineImpl engine, Instrumentation instrumentation) throws ReflectiveOperationException {
-        scheduler = (ScheduledThreadPoolExecutor) read(engine.getExecutionService(), "scheduledExecutorService");
+    public JobTimers(HazelcastInstance member, Instrumentation instrumentation) throws ReflectiveOperationException {
+        Object jet = MemberInternals.jetServiceOf(member);
+        coordinator = jet.getClass().getMethod("getJobCoordinationService").invoke(jet);
+        shouldStartJobs = coordinator.getClass().getDeclaredMethod("shouldStartJobs");
+        shouldStartJobs.setAccessible(true);
+        NodeEngineImpl engine = MemberInternals.engineOf(member);
+        scheduler = (ScheduledThreadPoolExecutor) field(engine.getExecutionService(), "scheduledExecutorService");
         coordinatorThreads = engine.getExecutionService().getExecutor("jet:coordinator");
         openFutures(instrumentation);
     }
@@ -35,25 +46,25 @@ final class JobTimers {
      * Returns the pending timers by job ID. The coordinator's lambdas have no names, so they are recognized by what
      * they capture. A job's timeout captures the same as its restart, but does not use the coordinator's threads.
      */
-    Map<Long, Runnable> pending() throws ReflectiveOperationException {
+    public Map<Long, Runnable> pending() throws ReflectiveOperationException {
         Map<Long, Runnable> timers = new HashMap<>();
         Field callable = FutureTask.class.getDeclaredField("callable");
         callable.setAccessible(true);
         for (Runnable timer : scheduler.getQueue()) {
             Object adapter = timer instanceof FutureTask ? callable.get(timer) : null;
-            Object task = ADAPTER.isInstance(adapter) ? read(adapter, "task") : null;
+            Object task = ADAPTER.isInstance(adapter) ? field(adapter, "task") : null;
             if (task == null || !task.getClass().getName().endsWith(".DelegatingTaskDecorator")) {
                 continue;
             }
-            Object action = read(task, "runnable");
+            Object action = field(task, "runnable");
             if (!action.getClass().getName().startsWith("com.hazelcast.jet.impl.JobCoordinationService$$Lambda")) {
                 continue;
             }
             Field[] captured = action.getClass().getDeclaredFields();
             if (captured.length == 1) {
                 timers.put(SCAN, timer);
-            } else if (capturesJobId(captured) && read(task, "executor") == coordinatorThreads) {
-                timers.put((Long) read(action, captured[1].getName()), timer);
+            } else if (capturesJobId(captured) && field(task, "executor") == coordinatorThreads) {
+                timers.put((Long) field(action, captured[1].getName()), timer);
             }
         }
         return timers;
@@ -65,10 +76,14 @@ final class JobTimers {
                 && captured[1].getType() == long.class;
     }
 
-    static Object read(Object owner, String name) throws ReflectiveOperationException {
-        Field field = owner.getClass().getDeclaredField(name);
-        field.setAccessible(true);
-        return field.get(owner);
+    /** Whether this master has discovered its jobs. */
+    public boolean hasScanned() throws ReflectiveOperationException {
+        return (Boolean) field(coordinator, "jobsScanned");
+    }
+
+    /** The engine's own check, which each timer repeats. */
+    public boolean mayStartJobs() throws ReflectiveOperationException {
+        return (Boolean) shouldStartJobs.invoke(coordinator);
     }
 
     /** Has the effect of {@code --add-opens}, with which Java 8 would not start. */

@@ -1,4 +1,4 @@
-package jetagent.metrics;
+package jetagent.engine;
 
 import com.hazelcast.internal.serialization.Data;
 import com.hazelcast.internal.serialization.InternalSerializationService;

@@ -1,8 +1,9 @@
-package jetagent.metrics;
+package jetagent.engine;
 
 import com.hazelcast.collection.impl.collection.CollectionItem;
 import com.hazelcast.config.InMemoryFormat;
 import com.hazelcast.config.MapConfig;
+import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.internal.serialization.InternalSerializationService;
 import com.hazelcast.map.impl.record.Record;
 import com.hazelcast.map.impl.recordstore.RecordStore;
@@ -31,7 +32,7 @@ import java.util.stream.LongStream;
  * items from stores and turn backups into owned data. Partition backups are measured too, so that a unit stays known
  * while its owner changes.
  */
-final class PartitionSizer implements PartitionSpecificRunnable {
+public final class PartitionSizer implements PartitionSpecificRunnable {
     private static final int COLLECTION_SAMPLE = 50_000;
     /** The sample of a structure that has a part in every partition. */
     private static final int PARTITION_SAMPLE = 32;
@@ -48,13 +49,13 @@ final class PartitionSizer implements PartitionSpecificRunnable {
     private volatile boolean isQueued;
     private volatile long dueNanos = System.nanoTime();
 
-    static final class Sizes {
-        String kind = "";
-        String name = "";
-        long unitBytes;
-        long replicatedBytes;
+    public static final class Sizes {
+        public String kind = "";
+        public String name = "";
+        public long unitBytes;
+        public long replicatedBytes;
         /** The partitioned data whose size is not in the engine's metrics. */
-        long uncountedBytes;
+        public long uncountedBytes;
 
         /** Keeps the largest unit, and returns the given size. */
         long offer(String unitKind, String unitName, long bytes) {
@@ -67,7 +68,7 @@ final class PartitionSizer implements PartitionSpecificRunnable {
         }
     }
 
-    static final class NamedCollection {
+    public static final class NamedCollection {
         final String kind;
         final String name;
         final Object container;
@@ -79,14 +80,15 @@ final class PartitionSizer implements PartitionSpecificRunnable {
         }
     }
 
-    PartitionSizer(NodeEngineImpl engine, int id) {
-        this.engine = engine;
+    public PartitionSizer(HazelcastInstance member, int id) {
+        this.engine = MemberInternals.engineOf(member);
         this.id = id;
         this.size = new SerializedSize((InternalSerializationService) engine.getSerializationService());
     }
 
     /** The engine keeps queues, lists and sets by name only. */
-    static Map<Integer, List<NamedCollection>> collectionsByPartition(NodeEngineImpl engine) {
+    public static Map<Integer, List<NamedCollection>> collectionsByPartition(HazelcastInstance member) {
+        NodeEngineImpl engine = MemberInternals.engineOf(member);
         Map<Integer, List<NamedCollection>> found = new HashMap<>();
         for (String kind : new String[] {"queue", "list", "set"}) {
             Map<String, Object> containers = field(engine.getService("hz:impl:" + kind + "Service"), "containerMap");
@@ -98,7 +100,7 @@ final class PartitionSizer implements PartitionSpecificRunnable {
         return found;
     }
 
-    void refresh(Map<Integer, List<NamedCollection>> byPartition) {
+    public void refresh(Map<Integer, List<NamedCollection>> byPartition) {
         if (!isQueued && System.nanoTime() - dueNanos >= 0) {
             collections = byPartition.getOrDefault(id, Collections.emptyList());
             isQueued = true;
@@ -107,7 +109,7 @@ final class PartitionSizer implements PartitionSpecificRunnable {
     }
 
     /** Returns null before the first measurement and after a failed one. */
-    Sizes newest() {
+    public Sizes newest() {
         return newest;
     }
 

@@ -1,7 +1,8 @@
-package jetagent.splits;
+package jetagent.engine;
 
 import com.hazelcast.cluster.Member;
 import com.hazelcast.config.IcmpFailureDetectorConfig;
+import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.internal.cluster.impl.ClusterHeartbeatManager;
 import com.hazelcast.internal.cluster.impl.ClusterServiceImpl;
 import com.hazelcast.internal.cluster.impl.MembershipManager;
@@ -15,13 +16,14 @@ import jetagent.common.Duty;
  * Only a heartbeat ends the suspicion that a member has failed, but the engine sends none to a suspect. Two members
  * that suspect each other therefore do so for good, and split when the master leaves. This sends the missing heartbeats.
  */
-final class Suspicions {
+public final class Suspicions {
     private final ClusterServiceImpl cluster;
     private final Method getSuspectedMembers = MembershipManager.class.getDeclaredMethod("getSuspectedMembers");
     private final Method sendHeartbeat = ClusterHeartbeatManager.class.getDeclaredMethod("sendHeartbeat", Member.class);
     private final boolean heals;
 
-    Suspicions(NodeEngineImpl engine) throws ReflectiveOperationException {
+    public Suspicions(HazelcastInstance member) throws ReflectiveOperationException {
+        NodeEngineImpl engine = MemberInternals.engineOf(member);
         cluster = engine.getNode().getClusterService();
         heals = Duty.HEAL_SUSPICIONS.isEnabled() && !reliesOnLastingSuspicions(engine);
         getSuspectedMembers.setAccessible(true);
@@ -37,12 +39,12 @@ final class Suspicions {
     }
 
     @SuppressWarnings("unchecked")
-    Collection<Member> list() throws ReflectiveOperationException {
+    public Collection<Member> list() throws ReflectiveOperationException {
         return (Collection<Member>) getSuspectedMembers.invoke(cluster.getMembershipManager());
     }
 
     /** A change of master is left to the engine, because its outcome depends on who suspects whom. */
-    void heal(Collection<Member> suspects) throws ReflectiveOperationException {
+    public void heal(Collection<Member> suspects) throws ReflectiveOperationException {
         boolean suspectsMaster =
                 suspects.stream().anyMatch(each -> each.getAddress().equals(cluster.getMasterAddress()));
         if (!heals || !cluster.isJoined() || cluster.isMaster() || suspectsMaster) {
