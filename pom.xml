@@ -77,6 +77,14 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <version>3.8.1</version>
         <executions>
+          <!-- For scripts/test/lint-java.ts. -->
+          <execution>
+            <id>class-path</id>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration>
+              <outputFile>${project.build.directory}/class-path.txt</outputFile>
+            </configuration>
+          </execution>
           <!-- One release of each supported minor version, for EngineCompatibilityTest. -->
           <execution>
             <id>engines</id>
