@@ -120,6 +120,18 @@ describe("deleted pods", () => {
     ]);
   });
 
+  test("wait for the operator if their data does not fit on the member that stays", async () => {
+    const usage = new Usage();
+    usage.dataBytes = 0.8 * heapBytes;
+    const world = await runningCluster({}, { usage });
+    killOperator(world);
+    deletePods(world, world.pods.slice(1));
+    await world.timeline.advance(25_000);
+    expect(world.engine.members.filter(({ hasSigterm }) => hasSigterm)).toEqual([]);
+    world.startOperator();
+    expect(await outcome(world)).toBe("kept");
+  });
+
   test("come back at the larger size if the data needs it", async () => {
     const usage = new Usage();
     usage.dataBytes = heapBytes;

@@ -187,6 +187,7 @@ export class World {
       holdsMembers: !options.without?.holdsMembers,
       hasSnapshotPatch: !options.without?.snapshotPatch,
       agent: options.agent,
+      usage: options.usage,
     });
     this.statefulSetController = new StatefulSetController(this.api, this.timeline, this.random);
     this.kubelet = new Kubelet(this.api, this.timeline, this.random, this.engine);

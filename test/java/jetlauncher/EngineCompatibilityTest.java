@@ -60,6 +60,7 @@ class EngineCompatibilityTest {
     void everyAbstractMethodIsImplemented(Engine engine) throws Exception {
         Set<String> missing = new TreeSet<>();
         for (ClassNode own : ownClasses()) {
+            if (Modifier.isAbstract(own.access)) continue;
             List<Method> methods = allMethods(engine.load(own.name));
             Set<String> implemented = methods.stream()
                     .filter(method -> !Modifier.isAbstract(method.getModifiers()))

@@ -18,12 +18,14 @@ import {
 } from "./subcluster.ts";
 import { type AgentMutation, awaitRelease } from "./termination.ts";
 import type { Timeline } from "./timeline.ts";
+import type { Usage } from "./usage.ts";
 
 export interface EngineOptions {
   /** Without it, members leave as soon as they get SIGTERM, like those that an earlier operator has started. */
   readonly holdsMembers: boolean;
   readonly hasSnapshotPatch: boolean;
   readonly agent?: AgentMutation | undefined;
+  readonly usage?: Usage | undefined;
   readonly backups: number;
   /**
    * Returns a member's partition group by address, for tests with at least two groups. By default each member is its

@@ -29,6 +29,8 @@ export interface Member {
   hasOutdatedAgent?: boolean;
   /** When the member began to wait for its release. `hasSigterm` is set when that wait ends. */
   signaledAt?: number;
+  /** The members that this one has seen with a signal during that wait. */
+  signaledPeers?: readonly Member[];
   instruction?: { readonly kind: TerminationInstruction; readonly at: number; readonly handoverAt: number };
   hasSigterm?: boolean;
   /** Set if the member has no time for a demotion. */

@@ -6,8 +6,9 @@ import { changeState } from "./change-state.ts";
 import { demoteAndShutDown } from "./demotion.ts";
 import type { Engine } from "./engine.ts";
 import type { RestFaults } from "./engine-rest.ts";
+import { decideLeave, type LeaveAction } from "./leave-decision.ts";
 import type { Member } from "./member.ts";
-import { isAlive, isInCluster } from "./member.ts";
+import { isAlive, isInCluster, isLite } from "./member.ts";
 
 /** Rules of the agent of operator 0.4.0, which serve as mutants. */
 export interface AgentMutation {
@@ -20,43 +21,44 @@ export interface AgentMutation {
 const limitMillis = 600_000;
 
 const othersOf = (member: Member) =>
-  member.subcluster?.members.filter((other) => other !== member && isInCluster(other)) ?? [];
+  member.subcluster?.members.filter((other) => other !== member && isInCluster(other) && !isLite(other)) ?? [];
 const stays = ({ signaledAt }: Member) => signaledAt === undefined;
 
 export function awaitRelease(engine: Engine, member: Member): void {
   member.signaledAt ??= engine.timeline.now;
   if (member.hasSigterm) return;
   const canWait = member.phase === "joined" || (member.isRejoining && isAlive(member));
-  if (!canWait || mayLeave(engine, member)) demoteAndShutDown(engine, member);
-  else if (isOutOfTime(engine, member)) leaveWithoutRelease(engine, member);
+  const action = canWait ? decide(engine, member) : "LEAVE";
+  if (action === "LEAVE") demoteAndShutDown(engine, member);
+  else if (action === "HAND_OVER") handOver(engine, member);
   else engine.timeline.after(500, () => awaitRelease(engine, member));
 }
 
-function isOutOfTime({ timeline: { now }, options }: Engine, member: Member): boolean {
-  const isDue = now >= (member.instruction?.handoverAt ?? Number.POSITIVE_INFINITY) && !options.agent?.ignoresDeadline;
-  return now - (member.signaledAt ?? now) >= limitMillis || (isDue && othersOf(member).some(stays));
-}
-
-function leaveWithoutRelease(engine: Engine, member: Member): void {
+function handOver(engine: Engine, member: Member): void {
   if (member.subcluster && othersOf(member).some(stays)) changeState(engine, member.subcluster, "ACTIVE", () => 0);
   member.isUrgent = true;
   demoteAndShutDown(engine, member);
 }
 
-function mayLeave({ timeline: { now }, options }: Engine, member: Member): boolean {
-  const { instruction, subcluster, signaledAt = now } = member;
-  const waited = now - signaledAt;
-  const age = now - (instruction?.at ?? 0);
-  const isActive = subcluster?.state === "ACTIVE";
-  if (instruction?.kind === "hold") return isActive && age > 120_000;
-  if (instruction && age < 30_000) return instruction.kind === "leave" || waited >= 1_000;
-  if (waited >= 30_000) return true;
+/** Facts cost the model no time, so it provides all of them at once. */
+function decide({ timeline: { now }, options: { agent, usage } }: Engine, member: Member): LeaveAction {
+  const { instruction, subcluster, signaledAt = now, signaledPeers = [] } = member;
   const others = othersOf(member);
-  const latestSignalAt = Math.max(signaledAt, ...others.map((other) => other.signaledAt ?? 0));
-  if (now - latestSignalAt < 3_000 || !isActive || !others.some(stays)) return false;
-  if (options.agent?.leavesOnlyAlone) return others.every(stays);
-  member.isUrgent = !others.every(stays);
-  return true;
+  const signaled = [...new Set([...signaledPeers, ...others.filter((other) => !stays(other))])];
+  member.signaledPeers = signaled;
+  const staying = agent?.leavesOnlyAlone && !others.every(stays) ? 0 : others.filter(stays).length;
+  return decideLeave({
+    waitedMillis: now - signaledAt,
+    limitMillis,
+    instruction: instruction?.kind,
+    instructionAgeMillis: now - (instruction?.at ?? 0),
+    isHandoverDue: instruction !== undefined && now >= instruction.handoverAt && !agent?.ignoresDeadline,
+    isClusterActive: subcluster?.state === "ACTIVE",
+    staying,
+    signaled: signaled.length,
+    quietMillis: now - Math.max(signaledAt, ...signaled.map((other) => other.signaledAt ?? 0)),
+    heapShare: usage?.heapShareOn(staying) ?? 0,
+  });
 }
 
 export function createSimTermination(engine: Engine, faults: RestFaults): TerminationClient {

@@ -15,6 +15,11 @@ export class Usage {
   /** The size of the data without its partition backup. */
   dataBytes = 10_000_000;
 
+  /** The share of each heap that the data and its backup would take on this many members. */
+  heapShareOn(members: number): number {
+    return (this.dataBytes * Math.min(1, 2 / members)) / heapBytes;
+  }
+
   /** Returns the source for one operator process, whose samples end with it. */
   loadSource(now: () => number): ObserverDependencies["load"] {
     const since = now();

@@ -1,7 +1,5 @@
 package jetagent.leaving;
 
-import com.hazelcast.cluster.Cluster;
-import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.jet.Job;
 import com.hazelcast.jet.core.JobNotFoundException;
 import com.hazelcast.jet.core.JobStatus;
@@ -12,11 +10,8 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import jetagent.common.Duty;
 import jetagent.common.Time;
-import jetagent.engine.MemberInternals;
 
 /**
  * Moves a member's data to the other members. Hazelcast stops all jobs for the whole migration of a
@@ -24,20 +19,17 @@ import jetagent.engine.MemberInternals;
  */
 final class Demotion implements Callable<Void> {
     private static final long STEP_SECONDS = 30;
+    private static final long START_MILLIS = 10_000;
     /** A job is COMPLETING from the restart request until its old execution has ended. */
     private static final Set<JobStatus> RESTARTING =
             EnumSet.of(JobStatus.COMPLETING, JobStatus.NOT_RUNNING, JobStatus.STARTING);
 
-    private final HazelcastInstance member;
-    private final MemberInternals internals;
-    private final Cluster cluster;
+    private final LeavingMember member;
     private final ILogger logger;
 
-    Demotion(HazelcastInstance member) {
+    Demotion(LeavingMember member, ILogger logger) {
         this.member = member;
-        this.internals = new MemberInternals(member);
-        this.cluster = member.getCluster();
-        this.logger = member.getLoggingService().getLogger(Demotion.class);
+        this.logger = logger;
     }
 
     @Override
@@ -51,7 +43,7 @@ final class Demotion implements Callable<Void> {
             return null;
         }
         logger.info("Moving this member's data to the other members while jobs keep running.");
-        if (internals.migratePartitions()) {
+        if (member.migratePartitions()) {
             logger.info("This member holds no more data and shuts down.");
         } else {
             logger.warning("Hazelcast refused the demotion, so jobs pause for the rest of the migration.");
@@ -66,28 +58,28 @@ final class Demotion implements Callable<Void> {
      * The second check here takes as long as the master's, however busy the members are.
      */
     private Void awaitScaleUp() throws ReflectiveOperationException, InterruptedException {
-        if (!isSafe()) {
+        if (!member.isClusterSafe()) {
             return null;
         }
-        Thread.sleep(2_000);
-        if (isSafe()) {
-            awaitStart(activeJobs(), 10);
+        member.sleep(2_000);
+        if (member.isClusterSafe()) {
+            awaitStart(activeJobs());
             // A job is RUNNING before its members have started it. On Jet 4, a final snapshot can hang at that moment.
-            Thread.sleep(isJet4() ? 2_000 : 0);
+            member.sleep(isJet4() ? 2_000 : 0);
         }
         return null;
     }
 
     /** With two data members, Hazelcast abandons a demotion after a second, because it counts the leaving member twice. */
     private boolean isPossible() {
-        return cluster.getClusterVersion().isGreaterOrEqual(Version.of(5, 4))
-                && !cluster.getLocalMember().isLiteMember()
-                && dataMembers() > 2;
+        return member.clusterVersion().isGreaterOrEqual(Version.of(5, 4))
+                && !member.isLite()
+                && member.countDataMembers() > 2;
     }
 
     private List<Job> activeJobs() throws ReflectiveOperationException {
         List<Job> active = new ArrayList<>();
-        for (Job job : internals.jobs()) {
+        for (Job job : member.jobs()) {
             if (isActive(status(job))) {
                 active.add(job);
             }
@@ -96,31 +88,19 @@ final class Demotion implements Callable<Void> {
     }
 
     private boolean isJet4() {
-        return cluster.getClusterVersion().getMajor() < 5;
-    }
-
-    private void awaitStart(List<Job> jobs, long seconds) throws InterruptedException {
-        await(
-                () -> {
-                    jobs.removeIf(job -> !RESTARTING.contains(status(job)) || !hasQuorum(job));
-                    return jobs.isEmpty();
-                },
-                seconds);
-    }
-
-    private boolean isSafe() {
-        return member.getPartitionService().isClusterSafe();
+        return member.clusterVersion().getMajor() < 5;
     }
 
     /** A job without its quorum does not start, so it is not worth waiting for. */
-    private boolean hasQuorum(Job job) {
-        return internals.hasQuorum(job, dataMembers());
-    }
-
-    private long dataMembers() {
-        return cluster.getMembers().stream()
-                .filter(each -> !each.isLiteMember())
-                .count();
+    private void awaitStart(List<Job> jobs) throws InterruptedException {
+        long deadline = member.millis() + START_MILLIS;
+        while (true) {
+            jobs.removeIf(job -> !RESTARTING.contains(status(job)) || !member.hasQuorum(job));
+            if (jobs.isEmpty() || member.millis() > deadline) {
+                return;
+            }
+            member.sleep(200);
+        }
     }
 
     private static boolean isActive(JobStatus status) {
@@ -132,16 +112,6 @@ final class Demotion implements Callable<Void> {
             return job.getStatus();
         } catch (JobNotFoundException expired) {
             return JobStatus.COMPLETED;
-        }
-    }
-
-    private static void await(BooleanSupplier condition, long seconds) throws InterruptedException {
-        long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(seconds)) {
-                return;
-            }
-            Thread.sleep(200);
         }
     }
 }

@@ -26,8 +26,6 @@ import jetagent.metrics.HeapMetrics;
  */
 final class Peers {
     private static final long ANSWER_MILLIS = 1_000;
-    /** The estimate is a lower bound, so a handover beyond this share would exhaust the heaps. */
-    private static final double FULL_HEAP_SHARE = 0.8;
 
     private final HazelcastInstance member;
     private final Set<Member> signaled = new HashSet<>();
@@ -71,12 +69,12 @@ final class Peers {
     }
 
     /** In doubt, the data counts as fitting, because the plain engine would hand it over too. */
-    boolean mayFitOn(int staying) {
+    double heapShareOn(int staying) {
         try {
-            return Time.within(1, () -> bytesOnEach(staying))
-                    < FULL_HEAP_SHARE * Runtime.getRuntime().maxMemory();
+            return (double) Time.within(1, () -> bytesOnEach(staying))
+                    / Runtime.getRuntime().maxMemory();
         } catch (Exception unknown) {
-            return true;
+            return 0;
         }
     }
 

@@ -4,10 +4,12 @@ import com.hazelcast.cluster.Cluster;
 import com.hazelcast.cluster.ClusterState;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.logging.ILogger;
 import jetagent.common.Duty;
 import jetagent.common.Sigterm;
 import jetagent.common.Time;
 import jetagent.engine.MemberInternals;
+import jetagent.leaving.LeaveDecision.Action;
 
 /**
  * Handles SIGTERM so that jobs pause only briefly when the
@@ -28,14 +30,15 @@ public final class SigtermHandler {
 
     private static void leave(long limitSeconds) {
         try {
-            Termination.awaitRelease(2 * limitSeconds);
+            Action action = Termination.awaitRelease(2 * limitSeconds);
             // The lookup blocks while the member is starting.
             for (HazelcastInstance member : Time.within(2, Hazelcast::getAllHazelcastInstances)) {
                 Runtime.getRuntime()
                         .addShutdownHook(
                                 new ShutdownWatcher(leavesRunningCluster(member) ? ShutdownWatcher.LINGER_MILLIS : 0));
-                if (leavesRunningCluster(member) && !Termination.isUrgent()) {
-                    Time.within(limitSeconds, new Demotion(member));
+                if (leavesRunningCluster(member) && action == Action.LEAVE) {
+                    ILogger logger = member.getLoggingService().getLogger(Demotion.class);
+                    Time.within(limitSeconds, new Demotion(new LocalMember(member), logger));
                 } else {
                     skipJobShutdownIfPassive(member);
                 }
