@@ -116,6 +116,8 @@ function isCoveredByCheck({ type, reason }: Condition, check: string): boolean {
  */
 function conditionToObstacle(cluster: JetCluster, condition: Condition): Obstacle {
   const { reason: check, message: observed, lastTransitionTime: since } = condition;
+  // Accepting an incomplete map is the lesser of the two remedies in the message.
+  if (condition.type === "BackedUp") return { check, observed, since };
   const [command, ...otherCommands] = offeredAcceptances(cluster, condition.type).map((offer) =>
     acceptanceCommand(cluster, offer),
   );

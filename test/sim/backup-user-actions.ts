@@ -2,9 +2,11 @@ import type { V1CronJob } from "@kubernetes/client-node";
 import { jetClusterResource } from "../../src/api/jetcluster/group-version-resource.ts";
 import { annotation, childNames, label } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { partialRestoreJob } from "../../src/cli/backup/partial-restore-job.ts";
+import type { Archive } from "../../src/jetcluster/core/ledger/archive-record-schema.ts";
 import { resources } from "../../src/kube/resource-types.ts";
 import type { StoredObject } from "./model/api-server.ts";
 import { startJob } from "./model/cron-job-controller.ts";
+import { stockMap, stockSize } from "./model/stock.ts";
 import { clusterName } from "./stored-cluster.ts";
 import type { UserAction } from "./user-actions.ts";
 import type { World } from "./world.ts";
@@ -19,13 +21,17 @@ function crashAllMembers({ engine }: World): void {
   for (const member of engine.joined) engine.crash(member);
 }
 
-function createPartialRestoreJob({ api, cluster, ledger }: World, source: "volume" | "bucket"): void {
+function createPartialRestoreJob(
+  { api, cluster, ledger }: World,
+  source: "volume" | "bucket",
+  copy = ledger?.archive,
+): void {
   const names = childNames(clusterName);
   const cronJob = api.get(resources.cronJobs, names.backupCronJob) as unknown as V1CronJob | undefined;
-  if (!cluster || !ledger?.archive?.live || !cronJob || cronJob.spec?.suspend) return;
+  if (!cluster || !copy?.live || !cronJob || cronJob.spec?.suspend) return;
   if (api.get(resources.jobs, names.partialRestoreJob)) return;
-  const { generation: number, nonce, digest } = ledger.archive;
-  const part = { kind: "map", name: "stock", as: "stock", flags: [] } as const;
+  const { generation: number, nonce, digest } = copy;
+  const part = { kind: "map", name: stockMap, as: stockMap, flags: ["--replace"] } as const;
   const job = partialRestoreJob(cluster, cronJob, { source, kind: "backup", number, nonce, digest }, part);
   api.create("person", resources.jobs, job as unknown as StoredObject);
 }
@@ -61,9 +67,18 @@ export const backupActions = {
       },
       timing,
     ),
+  writeStock: (timing?: Timing) =>
+    act(
+      "replaces the stock",
+      ({ engine, timeline }) =>
+        engine.largest?.maps.write(stockMap, { size: stockSize, value: { writtenAt: timeline.now } }, false),
+      timing,
+    ),
+  hasStockBackup: ({ ledger, archiveTruth }: World) =>
+    ledger?.archive?.live !== undefined && archiveTruth.generationOf(ledger.archive)?.files.has(stockMap) === true,
   /** Creates the Job of `kubectl jet backup restore --map`, unless the plugin would refuse or wait. */
-  restoreOneMap: (timing?: Timing, source: "volume" | "bucket" = "volume") =>
-    act("restores one map", (world) => createPartialRestoreJob(world, source), timing),
+  restoreOneMap: (timing?: Timing, source: "volume" | "bucket" = "volume", copy?: Archive) =>
+    act("restores one map", (world) => createPartialRestoreJob(world, source, copy), timing),
   takeBack: (timing?: Timing) =>
     act(
       "takes the acceptance back",

@@ -1,8 +1,9 @@
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { archiveActions } from "./archive-user-actions.ts";
 import { backupActions } from "./backup-user-actions.ts";
-import { allJobsRun, edit, isStateLost, isSteady, isStopped, submit, suspendJob } from "./user-actions.ts";
+import { allJobsRun, deletePods, edit, isStateLost, isSteady, isStopped, submit, suspendJob } from "./user-actions.ts";
 import type { Workload } from "./workloads.ts";
+import type { World } from "./world.ts";
 
 const { backedUp, copying, crashAll, startBackup, takeBack } = backupActions;
 
@@ -141,7 +142,7 @@ export const backupWorkloads: readonly Workload[] = [
 ];
 
 const restoreOneMap = backupActions.restoreOneMap({
-  when: (world) => backedUp(world) && isSteady(world) && !copying(world),
+  when: (world) => backupActions.hasStockBackup(world) && isSteady(world) && !copying(world),
 });
 const meanwhile = { pause: [0, 120_000] } as const;
 
@@ -150,5 +151,17 @@ export const partialRestoreWorkloads: readonly Workload[] = Object.entries({
   "stop and start": [edit({ suspend: true }, meanwhile), start],
   growth: [edit({ replicas: 5 }, meanwhile)],
   roll: [edit({ jvm: { heapPercent: 50 } }, meanwhile)],
+  "two deleted pods": [
+    {
+      message: "deletes two pods",
+      when: isSteady,
+      ...meanwhile,
+      act: (world: World) => deletePods(world, world.pods.slice(1)),
+    },
+  ],
   "a backup, then total loss": [startBackup(meanwhile), crashAll(meanwhile), acceptRestore],
-}).map(([name, acts]) => ({ name: `one map: ${name}`, spec: backupSpec(3), acts: [...jobs, restoreOneMap, ...acts] }));
+}).map(([name, acts]) => ({
+  name: `one map: ${name}`,
+  spec: backupSpec(3),
+  acts: [...jobs, backupActions.writeStock({ when: isSteady }), restoreOneMap, ...acts],
+}));

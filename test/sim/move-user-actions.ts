@@ -26,7 +26,7 @@ function acceptUpgrade(world: World): void {
   accept(world, acceptValue);
 }
 
-function accept({ api }: World, acceptValue: string): void {
+export function accept({ api }: World, acceptValue: string): void {
   api.change("person", jetClusterResource, clusterName, ({ metadata, ...object }) => ({
     ...object,
     metadata: { ...metadata, annotations: { ...metadata.annotations, [annotation.accept]: acceptValue } },

@@ -4,17 +4,21 @@ import type { V1CronJob } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
 import { childNames } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { resources } from "../../src/kube/resource-types.ts";
+import { findIncompleteMap } from "../../src/views/blockers-and-risks.ts";
 import { explainCluster } from "../../src/views/incident.ts";
 import { naming } from "../naming.ts";
 import { archiveActions } from "./archive-user-actions.ts";
 import { backupActions } from "./backup-user-actions.ts";
 import { partialRestoreWorkloads } from "./backup-workloads.ts";
+import { restoreByName } from "./bucket-user-actions.ts";
 import { Counters } from "./counters.ts";
 import { noFaults } from "./faults.ts";
 import { invariants } from "./invariants/all.ts";
+import { liveStock } from "./invariants/recovered-content.ts";
 import { stormLane } from "./lanes.ts";
 import { finishedConditionType } from "./model/job-controller.ts";
-import { mutateObservation } from "./mutants.ts";
+import { accept } from "./move-user-actions.ts";
+import { mutateLedger, mutateObservation, observedLedger } from "./mutants.ts";
 import { expectLaneToPass } from "./report.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 import { clusterName } from "./stored-cluster.ts";
@@ -48,7 +52,8 @@ async function duringRestore(
   await until(world, isSteady);
   submit("counts", { protected: false }).act(world);
   archiveActions.writers().act(world);
-  await until(world, (now) => allJobsRun(now) && backupActions.backedUp(now));
+  backupActions.writeStock().act(world);
+  await until(world, (now) => allJobsRun(now) && backupActions.hasStockBackup(now));
   world.bucket.lacksSecret = source === "bucket";
   backupActions.restoreOneMap({}, source).act(world);
   await world.timeline.advance(10_000);
@@ -155,6 +160,104 @@ test.each(["runs", "is lost"])("deleted pods are saved in time while the restore
     undefined,
     undefined,
   ]);
+});
+
+const isReported = ({ cluster }: World) => findIncompleteMap(cluster!) !== undefined;
+const deleteJob = ({ api }: World) => api.delete("person", resources.jobs, names.partialRestoreJob);
+const deleteTwoPods = (world: World) => deletePods(world, world.pods.slice(1));
+
+async function afterBackups(world: World, count: number): Promise<void> {
+  for (let made = 0; made < count; made++) {
+    const before = world.ledger?.archive?.nonce;
+    await until(world, (now) => backupActions.backedUp(now) && now.ledger?.archive?.nonce !== before);
+  }
+}
+
+describe("a restore whose Job is deleted", () => {
+  async function interruptedBy(interrupt: (world: World) => unknown, options: Partial<WorldOptions> = {}) {
+    const world = await duringRestore(options);
+    const source = world.ledger!.archive!;
+    await interrupt(world);
+    await afterBackups(world, 4);
+    const isRetained = () => world.bucket.backups.some(({ nonce }) => nonce === source.nonce);
+    expect([outcome(world), liveStock(world)?.restIn, isReported(world), isRetained()]).toEqual([
+      "Deleted",
+      source.nonce,
+      true,
+      true,
+    ]);
+    const repeat = async () => {
+      backupActions.restoreOneMap({}, "volume", source).act(world);
+      await until(world, (now) => !isReported(now));
+      expect(liveStock(world)).toEqual({ writtenAt: expect.any(Number) });
+    };
+    return { world, isRetained, repeat };
+  }
+
+  test("for the save of deleted pods keeps its source until it is repeated", async () => {
+    const { world, isRetained, repeat } = await interruptedBy(deleteTwoPods);
+    await repeat();
+    await until(world, () => !isRetained());
+  });
+
+  test("by the user keeps its source until the loss is acknowledged", async () => {
+    const { world, isRetained } = await interruptedBy(deleteJob);
+    accept(world, world.cluster!.status!.acceptances![0]!.value);
+    await until(world, (now) => !isReported(now) && !isRetained());
+  });
+
+  test("with its JetCluster can be repeated in the next one", async () => {
+    const { repeat } = await interruptedBy(async (world) => {
+      deleteCluster().act(world);
+      await until(world, allGone);
+      world.createCluster();
+    });
+    await repeat();
+  });
+
+  test("is reported again if a total loss undoes its repetition", async () => {
+    const { world, isRetained, repeat } = await interruptedBy(deleteTwoPods);
+    await repeat();
+    backupActions.crashAll().act(world);
+    await until(world, ({ cluster }) => explainCluster(cluster!, [])?.cause.check === "StateLost");
+    archiveActions.goBackFromNothing().act(world);
+    await afterBackups(world, 3);
+    expect([isReported(world), isRetained()]).toEqual([true, true]);
+  });
+
+  test("violates an invariant if the ledger forgets it", async () => {
+    const plan = mutateLedger((ledger) => (ledger.stopped ? { ...ledger, mapRestores: undefined } : ledger));
+    await expect(interruptedBy(deleteTwoPods, { plan })).rejects.toThrow("erasedEntriesCanReturn");
+  });
+});
+
+describe("going back to an earlier backup", () => {
+  async function goBack(options: Partial<WorldOptions> = {}) {
+    const world = await duringRestore(options);
+    await afterBackups(world, 1);
+    const wanted = liveStock(world);
+    backupActions.writeStock().act(world);
+    await afterBackups(world, 1);
+    for (const { when, act } of restoreByName("volume")) {
+      await until(world, when);
+      act(world);
+    }
+    await until(world, hasFinished("Start"));
+    return { world, wanted };
+  }
+
+  test("returns its content", async () => {
+    const { world, wanted } = await goBack();
+    expect([liveStock(world), isReported(world)]).toEqual([wanted, false]);
+  });
+
+  test("violates an invariant if the abandoned content returns", async () => {
+    const only = "recoveryReturnsNewestContent";
+    const plan = mutateLedger((ledger, seen) =>
+      ledger.pendingRestore ? { ...ledger, archive: observedLedger(seen)?.archive } : ledger,
+    );
+    await expect(goBack({ plan, only })).rejects.toThrow(only);
+  });
 });
 
 test("a deletion does not wait for the restore", async () => {

@@ -35,7 +35,7 @@ export const nonceFlag = matchingFlag(
 );
 
 /** The flags that name, by nonce, the generations (individual archives or backups) that retention must not delete. */
-export const protectedGenerationFlags = { noted: nonceFlag.exactOptional(), pinned: nonceFlag.exactOptional() };
+export const protectedGenerationFlags = { noted: nonceFlag.exactOptional(), pinned: z.array(nonceFlag).default([]) };
 
 /** The limits of a backup, both on the volume and in a bucket. */
 export const backupLimitFlags = {

@@ -59,8 +59,8 @@ export interface ArchivingTask extends Common {
   readonly keep: number;
   /** The nonce of the cluster's current archive, which is kept in addition to the `keep` newest generations. */
   readonly noted?: string;
-  /** Nonce of the generation that a user has asked to restore, which is never deleted. */
-  readonly pinned?: string;
+  /** The nonces of the generations that a user has asked to restore, which are never deleted. */
+  readonly pinned?: readonly string[];
   /** The nonces of further generations that are never deleted, such as those of another JetCluster. */
   readonly retained?: readonly string[];
   /** The cluster has an unresolved loss, so the copy is marked. */

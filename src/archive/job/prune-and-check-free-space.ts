@@ -21,7 +21,7 @@ export async function prepareVolume({
   owner,
   keep,
   noted,
-  pinned,
+  pinned = [],
   retained = [],
 }: ArchivingTask): Promise<number[]> {
   await claimVolume(directory, owner);
@@ -30,7 +30,7 @@ export async function prepareVolume({
     await removeUnverified(each, noted);
   }
   // An archive that cannot be removed reduces the free space, which is checked below.
-  await tryPrune(directory, keep, [noted, pinned, ...retained]);
+  await tryPrune(directory, keep, [noted, ...pinned, ...retained]);
   await requireWritable(directory);
   const sizes = await verifiedSizes(directory);
   const needed = requiredFreeBytes(sizes[0] ?? 0);
@@ -98,7 +98,7 @@ export async function removeExpiredBackups(
     keepDays,
     nonce,
     noted,
-    pinned,
+    pinned = [],
     retained = [],
   }: Pick<BackupTask, "directory" | "keepDays" | "nonce" | "noted" | "pinned" | "retained">,
   now: number,
@@ -112,7 +112,7 @@ export async function removeExpiredBackups(
   await tryPrune(directory, keptDespiteAge(generations, noted), [
     nonce,
     noted,
-    pinned,
+    ...pinned,
     ...retained,
     ...recent.map((each) => each.nonce),
   ]);

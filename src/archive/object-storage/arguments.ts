@@ -102,7 +102,7 @@ export const storageUsage = `Usage: archive upload s3://BUCKET/PREFIX --director
   --keep N                keep only the newest N valid archives in the bucket
   --keep-days N           delete archives older than N days, but always keep the newest
   --noted NONCE           also keep this archive, and all archives of an earlier JetCluster of the same name
-  --pinned NONCE          also keep this archive, because it is about to be restored
+  --pinned NONCE          also keep this archive, because it is about to be restored; repeatable
   --take-over NONCE/N     take the prefix from a JetCluster of the same name, if this is its newest archive and
                           it has uploaded nothing for N seconds
   --bytes-per-second N    limit the upload rate to N bytes per second
@@ -235,7 +235,7 @@ const storageCommands: CommandTable<StorageTask> = {
           ...(keep !== undefined && { keep }),
           ...(keepDays !== undefined && { days: keepDays }),
           ...(noted !== undefined && { noted }),
-          ...(pinned !== undefined && { pinned }),
+          ...(pinned.length > 0 && { pinned }),
         };
         return {
           kind: "upload",

@@ -11,8 +11,8 @@ export interface Retention {
    * cluster that had just lost part of its data.
    */
   readonly noted?: string;
-  /** Nonce of the backup that a user has asked to restore, which is never deleted. */
-  readonly pinned?: string;
+  /** The nonces of the backups that a user has asked to restore, which are never deleted. */
+  readonly pinned?: readonly string[];
 }
 
 const dayMillis = 24 * 60 * 60 * 1_000;
@@ -53,7 +53,7 @@ export function supersededGenerations(
     generation.content.kind === "interrupted" ? ageMillis(generation) > abandonedAfterMillis : isBounded;
   return generations
     .slice(generations.indexOf(oldest) + 1)
-    .filter(({ nonce }) => nonce !== uploaded && nonce !== noted && nonce !== pinned)
+    .filter(({ nonce }) => nonce !== uploaded && nonce !== noted && !pinned?.includes(nonce))
     .filter(isRemovable);
 }
 

@@ -65,7 +65,7 @@ export async function writeVerifiedGeneration(
      */
     readonly noted?: string | undefined;
     /** Nonce of the generation that a user has asked to restore, which is never deleted. */
-    readonly pinned?: string | undefined;
+    readonly pinned?: readonly string[] | undefined;
     readonly retained?: readonly string[] | undefined;
   },
 ): Promise<WrittenGeneration> {
@@ -91,7 +91,12 @@ export async function writeVerifiedGeneration(
     nonce,
     digest,
     manifest,
-    ...(await tryPrune(directory, keep, [nonce, options.noted, options.pinned, ...(options.retained ?? [])])),
+    ...(await tryPrune(directory, keep, [
+      nonce,
+      options.noted,
+      ...(options.pinned ?? []),
+      ...(options.retained ?? []),
+    ])),
   };
 }
 

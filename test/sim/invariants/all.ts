@@ -16,6 +16,7 @@ import { pvcsAreRetained } from "./pvcs-retained.ts";
 import { quorumBaseCoversMembers } from "./quorum-base.ts";
 import { quorumNotForgotten } from "./quorum-not-forgotten.ts";
 import { readyIsAccurate } from "./ready-is-accurate.ts";
+import { contentInvariants } from "./recovered-content.ts";
 import { rejectionsAreReported } from "./rejections-reported.ts";
 import { resumeOnQuorum } from "./resume-on-quorum.ts";
 import { saveFailureIsCurrent } from "./save-failure-is-current.ts";
@@ -50,6 +51,7 @@ export const invariants: readonly Invariant[] = [
   inMaintenanceWindow,
   ...archiveInvariants,
   ...backupInvariants,
+  ...contentInvariants,
   ...automaticRestoreInvariants,
   ...terminationInvariants,
   upgradeAccepted,

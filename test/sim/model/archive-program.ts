@@ -137,6 +137,9 @@ export class ArchiveProgram {
         );
       return restoreOne(
         task,
+        typeof task.source.place === "string"
+          ? [...this.volume.good, ...this.volume.backups.good]
+          : this.#parts.bucket.list(),
         () => this.#requireSingleView().subcluster,
         (name, millis) => this.#step(name, millis),
       );
@@ -314,7 +317,7 @@ export class ArchiveProgram {
     const oldest = directory.marked[keep - 1];
     const stays = this.#parts.bend.ignoresNoted
       ? []
-      : [noted, "pinned" in this.task && this.task.pinned, ...this.#retainedAfterLoss()];
+      : [noted, ...(("pinned" in this.task && this.task.pinned) || []), ...this.#retainedAfterLoss()];
     const superseded = directory.generations.filter((each) => {
       if (!newest || (each.number >= newest.number && keep > 0) || stays.includes(each.nonce) || each === own)
         return false;

@@ -31,10 +31,12 @@ export class Bucket {
   }
 
   /** An upload takes no time, because it counts only once its manifest has arrived. */
-  upload(backup: StoredGeneration, { keep, noted, pinned }: Retention): void {
+  upload(backup: StoredGeneration, { keep, noted, pinned = [] }: Retention): void {
     const all = [{ ...backup }, ...this.backups].sort((a, b) => copiedAt(b) - copiedAt(a));
     const surplus = all.filter(({ manifest }) => manifest?.writer === backup.manifest?.writer).slice(keep ?? Infinity);
-    this.backups = all.filter((each) => !surplus.includes(each) || [backup.nonce, noted, pinned].includes(each.nonce));
+    this.backups = all.filter(
+      (each) => !surplus.includes(each) || [backup.nonce, noted, ...pinned].includes(each.nonce),
+    );
   }
 
   /**

@@ -10,6 +10,7 @@ import {
   isExportedState,
   snapshotMapName,
 } from "./maps.ts";
+import { stockMap } from "./stock.ts";
 
 export function podImage(pod: StoredObject | undefined): string {
   const { containers = [] } = (pod?.spec ?? {}) as { containers?: { image: string }[] };
@@ -28,7 +29,9 @@ export function haveSameMinorVersion(one = "", other = ""): boolean {
  * snapshot is exported under the job's name.
  */
 export function asExportedSnapshots(maps: ReadonlyMap<string, Entries>) {
-  const files = new Map([...maps].filter(([name, entries]) => name === clientsMap || isExportedState(name, entries)));
+  const files = new Map(
+    [...maps].filter(([name, entries]) => [clientsMap, stockMap].includes(name) || isExportedState(name, entries)),
+  );
   const withoutState: string[] = [];
   for (const job of Object.values((maps.get(executionRecordsMap)?.value ?? {}) as Record<string, Job>)) {
     const state = job.snapshot && maps.get(snapshotMapName(job));

@@ -2,10 +2,11 @@ import { jobStampsMap } from "../../../src/engine/deploy/job-stamps.ts";
 import { type JobState, type StagedEntry, stateInSnapshot } from "./deployment.ts";
 import type { Job, Jobs } from "./jobs.ts";
 import { partitionCount } from "./partitions.ts";
+import { stockMap } from "./stock.ts";
 
 export const executionRecordsMap = "__jet.executionRecords";
 export const recordsMap = "__jet.records";
-/** The only map that clients use. It holds one counter for each partition. */
+/** The map that clients update all the time. It holds one counter for each partition. */
 export const clientsMap = "clients";
 const snapshotPrefix = "__jet.snapshot.";
 const exportedPrefix = "__jet.exportedSnapshot.";
@@ -64,12 +65,13 @@ export class Maps {
 
   /** Returns the names of all maps that an archive of these jobs needs. */
   namesFor(jobs: readonly Job[]): string[] {
-    return [executionRecordsMap, recordsMap, ...jobs.map(snapshotMapName), ...this.namesForJetJobs, clientsMap];
+    return [executionRecordsMap, recordsMap, ...jobs.map(snapshotMapName), ...this.optionalNames, clientsMap];
   }
 
-  get namesForJetJobs(): string[] {
-    const stamps = this.#snapshots.has(jobStampsMap) ? [jobStampsMap] : [];
-    return [...this.exportedSnapshots.map(exportedSnapshotMapName), ...stamps];
+  /** The maps that only some workloads have. */
+  get optionalNames(): string[] {
+    const written = [jobStampsMap, stockMap].filter((name) => this.#snapshots.has(name));
+    return [...this.exportedSnapshots.map(exportedSnapshotMapName), ...written];
   }
 
   /** The stamps of JetJobs by name. */

@@ -1,27 +1,31 @@
 import type { RestoreOneTask } from "../../../src/archive/partial/arguments.ts";
-import type { ArchiveVolume } from "./archive-volume.ts";
+import type { ArchiveVolume, StoredGeneration } from "./archive-volume.ts";
 import { asExportedSnapshots } from "./engine-versions.ts";
 import { exportedSnapshotMapName } from "./maps.ts";
 import { ProgramAborted } from "./program-aborted.ts";
+import { stockIn, stockSize } from "./stock.ts";
 import type { Subcluster } from "./subcluster.ts";
 
-const partialRestoreSteps = 60;
-
-/** Models `archive restore-one` as two minutes of writes, each of which needs the same ACTIVE members. Its map has no content. */
+/** Models `archive restore-one` as two minutes of writes, each of which needs the same ACTIVE members. */
 export async function restoreOne(
   task: RestoreOneTask,
+  copies: readonly StoredGeneration[],
   currentSubcluster: () => Subcluster,
   step: (name: string, millis: number) => Promise<void>,
 ) {
+  const { nonce } = task.source;
+  const saved = stockIn(copies.find((copy) => copy.nonce === nonce)?.files.get(task.name));
+  if (!saved) throw new ProgramAborted(`no backup has the map ${task.name}`);
   const members = () => String(currentSubcluster().members.map(({ uuid }) => uuid));
   const before = members();
-  for (let written = 0; written < partialRestoreSteps; written++) {
-    const { clusterId, state } = currentSubcluster();
+  for (let size = 1; size <= stockSize; size++) {
+    const { clusterId, state, maps } = currentSubcluster();
     if (clusterId !== task.clusterId || state !== "ACTIVE" || members() !== before)
       throw new ProgramAborted("the cluster has changed");
+    maps.write(task.target, { size, value: size < stockSize ? { ...saved, restIn: nonce } : saved }, false);
     await step(`writes ${task.target}`, 2_000);
   }
-  return { entries: partialRestoreSteps, warnings: [] };
+  return { entries: stockSize, warnings: [] };
 }
 
 /** Models `archive restore-one --part=job` for a backup on the volume. */

@@ -54,7 +54,7 @@ export async function copyRunning(
     const job = await copyJob(listed, { ...parts, step }, snapshots);
     if (job) copied.push(job);
   }
-  for (const map of currentSubcluster().maps.namesForJetJobs) {
+  for (const map of currentSubcluster().maps.optionalNames) {
     write(map, currentSubcluster().maps.read(map, currentSubcluster().jobs));
   }
   await step(`copies ${clientsMap}`);

@@ -14,6 +14,7 @@ import {
 } from "../../backup/backup-catalog-and-ids.ts";
 import { bucketOfOption, parseSource, withSourceBucket } from "../../backup/choose-backup-source.ts";
 import { createProgressPrinter } from "../../backup/poll-and-print-progress.ts";
+import { describeIncompleteCopies } from "../../backup/read-ledger.ts";
 import { type FoundCopy, findCopies, readContents } from "../../backup/run-backup-listing-job.ts";
 import { defineCommand } from "../../command-definition.ts";
 import { namespacedName, readCluster } from "../../fetch-clusters.ts";
@@ -53,6 +54,7 @@ Runs a short-lived Job that reads the manifests. Fails if the volume or the buck
     const cluster = withSourceBucket(await readCluster(session, word), source);
     const { namespace, name } = cluster.metadata;
     const catalog = buildCatalog(await findCopies({ session, show }, cluster, source.place));
+    if (!source.otherBucket) for (const line of await describeIncompleteCopies(session, cluster, catalog)) show(line);
     if (id !== undefined) {
       const copy = resolveId(catalog, id);
       const contents = await readContents({ session, show }, cluster, copy);

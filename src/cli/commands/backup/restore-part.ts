@@ -21,7 +21,7 @@ import { repairCommand } from "../../../views/job-repair.ts";
 import type { Session } from "../../api-server-session.ts";
 import { buildCatalog, resolveId } from "../../backup/backup-catalog-and-ids.ts";
 import { type BackupSource, withSourceBucket } from "../../backup/choose-backup-source.ts";
-import { followRestore } from "../../backup/follow-partial-restore.ts";
+import { deleteRestoreJob, followRestore } from "../../backup/follow-partial-restore.ts";
 import {
   createJob,
   ignoreNotFound,
@@ -32,6 +32,7 @@ import {
 import type { RestoredPart } from "../../backup/parse-restored-part.ts";
 import { partialRestoreJob, targetName } from "../../backup/partial-restore-job.ts";
 import { createProgressPrinter, poll, type ShowProgress } from "../../backup/poll-and-print-progress.ts";
+import { describeIncompleteCopies } from "../../backup/read-ledger.ts";
 import { findCopies } from "../../backup/run-backup-listing-job.ts";
 import type { Invocation } from "../../command-definition.ts";
 import { Refused } from "../../errors.ts";
@@ -61,10 +62,12 @@ export async function restorePart(call: Call, part: RestoredPart, source: Backup
   const copy = resolveId(buildCatalog(copies), id);
   if (copies.some(({ nonce, doubtful }) => nonce === copy.nonce && doubtful))
     show(`${id} was made after a possible loss, so it may be incomplete.`);
+  const ownCopies = source.otherBucket ? [] : buildCatalog(copies).filter(({ nonce }) => nonce === copy.nonce);
+  for (const line of await describeIncompleteCopies(session, cluster, ownCopies)) show(line);
   await waitForBackups(context);
   const job = await startRestore(session, await jobWhenIdle(context, copy), interrupted);
   show(`Started the Job ${job.name}. It continues if you interrupt this command.`);
-  const outcome = await followRestore(session, job, show);
+  const outcome = await followRestore(session, cluster, job, show);
   if (outcome.kind !== "Restored") {
     const advice =
       part.kind === "map"
@@ -88,7 +91,7 @@ export async function restorePart(call: Call, part: RestoredPart, source: Backup
 /** The Job of an interrupted restore protects its backup, so it is deleted only at the last moment. */
 async function startRestore(session: Session, job: V1Job, interrupted: JobRef | undefined): Promise<JobRef> {
   if (!interrupted) return await createJob(session, job);
-  await ignoreNotFound(session.client.delete(interrupted, { uid: interrupted.uid, propagationPolicy: "Background" }));
+  await deleteRestoreJob(session, interrupted);
   const annotations = { ...job.metadata?.annotations, [annotation.archiveRun]: repairRun };
   return await createJob(session, { ...job, metadata: { ...job.metadata, annotations } });
 }
@@ -111,14 +114,17 @@ async function reportEarlierRestore({ session, cluster, part, show }: PartContex
     throw new Refused(`an earlier restore was canceled; try again when the Job ${ref.name} is gone`);
   const { target, uid } = partialRestoreFacts(job, []);
   show(`Following an earlier restore into "${target}".`);
-  const outcome = await followRestore(session, { ...ref, uid }, show);
+  const outcome = await followRestore(session, cluster, { ...ref, uid }, show);
   if (outcome.kind === "Restored") {
     show(`The earlier restore has written ${outcome.entries} entries. ${outcome.warnings.join(" ")}`);
   } else
     show(
       `The earlier restore ${outcome.kind === "Unchanged" ? "changed nothing" : `may have left "${target}" incomplete`}: ${outcome.cause}`,
     );
-  if (!outcome.isKept) return undefined;
+  if (!outcome.isKept) {
+    await deleteRestoreJob(session, { ...ref, uid });
+    return undefined;
+  }
   if (part.kind === "map" && part.as === target) return { ...ref, uid };
   const accept = session.kubectl(`kubectl delete job -n ${ref.namespace} ${ref.name}`);
   throw new Refused(`first repeat the restore into "${target}" with --replace, or accept that map as it is: ${accept}`);

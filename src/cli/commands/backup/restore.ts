@@ -2,7 +2,6 @@ import { findCondition } from "../../../api/common/condition-and-blocker-entries
 import type { Condition, JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { annotation, childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { Ledger } from "../../../jetcluster/core/ledger/ledger.ts";
-import { readLedger } from "../../../jetcluster/core/ledger/ledger-annotation.ts";
 import { editCommand } from "../../../jetcluster/core/messages/kubectl-commands.ts";
 import {
   canceledRestoreValue,
@@ -30,6 +29,7 @@ import { describeNewerJetJobs } from "../../backup/describe-newer-jet-jobs.ts";
 import { ignoreNotFound } from "../../backup/helper-kubernetes-job.ts";
 import { parsePart, partOptions } from "../../backup/parse-restored-part.ts";
 import { createProgressPrinter, poll, type ShowProgress } from "../../backup/poll-and-print-progress.ts";
+import { describeIncompleteCopies, readClusterLedger } from "../../backup/read-ledger.ts";
 import { findCopies } from "../../backup/run-backup-listing-job.ts";
 import { defineCommand } from "../../command-definition.ts";
 import { Refused } from "../../errors.ts";
@@ -126,6 +126,7 @@ async function restore(
     request = { ...resolveId(catalog, id), ...context.options };
     const chosen = catalog.find((entry) => hasId(entry, id));
     for (const line of chosen ? await describeNewerJetJobs(session, initial, chosen) : []) show(line);
+    for (const line of await describeIncompleteCopies(session, initial, chosen ? [chosen] : [])) show(line);
     await stopAndRequest(context, request);
   }
   return await completeRestore(context, request);
@@ -182,14 +183,7 @@ async function completeRestore(context: RestoreContext, request: RestoreRequest)
  * Reads the ledger, which is the operator's record of the cluster in an annotation of the StatefulSet. It is needed
  * because the status does not show whether the operator has fulfilled a request.
  */
-async function fetchLedger({ session, initial: { metadata } }: RestoreContext): Promise<Ledger | undefined> {
-  const { namespace, name } = metadata;
-  const ref = { resource: resources.statefulSets, namespace, name: childNames(name).statefulSet };
-  const statefulSet = await ignoreNotFound(session.client.get<KubeObject>(ref));
-  const reading = readLedger(statefulSet?.metadata.annotations?.[annotation.ledger]);
-  if (reading.kind === "tooNew") throw new Refused("the operator is newer than this plugin; upgrade the plugin");
-  return reading.kind === "ledger" ? reading.ledger : undefined;
-}
+const fetchLedger = ({ session, initial }: RestoreContext) => readClusterLedger(session, initial);
 
 /** Returns the fulfilled restore request that the cluster is currently starting from, if any. */
 function startingRequest({ spec }: JetCluster, ledger: Ledger | undefined): RestoreRequest | undefined {

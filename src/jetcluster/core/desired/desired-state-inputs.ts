@@ -71,8 +71,8 @@ export interface BackupSource {
    * of `keep`.
    */
   readonly retainedNonce: string | undefined;
-  /** The nonce of the copy that the restore of one map or job needs. It is retained too. */
-  readonly pinnedNonce?: string;
+  /** The nonces of the copies that the restores of single maps or jobs need. They are retained too. */
+  readonly pinnedNonces?: readonly string[];
   /** A loss is unresolved, so new backups are marked and displace no unmarked one. */
   readonly doubtful?: boolean;
 }

@@ -3,6 +3,7 @@ import { migrationStatus } from "../../../api/jetcluster/migration.ts";
 import { archiveSchema } from "./archive-record-schema.ts";
 import { jobRecordsSchema, type SuspendedJob, suspendedJobSchema } from "./job-record-schemas.ts";
 import type { LossRecord } from "./loss-record.ts";
+import { mapRestoreSchema } from "./map-restore-record.ts";
 import { finishedOperationSchema, type LedgerOperation, operationSchema } from "./operation.ts";
 import {
   inheritedSchema,
@@ -170,6 +171,7 @@ export const ledgerSchema = z.object({
   /** Recorded only with `spec.backup.autoRestore`. After a total loss, these are the members of the lost cluster. */
   memberPods: z.array(memberPodSchema).optional(),
   ...storedLossSchema.shape,
+  mapRestores: z.array(mapRestoreSchema).optional(),
   splits: splitRecordSchema.optional(),
   /**
    * Set if this JetCluster is being deleted, or an earlier one was, without saving its state. It is kept until all

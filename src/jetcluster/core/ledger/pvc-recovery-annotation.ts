@@ -28,6 +28,7 @@ const claimRecordSchema = z.object({
   unsaved: unsavedSchema.optional(),
   ...storedLossSchema.shape,
   splits: ledgerSchema.shape.splits,
+  mapRestores: ledgerSchema.shape.mapRestores,
   jobsOnHold: ledgerSchema.shape.jobsOnHold,
   /** Only later copies in the bucket may replace `archive`. Without it, as in the stamps of 0.4.0, none may. */
   passedOverUntil: z.string().optional(),
@@ -64,6 +65,7 @@ export function toClaimRecord(ledger: Ledger, clusterName: string): ClaimRecord 
     ...(saved && isOnlyInArchive(ledger) && { stopped: true as const }),
     loss,
     ...(ledger.splits && { splits: ledger.splits }),
+    ...(ledger.mapRestores && { mapRestores: ledger.mapRestores }),
     ...(ledger.jobsOnHold && { jobsOnHold: ledger.jobsOnHold }),
     ...(suspended.length > 0 && { suspended: [...suspended] }),
     ...(waiting.length > 0 && { waiting }),

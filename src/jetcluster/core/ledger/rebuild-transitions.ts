@@ -17,6 +17,7 @@ interface RecoveredFields {
   readonly unsaved?: Ledger["unsaved"];
   readonly loss?: Ledger["loss"];
   readonly splits?: Ledger["splits"];
+  readonly mapRestores?: Ledger["mapRestores"];
   readonly jobsOnHold?: Ledger["jobsOnHold"];
   readonly inherited?: Ledger["inherited"];
   readonly suspended?: readonly SuspendedJob[];
@@ -51,6 +52,7 @@ export function reopenLedger(recovered: RecoveredFields, start: ReopenOptions): 
     ...(recovered.unsaved && { unsaved: recovered.unsaved }),
     ...(recovered.loss && { loss: recovered.loss }),
     ...(recovered.splits && { splits: recovered.splits }),
+    ...(recovered.mapRestores && { mapRestores: recovered.mapRestores }),
     ...(recovered.jobsOnHold && { jobsOnHold: recovered.jobsOnHold }),
     ...(recovered.inherited && { inherited: recovered.inherited }),
     // If the members turn out to be a new cluster, the user can restore this archive.

@@ -35,6 +35,7 @@ export interface RecoveredState {
   readonly unsaved: ClaimRecord["unsaved"];
   readonly loss?: LossRecord | undefined;
   readonly splits?: ClaimRecord["splits"];
+  readonly mapRestores?: ClaimRecord["mapRestores"];
   readonly jobsOnHold?: ClaimRecord["jobsOnHold"];
   readonly inherited?: Ledger["inherited"];
   /** The newest verified archive. */
@@ -79,6 +80,7 @@ export function recoverState(observation: Observation): RecoveredState | undefin
     unsaved: newest?.unsaved,
     loss: newest?.loss,
     splits: newest?.splits,
+    mapRestores: newest?.mapRestores,
     jobsOnHold: newest?.jobsOnHold,
     inherited: inheritedFrom(newest, observation),
     archive: newest?.archive,

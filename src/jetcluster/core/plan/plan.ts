@@ -12,6 +12,7 @@ import { recordMemberPods } from "./archive/record-member-pods.ts";
 import { restoreAfterPartialLoss } from "./archive/restore-after-partial-loss.ts";
 import { restoreAfterTotalLoss } from "./archive/restore-after-total-loss.ts";
 import { adoptLedger, forgetSearch, searchForNewerCopy } from "./archive/search-for-newer-copy.ts";
+import { trackMapRestores } from "./archive/track-map-restores.ts";
 import { healthy } from "./checks/cluster-health.ts";
 import { lockHolderKnown } from "./checks/jet-jobs-and-lock.ts";
 import { ledgerReadable, namesFree, notPaused, statefulSetNotDeleting } from "./checks/preconditions.ts";
@@ -75,6 +76,7 @@ const rules: readonly Rule[] = [
     recordMemoryRisk,
     recordMemberPods,
     recordMembers,
+    trackMapRestores,
     discardOverlappingBackup,
     recordNewestBackup,
     releaseRepairSource,

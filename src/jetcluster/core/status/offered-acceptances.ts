@@ -1,4 +1,5 @@
 import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
+import { mayAcknowledgeMaps } from "../model/archive/current-map-restores.ts";
 import { hasLedger } from "../model/cluster-context.ts";
 import { isRunningOrStarting, unfinishedJobs } from "../model/jobs/job-status-queries.ts";
 import { jobsForUserToSubmit } from "../model/jobs/managed-jobs.ts";
@@ -19,6 +20,12 @@ export function acceptancesStatus(assessment: Assessment): Pick<JetClusterStatus
     ...assessment.blockers.map(({ check, accepts = [] }) => [check, accepts] as const),
     ["StateLost", (reportedLoss(assessment)?.blocker ?? splitNotice(assessment.context))?.accepts ?? []] as const,
     ["JobsHealthy", acceptancesForJobs(assessment)] as const,
+    [
+      "BackedUp",
+      assessment.cluster.spec.backup && mayAcknowledgeMaps(assessment.context.ledger)
+        ? (["acknowledge-loss"] as const)
+        : [],
+    ] as const,
     ["MemorySafe", offersEvictionDespiteMemory(assessment) ? (["lose-data"] as const) : []] as const,
   ];
   const acceptances = offers.flatMap(([explainedBy, actions]) =>

@@ -41,7 +41,7 @@ test.each<[string, readonly (readonly [Kind, number])[], Retention, number[]]>([
   ["keeps the newest valid one regardless of age", good(40, 50), { keep: 1, days: 7 }, [1]],
   ["keeps the previous one after a long stop", good(0, 40, 50), { days: 7, noted: "ffffffffffffffff" }, [2]],
   ["removes the previous one once the newest is recorded", good(0, 40), { days: 7, noted: "00112233445566f0" }, [1]],
-  ["keeps the one that is about to be restored", good(1, 2, 3), { keep: 1, pinned: "00112233445566f2" }, [1]],
+  ["keeps the one that is about to be restored", good(1, 2, 3), { keep: 1, pinned: ["00112233445566f2"] }, [1]],
   ["does not count damaged generations", [["damaged", 1], ...good(2, 3, 4)], { keep: 2 }, [3]],
   [
     "removes nothing if there is no valid generation",

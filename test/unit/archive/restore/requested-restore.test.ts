@@ -63,7 +63,7 @@ describe("inventory", () => {
 describe("a pinned generation", () => {
   test("survives retention on the volume", async () => {
     const directory = await freshVolume(parent);
-    const { nonce: pinned } = await saveGeneration(directory);
+    const pinned = [(await saveGeneration(directory)).nonce];
     await saveGeneration(directory);
     await prepareVolume({ ...commonTaskOptions, directory, keep: 1, pinned });
     const { nonce } = await writeVerifiedGeneration({ directory, owner }, 1, { copy: writeMaps, pinned });
@@ -76,7 +76,14 @@ describe("a pinned generation", () => {
     const directory = await freshVolume(parent);
     const { nonce } = await saveBackup(directory);
     for (let uploads = 0; uploads < 3; uploads++) {
-      await runStorage(fake.endpoint, "upload", `--directory=${directory}`, "--keep=1", `--pinned=${nonce}`);
+      await runStorage(
+        fake.endpoint,
+        "upload",
+        `--directory=${directory}`,
+        "--keep=1",
+        `--pinned=${nonce}`,
+        "--pinned=0000000000000000",
+      );
       await saveBackup(directory);
     }
     const { result } = await runStorage(fake.endpoint, "inventory");

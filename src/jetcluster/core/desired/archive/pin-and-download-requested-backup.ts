@@ -8,13 +8,12 @@ import { type ArchiveStep, backupDirectory } from "./archive-pod.ts";
 import { storageArguments } from "./storage-arguments-and-mounts.ts";
 
 /**
- * Returns the argument that protects the requested backup from being deleted as too old, until the ledger refers to it.
- * Without it, stopping the cluster before the restore could delete that backup.
+ * Returns the arguments that protect the sources of restores from being deleted as too old. Without them, stopping the
+ * cluster before a restore could delete the requested backup.
  */
 export function pinArguments({ cluster, backups }: DesiredContext): string[] {
-  // A restore of the whole cluster also replaces a map that is incomplete.
-  const nonce = currentRestoreRequest(cluster.metadata)?.nonce ?? backups?.pinnedNonce;
-  return nonce ? [`--pinned=${nonce}`] : [];
+  const nonces = new Set([currentRestoreRequest(cluster.metadata)?.nonce, ...(backups?.pinnedNonces ?? [])]);
+  return [...nonces].flatMap((nonce) => (nonce ? [`--pinned=${nonce}`] : []));
 }
 
 /**

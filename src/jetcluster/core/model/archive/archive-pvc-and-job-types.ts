@@ -95,6 +95,9 @@ export interface ArchiveJobFacts {
 
 export interface PartialRestoreFacts extends ArchiveJobFacts {
   readonly createdAt: Millis;
+  readonly part: "map" | "job";
+  /** False for the plugin of 0.5.0, which deletes a finished Job at once. */
+  readonly awaitsRecord: boolean;
   /** The map or snapshot that it writes. */
   readonly target: string;
   /** The ID and the nonce of the copy, and the name of the map or job in it. */

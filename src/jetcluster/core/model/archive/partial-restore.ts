@@ -1,4 +1,4 @@
-/** Interprets the Job with which `kubectl jet` restores one map or job. That Job is the only record of the restore. */
+/** Interprets the Job with which `kubectl jet` restores one map or job. */
 
 import type { V1Job, V1Pod } from "@kubernetes/client-node";
 import { annotation, archiveContainerName } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
@@ -19,12 +19,15 @@ export function partialRestoreFacts(job: V1Job, pods: readonly V1Pod[]): Partial
   const isMapIntact = (exitCode === unchangedExitCode || exitCode === 2) && facts.run !== repairRun;
   // A pod that is gone may have run.
   const hasFailed = facts.phase === "Failed" || (facts.phase === "Starting" && hasLostPod(job));
+  const part = flag("--part=") === "map" ? "map" : "job";
   return {
     ...facts,
     createdAt: new Date(job.metadata?.creationTimestamp ?? 0).getTime(),
+    part,
+    awaitsRecord: job.metadata?.annotations?.[annotation.awaitsRecord] === "true",
     target: nameIn("--target="),
     source: { id, nonce: flag("--nonce="), name: nameIn("--name=") },
-    leftMapIncomplete: flag("--part=") === "map" && hasFailed && !isMapIntact,
+    leftMapIncomplete: part === "map" && hasFailed && !isMapIntact,
   };
 }
 
@@ -39,8 +42,8 @@ export function isRestoringPart({ archive, now }: Pick<Observation, "archive" | 
   return restore?.phase === "Ready" || (restore?.phase === "Starting" && now - restore.createdAt < startMillis);
 }
 
-/** Returns the nonce of the copy that the restore reads, or that is needed to repeat it. */
+/** Returns the nonce of the copy that the restore reads. */
 export function partialRestoreSource({ archive }: Pick<Observation, "archive">): string | undefined {
-  const { phase, leftMapIncomplete, source } = archive?.partialRestore ?? {};
-  return phase === "Starting" || phase === "Ready" || leftMapIncomplete ? source?.nonce : undefined;
+  const { phase, source } = archive?.partialRestore ?? {};
+  return phase === "Starting" || phase === "Ready" ? source?.nonce : undefined;
 }

@@ -11,6 +11,7 @@ import { recordArchive } from "../../ledger/stop-transitions.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { toArchiveRecord } from "../../model/archive/build-archive-record.ts";
+import { mapRestoreSources } from "../../model/archive/current-map-restores.ts";
 import type { ArchiveResult } from "../../model/archive/parse-archive-job-result.ts";
 import { isRestoringPart, partialRestoreSource } from "../../model/archive/partial-restore.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
@@ -35,7 +36,11 @@ export function backupSource(context: ClusterContext): BackupSource | undefined 
   const isLost = hasLoss(context, "Total") || partial?.certain || findLoss(context, "BeforeStop")?.certain;
   // Backups already pause for a request, so that none starts as the lock is granted and none keeps a JetJob waiting.
   const isJobBeingReplaced = ledger.jobLock !== undefined || nextLockRequest(context) !== undefined;
-  const pinnedNonce = partialRestoreSource(context) ?? ledger.archive?.repairSource?.nonce;
+  const pinnedNonces = [
+    partialRestoreSource(context),
+    ledger.archive?.repairSource?.nonce,
+    ...mapRestoreSources(context),
+  ].filter((nonce) => nonce !== undefined);
   return {
     ...prefixTakeOver(context),
     ...(ledger.jobsOnHold && { held: ledger.jobsOnHold }),
@@ -49,7 +54,7 @@ export function backupSource(context: ClusterContext): BackupSource | undefined 
     ...(partial && { mayBeIncomplete: true }),
     ...((partial || isLossRecorded(ledger)) && { doubtful: true }),
     retainedNonce: lastGoodCopy(ledger)?.nonce,
-    ...(pinnedNonce && { pinnedNonce }),
+    ...(pinnedNonces.length > 0 && { pinnedNonces }),
   };
 }
 

@@ -23,6 +23,7 @@ import { runningClusterName } from "../../model/spec/stop-or-restart-needed.ts";
 import { archiveJobStillExists } from "../checks/archive/archive-volume-usable.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, type Step, waitFor } from "../step/step.ts";
+import { recordInterruption } from "./track-map-restores.ts";
 
 /**
  * Returns a nonce that is unique to this attempt. The combination of UID and ledger epoch never repeats, even if the
@@ -82,7 +83,10 @@ function cancelPartialRestore(context: ClusterContext): Step | undefined {
   if (!restore || restore.deleting || restore.phase === "Succeeded" || restore.phase === "Failed") return undefined;
   const { name, uid } = restore;
   const message = `canceling the restore of one map or job (${name}), which may be incomplete: the archive's volume is needed`;
-  return planEffect(context, { kind: "DeleteArchiveJob", name, uid }, message, "RestoreCanceled");
+  return (
+    recordInterruption(context, uid) ??
+    planEffect(context, { kind: "DeleteArchiveJob", name, uid }, message, "RestoreCanceled")
+  );
 }
 
 /**

@@ -10,6 +10,7 @@ import type { LedgerContext } from "../../model/cluster-context.ts";
 import { currentIdentity } from "../../model/membership/current-cluster-identity.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
+import { recordInterruption } from "./track-map-restores.ts";
 
 export const deletedVolumeText = ({ cluster }: LedgerContext) =>
   `the PVC ${childNames(cluster.metadata.name).archiveClaim} was deleted`;
@@ -50,5 +51,8 @@ function releaseVolume(context: LedgerContext): Step | undefined {
   );
   if (!claim || !user || !(isInBucket || isInMembers)) return undefined;
   const { name, uid } = user;
-  return planEffect(context, { kind: "DeleteArchiveJob", name, uid }, `deleting ${name}, which holds a deleted PVC`);
+  return (
+    recordInterruption(context, uid) ??
+    planEffect(context, { kind: "DeleteArchiveJob", name, uid }, `deleting ${name}, which holds a deleted PVC`)
+  );
 }

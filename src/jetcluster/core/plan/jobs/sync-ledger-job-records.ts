@@ -30,7 +30,7 @@ import { observationTime } from "../../model/observation.ts";
 import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-restart-needed.ts";
 import { membersAccountedFor } from "../checks/cluster-health.ts";
 import { passes } from "../checks/gates.ts";
-import { consumeEarlierAcceptance, withdrawSplitAcknowledgment } from "../loss/detect-partial-loss.ts";
+import { consumeEarlierAcceptance, withdrawNoticeAcknowledgment } from "../loss/detect-partial-loss.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
 
@@ -50,7 +50,7 @@ export function syncJobRecords(context: LedgerContext): Step | undefined {
   // An acceptance that was given together with a stop request belongs to the stop.
   const next = {
     ...withJobRecords({ ...context.ledger, ...backupWithWaitingJobs(context.ledger, now.waiting) }, jobs),
-    ...(hasNewLoss && (stops ? withdrawSplitAcknowledgment(context) : consumeEarlierAcceptance(context))),
+    ...(hasNewLoss && (stops ? withdrawNoticeAcknowledgment(context) : consumeEarlierAcceptance(context))),
   };
   return planEffect(context, { kind: "WriteLedger", ledger: next }, describeChange(before, now));
 }

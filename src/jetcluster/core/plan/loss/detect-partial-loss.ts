@@ -1,6 +1,7 @@
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { isLossRecorded } from "../../ledger/ledger.ts";
 import { withInferredLoss, withPartialLoss } from "../../ledger/loss-transitions.ts";
+import { mayAcknowledgeMaps } from "../../model/archive/current-map-restores.ts";
 import { isArchiveBeingChecked } from "../../model/archive/find-archive-job.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { lostAtOnce, restartedWhilePassive } from "../../model/loss/detect-simultaneous-member-loss.ts";
@@ -42,11 +43,16 @@ export function detectPartialLoss(context: LedgerContext): Step | undefined {
 export function consumeEarlierAcceptance(context: LedgerContext) {
   const wasReported = hasLoss(context, "Partial", "BeforeStop", "VanishedJobs") || isArchiveBeingChecked(context);
   if (wasReported && userAccepted(context, "restore-archive")) return {};
-  return { ...withdrawSplitAcknowledgment(context), ...consumeExistingAcceptance(context) };
+  return { ...withdrawNoticeAcknowledgment(context), ...consumeExistingAcceptance(context) };
 }
 
-/** The user may run the command in the notice of a split much later. It must not acknowledge a loss that is recorded meanwhile. */
-export function withdrawSplitAcknowledgment(context: LedgerContext): { readonly accepted?: string } {
+/**
+ * The user may run the command in the notice of a split or of an incomplete map much later. It must not acknowledge a
+ * loss that is recorded meanwhile.
+ */
+export function withdrawNoticeAcknowledgment(context: LedgerContext): { readonly accepted?: string } {
   const isOffered = context.ledger.splits?.notice !== undefined && !isLossRecorded(context.ledger);
-  return isOffered ? { accepted: requiredAcceptValue(context, "acknowledge-loss") } : {};
+  return isOffered || mayAcknowledgeMaps(context.ledger)
+    ? { accepted: requiredAcceptValue(context, "acknowledge-loss") }
+    : {};
 }

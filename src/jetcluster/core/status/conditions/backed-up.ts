@@ -2,18 +2,17 @@ import { statusLimit } from "../../../../api/common/validation-limits.ts";
 import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts";
 import { archiveContainerName } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { RefusalReason } from "../../../../api/reasons/archive-errors.ts";
-import { shellQuote } from "../../../../lib/shell-quote.ts";
 import { toApiTimestamp, truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
 import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import { lastGoodCopy } from "../../ledger/loss-record.ts";
 import { describeCommand, logCommand } from "../../messages/kubectl-commands.ts";
 import { lostZoneAdvice } from "../../messages/lost-volume-advice.ts";
-import { incompleteMapPhrase } from "../../messages/recognized-phrases.ts";
-import type { ArchiveJobFacts, PartialRestoreFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
+import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
 import { backupBlocker } from "../../plan/checks/archive/archive-volume-usable.ts";
 import { backupNameFree } from "../../plan/checks/preconditions.ts";
+import { describeIncompleteMap } from "../archive/incomplete-map.ts";
 import { overdueBackup } from "../archive/overdue-backup.ts";
 import type { Assessment } from "../condition-inputs.ts";
 import { capitalizeSentence } from "../condition-inputs.ts";
@@ -24,23 +23,11 @@ const type = "BackedUp";
 /** Backups continue after the interrupted restore of a map, because all other data needs them, but they lack its entries. */
 export function backedUp(assessment: Assessment): ConditionResult {
   const result = assessBackups(assessment);
-  const restore = assessment.context.archive?.partialRestore;
-  if (!restore?.leftMapIncomplete || restore.deleting) return result;
-  const { observed, remedy } = describeIncompleteMap(assessment, restore);
+  const incomplete = describeIncompleteMap(assessment.context);
+  if (!incomplete) return result;
+  const { observed, remedy } = incomplete;
   if (result.status === "False") return { ...result, message: `${result.message} ${observed}. ${remedy}.` };
   return { type, status: "False", reason: "RestoreFailed", message: `${observed}. Needed: a complete map. ${remedy}.` };
-}
-
-function describeIncompleteMap({ cluster: { metadata } }: Assessment, restore: PartialRestoreFacts) {
-  const { name, target, source, pod, problem } = restore;
-  const cause = truncateText((pod && problem) || "its pod is gone", 200);
-  const flags = [`--map=${source.name}`, ...(target === source.name ? [] : [`--as=${target}`]), "--replace"];
-  const repeat = `kubectl jet backup restore ${metadata.name} -n ${metadata.namespace} ${[source.id, ...flags].map(shellQuote).join(" ")}`;
-  const accept = `kubectl delete job -n ${metadata.namespace} ${name}`;
-  return {
-    observed: `The map "${target}" ${incompleteMapPhrase}: ${cause}`,
-    remedy: `Repeat the restore, with any --bucket-of that you used (${repeat}), or accept the map as it is (${accept})`,
-  };
 }
 
 /** Reports whether a good copy exists that is as recent as the schedule promises, and the time of that copy. */

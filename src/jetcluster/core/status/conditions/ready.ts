@@ -105,11 +105,13 @@ function isBookkeepingOnly(assessment: Assessment): boolean {
   // A change of the spec that waited for the lock, or that is refused, is not fulfilled by granting or releasing it.
   const movesLock = ledger.jobLock?.token !== assessment.ledger?.jobLock?.token;
   const wasReady = previousCondition(assessment.cluster, type)?.status !== "False";
-  // Markers and splits are recorded before the spec is compared with the cluster, so that write does not fulfill it either.
+  // Markers and notices are recorded before the spec is compared with the cluster, so that write does not fulfill it either.
   const changesMarkers = ledger.markers?.clusterId !== assessment.ledger?.markers?.clusterId;
   // The same holds for the autoscaled size, which is also written directly after an edit.
   if (ledger.autoscaledReplicas !== assessment.ledger?.autoscaledReplicas) return false;
-  if ((movesLock || changesMarkers || ledger.splits !== assessment.ledger?.splits) && !wasReady) return false;
+  const changesNotices =
+    ledger.splits !== assessment.ledger?.splits || ledger.mapRestores !== assessment.ledger?.mapRestores;
+  if ((movesLock || changesMarkers || changesNotices) && !wasReady) return false;
   return isLedgerIdle(ledger) && !totalLoss(ledger);
 }
 

@@ -95,6 +95,47 @@ test("keeps the Job of an interrupted restore until its map is repaired", async 
   expect(api.objects["jobs"]).toEqual([]);
 });
 
+describe("with an interrupted restore in the ledger", () => {
+  function setRecord(more: object = {}): void {
+    const source = { id: "backup-1", name: "stock" };
+    const record = {
+      job: "j",
+      owner: "u",
+      target: "stock",
+      source,
+      state: "Interrupted",
+      since: "2026-01-02T12:00:00Z",
+    };
+    const ledger = { v: 1, epoch: 1, uid: "u", version: "5.7.0", quorumBase: 3, mapRestores: [{ ...record, ...more }] };
+    const annotations = { "jet-operator.io/ledger": JSON.stringify(ledger) };
+    api.objects["statefulsets"] = [{ metadata: { name: "orders", namespace: "shop", annotations } } as never];
+  }
+  beforeEach(() => setRecord());
+
+  test("deletes the Job of the repetition once the operator has recorded it", async () => {
+    let polls = 0;
+    const { code } = await restore(() => (++polls < 3 ? succeeds() : setRecord({ state: "Resolved" })), "--map=stock");
+    expect([code, polls, api.objects["jobs"]]).toEqual([0, 3, []]);
+  });
+
+  test("leaves that Job to an operator that is down, until the next restore", async () => {
+    expect([(await restore(succeeds, "--map=stock")).code, api.objects["jobs"]?.length]).toEqual([0, 1]);
+    expect([(await restore(succeeds, "--map=prices")).code, api.objects["jobs"]]).toEqual([0, []]);
+  });
+
+  test("names the copies that have the incomplete map", async () => {
+    setRecord({ state: "Resolved", until: "2026-01-03T12:00:00Z" });
+    expect((await restore(succeeds, "--map=stock")).errors).toContain("incomplete in backup-3,");
+    api.whileWaiting = () =>
+      finishListing(
+        api,
+        [2, 3, 4].map((number) => inventoryItem("backup", number)),
+      );
+    const { errors } = await api.plugin("backup", "list", "orders", "-n", "shop");
+    expect(errors.match(/backup-\d/g)).toEqual(["backup-3", "backup-1"]);
+  });
+});
+
 test.for([
   ["runs", { running: {} }, 3],
   ["cannot start", { waiting: {} }, 0],

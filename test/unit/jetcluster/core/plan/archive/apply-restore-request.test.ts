@@ -193,7 +193,7 @@ describe("retention", () => {
   const { requested: _, ...task } = save;
 
   test("of the stop spares the requested archive until the spec is edited", () => {
-    expect(parseTask("save", jobArguments(requested(), task).slice(1))).toMatchObject({ pinned: request.nonce });
+    expect(parseTask("save", jobArguments(requested(), task).slice(1))).toMatchObject({ pinned: [request.nonce] });
     expect(jobArguments(requested({ metadata: { generation: 2 } }), task).join()).not.toContain("--pinned");
   });
 
@@ -201,9 +201,9 @@ describe("retention", () => {
     const source = { clusterName: "orders", mapStores: {}, clusterId: "id", retainedNonce: undefined };
     const pod = backupCronJob(contextFor(requested()), source).spec?.jobTemplate.spec?.template.spec;
     expect(parseTask("backup", pod?.initContainers?.[0]?.args?.slice(1) ?? [])).toMatchObject({
-      pinned: request.nonce,
+      pinned: [request.nonce],
     });
-    expect(parseStorageTask(pod?.containers[0]?.args ?? [])).toMatchObject({ retention: { pinned: request.nonce } });
+    expect(parseStorageTask(pod?.containers[0]?.args ?? [])).toMatchObject({ retention: { pinned: [request.nonce] } });
   });
 });
 

@@ -1,0 +1,32 @@
+import * as z from "zod";
+
+/** The restore of one map, which erases the map first. Times are in ISO 8601. */
+export const mapRestoreSchema = z.object({
+  /** The UIDs of its Job, and of the JetCluster that owned the Job. */
+  job: z.string(),
+  owner: z.string(),
+  target: z.string(),
+  /** The ID and the nonce of the copy, and the name of the map in it. */
+  source: z.object({ id: z.string(), nonce: z.string().optional(), name: z.string() }),
+  /**
+   * - Created: the plugin may delete the Job although the map is complete.
+   * - Writing: the plugin keeps the Job until its outcome is recorded, so a deletion interrupts the restore.
+   * - Failed: the map may be incomplete, which the user can accept by deleting the Job.
+   * - Interrupted: the map may be incomplete, and the Job is gone or about to be deleted.
+   * - Resolved: the map was restored again or accepted at `until`. The copies between `since` and then still lack entries.
+   */
+  state: z.enum(["Created", "Writing", "Failed", "Interrupted", "Resolved"]),
+  since: z.string(),
+  until: z.string().optional(),
+});
+
+export type MapRestore = z.output<typeof mapRestoreSchema>;
+
+export const isUnderWay = ({ state }: MapRestore) => state === "Created" || state === "Writing";
+export const isMapIncomplete = ({ state }: MapRestore) => state === "Failed" || state === "Interrupted";
+
+/** Whether a copy with the state of this time may have only a part of the map. */
+export function affectsCopy({ since, until }: MapRestore, copiedAt: string): boolean {
+  const at = Date.parse(copiedAt);
+  return Date.parse(since) <= at && (until === undefined || at <= Date.parse(until));
+}

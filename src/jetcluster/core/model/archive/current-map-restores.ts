@@ -1,0 +1,79 @@
+/** Combines the ledger's records of map restores with their Job, so that the status and retention never lag behind it. */
+
+import { repairRun } from "../../../../api/jetcluster/partial-restore-reports.ts";
+import { isLossRecorded, type Ledger } from "../../ledger/ledger.ts";
+import { lastGoodCopy } from "../../ledger/loss-record.ts";
+import { affectsCopy, isMapIncomplete, isUnderWay, type MapRestore } from "../../ledger/map-restore-record.ts";
+import type { ClusterContext } from "../cluster-context.ts";
+import { observationTime } from "../observation.ts";
+import type { PartialRestoreFacts } from "./archive-pvc-and-job-types.ts";
+
+/** This bounds the size of the ledger. */
+const maxResolved = 10;
+
+export function currentMapRestores(context: ClusterContext): MapRestore[] {
+  const job = context.archive?.partialRestore;
+  const recorded = context.ledger?.mapRestores ?? [];
+  const isNew = job?.part === "map" && !job.deleting && !recorded.some((record) => record.job === job.uid);
+  const records = [...recorded, ...(isNew ? [newRecord(context, job)] : [])]
+    .flatMap((record) => followJob(context, record) ?? [])
+    .map((record) => followLaterRestores(context, record));
+  const surplus = records.filter(({ state }) => state === "Resolved").slice(0, -maxResolved);
+  return records.filter((record) => !surplus.includes(record));
+}
+
+function newRecord({ cluster }: ClusterContext, { uid, target, source, createdAt }: PartialRestoreFacts): MapRestore {
+  const since = new Date(createdAt).toISOString();
+  return { job: uid, owner: cluster.metadata.uid, target, source, state: "Created", since };
+}
+
+/** @returns undefined if the restore has left its map complete */
+function followJob(context: ClusterContext, record: MapRestore): MapRestore | undefined {
+  const { partialRestore } = context.archive ?? {};
+  const job = partialRestore?.uid === record.job ? partialRestore : undefined;
+  if (job?.phase === "Succeeded" || (job?.phase === "Failed" && !job.leftMapIncomplete)) return undefined;
+  if (record.state === "Interrupted" || record.state === "Resolved") return record;
+  if (!job || job.deleting) return withoutJob(context, record);
+  if (job.leftMapIncomplete) return { ...record, state: "Failed" };
+  const mayBeErased = job.phase === "Ready" || job.run === repairRun;
+  return record.state === "Created" && mayBeErased && job.awaitsRecord ? { ...record, state: "Writing" } : record;
+}
+
+function withoutJob(context: ClusterContext, record: MapRestore): MapRestore | undefined {
+  const wentWithOwner = context.deleting || record.owner !== context.cluster.metadata.uid;
+  if (record.state === "Writing" || wentWithOwner) return { ...record, state: "Interrupted" };
+  return record.state === "Failed" ? resolved(context, record) : undefined;
+}
+
+export function resolved(context: ClusterContext, record: MapRestore): MapRestore {
+  return { ...record, state: "Resolved", until: observationTime(context) };
+}
+
+/** Another restore of the map completes it, and a restore of the whole cluster can bring the incomplete map back. */
+function followLaterRestores(context: ClusterContext, record: MapRestore): MapRestore {
+  const { restored } = context.ledger ?? {};
+  const wentBackAt = restored ? Date.parse(restored.at) : 0;
+  const { until, ...open } = record;
+  if (until !== undefined) {
+    const isBack = restored && wentBackAt > Date.parse(until) && affectsCopy(record, restored.stateAt);
+    return isBack ? { ...open, state: "Interrupted" } : record;
+  }
+  const job = context.archive?.partialRestore;
+  const isRepeated = job?.part === "map" && job.phase === "Succeeded" && job.target === record.target;
+  return isRepeated && (job.endedAt ?? job.createdAt) > wentBackAt ? resolved(context, record) : record;
+}
+
+/** Returns the nonces of the copies that have entries which the members lack, or which a restore after a loss would lack. */
+export function mapRestoreSources(context: ClusterContext): string[] {
+  const newest = Date.parse(lastGoodCopy(context.ledger)?.at ?? "");
+  return currentMapRestores(context)
+    .filter((record) => isUnderWay(record) || isMapIncomplete(record) || newest <= Date.parse(record.until ?? ""))
+    .flatMap(({ source }) => source.nonce ?? []);
+}
+
+/** Whether `acknowledge-loss` applies to the interrupted restores. Anything else that takes it comes first. */
+export function mayAcknowledgeMaps(ledger: Ledger | undefined, records = ledger?.mapRestores): boolean {
+  if (!ledger || !records?.some(({ state }) => state === "Interrupted")) return false;
+  const isTakenByJobs = ledger.toSubmit?.length || ledger.jobs?.waiting.some(({ snapshots }) => snapshots.length === 0);
+  return !isLossRecorded(ledger) && !ledger.splits?.notice && !isTakenByJobs;
+}

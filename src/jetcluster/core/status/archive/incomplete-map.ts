@@ -1,0 +1,35 @@
+import { shellQuote } from "../../../../lib/shell-quote.ts";
+import { truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
+import { isMapIncomplete, type MapRestore } from "../../ledger/map-restore-record.ts";
+import { incompleteMapPhrase } from "../../messages/recognized-phrases.ts";
+import { currentMapRestores, mayAcknowledgeMaps } from "../../model/archive/current-map-restores.ts";
+import type { ClusterContext } from "../../model/cluster-context.ts";
+import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
+
+/** Describes the newest restore that has left its map incomplete, because its Job may keep the others from being repeated. */
+export function describeIncompleteMap(context: ClusterContext): { observed: string; remedy: string } | undefined {
+  const records = currentMapRestores(context).filter(isMapIncomplete);
+  const newest = records.at(-1);
+  if (!newest) return undefined;
+  const { name, namespace } = context.cluster.metadata;
+  const { target, source } = newest;
+  const { cause, accept } = causeAndAcceptance(context, newest);
+  const others = [...new Set(records.map((record) => record.target))].filter((map) => map !== target);
+  const also = others.length > 0 ? `; the same holds for ${others.map((map) => `"${map}"`).join(", ")}` : "";
+  const flags = [`--map=${source.name}`, ...(target === source.name ? [] : [`--as=${target}`]), "--replace"];
+  const repeat = `kubectl jet backup restore ${name} -n ${namespace} ${[source.id, ...flags].map(shellQuote).join(" ")}`;
+  return {
+    observed: `The map "${target}" ${incompleteMapPhrase}: ${cause}${also}`,
+    remedy: `Repeat the restore, with any --bucket-of that you used (${repeat})${accept ? `, or accept the map as it is (${accept})` : ""}`,
+  };
+}
+
+function causeAndAcceptance(context: ClusterContext, { state, since }: MapRestore) {
+  const job = context.archive?.partialRestore;
+  if (state === "Failed" && job) {
+    const accept = `kubectl delete job -n ${context.cluster.metadata.namespace} ${job.name}`;
+    return { cause: truncateText((job.pod && job.problem) || "its pod is gone", 200), accept };
+  }
+  const accept = mayAcknowledgeMaps(context.ledger) ? acceptCommand(context, "acknowledge-loss") : undefined;
+  return { cause: `it began at ${since} and was interrupted`, accept };
+}

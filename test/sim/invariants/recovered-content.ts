@@ -1,0 +1,123 @@
+/**
+ * Checks recoveries as the user sees them: from what the user wrote and chose, what the status said, and what came back.
+ * Nothing here is forgotten with the namespace or the volume, so the same rules apply to a recovery from the bucket alone.
+ */
+
+import { jetClusterResource } from "../../../src/api/jetcluster/group-version-resource.ts";
+import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { annotation, childNames } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { currentRestoreRequest } from "../../../src/jetcluster/core/model/archive/restore-request-annotation.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
+import { findIncompleteMap } from "../../../src/views/blockers-and-risks.ts";
+import type { Commit } from "../model/api-server.ts";
+import type { StoredGeneration } from "../model/archive-volume.ts";
+import { copiedAt } from "../model/bucket.ts";
+import { finishedConditionType } from "../model/job-controller.ts";
+import { type Stock, stockIn, stockMap } from "../model/stock.ts";
+import { clusterName } from "../stored-cluster.ts";
+import type { World } from "../world.ts";
+import { byOperator, type Invariant } from "./invariant.ts";
+
+interface UserView {
+  /** The newest copy that the status has shown as saved, or the one that the user has gone back to since. */
+  expected?: StoredGeneration | undefined;
+  /** The periods whose state the user has given up by going back. */
+  readonly abandoned: { readonly after: number; readonly until: number }[];
+  /** The source of the unfinished restore whose result the user has accepted. */
+  acceptedRest?: string | undefined;
+}
+
+const views = new WeakMap<World, UserView>();
+const { partialRestoreJob } = childNames(clusterName);
+
+function viewOf(world: World): UserView {
+  const view = views.get(world) ?? { abandoned: [] };
+  views.set(world, view);
+  return view;
+}
+
+export function liveStock({ engine: { largest } }: World): Stock | undefined {
+  return stockIn(largest?.maps.read(stockMap, largest.jobs));
+}
+
+const savedStock = (copy: StoredGeneration | undefined) => stockIn(copy?.files.get(stockMap));
+
+function findCopy({ archiveTruth: { volume }, bucket }: World, digest: string | undefined) {
+  const all = [...(volume?.generations ?? []), ...(volume?.backups.generations ?? []), ...bucket.backups];
+  return all.find(({ manifest }) => manifest && manifest.digest === digest);
+}
+
+function isNewerAndWanted({ expected, abandoned }: UserView, copy: StoredGeneration): boolean {
+  const at = copiedAt(copy);
+  return (!expected || at > copiedAt(expected)) && !abandoned.some(({ after, until }) => after < at && at <= until);
+}
+
+function followCopies(world: World, { metadata, status }: JetCluster): void {
+  const view = viewOf(world);
+  const chosen = findCopy(world, currentRestoreRequest(metadata)?.digest);
+  if (chosen) {
+    view.expected = chosen;
+    view.abandoned.push({ after: copiedAt(chosen), until: world.timeline.now });
+  }
+  const shown = findCopy(world, status?.archive?.digest);
+  // A copy from after a loss promises nothing, because the user may still go back to the one before.
+  const isLost = status?.conditions?.find(({ type }) => type === "StateLost")?.status !== "False";
+  if (shown && !isLost && isNewerAndWanted(view, shown)) view.expected = shown;
+}
+
+const recoveryReturnsNewestContent: Invariant = {
+  name: "recoveryReturnsNewestContent",
+  message:
+    "a recovery returns the newest saved content that the user has not abandoned, or names the copies that it skips",
+  committed(world, { resource, object }) {
+    if (resource === jetClusterResource) followCopies(world, object as unknown as JetCluster);
+    return undefined;
+  },
+  restored(world, { restoring }) {
+    const view = viewOf(world);
+    const [wanted, found] = [savedStock(view.expected), savedStock(restoring)];
+    if (!restoring || !wanted || wanted.writtenAt === found?.writtenAt || isNewerAndWanted(view, restoring))
+      return undefined;
+    // This becomes status.lastRestore.skipped.
+    if (world.ledger?.skippedCopies === undefined)
+      return `the entries of ${found?.writtenAt} return instead of those of ${wanted.writtenAt}`;
+    view.expected = restoring;
+    return undefined;
+  },
+};
+
+function acceptsIncompleteMap({ author, resource, type, object }: Commit): boolean {
+  if (author !== "person") return false;
+  if (resource === resources.jobs)
+    return (
+      type === "DELETED" && object.metadata.name === partialRestoreJob && finishedConditionType(object) === "Failed"
+    );
+  const { metadata, status } = object as unknown as JetCluster;
+  const given = metadata.annotations?.[annotation.accept];
+  return status?.acceptances?.some(({ explainedBy, value }) => explainedBy === "BackedUp" && value === given) ?? false;
+}
+
+/** Returns the copy that has the entries which the map lacks, unless the user has given them up. */
+function neededCopy(world: World): string | undefined {
+  const { restIn } = liveStock(world) ?? {};
+  return restIn === viewOf(world).acceptedRest ? undefined : restIn;
+}
+
+const erasedEntriesCanReturn: Invariant = {
+  name: "erasedEntriesCanReturn",
+  message: "a half-restored map is reported with each copy of it, and its source is kept until the user decides",
+  committed(world, commit) {
+    if (acceptsIncompleteMap(commit)) viewOf(world).acceptedRest = liveStock(world)?.restIn;
+    if (commit.resource !== jetClusterResource || !byOperator(commit) || !neededCopy(world)) return undefined;
+    const cluster = commit.object as unknown as JetCluster;
+    const shown = findCopy(world, cluster.status?.archive?.digest);
+    const isReady = cluster.status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True");
+    const isRestoring = world.archivePods.programs.some(({ task }) => task.kind === "restore-one");
+    if (!isReady || isRestoring || !savedStock(shown)?.restIn || findIncompleteMap(cluster)) return undefined;
+    return `the map and generation ${shown?.number} lack entries, and the status does not say so`;
+  },
+  removed: (world, { nonce, number }) =>
+    nonce === neededCopy(world) ? `generation ${number} had the entries that the map lacks` : undefined,
+};
+
+export const contentInvariants: readonly Invariant[] = [recoveryReturnsNewestContent, erasedEntriesCanReturn];

@@ -1,0 +1,127 @@
+import { expect, test } from "vitest";
+import { annotation } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { readLedger } from "../../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
+import type { MapRestore } from "../../../../../../src/jetcluster/core/ledger/map-restore-record.ts";
+import type { PartialRestoreFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
+import {
+  currentMapRestores,
+  mapRestoreSources,
+} from "../../../../../../src/jetcluster/core/model/archive/current-map-restores.ts";
+import { clusterContext, type LedgerContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
+import { requiredAcceptValue } from "../../../../../../src/jetcluster/core/model/spec/risk-acceptance-annotation.ts";
+import {
+  recordInterruption,
+  trackMapRestores,
+} from "../../../../../../src/jetcluster/core/plan/archive/track-map-restores.ts";
+import { withdrawNoticeAcknowledgment } from "../../../../../../src/jetcluster/core/plan/loss/detect-partial-loss.ts";
+import { formedLedger, observe } from "../../observation-fixture.ts";
+
+const at = (hour: number) => `2020-01-01T0${hour}:00:00.000Z`;
+const plain = observe({ size: 3 });
+const acknowledgment = requiredAcceptValue(plain, "acknowledge-loss");
+const source = { id: "backup-3-n", nonce: "n", name: "stock" };
+
+function record(state: MapRestore["state"], more: Partial<MapRestore> = {}): MapRestore {
+  return { job: "j", owner: plain.cluster.metadata.uid, target: "stock", source, state, since: at(2), ...more };
+}
+
+/** The user has set an acknowledgment. */
+function contextWith(ledger: Partial<Ledger>, job?: Partial<PartialRestoreFacts>): LedgerContext {
+  const metadata = { annotations: { [annotation.accept]: acknowledgment } };
+  const running = {
+    uid: "j",
+    part: "map",
+    target: "stock",
+    source,
+    phase: "Ready",
+    awaitsRecord: true,
+    createdAt: Date.parse(at(2)),
+  };
+  const archive = {
+    claim: undefined,
+    work: undefined,
+    ...(job && { partialRestore: { ...running, ...job } as PartialRestoreFacts }),
+  };
+  return clusterContext({
+    ...observe({ size: 3, metadata, ledger: formedLedger(3, ledger) }),
+    archive,
+  }) as LedgerContext;
+}
+
+const failed = { phase: "Failed", leftMapIncomplete: true } as const;
+const writing = (state: MapRestore["state"]) => ({
+  effect: { ledger: { mapRestores: [{ state }], accepted: acknowledgment } },
+});
+
+test("reads the stored record", () => {
+  const stored =
+    `{"v":1,"epoch":9,"uid":"u","version":"5.7.0","quorumBase":3,"mapRestores":[{"job":"j","owner":"u","target":"stock",` +
+    `"source":{"id":"backup-3-n","nonce":"n","name":"stock"},"state":"Resolved","since":"${at(2)}","until":"${at(4)}"}]}`;
+  expect(readLedger(stored)).toMatchObject({
+    ledger: { mapRestores: [record("Resolved", { owner: "u", until: at(4) })] },
+  });
+});
+
+test.each<[string, MapRestore[], Partial<PartialRestoreFacts> | undefined, string[]]>([
+  ["a pod that is starting", [], { phase: "Starting" }, ["Created"]],
+  ["a pod that runs", [], {}, ["Writing"]],
+  ["a repetition that is starting", [], { phase: "Starting", run: "repair" }, ["Writing"]],
+  ["the restore of a job", [], { part: "job" }, []],
+  ["the Job of an earlier plugin", [], { awaitsRecord: false }, ["Created"]],
+  ["the deletion of that Job", [record("Created")], undefined, []],
+  ["a failure from before an upgrade", [], { ...failed, awaitsRecord: false }, ["Failed"]],
+  ["a refusal", [record("Writing")], { phase: "Failed" }, []],
+  ["a success", [record("Writing")], { phase: "Succeeded" }, []],
+  ["the deletion of a running Job", [record("Writing")], { ...failed, deleting: true }, ["Interrupted"]],
+  ["the deletion of a failed Job", [record("Failed")], undefined, ["Resolved"]],
+  [
+    "the loss of a failed Job with its JetCluster",
+    [record("Failed", { owner: "earlier" })],
+    undefined,
+    ["Interrupted"],
+  ],
+  ["a refused repetition", [record("Interrupted")], { uid: "k", phase: "Failed" }, ["Interrupted"]],
+  [
+    "the restore of another map",
+    [record("Interrupted")],
+    { uid: "k", phase: "Succeeded", target: "prices" },
+    ["Interrupted"],
+  ],
+])("the records follow %s in one write", (_, mapRestores, job, expected) => {
+  const records = currentMapRestores(contextWith({ mapRestores }, job));
+  expect(records.map(({ state }) => state)).toEqual(expected);
+  expect(currentMapRestores(contextWith({ mapRestores: records }, job))).toEqual(records);
+});
+
+test.each([
+  [1, "Resolved"],
+  [3, "Interrupted"],
+  [5, "Resolved"],
+])("a map that was incomplete from 2 to 4 o'clock, after a restore of the state of %i, is %s", (hour, state) => {
+  const restored = { nonce: "m", source: "backup", generation: 1, stateAt: at(hour), at: at(6) } as const;
+  const mapRestores = [record("Resolved", { until: at(4) })];
+  expect(currentMapRestores(contextWith({ mapRestores, restored }))).toMatchObject([{ state }]);
+});
+
+test("another restore does not release the source of an incomplete map", () => {
+  const other = { uid: "k", target: "prices", source: { ...source, nonce: "m" } };
+  expect(mapRestoreSources(contextWith({ mapRestores: [record("Interrupted")] }, other))).toEqual(["n", "m"]);
+});
+
+test("the operator's own deletion of a failed Job accepts nothing", () => {
+  expect(recordInterruption(contextWith({ mapRestores: [record("Failed")] }, failed), "j")).toMatchObject(
+    writing("Interrupted"),
+  );
+});
+
+test("an acknowledgment counts only for an interruption that was already recorded", () => {
+  expect(trackMapRestores(contextWith({ mapRestores: [record("Writing")] }))).toMatchObject(writing("Interrupted"));
+  expect(trackMapRestores(contextWith({ mapRestores: [record("Interrupted")] }))).toMatchObject(writing("Resolved"));
+});
+
+test("the acknowledgments of a map and of another loss do not stand for each other", () => {
+  const mapRestores = [record("Interrupted")];
+  expect(trackMapRestores(contextWith({ mapRestores, loss: { kind: "Total", at: at(3), jobs: [] } }))).toBeUndefined();
+  expect(withdrawNoticeAcknowledgment(contextWith({ mapRestores }))).toEqual({ accepted: acknowledgment });
+});
