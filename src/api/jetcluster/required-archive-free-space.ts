@@ -1,3 +1,6 @@
+/** The highest `spec.losslessRestart.archive.keep`. */
+export const maxKeptArchives = 10;
+
 /** A safety margin, because the cluster's state may grow between one stop and the next. */
 const growthFactor = 1.5;
 /** Bytes reserved for the manifest and file system overhead. */

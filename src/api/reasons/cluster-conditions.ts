@@ -209,7 +209,7 @@ export const warningReasons = {
     advice: "Cancel the job and submit it again, from an exported snapshot if you have one.",
   },
   StateNotKept: {
-    meaning: "A stop would lose what `status.notKept` lists.",
+    meaning: "A stop would lose what `status.notKept` lists, or the last backup lacks an event journal.",
     advice: "Protect that data, or declare it expendable. See [StateNotKept](#statenotkept).",
   },
   TooFewBackups: {

@@ -1,3 +1,4 @@
+import { journalKind } from "../format/journal-encoding.ts";
 import { totalStoredBytes } from "../format/manifest.ts";
 import { copyRunningCluster } from "../save/live-backup.ts";
 import { findForeignGenerations } from "../volume/foreign-generations.ts";
@@ -5,7 +6,7 @@ import { openBackups } from "../volume/volume-ownership.ts";
 import { startWorkerThread } from "../worker/worker-thread.ts";
 import type { BackupTask } from "./arguments.ts";
 import { acquireLock } from "./backup-lock.ts";
-import type { ArchiveJobResult } from "./build-job-result.ts";
+import { type ArchiveJobResult, shortList } from "./build-job-result.ts";
 import { dropOversizedJournals, timeForJournals } from "./journal-limits.ts";
 import {
   countDoubtfulApart,
@@ -14,6 +15,9 @@ import {
   requireSpaceForStop,
 } from "./prune-and-check-free-space.ts";
 import { copyAndVerify, type TaskContext } from "./save-task.ts";
+
+/** The sizes of up to 99 older backups share the termination message with this list. */
+const droppedListBytes = 200;
 
 /**
  * Backs up a running cluster and verifies the copy. Backups are stored in their own directory, apart from stop
@@ -35,15 +39,19 @@ export async function runBackupTask(
   const older = await prepareVolume(backupTask);
   await using files = startWorkerThread();
   options.health.ready();
+  let dropped: string[] = [];
   const saved = await copyAndVerify(backupTask, options, {
     ...{ files, older },
     async copy(request, generation) {
       const copied = await copyCluster({ ...request, bytesPerSecond, clusterId, snapshots, journalMillis }, generation);
       const manifest = await dropOversizedJournals(copied, generation.directory, task.keep);
       await requireSpaceForStop(volume, totalStoredBytes(manifest));
+      dropped = manifest.notArchived
+        .filter(({ kind }) => kind === journalKind)
+        .map(({ kind, name }) => `${kind}/${name}`);
       return manifest;
     },
   });
   await removeExpiredBackups(backupTask, Date.now());
-  return saved;
+  return dropped.length > 0 ? { ...saved, dropped: shortList(dropped, droppedListBytes) } : saved;
 }

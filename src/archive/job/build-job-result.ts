@@ -1,5 +1,5 @@
 import { sqlCatalog } from "../../hazelcast/sql-catalog-compatibility.ts";
-import { isArchivedJournal } from "../format/journal-encoding.ts";
+import { isArchivedJournal, journaledMap } from "../format/journal-encoding.ts";
 import { archivedCollections, type Manifest, totalStoredBytes } from "../format/manifest.ts";
 import type { ArchiveName } from "../volume/verified-generations.ts";
 
@@ -15,6 +15,8 @@ export interface ArchiveJobResult {
   readonly version: string;
   readonly entries: number;
   readonly bytes: number;
+  /** The heap that one replica of the event journals takes at least. `entries` and `bytes` leave the journals out. */
+  readonly journalHeapBytes?: number;
   readonly jobs: number;
   /** For a live backup, the number of omitted jobs. The manifest names them and gives the reasons. */
   readonly jobsLeftOut?: number;
@@ -41,7 +43,7 @@ export interface ArchiveJobResult {
   readonly withoutState?: readonly string[];
   /** The number of objects in the SQL catalog. Absent if there are none. */
   readonly sqlObjects?: number;
-  /** What a stop did not save, or what a restore skipped, as `kind/name`. See `shortList`. */
+  /** What a stop did not save, the journals that a backup lacks, or what a restore skipped, as `kind/name`. See `shortList`. */
   readonly dropped?: readonly string[];
   /** The size of the files on the volume. */
   readonly storedBytes: number;
@@ -60,7 +62,7 @@ export function buildJobResult(
   startedAt: number,
 ): ArchiveJobResult {
   const catalog = archivedCollections(manifest).find(({ name }) => name === sqlCatalog);
-  // The operator takes the totals as a lower bound of the heap, in which events share their values with the maps.
+  const journalHeapBytes = leastJournalHeap(manifest);
   const data = { ...manifest, maps: manifest.maps.filter((map) => !isArchivedJournal(map)) };
   return {
     ...{ generation: number, nonce, digest },
@@ -68,6 +70,7 @@ export function buildJobResult(
     version: manifest.engine.version,
     entries: manifestTotal(data, "entries"),
     bytes: manifestTotal(data, "bytes"),
+    ...(journalHeapBytes > 0 && { journalHeapBytes }),
     jobs: manifest.jobs.length,
     ...(manifest.live && { jobsLeftOut: manifest.notArchived.filter(({ kind }) => kind === "job").length }),
     savedAt: manifest.createdAt,
@@ -78,6 +81,23 @@ export function buildJobResult(
     storedBytes: totalStoredBytes(manifest),
     millis: Math.round(performance.now() - startedAt),
   };
+}
+
+/** The objects of an event and its key take at least this much more than the archive's framing. */
+const heapBytesPerEvent = 35;
+
+/**
+ * An archive has a value up to twice, as the new value of one event and as the old value of the next. In the heap, the
+ * two events share it, and the last event of a key shares its value with the map.
+ */
+function leastJournalHeap(manifest: Manifest): number {
+  const collections = archivedCollections(manifest);
+  return manifest.maps.filter(isArchivedJournal).reduce((total, journal) => {
+    const inMap = collections
+      .filter(({ name }) => name === journaledMap(journal))
+      .reduce((sum, { bytes }) => sum + bytes, 0);
+    return total + Math.round(Math.max(0, journal.bytes - inMap) / 2) + journal.entries * heapBytesPerEvent;
+  }, 0);
 }
 
 /** Returns as many leading names as fit into `bytes`, which defaults to half of a termination message. */

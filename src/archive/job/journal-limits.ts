@@ -2,7 +2,7 @@
 
 import { rm, statfs } from "node:fs/promises";
 import { join } from "node:path";
-import { requiredFreeBytes } from "../../api/jetcluster/required-archive-free-space.ts";
+import { maxKeptArchives, requiredFreeBytes } from "../../api/jetcluster/required-archive-free-space.ts";
 import { isArchivedJournal, journaledMap, journalKind } from "../format/journal-encoding.ts";
 import { type Manifest, totalStoredBytes } from "../format/manifest.ts";
 import type { SaveTask } from "./arguments.ts";
@@ -30,7 +30,8 @@ export function timeForJournals(
 
 /**
  * Removes the largest journals from a new copy until later copies of its size still find room. Archives and backups
- * share the volume, so each kind counts on half of it.
+ * share the volume, so each kind leaves as much room as it takes, but no more than the archives of stops can need.
+ * What they do not use lets a stop succeed after the maps have grown.
  */
 export async function dropOversizedJournals(copied: Manifest, directory: string, keep: number): Promise<Manifest> {
   const bytesOf = (maps: Manifest["maps"]) =>
@@ -41,7 +42,8 @@ export async function dropOversizedJournals(copied: Manifest, directory: string,
   if (!largest || bytesOf(journals) <= Math.max(negligibleBytes, negligibleShare * total)) return copied;
   const { blocks, bavail, bsize } = await statfs(directory);
   const needed = requiredFreeBytes(total);
-  if (needed <= bavail * bsize && 2 * keep * total + needed <= blocks * bsize) return copied;
+  const copies = keep + Math.min(keep, maxKeptArchives);
+  if (needed <= bavail * bsize && copies * total + needed <= blocks * bsize) return copied;
   for (const { path } of largest.files) await rm(join(directory, path));
   const omitted = {
     kind: journalKind,

@@ -57,7 +57,8 @@ export async function runMigrateTask(task: MigrateTask, context: MigrateContext)
   const members = { members: access.members, size: access.members.length, mapStores: findMapStores(source) };
   // The user reads the report before the cluster starts, so one job that cannot be copied need not fail the rest.
   const backup = { ...settings, ...members, kind: "backup", keep: 1, snapshots: "Any" } as const;
-  const result = await runBackupTask(backup, { ...context, access }, copy).catch((error: unknown) =>
+  // The report has its own list of what was not copied.
+  const { dropped: _, ...result } = await runBackupTask(backup, { ...context, access }, copy).catch((error: unknown) =>
     Promise.reject(context.signal.aborted ? error : withRemedyForSource(error)),
   );
   for (const item of findings.omitted) context.output.printError(`not copied: ${JSON.stringify(item)}\n`);

@@ -1,5 +1,6 @@
 import { cpSync, readdirSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { buildJobResult } from "../../../src/archive/job/build-job-result.ts";
 import { dropOversizedJournals } from "../../../src/archive/job/journal-limits.ts";
 import type { VerifiedGeneration } from "../../../src/archive/volume/verified-generations.ts";
 import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
@@ -63,6 +64,12 @@ describe.each(enginesToTest())("archived event journals on %s", (version) => {
     expect(await dropOversizedJournals(complete.manifest, directory, 2)).toEqual(complete.manifest);
     expect(omittedJournals(await dropOversizedJournals(complete.manifest, directory, 1e9))).toEqual(["in-large"]);
     expect(readdirSync(directory)).toHaveLength(readdirSync(complete.directory).length - 1);
+  });
+
+  test("count for the memory check with no more than the values that their maps no longer have", () => {
+    const { manifest } = complete;
+    const { journalHeapBytes = 0 } = buildJobResult({ ...manifest.generation, digest: "", manifest }, 0);
+    expect(journalHeapBytes / (200 * 100_000)).toBeCloseTo(1, 1);
   });
 
   test("reach the partition backups, need no more heap than before, and can be restored twice", async () => {

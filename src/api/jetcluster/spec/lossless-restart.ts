@@ -8,6 +8,7 @@ import {
   text,
 } from "../../common/reusable-field-schemas.ts";
 import { lossPattern } from "../may-lose-kinds.ts";
+import { maxKeptArchives } from "../required-archive-free-space.ts";
 
 const size = (description: string) => positiveQuantity(`${description} It can be increased but not decreased.`);
 
@@ -89,7 +90,12 @@ const archive = z
         "Selects the maps that are saved along with job state. By default, all maps without a `map-store` are saved.",
       )
       .prefault({}),
-    keep: z.int().min(1).max(10).default(2).describe("Number of archives to keep. The oldest is deleted first."),
+    keep: z
+      .int()
+      .min(1)
+      .max(maxKeptArchives)
+      .default(2)
+      .describe("Number of archives to keep. The oldest is deleted first."),
     resources: z
       .object({
         requests: resourceList("Resources reserved for the pod.").exactOptional(),

@@ -43,6 +43,7 @@ export const backupCreate = defineCommand({
     const job = await createJob(session, jobFromCronJob(cronJob));
     show(`Started the Job ${job.name}.`);
     const result = await followBackup(session, job, show);
+    if (result.dropped) show(`The backup had to leave out ${result.dropped.join(", ")}.`);
     const { generation: number, nonce, entries, jobs, storedBytes, location, since: time } = result;
     if (json) {
       const { namespace, name } = cluster.metadata;

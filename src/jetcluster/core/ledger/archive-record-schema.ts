@@ -33,6 +33,8 @@ export const archiveSchema = z.object({
       quorum: z.int().min(0),
       /** The names of as many jobs as fit into the termination message of the backup Job. */
       names: z.array(z.string()).optional(),
+      /** The event journals that the backup had to leave out, as `kind/name`. */
+      dropped: z.array(z.string()).optional(),
       /** The jobs that were known to be suspended without their users' request when the backup was recorded. */
       waiting: z.array(waitingJobSchema).optional(),
     })
@@ -67,6 +69,8 @@ export const archiveSchema = z.object({
   savedWith: z.record(z.string(), z.string()).optional(),
   entries: z.number().min(0),
   bytes: z.number().min(0),
+  /** The heap that one replica of the event journals takes at least, in addition to `bytes`. */
+  journalHeapBytes: z.number().min(0).optional(),
   /** The size of the files on the volume. `millis` is the time it took to write them and read them back. */
   storedBytes: z.number().min(0).optional(),
   millis: z.number().min(0).optional(),

@@ -80,6 +80,7 @@ export function toArchiveRecord(
     ...(millis !== undefined && { millis }),
     ...(location !== undefined && { location }),
     ...(saved.sqlObjects !== undefined && { sqlObjects: saved.sqlObjects }),
+    ...(saved.journalHeapBytes !== undefined && { journalHeapBytes: saved.journalHeapBytes }),
     ...known,
   };
 }

@@ -15,6 +15,7 @@ import {
   type StructureConfig,
 } from "../../../../hazelcast/data-structure-config.ts";
 import { sqlCatalog } from "../../../../hazelcast/sql-catalog-compatibility.ts";
+import { lastGoodCopy } from "../../ledger/loss-record.ts";
 import type { ClusterContext } from "../cluster-context.ts";
 import { unfinishedJobs } from "../jobs/job-status-queries.ts";
 import type { Observation } from "../observation.ts";
@@ -159,6 +160,14 @@ export function unsavedJournals({ cluster: { spec }, engine, config }: ClusterCo
       ? [{ kind: "event journal", name }]
       : [],
   );
+}
+
+/** Lists the event journals that the last good backup lacks, unless the user accepts their loss. Only a copy reveals their size. */
+export function droppedByBackup({ cluster: { spec }, ledger }: ClusterContext): string[] {
+  const dropped = (spec.backup && lastGoodCopy(ledger)?.live?.dropped) ?? [];
+  // The last item can stand for further journals, whose names are unknown.
+  const asJournal = (item: string) => (item.includes("/") ? item : `event journal/${item}`);
+  return dropped.filter((item) => !matchesAnyPattern(spec.losslessRestart.mayLose ?? [], asJournal(item)));
 }
 
 /** A stop does not lose items of these kinds, but they can make a later restore incomplete. */

@@ -12,6 +12,8 @@ const archiveResultSchema = z.object({
   version: z.string().min(1),
   entries: z.number().min(0),
   bytes: z.number().min(0),
+  /** The heap that one replica of the event journals takes at least, in addition to `bytes`. */
+  journalHeapBytes: z.number().min(0).optional(),
   jobs: z.int().min(0),
   /** The size of the files on the volume. */
   storedBytes: z.number().min(0).optional(),
@@ -37,7 +39,7 @@ const archiveResultSchema = z.object({
   rested: z.array(z.string()).optional(),
   /** After a restore into another minor version of the engine: the jobs that have no state to resume from. */
   withoutState: z.array(z.string()).optional(),
-  /** What a stop did not save, or what a restore skipped, as `kind/name`. */
+  /** What a stop did not save, the journals that a backup lacks, or what a restore skipped, as `kind/name`. */
   dropped: z.array(z.string()).optional(),
   /** After a search or a download: the copies that were skipped, and why. */
   skipped: z.string().optional(),

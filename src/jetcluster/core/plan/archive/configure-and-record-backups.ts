@@ -114,10 +114,16 @@ export function recordNewestBackup(context: LedgerContext): Step | undefined {
   const lastRecorded = ledger.archive?.insteadOf ?? ledger.archive;
   if (!newest || beganAt(newest) <= Date.parse(lastRecorded?.at ?? "1970-01-01")) return undefined;
   const at = new Date(beganAt(newest)).toISOString();
-  const { jobs, quorum = 0, names } = newest;
+  const { jobs, quorum = 0, names, dropped } = newest;
   const copied = toArchiveRecord(newest, context, { at, jobs: [] });
   const waiting = (findLoss(context, "Total") ?? ledger.jobs)?.waiting;
-  const live = { jobs, quorum, ...(names && { names }), ...(waiting?.length && { waiting }) };
+  const live = {
+    jobs,
+    quorum,
+    ...(names && { names }),
+    ...(dropped && { dropped }),
+    ...(waiting?.length && { waiting }),
+  };
   const isOnOldVolume =
     ledger.archive?.unreadable !== undefined && beganAt(newest) < (context.archive?.claim?.createdAt ?? 0);
   const backup = {

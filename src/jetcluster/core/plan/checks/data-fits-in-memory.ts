@@ -99,9 +99,12 @@ function isSmallerHeap(heapBytes: number, usage: MemoryUsage): boolean {
 }
 
 /** A lower bound, because an archive's record says nothing about indexes or the working state of jobs. */
-function usageOfArchive({ cluster: { spec } }: ClusterContext, { bytes, entries }: Archive): MemoryUsage {
+function usageOfArchive(
+  { cluster: { spec } }: ClusterContext,
+  { bytes, entries, journalHeapBytes = 0 }: Archive,
+): MemoryUsage {
   const copies = 1 + Math.min(spec.backupCount, minMapBackupCount(spec));
-  const replicaBytes = Array.from({ length: copies }, () => bytes + entries * heapBytesPerEntry);
+  const replicaBytes = Array.from({ length: copies }, () => bytes + entries * heapBytesPerEntry + journalHeapBytes);
   return { members: [], fixedBytes: baselineBytes, replicaBytes };
 }
 

@@ -7,6 +7,7 @@ import { isCatalogCompatible, sqlCatalog } from "../../../../hazelcast/sql-catal
 import { groupBy } from "../../../../lib/group-by.ts";
 import { truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
 import {
+  droppedByBackup,
   jobsPossiblyWithoutSnapshots,
   jobsWithoutSnapshots,
   unsavedJournals,
@@ -106,6 +107,9 @@ export function lossAtStop({ context, cluster }: Assessment): StopLoss {
   const lost = all.filter(isNotAccepted);
   const unreadableJobs = jobsPossiblyWithoutSnapshots(context).filter(isNotAccepted);
   if (unreadableJobs.length > 0) unknown ??= unreadableJobsMessage(unreadableJobs.map(({ name }) => name));
+  const journals = droppedByBackup(context);
+  if (journals.length > 0)
+    unknown ??= `The last backup had to leave out ${journals.join(", ")}, and a stop may too: see the condition BackedUp.`;
   return { lost, accepted: lost.length < all.length, unknown };
 }
 

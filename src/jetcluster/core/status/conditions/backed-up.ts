@@ -8,6 +8,7 @@ import { lastGoodCopy } from "../../ledger/loss-record.ts";
 import { describeCommand, logCommand } from "../../messages/kubectl-commands.ts";
 import { lostZoneAdvice } from "../../messages/lost-volume-advice.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
+import { droppedByBackup } from "../../model/archive/list-state-lost-by-stop.ts";
 import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
 import { backupBlocker } from "../../plan/checks/archive/archive-volume-usable.ts";
@@ -64,12 +65,22 @@ function assessBackups(assessment: Assessment): ConditionResult {
 }
 
 /** Surplus backups endanger nothing, and are normal in a bucket that locks its objects. */
-function backupKept({ ledger, cluster }: Assessment, newest: string): ConditionResult {
+function backupKept({ ledger, cluster, context }: Assessment, newest: string): ConditionResult {
   const { otherWriter, notRemoved } = (cluster.spec.backup?.to && ledger?.inBucket) ?? {};
   const message = notRemoved ? `${newest} The cleanup of the bucket is incomplete: ${notRemoved}.` : newest;
-  if (!otherWriter) return { type, status: "True", reason: "BackupKept", message };
+  if (!otherWriter) return lackingJournals(context, message) ?? { type, status: "True", reason: "BackupKept", message };
   const shared = `The bucket's prefix has a second writer: ${otherWriter}. Give each JetCluster its own prefix in spec.backup.to.`;
   return { type, status: "False", reason: "PrefixShared", message: `${shared} ${message}` };
+}
+
+function lackingJournals(context: Assessment["context"], newest: string): ConditionResult | undefined {
+  const journals = droppedByBackup(context);
+  if (journals.length === 0) return undefined;
+  const message =
+    `${newest} It lacks ${journals.join(", ")}, so after its restore, jobs miss the events that they had not read. ` +
+    "A journal is left out if it needs too much room or time. Enlarge spec.losslessRestart.archive.storage.size, lower spec.backup.keep " +
+    "or the journal's capacity, raise spec.backup.bytesPerSecond, or accept it in spec.losslessRestart.mayLose.";
+  return { type, status: "False", reason: "StateNotKept", message };
 }
 
 export function backupInBucketStatus({ ledger, cluster }: Assessment): Pick<JetClusterStatus, "backupInBucket"> {

@@ -124,3 +124,9 @@ test("warns that a backup lacks entries after the interrupted restore of a map",
   api.objects["jetclusters"] = [cluster("orders", { conditions }, { backup: {} })];
   expect(await create([() => setPod(api, { archive: copied })])).toMatchObject({ code: 0, errors: naming(message) });
 });
+
+test("names the event journals that the backup lacks", async () => {
+  install(api, { backup: {} });
+  const archive = terminatedState(0, JSON.stringify({ ...result, dropped: ["event journal/in"] }));
+  expect(await create([() => setPod(api, { archive })])).toMatchObject({ code: 0, errors: naming("event journal/in") });
+});

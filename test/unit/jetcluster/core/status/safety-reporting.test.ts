@@ -131,3 +131,20 @@ test("a failed job gets a remedy once its JetJob is gone", () => {
     "kubectl jet retained delete",
   );
 });
+
+test("a backup without its event journal is reported, unless that loss is accepted", () => {
+  const scenario = backedUpCase({ archive: succeededBackups({ dropped: ["event journal/in"] }) });
+  const conditionsWith = (mayLose: string[]) => {
+    const spec = { ...scenario.spec, backup: {}, losslessRestart: { ...scenario.spec?.losslessRestart, mayLose } };
+    const observation = observe({ ...scenario, spec, ledger: ledgerAfter(scenario)! });
+    const stateSize = { known: true, bytes: 0, users: true, lacking: [], notKept: [] } as const;
+    const result = buildStatus(assess({ ...observation, stateSize }, plan(observation)));
+    return [condition(result, "BackedUp"), condition(result, "AllStateKept")];
+  };
+  const message = naming("event journal/in");
+  expect(conditionsWith([])).toMatchObject([
+    { status: "False", message },
+    { status: "Unknown", message },
+  ]);
+  expect(conditionsWith(["event journal/*"])).toMatchObject([{ status: "True" }, { status: "True" }]);
+});

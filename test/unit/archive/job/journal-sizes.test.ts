@@ -1,0 +1,63 @@
+import { statfsSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { archivedJournal } from "../../../../src/archive/format/journal-encoding.ts";
+import { buildJobResult } from "../../../../src/archive/job/build-job-result.ts";
+import { dropOversizedJournals } from "../../../../src/archive/job/journal-limits.ts";
+import { archiveSchema } from "../../../../src/jetcluster/core/ledger/archive-record-schema.ts";
+import { earlierArchiveRecord } from "../../../../src/jetcluster/core/model/archive/build-archive-record.ts";
+import { readArchiveResult } from "../../../../src/jetcluster/core/model/archive/parse-archive-job-result.ts";
+import { clusterContext } from "../../../../src/jetcluster/core/model/cluster-context.ts";
+import { fitsAfterRestore } from "../../../../src/jetcluster/core/plan/checks/data-fits-in-memory.ts";
+import { observe } from "../../jetcluster/core/observation-fixture.ts";
+import { sampleManifest } from "../format/manifest-fixture.ts";
+import { temporaryVolume } from "../save-restore-fixture.ts";
+
+const mebibyte = 1024 * 1024;
+const journalFile = "0001-0.entries";
+
+function manifestWith(mapBytes: number, journalBytes: number) {
+  const content = (path: string, bytes: number) => {
+    const counts = { entries: 1_000, bytes };
+    return { ...counts, files: [{ path, ...counts, storedBytes: bytes, digest: "d".repeat(64) }] };
+  };
+  const map = { name: "in", kind: "user", ...content("0000-0.entries", mapBytes) } as const;
+  return sampleManifest({
+    maps: [map, { ...archivedJournal("in"), ...content(journalFile, journalBytes) }],
+    notArchived: [],
+  });
+}
+
+test.each([
+  [10, 2_000, "NotEnoughMemory"],
+  [10, 200, undefined],
+  // These events are the insertions of the map's entries, and share their values.
+  [600, 600, undefined],
+])("for heaps of 700 MiB, a map of %i MiB with a journal of %i MiB gets the blocker %s", (map, journal, expected) => {
+  const manifest = manifestWith(map * mebibyte, journal * mebibyte);
+  const message = JSON.stringify(buildJobResult({ ...manifest.generation, digest: "d", manifest }, 0));
+  const members = [0, 1, 2].map((ordinal) => ({
+    name: `orders-${ordinal}`,
+    heapBytes: 700 * mebibyte,
+    usedBytes: 3e7,
+  }));
+  const observation = {
+    ...observe({ size: 3, spec: { replicas: 3, resources: { limits: { memory: "1167Mi" } } } }),
+    memory: { usage: { members, fixedBytes: 3e7, replicaBytes: [] } },
+  };
+  const stored = archiveSchema.parse(earlierArchiveRecord(observation, readArchiveResult(message)!));
+  expect(fitsAfterRestore(clusterContext(observation), stored)?.check).toBe(expected);
+});
+
+test.each([
+  [48, []],
+  [90, ["in"]],
+])("with %i copies of which 93 would fill the volume, the journals %j are left out", async (keep, expected) => {
+  using volume = temporaryVolume();
+  writeFileSync(join(volume.path, journalFile), "");
+  const { blocks, bsize } = statfsSync(volume.path);
+  // These are the proportions of 200 MiB of maps and a journal of 20 MiB on a volume of 20 GiB.
+  const journalBytes = (blocks * bsize) / 1024;
+  const { notArchived } = await dropOversizedJournals(manifestWith(10 * journalBytes, journalBytes), volume.path, keep);
+  expect(notArchived.map(({ name }) => name)).toEqual(expected);
+});
