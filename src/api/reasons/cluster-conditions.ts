@@ -64,7 +64,7 @@ export const warningReasons = {
   },
   ArchiveVolumeUnavailable: {
     meaning:
-      "The archive PVC cannot get a volume, often because there is no default StorageClass, or a backup could not write to it.",
+      "The archive PVC cannot get a volume, often because there is no default StorageClass, or the volume is out of reach or not writable.",
     advice: "Mark a StorageClass as the default, fix the provisioner, or repair the volume and make a backup.",
   },
   BackPressured: {

@@ -34,14 +34,17 @@ function restoreCommand({ cluster: { metadata } }: ClusterContext, location: str
   return `kubectl jet backup restore ${metadata.name} ${id} --from=bucket -n ${metadata.namespace}`;
 }
 
+export function isVolumeOutOfReach(job: ArchiveJobFacts | undefined): boolean {
+  const cause = job?.problem ?? job?.unstarted?.why ?? "";
+  // A zone that is merely full still has the volume.
+  return /volume('s)? node affinity|volume zone/i.test(cause) && !/Insufficient|Too many pods/.test(cause);
+}
+
 /** No pod can be scheduled to a volume whose zone is gone. */
 export function lostZoneAdvice(context: ClusterContext, job: ArchiveJobFacts | undefined): string | undefined {
   const backup = newestInBucket(context);
-  const cause = job?.problem ?? job?.unstarted?.why ?? "";
-  if (!backup || !/volume('s)? node affinity|volume zone/i.test(cause)) return undefined;
+  if (!backup || !isVolumeOutOfReach(job)) return undefined;
   const { namespace, name } = context.cluster.metadata;
-  // A zone that is merely full still has the volume.
-  if (/Insufficient|Too many pods/.test(cause)) return undefined;
   const newer =
     context.ledger?.archive?.location === undefined ? `, including those that are newer than ${backup.at}` : "";
   if (isStateOnVolumeOnly(context.ledger)) {

@@ -20,6 +20,8 @@ export interface ArchiveFacts {
          */
         readonly withoutClass?: boolean;
         readonly storageClass?: string;
+        /** The node of the first pod that used the volume, if the volume was provisioned for that pod. */
+        readonly createdForNode?: string | undefined;
         readonly createdAt?: Millis | undefined;
         readonly deleting: boolean;
         readonly requested: string | undefined;

@@ -20,6 +20,7 @@ export function archiveClaimFacts(claim: V1PersistentVolumeClaim, clusterUid: st
     name: claim.metadata?.name ?? "",
     uid: claim.metadata?.uid ?? "",
     bound: claim.status?.phase === "Bound",
+    createdForNode: claim.metadata?.annotations?.["volume.kubernetes.io/selected-node"],
     createdAt: toMillis(claim.metadata?.creationTimestamp),
     // The API server writes the default StorageClass into the PVC, even if the default is defined later.
     withoutClass: !claim.spec?.storageClassName && !claim.spec?.volumeName,

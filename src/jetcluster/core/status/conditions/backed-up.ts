@@ -15,6 +15,7 @@ import { backupBlocker } from "../../plan/checks/archive/archive-volume-usable.t
 import { backupNameFree } from "../../plan/checks/preconditions.ts";
 import { describeIncompleteMap } from "../archive/incomplete-map.ts";
 import { overdueBackup } from "../archive/overdue-backup.ts";
+import { unreachableVolume } from "../archive/unreachable-volume.ts";
 import type { Assessment } from "../condition-inputs.ts";
 import { capitalizeSentence } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
@@ -58,7 +59,10 @@ function assessBackups(assessment: Assessment): ConditionResult {
   }
   const overdue = overdueBackup(assessment);
   if (overdue) return { type, ...overdue, message: `${newestBackupText} ${overdue.message}` };
-  if (archive) return backupKept(assessment, newestBackupText);
+  const kept = archive && backupKept(assessment, newestBackupText);
+  const unreachable = kept?.status !== "False" && unreachableVolume(assessment.context);
+  if (unreachable) return { type, ...unreachable, message: `${newestBackupText} ${unreachable.message}` };
+  if (kept) return kept;
   const isScheduled = cluster.spec.backup?.schedule !== undefined;
   const message = isScheduled ? "The first backup will run on schedule." : "Backups run only on request.";
   return { type, status: "Unknown", reason: "NoBackupYet", message };

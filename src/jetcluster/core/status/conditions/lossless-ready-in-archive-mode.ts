@@ -10,6 +10,7 @@ import { findWarningEvent } from "../../model/pods/find-warning-event.ts";
 import { archiveImageKnown, noForeignArchive } from "../../plan/checks/archive/archive-volume-usable.ts";
 import { failedAttempt } from "../archive/failed-save-or-backup.ts";
 import { describeStorageClassChange } from "../archive/storage-class-change.ts";
+import { unreachableVolume } from "../archive/unreachable-volume.ts";
 import { previousCondition } from "../carry-over-previous-status.ts";
 import type { Assessment } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
@@ -24,6 +25,8 @@ const type = "LosslessReady";
  */
 export function archiveReady(assessment: Assessment): ConditionResult {
   const result = assessVolume(assessment);
+  const unreachable = result.status === "True" && unreachableVolume(assessment.context);
+  if (unreachable) return { type, ...unreachable };
   // A message that is carried over from the previous status may end with steps that are no longer safe.
   const message = result.message.replace(/ The StorageClass \S+ applies once .*/, "");
   const change = describeStorageClassChange(assessment.context, stateLost(assessment));

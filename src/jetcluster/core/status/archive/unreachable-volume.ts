@@ -1,0 +1,34 @@
+/**
+ * The operator may not read PersistentVolumes, so it cannot tell which nodes reach the archive volume. The scheduler's
+ * verdict on a pod proves that none does. Until then, a silent node that the volume was created for is only a reason for doubt.
+ */
+
+import { describeCommand } from "../../messages/kubectl-commands.ts";
+import { isVolumeOutOfReach, lostZoneAdvice } from "../../messages/lost-volume-advice.ts";
+import type { ClusterContext } from "../../model/cluster-context.ts";
+import type { ConditionResult } from "../condition-result.ts";
+
+type Finding = Omit<ConditionResult, "type">;
+
+const reason = "ArchiveVolumeUnavailable";
+
+export function unreachableVolume(context: ClusterContext): Finding | undefined {
+  const { claim, work, backups = [] } = context.archive ?? {};
+  if (!claim?.bound) return undefined;
+  const { namespace, name } = context.cluster.metadata;
+  const refused = [work, ...backups].find((job) => job?.isUnschedulable && !job.deleting && isVolumeOutOfReach(job));
+  if (refused) {
+    const remedy =
+      lostZoneAdvice(context, refused) ??
+      `to find the volume: ${describeCommand("pvc", { namespace, name: claim.name })}`;
+    const message = `No available node can mount the volume of ${claim.name}, so neither a backup nor a stop can run. Bring its node or zone back; ${remedy}`;
+    return { status: "False", reason, message };
+  }
+  const node = claim.createdForNode;
+  if (!node || !context.pods.some(({ nodeLost, place }) => nodeLost && place?.nodeName === node)) return undefined;
+  const check = context.cluster.spec.backup ? ` To find out: kubectl jet backup create ${name} -n ${namespace}` : "";
+  const message =
+    `The volume of ${claim.name} was created for the node ${node}, which does not answer. ` +
+    `If no other node can mount it, neither a backup nor a stop can run until that node is back.${check}`;
+  return { status: "Unknown", reason, message };
+}
