@@ -21,9 +21,9 @@ import type { KnownMember } from "../../model/membership/member-facts.ts";
 import { findWarningEvent } from "../../model/pods/find-warning-event.ts";
 import { runningClusterName } from "../../model/spec/stop-or-restart-needed.ts";
 import { archiveJobStillExists } from "../checks/archive/archive-volume-usable.ts";
+import { recordInterruption } from "../loss/track-map-restores.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, type Step, waitFor } from "../step/step.ts";
-import { recordInterruption } from "./track-map-restores.ts";
 
 /**
  * Returns a nonce that is unique to this attempt. The combination of UID and ledger epoch never repeats, even if the

@@ -8,9 +8,9 @@ import { isImageCheck } from "../../model/archive/find-archive-job.ts";
 import { mayReplaceVolume } from "../../model/archive/restore-request-annotation.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { currentIdentity } from "../../model/membership/current-cluster-identity.ts";
+import { recordInterruption } from "../loss/track-map-restores.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
-import { recordInterruption } from "./track-map-restores.ts";
 
 export const deletedVolumeText = ({ cluster }: LedgerContext) =>
   `the PVC ${childNames(cluster.metadata.name).archiveClaim} was deleted`;

@@ -10,11 +10,11 @@ import {
 } from "../../../../../../src/jetcluster/core/model/archive/current-map-restores.ts";
 import { clusterContext, type LedgerContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { requiredAcceptValue } from "../../../../../../src/jetcluster/core/model/spec/risk-acceptance-annotation.ts";
+import { withdrawNoticeAcknowledgment } from "../../../../../../src/jetcluster/core/plan/loss/detect-partial-loss.ts";
 import {
   recordInterruption,
   trackMapRestores,
-} from "../../../../../../src/jetcluster/core/plan/archive/track-map-restores.ts";
-import { withdrawNoticeAcknowledgment } from "../../../../../../src/jetcluster/core/plan/loss/detect-partial-loss.ts";
+} from "../../../../../../src/jetcluster/core/plan/loss/track-map-restores.ts";
 import { formedLedger, observe } from "../../observation-fixture.ts";
 
 const at = (hour: number) => `2020-01-01T0${hour}:00:00.000Z`;
