@@ -2,17 +2,35 @@ import { jetJobResource } from "../../../src/api/jetjob/labels-annotations-and-n
 import { executionRecordsIn } from "../model/archive-program.ts";
 import type { Job } from "../model/jobs.ts";
 import { upgradeAcceptedCounter } from "../move-user-actions.ts";
+import type { World } from "../world.ts";
 import type { Invariant } from "./invariant.ts";
+
+/** When each JetJob was last deleted, by name. */
+const deletions = new WeakMap<World, Map<string, number>>();
+/** The longest time for which the operator can still act on a JetJob that is gone. */
+const lagMillis = 25_000;
+
+function hadJetJobAtStop(world: World, name: string): boolean {
+  const stopBegan = world.archiveTruth.stopped?.operationSince ?? world.timeline.now;
+  return (
+    world.api.get(jetJobResource, name) !== undefined || (deletions.get(world)?.get(name) ?? 0) >= stopBegan - lagMillis
+  );
+}
 
 export const upgradeAccepted: Invariant = {
   name: "upgradeAccepted",
   message: "jobs are left to be resubmitted only if the user has accepted that",
-  restored({ api, counters }, { task, restoring }) {
-    if (task.kind !== "restore" || !task.jobs || !restoring || counters.of(upgradeAcceptedCounter) > 0)
+  committed(world, { resource, type, object }) {
+    if (resource === jetJobResource && type === "DELETED")
+      deletions.set(world, new Map(deletions.get(world)).set(object.metadata.name, world.timeline.now));
+    return undefined;
+  },
+  restored(world, { task, restoring }) {
+    if (task.kind !== "restore" || !task.jobs || !restoring || world.counters.of(upgradeAcceptedCounter) > 0)
       return undefined;
     // The operator itself resubmits the jobs of JetJobs, but not a job that has outlived its JetJob.
     const jobs = (Object.values(executionRecordsIn(restoring)) as Job[])
-      .filter(({ deployment }) => !deployment || !api.get(jetJobResource, deployment.name))
+      .filter(({ deployment }) => !deployment || !hadJetJobAtStop(world, deployment.name))
       .map(({ id }) => id);
     return jobs.length > 0 ? `${jobs.join(", ")} will not resume, and the user has not accepted that` : undefined;
   },
