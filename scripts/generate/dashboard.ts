@@ -177,6 +177,11 @@ const jobCharts: readonly Chart[] = [
     queries: [{ expr: `rate(jetjob_items_out{${jobSelector}}[5m])`, legend: objectLegend }],
   },
   {
+    title: "Late events",
+    about: "The events that each job has dropped since it last started. Its results lack them.",
+    queries: [{ expr: `jetjob_late_events{${jobSelector}}`, legend: objectLegend }],
+  },
+  {
     title: "Age of the last snapshot",
     about: "After a failure, a job repeats the work of this period.",
     unit: "s",

@@ -337,6 +337,8 @@ export interface VertexView extends LoadMeasurements {
   readonly parallelism?: number | undefined;
   readonly totalIn?: number | undefined;
   readonly totalOut?: number | undefined;
+  /** The late events that were dropped since the job last started. Absent unless the stage counts them. */
+  readonly lateEvents?: number | undefined;
 }
 
 export interface EdgeView {

@@ -6,7 +6,7 @@
 
 import { groupBy } from "../lib/group-by.ts";
 import { downstreamVertices, type JobGraph } from "./job-graph.ts";
-import { type JobSample, newestCollection } from "./job-sample.ts";
+import { countDropped, type JobSample, newestCollection } from "./job-sample.ts";
 import type { SourceLag } from "./kafka-lag.ts";
 import { kafkaLags } from "./kafka-lag.ts";
 
@@ -40,6 +40,8 @@ export interface JobFlow {
   readonly itemsOut: number;
   /** Absent unless a source counts the records that it skips. */
   readonly skippedRecords?: number | undefined;
+  /** The late events that this execution has dropped. Absent unless a stage counts them. */
+  readonly lateEvents?: number | undefined;
   readonly kafkaLag?: SourceLag[] | undefined;
   readonly stages: readonly Stage[];
   /** The stage that holds the job up, if anything does. Items also wait briefly in a healthy job. */
@@ -58,7 +60,6 @@ export function nextJobFlow(graph: JobGraph, previous: JobFlow | undefined, samp
     return { ...stage, stuckMillis: isUnchanged && hasWaitingItems(earlier) ? earlier.stuckMillis + elapsed : 0 };
   });
   const itemsIn = sum(stages, ({ inputs, emitted }) => (inputs === 0 ? emitted : 0));
-  const skipped = sample.processors.flatMap(({ skippedRecords }) => skippedRecords ?? []);
   const waitingAt =
     findLastStuckStage(graph, stages) ??
     stages.findLast(hasWaitingItems) ??
@@ -70,7 +71,8 @@ export function nextJobFlow(graph: JobGraph, previous: JobFlow | undefined, samp
     quietMillis: before?.itemsIn === itemsIn ? before.quietMillis + elapsed : 0,
     itemsIn,
     itemsOut: sum(stages, ({ outputs, received }) => (outputs === 0 ? received : 0)),
-    skippedRecords: skipped.length > 0 ? sum(skipped, (count) => count) : undefined,
+    skippedRecords: countDropped(sample.processors, "skippedRecords"),
+    lateEvents: countDropped(sample.processors, "lateEvents"),
     kafkaLag: kafkaLags(sample.processors),
     stages,
     waitingAt: waitingAt?.name,

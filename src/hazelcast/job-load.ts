@@ -2,7 +2,14 @@
 
 import { groupBy } from "../lib/group-by.ts";
 import { downstreamVertices, type JobEdge, type JobGraph } from "./job-graph.ts";
-import { type JobSample, newestCollection, type ProcessorSample, type WatermarkLag, worstLag } from "./job-sample.ts";
+import {
+  countDropped,
+  type JobSample,
+  newestCollection,
+  type ProcessorSample,
+  type WatermarkLag,
+  worstLag,
+} from "./job-sample.ts";
 import type { SourceLag } from "./kafka-lag.ts";
 import { kafkaLags } from "./kafka-lag.ts";
 
@@ -39,6 +46,8 @@ export interface JobLoad {
   readonly queueFill: number;
   readonly lag: WatermarkLag;
   readonly kafkaLag?: readonly SourceLag[] | undefined;
+  /** The late events that this execution has dropped. Absent unless a stage counts them. */
+  readonly lateEvents?: number | undefined;
   /** The vertex that causes back-pressure. Undefined if no queue is full. */
   readonly slowStage: string | undefined;
 }
@@ -102,6 +111,7 @@ export function computeJobLoad(graph: JobGraph, history: readonly JobSample[], r
     queueFill: vertices.reduce((fullest, { queueFill }) => Math.max(fullest, queueFill), 0),
     lag: worstLag(vertices.map(({ lag }) => lag)),
     kafkaLag: kafkaLags(sample.processors),
+    lateEvents: countDropped(sample.processors, "lateEvents"),
     slowStage: findSlowStage(graph, vertices),
   };
 }

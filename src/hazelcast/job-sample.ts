@@ -23,6 +23,8 @@ export interface ProcessorSample {
   readonly queueSize: number;
   readonly queueCapacity: number;
   readonly lag: WatermarkLag;
+  /** The events that were dropped since the execution started, because the watermark had passed them. */
+  readonly lateEvents?: number;
   /** The records that `SkipBadRecords` has dropped since the execution started. */
   readonly skippedRecords?: number;
   /** The records that the source has yet to fetch in this processor's member. Only one processor of each member has it. */
@@ -49,4 +51,13 @@ export function worstLag(lags: readonly WatermarkLag[]): WatermarkLag {
 
 export function newestCollection({ processors }: JobSample): number {
   return processors.reduce((newest, { collectedAt }) => Math.max(newest, collectedAt), 0);
+}
+
+/** Returns undefined if none of the processors has this counter. */
+export function countDropped(
+  processors: readonly ProcessorSample[],
+  counter: "lateEvents" | "skippedRecords",
+): number | undefined {
+  const counts = processors.flatMap((processor) => processor[counter] ?? []);
+  return counts.length > 0 ? counts.reduce((a, b) => a + b) : undefined;
 }

@@ -676,6 +676,62 @@ spec:
                           type: string
                           description: The stage that holds the job up, if it is known.
                           maxLength: 1024
+                    lateEvents:
+                      type: object
+                      description: The events that the job has dropped as late. Absent unless a stage counts them.
+                      required:
+                        - execution
+                        - firstSeenAt
+                        - read
+                        - dropped
+                        - excess
+                      properties:
+                        execution:
+                          type: string
+                          description: The ID of the execution that was counted. Each restart begins another one.
+                          maxLength: 128
+                        firstSeenAt:
+                          type: string
+                          description: When the operator first saw this execution.
+                          format: date-time
+                          maxLength: 64
+                        read:
+                          type: integer
+                          description: Items that have left its sources.
+                          minimum: 0
+                          format: int64
+                        dropped:
+                          type: integer
+                          description: Late events that it has dropped.
+                          minimum: 0
+                          format: int64
+                        excess:
+                          type: integer
+                          description: The part of them that is attributed to its restart.
+                          minimum: 0
+                          format: int64
+                        usualPerMillion:
+                          type: integer
+                          description: Late events per million items before this execution, if known.
+                          minimum: 0
+                          format: int64
+                        warning:
+                          type: object
+                          description: Set for an hour after a restart that was followed by unusually many late events.
+                          required:
+                            - restartSeenAt
+                            - events
+                          properties:
+                            restartSeenAt:
+                              type: string
+                              description: When the operator saw the restart.
+                              format: date-time
+                              maxLength: 64
+                            events:
+                              type: integer
+                              description: The late events beyond the usual share.
+                              minimum: 0
+                              format: int64
                     lastInputRevision:
                       type: integer
                       description: The last revision that was seen to read an item.

@@ -34,6 +34,22 @@ export const flowStates = ["Flowing", "Idle", "NoInput", "Blocked"] as const;
 
 export type FlowState = (typeof flowStates)[number];
 
+const lateEvents = z.object({
+  execution: shortText().describe("The ID of the execution that was counted. Each restart begins another one."),
+  firstSeenAt: time().describe("When the operator first saw this execution."),
+  read: amount().describe("Items that have left its sources."),
+  dropped: amount().describe("Late events that it has dropped."),
+  excess: amount().describe("The part of them that is attributed to its restart."),
+  usualPerMillion: amount().describe("Late events per million items before this execution, if known.").exactOptional(),
+  warning: z
+    .object({
+      restartSeenAt: time().describe("When the operator saw the restart."),
+      events: amount().describe("The late events beyond the usual share."),
+    })
+    .describe("Set for an hour after a restart that was followed by unusually many late events.")
+    .exactOptional(),
+});
+
 const flow = z.object({
   state: shortText()
     .describe(
@@ -58,6 +74,9 @@ const flow = z.object({
       stage: name().describe("The stage that holds the job up, if it is known.").exactOptional(),
     })
     .describe("Set when the job is found to be blocked, and kept until it makes progress.")
+    .exactOptional(),
+  lateEvents: lateEvents
+    .describe("The events that the job has dropped as late. Absent unless a stage counts them.")
     .exactOptional(),
   lastInputRevision: amount().describe("The last revision that was seen to read an item.").exactOptional(),
 });

@@ -250,6 +250,10 @@ export const jobEventReasons = {
     meaning: "The job found that events had left a journal before it read them.",
     advice: "Repair its results, and [enlarge the journal](connectors.md#event-journals).",
   },
+  LateEventsDropped: {
+    meaning: "After a restart, the job dropped more late events than it usually does.",
+    advice: "Repair its results, and see [Late events](monitoring.md#late-events).",
+  },
   MembersUnpatched: {
     meaning:
       "The job's keys or state are not `Serializable`, and members lack the patch that keeps such state through a restart.",

@@ -3,7 +3,7 @@
 import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
-import { describeMissingInput } from "../../jetjob/core/status/flow-status.ts";
+import { describeFlowWarnings } from "../../jetjob/core/status/flow-status.ts";
 import { findRisks, type Obstacle } from "../../views/blockers-and-risks.ts";
 import {
   describeWaitingJob,
@@ -73,7 +73,7 @@ function formatJob(output: Output, job: JetJob): string {
   const error = currentJobError(job);
   const data = flowText(job.status, now);
   const suspension = job.spec.suspend ? suspensionText(job) : undefined;
-  const risk = describeMissingInput(flow);
+  const risk = describeFlowWarnings(flow);
   return [
     formatIncident(output, job, explainJetJob(job), (obstacle) => withConnectionFlags(commands, job, obstacle)),
     suspension ? paragraph(terminal, "Note", suspension) : "",

@@ -1,7 +1,7 @@
 import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import type { JetJob, JetJobStatus } from "../../api/jetjob/jet-job.ts";
 import { describeKafkaLags } from "../../hazelcast/kafka-lag.ts";
-import { describeMissingInput } from "../../jetjob/core/status/flow-status.ts";
+import { describeFlowWarnings } from "../../jetjob/core/status/flow-status.ts";
 import { formatShortSize } from "../../lib/format-numbers.ts";
 import { printableText } from "../../terminal/escape-control-characters.ts";
 import type { Cell } from "../../terminal/table.ts";
@@ -57,7 +57,7 @@ function summaryRows(job: JetJob, now: number): [string, string][] {
       "Kafka lag",
       items?.kafkaLag && `${describeKafkaLags(items.kafkaLag)}, measured ${formatAge(items.countedAt, now)} ago`,
     ],
-    ["Warning", describeMissingInput(status.flow)],
+    ["Warning", describeFlowWarnings(status.flow)],
     ["Revision", revision?.toString()],
     ["Restarts", restarts ? String(restarts) : undefined],
     [

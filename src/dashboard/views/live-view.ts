@@ -1,6 +1,6 @@
 import type { JobEdge, JobGraph } from "../../hazelcast/job-graph.ts";
 import type { JobLoad, VertexLoad } from "../../hazelcast/job-load.ts";
-import type { JobSample } from "../../hazelcast/job-sample.ts";
+import { countDropped, type JobSample } from "../../hazelcast/job-sample.ts";
 import { totalLag } from "../../hazelcast/kafka-lag.ts";
 import type { LoadVerdict } from "../../jetcluster/core/model/load/assess-job-load.ts";
 import type { LiveView, LoadMeasurements, VertexView } from "../api-types.ts";
@@ -71,7 +71,11 @@ function maskedNames({ vertices }: JobGraph, mask: Presenter["mask"]): ReadonlyM
 }
 
 /** Like the rates, the totals count items where they are received, and the output is that of the busiest edge. */
-function itemTotals(graph: JobGraph, sample: JobSample, name: string): Pick<VertexView, "totalIn" | "totalOut"> {
+function itemTotals(
+  graph: JobGraph,
+  sample: JobSample,
+  name: string,
+): Pick<VertexView, "totalIn" | "totalOut" | "lateEvents"> {
   const total = ({ to, toOrdinal }: JobEdge) =>
     sample.processors.reduce(
       (sum, { vertex, received }) => sum + (vertex === to ? (received.get(toOrdinal) ?? 0) : 0),
@@ -80,6 +84,10 @@ function itemTotals(graph: JobGraph, sample: JobSample, name: string): Pick<Vert
   return {
     totalIn: graph.edges.filter(({ to }) => to === name).reduce((sum, edge) => sum + total(edge), 0),
     totalOut: Math.max(0, ...graph.edges.filter(({ from }) => from === name).map(total)),
+    lateEvents: countDropped(
+      sample.processors.filter(({ vertex }) => vertex === name),
+      "lateEvents",
+    ),
   };
 }
 

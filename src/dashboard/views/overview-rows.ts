@@ -2,7 +2,7 @@ import { findCondition } from "../../api/common/condition-and-blocker-entries.ts
 import type { JetCluster, JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { dryRunJobName } from "../../api/jetjob/labels-annotations-and-names.ts";
-import { describeMissingInput } from "../../jetjob/core/status/flow-status.ts";
+import { describeFlowWarnings } from "../../jetjob/core/status/flow-status.ts";
 import { truncateText } from "../../lib/truncate-text-and-format-time.ts";
 import { wantedMembers } from "../../views/autoscaling-summary.ts";
 import { findObstacles, findRisks, unobservedSpecObstacles } from "../../views/blockers-and-risks.ts";
@@ -100,7 +100,7 @@ const withWarning = (severity: Severity, warning: string | undefined) =>
 
 export function jetJobRow(cluster: JetCluster | undefined, job: JetJob, presenter: Presenter): JobRow {
   const { metadata, spec, status = {} } = job;
-  const warning = describeMissingInput(status.flow) ?? describeBacklog(cluster, status.jobId);
+  const warning = describeFlowWarnings(status.flow) ?? describeBacklog(cluster, status.jobId);
   const severity = withWarning(jetJobSeverity(job), warning);
   const rollout = severity === "progressing" && status.rollout ? rolloutTitle(status.rollout) : undefined;
   const summary = rollout ?? currentJobError(job)?.message ?? findJetJobObstacles(job)[0]?.observed ?? warning;

@@ -20,6 +20,7 @@ const metricNames = [
   "queuesCapacity",
   "lastForwardedWm",
   "lastForwardedWmLatency",
+  "lateEventsDropped",
   skippedRecords,
   "kafkaLag",
 ] as const;
@@ -76,6 +77,7 @@ function processorSample(measurements: readonly Measurement[], collectedAt: numb
     queueSize: sum("queuesSize"),
     queueCapacity: sum("queuesCapacity"),
     lag: worstLag(lags),
+    ...(named("lateEventsDropped").length > 0 && { lateEvents: sum("lateEventsDropped") }),
     ...(named(skippedRecords).length > 0 && { skippedRecords: sum(skippedRecords) }),
     ...(named("kafkaLag").length > 0 && { kafkaLag: readKafkaLag(sum("kafkaLag")) }),
   };

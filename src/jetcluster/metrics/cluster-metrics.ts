@@ -166,6 +166,12 @@ const metricDefinitions: readonly MetricDefinition[] = [
     ["job"],
   ),
   defineMetric(
+    "job_late_events",
+    "Late events that the job has dropped since it last started. Absent unless a stage counts them. Needs spec.monitoring.loadSignals.",
+    loadSamples(({ lateEvents }) => lateEvents),
+    ["job"],
+  ),
+  defineMetric(
     "job_kafka_lag_records",
     "Records that a Kafka source has yet to fetch. Absent if its brokers do not answer. Needs spec.monitoring.loadSignals.",
     ({ load }) =>

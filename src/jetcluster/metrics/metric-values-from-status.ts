@@ -54,6 +54,7 @@ export interface LoadMeasurements {
   readonly itemsPerSecond: number | undefined;
   readonly queueFill: number;
   readonly lagMillis: number | undefined;
+  readonly lateEvents?: number | undefined;
   readonly kafkaLag?: readonly SourceLag[] | undefined;
 }
 

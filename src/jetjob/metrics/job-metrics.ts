@@ -1,6 +1,7 @@
 import type { Registry } from "prom-client";
 import type { JetJob, JetJobStatus } from "../../api/jetjob/jet-job.ts";
 import { flowStates, jobPhases } from "../../api/jetjob/status.ts";
+import type { JobFlow } from "../../hazelcast/job-flow.ts";
 import {
   blockedGauge,
   conditionGauge,
@@ -16,9 +17,7 @@ export interface LiveJobFacts {
   readonly lastSnapshotAt?: number | undefined;
   /** The interval of the running job. A jar may set it in its own `JobConfig`, where the spec does not show it. */
   readonly snapshotIntervalMillis?: number | undefined;
-  readonly flow?:
-    | { readonly itemsIn: number; readonly itemsOut: number; readonly skippedRecords?: number | undefined }
-    | undefined;
+  readonly flow?: Pick<JobFlow, "itemsIn" | "itemsOut" | "skippedRecords" | "lateEvents"> | undefined;
 }
 
 export interface JobMetrics {
@@ -103,6 +102,11 @@ const definitions: readonly GaugeDefinition<JobFacts>[] = [
     help: "Kafka records that SkipBadRecords has dropped since the job last started. Absent until it has checked a record.",
     samples: (job) => singleSample(job.skippedRecords),
   },
+  {
+    name: "late_events",
+    help: "Late events that the job has dropped since it last started. Absent unless a stage counts them.",
+    samples: (job) => singleSample(job.lateEvents),
+  },
 ];
 
 /**
@@ -132,6 +136,7 @@ function jobFacts({ metadata, spec }: JetJob, status: JetJobStatus, live: LiveJo
     itemsIn: live.flow?.itemsIn,
     itemsOut: live.flow?.itemsOut,
     skippedRecords: live.flow?.skippedRecords,
+    lateEvents: live.flow?.lateEvents,
     lastSnapshot,
     lastSnapshotAt: live.lastSnapshotAt ?? (lastSnapshot && Date.parse(lastSnapshot.completedAt)),
     snapshotIntervalSeconds: seconds(live.snapshotIntervalMillis) ?? spec.config?.snapshotIntervalSeconds,

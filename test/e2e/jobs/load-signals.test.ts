@@ -69,6 +69,7 @@ test("recovers after an upgrade that removes the delay", async () => {
   await waitForReason("KeepingUp");
   expect(Object.keys(await jobMetrics()).sort()).toEqual([
     "items_per_second",
+    "late_events",
     "queue_fill_ratio",
     "watermark_lag_seconds",
   ]);

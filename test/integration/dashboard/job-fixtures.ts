@@ -23,7 +23,7 @@ const vertices: readonly VertexView[] = [
   { name: "customers", outPerSecond: 12 },
   { name: "fused(parse, filter)", ...passing(2_840, 0.93) },
   { name: "score", ...passing(2_790, 1) },
-  { name: "sliding-window-prepare", ...passing(2_790, 0.02), outPerSecond: 310 },
+  { name: "sliding-window-prepare", ...passing(2_790, 0.02), outPerSecond: 310, lateEvents: 12 },
   { name: "sliding-window", ...passing(310, 0), outPerSecond: 96 },
   { name: "mapSink(alerts)", inPerSecond: 96, queueFill: 0, watermarkLagMillis: 35_000 },
 ].map((vertex: VertexView) => ({

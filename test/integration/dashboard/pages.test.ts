@@ -151,6 +151,7 @@ describe("a job's page", () => {
     expect(await page.getByRole("button", { name: "Slow stage score" }).textContent()).toMatch(/2\.79k\/s.*34 s.*100%/);
     expect(await main().getByRole("status").first().textContent()).toMatch(/Stable.*Falling behind/);
     expect(await region(page, "Load").getByRole("figure").first().textContent()).toMatch(/In 310\/s.*Out 96\/s/);
+    await waitForText(main(), "12 in “sliding-window-prepare”");
   });
 
   test("says that the job is falling behind while there is no graph to show it", async () => {

@@ -26,6 +26,7 @@ import {
 } from "../../backup/backup-catalog-and-ids.ts";
 import { parseSource } from "../../backup/choose-backup-source.ts";
 import { describeNewerJetJobs } from "../../backup/describe-newer-jet-jobs.ts";
+import { describeRepeatedWrites } from "../../backup/describe-repeated-writes.ts";
 import { ignoreNotFound } from "../../backup/helper-kubernetes-job.ts";
 import { parsePart, partOptions } from "../../backup/parse-restored-part.ts";
 import { createProgressPrinter, poll, type ShowProgress } from "../../backup/poll-and-print-progress.ts";
@@ -125,6 +126,7 @@ async function restore(
     const catalog = buildCatalog(await findCopies({ session, show }, initial, place));
     request = { ...resolveId(catalog, id), ...context.options };
     const chosen = catalog.find((entry) => hasId(entry, id));
+    for (const line of chosen ? describeRepeatedWrites(chosen) : []) show(line);
     for (const line of chosen ? await describeNewerJetJobs(session, initial, chosen) : []) show(line);
     for (const line of await describeIncompleteCopies(session, initial, chosen ? [chosen] : [])) show(line);
     await stopAndRequest(context, request);
@@ -144,10 +146,9 @@ async function restoreOnNewVolume(
   rejectIfUnrestorable(session, initial);
   await requireNotRunning(context);
   show(`Looking for ${id}.`);
-  const request = {
-    ...resolveId(buildCatalog(await findCopies({ session, show }, initial, place)), id),
-    ...context.options,
-  };
+  const catalog = buildCatalog(await findCopies({ session, show }, initial, place));
+  const request = { ...resolveId(catalog, id), ...context.options };
+  for (const line of catalog.filter((entry) => hasId(entry, id)).flatMap(describeRepeatedWrites)) show(line);
   show(`Verifying ${id} in the bucket.`);
   await findCopies({ session, show }, initial, place, request.nonce);
   const ledger = await requireNotRunning(context);

@@ -2,7 +2,7 @@ import type { LiveView, Part } from "../../api-types.ts";
 import { Notice } from "../components/notice.tsx";
 import { Panel } from "../components/panel.tsx";
 import { PartContent } from "../components/part.tsx";
-import { formatPercent, formatRate } from "../model/format.ts";
+import { formatAmount, formatPercent, formatRate } from "../model/format.ts";
 import { loadHistory, withoutMissingEnds } from "../model/load.ts";
 import { dataOf } from "../model/page-state.ts";
 import { useQueryParameter } from "../state/use-query-parameter.ts";
@@ -31,6 +31,7 @@ export function LiveLoad({ part, stages }: LiveLoadProps) {
             live && (
               <>
                 <Diagnosis live={live} />
+<LateEvents live={live} />
                 <Graph live={live} selected={selected} onToggle={toggle} />
               </>
             )
@@ -54,6 +55,16 @@ function Diagnosis({ live: { vertices, slowVertex, note } }: { readonly live: Li
         Its input queue is {formatPercent(slow.queueFill)} full while it processes {formatRate(slow.inPerSecond)}. Make
         the stage faster, raise its parallelism or add members.
       </p>
+    </Notice>
+  );
+}
+
+function LateEvents({ live: { vertices } }: { readonly live: LiveView }) {
+  const counts = vertices.flatMap(({ name, lateEvents }) => (lateEvents ? `${formatAmount(lateEvents)} in “${name}”` : []));
+  if (counts.length === 0) return null;
+  return (
+    <Notice tone="warning" title="The job has dropped late events since it last started">
+      <p>Its results lack {counts.join(", ")}.</p>
     </Notice>
   );
 }

@@ -164,7 +164,7 @@ async function readLoad(client: JobLoadClient, { target, id, signal }: JobQuery,
 }
 
 function toPoint(
-  { executionId, itemsInPerSecond, queueFill, lag, kafkaLag, slowStage }: JobLoad,
+  { executionId, itemsInPerSecond, queueFill, lag, kafkaLag, lateEvents, slowStage }: JobLoad,
   at: number,
 ): LoadPoint {
   return {
@@ -174,6 +174,7 @@ function toPoint(
     queueFill,
     lagMillis: lag.kind === "Measured" ? lag.millis : undefined,
     kafkaLag,
+    lateEvents,
     slowStage: slowStage && publicStageName(slowStage),
   };
 }

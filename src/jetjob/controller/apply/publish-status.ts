@@ -13,6 +13,7 @@ import { writeStatus } from "../../../runtime/status-writer.ts";
 import type { JobObservation } from "../../core/model/observation.ts";
 import type { JobStep } from "../../core/plan/step/step.ts";
 import { describeMissingInput } from "../../core/status/flow-status.ts";
+import { describeLateEvents } from "../../core/status/late-events.ts";
 import { buildJobStatus } from "../../core/status/status.ts";
 import { rememberPatch } from "../per-job-state.ts";
 import { isReplacingJob } from "../requeue.ts";
@@ -52,6 +53,7 @@ export async function publishStatus(context: EffectContext, step: JobStep, publi
   rememberPatch(state, jetJob, written);
   recordStalledEvent(context, status);
   recordOverflowEvent(context, status);
+  recordLateEvents(context, status);
   const message = jetJob.status?.flow?.state === "NoInput" ? undefined : describeMissingInput(status.flow);
   if (message) deps.events.record({ involved: jetJob, type: "Warning", reason: "NoInput", message });
 }
@@ -69,6 +71,13 @@ function recordOverflowEvent({ deps, observation: { jetJob } }: EffectContext, s
   const message = findCondition({ status }, "Ready")?.message ?? "";
   if (!beginsToReportLostEvents(findCondition(jetJob, "Ready")?.message, message)) return;
   deps.events.record({ involved: jetJob, type: "Warning", reason: "JournalOverflowed", message });
+}
+
+function recordLateEvents({ deps, observation: { jetJob } }: EffectContext, { flow }: JetJobStatus): void {
+  const message = describeLateEvents(flow);
+  const reported = jetJob.status?.flow?.lateEvents?.warning;
+  if (!message || reported?.restartSeenAt === flow?.lateEvents?.warning?.restartSeenAt) return;
+  deps.events.record({ involved: jetJob, type: "Warning", reason: "LateEventsDropped", message });
 }
 
 /** The step that recorded such a failure or rollback has already emitted an event. */

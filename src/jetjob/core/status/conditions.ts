@@ -11,7 +11,7 @@ import { describeReplacedState, requestedRevision } from "../model/requested-rev
 import { describeRestore } from "../plan/record-restore.ts";
 import { type JobStep, onlyWait } from "../plan/step/step.ts";
 import { seriesMillis } from "../plan/suspend-and-resume.ts";
-import { describeMissingInput } from "./flow-status.ts";
+import { describeFlowWarnings } from "./flow-status.ts";
 import type { PhaseInputs } from "./phase.ts";
 
 interface ConditionInputs extends PhaseInputs {
@@ -48,7 +48,7 @@ function ready(inputs: ConditionInputs): Result {
         status: "True",
         reason: "Running",
         message:
-          `Revision ${ledger.job?.revision.number} is running.${restore}${overflow} ${describeMissingInput(flow) ?? ""}`.trimEnd(),
+          `Revision ${ledger.job?.revision.number} is running.${restore}${overflow} ${describeFlowWarnings(flow) ?? ""}`.trimEnd(),
       };
     }
     if (phase === "Completed") {

@@ -10,6 +10,7 @@ import { hasLagDoubledOrHalved, silentSource, totalLag } from "../../../hazelcas
 import type { Millis } from "../../../lib/millis.ts";
 import { toApiTimestamp } from "../../../lib/truncate-text-and-format-time.ts";
 import { type Blockage, type ProgressInputs, previousFlow } from "./job-progress.ts";
+import { describeLateEvents, lateEventsStatus } from "./late-events.ts";
 
 type FlowStatus = NonNullable<JetJobStatus["flow"]>;
 
@@ -30,10 +31,12 @@ export function flowStatus(
   const lastInputRevision = items?.in
     ? ledger.job?.revision.number
     : observation.jetJob.status?.flow?.lastInputRevision;
+  const lateEvents = lateEventsStatus(observation, items);
   const flow = {
     ...(state !== undefined && { state }),
     ...(items && { items }),
     ...(blocked && { blocked }),
+    ...(lateEvents && { lateEvents }),
     ...(lastInputRevision !== undefined && { lastInputRevision }),
   };
   return Object.keys(flow).length > 0 ? flow : undefined;
@@ -94,6 +97,10 @@ function flowState(inputs: ProgressInputs, { itemsIn, quietMillis, kafkaLag }: J
   // A job that had input and has just been upgraded, resumed or unblocked may not have been counted yet.
   if (lastReader !== undefined && !wasQuiet && quietMillis < firstInputMillis) return undefined;
   return expectsInput && (previous?.state === "NoInput" || quietMillis >= firstInputMillis) ? "NoInput" : "Idle";
+}
+
+export function describeFlowWarnings(flow: FlowStatus | undefined): string | undefined {
+  return [describeMissingInput(flow), describeLateEvents(flow)].filter(Boolean).join(" ") || undefined;
 }
 
 /** Returns the warning about a new revision that reads nothing. It is no failure, because the source may be quiet. */

@@ -61,3 +61,10 @@ test("vertices stay distinct when their secrets are masked", () => {
   const { edges } = liveView({ ...idle, graph: chain("token=first", "token=second") }, presenter);
   expect(edges).toMatchObject([{ from: "token=[redacted]", to: "token=[redacted] (2)" }]);
 });
+
+test("a stage has the late events of all its processors", () => {
+  const late = [2, 3].map((lateEvents, index) => ({ ...sample.processors[0]!, vertex: "write", index, lateEvents }));
+  const reading = { member: "orders-0", graph: chain("read", "write"), load, history };
+  const { vertices } = liveView({ ...reading, sample: { ...sample, processors: late } }, presenter);
+  expect(vertices.map(({ lateEvents }) => lateEvents)).toEqual([undefined, 5]);
+});

@@ -61,13 +61,14 @@ describe("jetcluster metrics", () => {
       { id: "4", state: "FallingBehind", slowStage: "lookup" },
     ];
     const measurementsOf = (id: string) =>
-      id === "4" ? { itemsPerSecond: 2.5, queueFill: 1, lagMillis: 1_500 } : undefined;
+      id === "4" ? { itemsPerSecond: 2.5, queueFill: 1, lagMillis: 1_500, lateEvents: 7 } : undefined;
     metrics.record(clusterFacts(cluster("orders"), { ...status, load: { jobs } }, measurementsOf));
     const labels = 'namespace="shop",name="orders",job="large"';
     expect(await loadSamples()).toEqual([
       `jetcluster_job_items_per_second{${labels}} 2.5`,
       `jetcluster_job_queue_fill_ratio{${labels}} 1`,
       `jetcluster_job_watermark_lag_seconds{${labels}} 1.5`,
+      `jetcluster_job_late_events{${labels}} 7`,
       `jetcluster_job_falling_behind{${labels},stage="lookup"} 1`,
     ]);
     metrics.record(clusterFacts(cluster("orders"), { ...status, load: { jobs: [] } }, measurementsOf));

@@ -51,10 +51,11 @@ test("exports the status of a stable job", async () => {
   ]);
 });
 
-test("exports the number of skipped records", async () => {
+test("exports the numbers of skipped records and late events", async () => {
   const { record, scrape } = setUp();
-  record(stable, { flow: { itemsIn: 4, itemsOut: 4, skippedRecords: 6 } });
+  record(stable, { flow: { itemsIn: 4, itemsOut: 4, skippedRecords: 6, lateEvents: 2 } });
   expect(await scrape()).toContain("jetjob_skipped_records{} 6");
+  expect(await scrape()).toContain("jetjob_late_events{} 2");
 });
 
 test("prefers what the engine reports to the status and the spec", async () => {

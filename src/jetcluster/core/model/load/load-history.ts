@@ -20,6 +20,8 @@ export interface LoadPoint {
   /** Undefined if the job has no watermark or is idle. */
   readonly lagMillis: Millis | undefined;
   readonly kafkaLag?: readonly SourceLag[] | undefined;
+  /** The late events that this execution has dropped. Absent unless a stage counts them. */
+  readonly lateEvents?: number | undefined;
   /** Defined exactly if a queue is full. */
   readonly slowStage: string | undefined;
   /** The number of members that reported metrics. This and the next two fields are recorded only for autoscaling. */

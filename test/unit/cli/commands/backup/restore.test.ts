@@ -19,6 +19,7 @@ beforeEach(async () => {
 afterEach(() => api.stop());
 
 const volume = [
+  inventoryItem("archive", 6, "c"),
   inventoryItem("backup", 2),
   inventoryItem("backup", 4, "a"),
   { ...inventoryItem("backup", 5), state: "complete" },
@@ -72,6 +73,15 @@ test.each([
   expect(result).toMatchObject({ code: 0, printed: naming("restored", source) });
   expect(orders.spec.suspend).toBe(false);
   expect(orders.metadata.annotations).toEqual({});
+});
+
+test.each([
+  ["backup-2", true],
+  ["archive-6", false],
+])("the restore of %s says that results can be counted twice: %s", async (id, isSaid) => {
+  const orders = install(api);
+  const { code, errors } = await restore([() => fulfillRequest(orders), () => setCondition(orders, "Ready")], id);
+  expect({ code, isSaid: /twice.*suspend.*the cluster to stop/s.test(errors) }).toEqual({ code: 0, isSaid });
 });
 
 test("names the cluster's unfinished JetJobs that are newer than the copy, before the cluster stops", async () => {

@@ -54,6 +54,14 @@ test("names the copy and its time in a warning and in the Ready condition", () =
   expect(conditionOf(settle(restored), "Ready")).toMatchObject({ status: "True", message });
 });
 
+test("says how to avoid repeated writes after a backup, but not after the archive of a stop", () => {
+  const advice = { message: expect.stringContaining("suspend the job") };
+  expect(planJob(restored)).toMatchObject(advice);
+  expect(
+    planJob(edit(restored, { cluster: { lastRestore: { ...lastRestore, copy: "archive 3" } } })),
+  ).not.toMatchObject(advice);
+});
+
 test("reports a second restore of the same copy", () => {
   const cluster = { lastRestore: { ...lastRestore, at: "2026-01-01T13:00:00.000Z" } };
   expect(nextStep(edit(settle(restored), { cluster }))).toBe("WriteLedger JobRestored");
