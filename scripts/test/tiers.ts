@@ -46,7 +46,7 @@ export const fullOnlyFiles = [
   // backup/automatic-restore has a short restore of one map.
   ...paths("integration", ["archive/partial-restore"]),
   // archive/event-journals has the ordinary cases.
-  ...paths("integration", ["archive/event-journal-limits"]),
+  ...paths("integration", ["archive/consistent-backup", "archive/event-journal-limits", "archive/long-passive"]),
   // Each of these has a shorter case before a merge, in the file that its comment names.
   ...paths("e2e", [
     "archive/helper-pods", // desired/helper-pods
@@ -95,6 +95,7 @@ export const fullOnlyFiles = [
     "chart/documented-installations",
     "kafka/lag",
     "kafka/leaks",
+    "kafka/long-pauses",
     "kafka/offset-reset",
     "kafka/sql-edits",
   ]),

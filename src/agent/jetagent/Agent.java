@@ -12,7 +12,9 @@ import jetagent.leaving.Termination;
 import jetagent.metrics.AgentMetrics;
 import jetagent.restarts.PromptRestart;
 import jetagent.restarts.RescaleDelay;
+import jetagent.results.ExpiredTransactionsPatch;
 import jetagent.results.JobClassesPatch;
+import jetagent.results.PassiveWaitPatch;
 import jetagent.results.SnapshotWriterPatch;
 import jetagent.splits.SplitWatcher;
 
@@ -37,6 +39,8 @@ public final class Agent {
         } catch (ReflectiveOperationException | RuntimeException unsupported) {
             System.out.println("Jobs will pause while this member leaves, because of " + unsupported);
         }
+        PassiveWaitPatch.install(instrumentation);
+        ExpiredTransactionsPatch.install(instrumentation);
         // The agent runs before the member exists, and Hazelcast has no event for a new member.
         Thread registration = new Thread(() -> registerWithMember(instrumentation), "jet-operator-agent");
         registration.setDaemon(true);

@@ -22,6 +22,8 @@ import { startArchiveProgram } from "./program.ts";
 
 export interface MemberSettings {
   readonly version: string;
+  /** Defaults to 7. */
+  readonly partitions?: number;
   /** The content of `spec.config.hazelcast`. */
   readonly hazelcast?: Readonly<Record<string, Readonly<Record<string, object | boolean>>>>;
   readonly classPath?: readonly string[];
@@ -55,11 +57,11 @@ export class RestartedMember implements AsyncDisposable {
   /** Replaces the running member with an empty one. */
   async start(settings: MemberSettings): Promise<void> {
     await this.#cluster?.[Symbol.asyncDispose]();
-    const { version, classPath = [], hazelcast: { map = {}, ...sections } = {} } = settings;
+    const { version, partitions = 7, classPath = [], hazelcast: { map = {}, ...sections } = {} } = settings;
     this.#settings = settings;
     const maps = map as Record<string, object>;
     const java = settings.javaOptions && { javaOptions: settings.javaOptions };
-    this.#cluster = await startCluster({ version, size: 1, partitions: 7, classPath, maps, sections, ...java });
+    this.#cluster = await startCluster({ version, size: 1, partitions, classPath, maps, sections, ...java });
   }
 
   /** Sends commands to TestMember.java and returns the response to the last one. */

@@ -1,9 +1,16 @@
 import { run, until } from "../../cluster/run.ts";
 import { Deployments } from "../launcher/deployments.ts";
 import { kafkaJobsClassPath, startLocalKafka } from "./local-kafka.ts";
+
+interface RigOptions {
+  readonly size: number;
+  readonly javaOptions?: readonly string[];
+  readonly brokerSettings?: readonly string[];
+}
+
 /** Starts a broker and 5.7.0 members that can use it. */
-export async function startKafkaRig(options: { readonly size: number; readonly javaOptions?: readonly string[] }) {
-  const kafka = await startLocalKafka();
+export async function startKafkaRig({ brokerSettings, ...options }: RigOptions) {
+  const kafka = await startLocalKafka(brokerSettings);
   const rig = await Deployments.start({
     version: "5.7.0",
     partitions: 7,

@@ -44,11 +44,22 @@ export async function kafkaJobsClassPath(): Promise<string[]> {
   return [...libraries, classes];
 }
 
+/** Builds a JAR from one class in java/. */
+export function kafkaProgramJar(mainClass: string): Promise<string> {
+  const source = join(import.meta.dirname, `java/${mainClass}.java`);
+  return cachedPath(`kafka-program-${mainClass}`, contentKey([], [source]), ".jar", async (target, work) => {
+    const classes = join(work, "classes");
+    const classPath = `${await engineClassPath("5.7.0")}:${await kafkaConnector()}`;
+    await run(["javac", "-proc:none", "-cp", classPath, "-d", classes, source]);
+    await run(["jar", "--create", "--file", target, "--main-class", mainClass, "-C", classes, "."]);
+  });
+}
+
 /** It does not wait for the broker, because Kafka's clients do. */
-export async function startLocalKafka() {
+export async function startLocalKafka(ownSettings: readonly string[] = []) {
   const directory = mkdtempSync(join(tmpdir(), "jet-kafka-"));
   const config = join(directory, "server.properties");
-  const settings = readFileSync(brokerFile("server.properties"), "utf8");
+  const settings = [readFileSync(brokerFile("server.properties"), "utf8"), ...ownSettings].join("\n");
   writeFileSync(config, settings.replaceAll("//kafka:", "//localhost:").replace("/tmp/kafka", join(directory, "log")));
   const options = [
     "-Xmx256m",

@@ -1,30 +1,15 @@
 /** Compares the sources that the launcher reports with those that really miss a record while their job is suspended. */
 
-import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { run } from "../../cluster/run.ts";
-import { cachedPath } from "../../images/image-cache.ts";
-import { contentKey } from "../../images/image-writer.ts";
-import { engineClassPath } from "../engine/members.ts";
 import { engineJobs, jar, signal } from "../launcher/deployments.ts";
 import { frugalJavaOptions, startKafkaRig } from "./kafka-rig.ts";
-import { kafkaConnector } from "./local-kafka.ts";
+import { kafkaConnector, kafkaProgramJar } from "./local-kafka.ts";
 
 const { rig, stop } = await startKafkaRig({ size: 1, javaOptions: frugalJavaOptions });
 const connections = { connection_unset: [], connection_earliest: ["'auto.offset.reset'='earliest'"] };
 const sources = ["unset", "latest", "earliest", "projected", ...Object.keys(connections)].sort();
 
 afterAll(stop);
-
-function programJar(): Promise<string> {
-  const source = join(import.meta.dirname, "java/OffsetResets.java");
-  return cachedPath("offset-resets", contentKey([], [source]), ".jar", async (target, work) => {
-    const classes = join(work, "classes");
-    const classPath = `${await engineClassPath("5.7.0")}:${await kafkaConnector()}`;
-    await run(["javac", "-proc:none", "-cp", classPath, "-d", classes, source]);
-    await run(["jar", "--create", "--file", target, "--main-class", "OffsetResets", "-C", classes, "."]);
-  });
-}
 
 async function sourcesWithout(value: string): Promise<string[]> {
   const names: string[] = [];
@@ -48,7 +33,7 @@ test("the preparation of a JAR names exactly the sources that skip records", { t
       jar: { ...jar, arguments: Object.keys(connections) },
       config: { processingGuarantee: "ExactlyOnce", snapshotIntervalSeconds: 1 },
     },
-    imageFiles: { [jar.path]: await programJar() },
+    imageFiles: { [jar.path]: await kafkaProgramJar("OffsetResets") },
     libraries: [await kafkaConnector()],
   });
   const id = await rig.submit(prepared);

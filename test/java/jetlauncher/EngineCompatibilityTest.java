@@ -180,6 +180,21 @@ class EngineCompatibilityTest {
         assertDoesNotThrow(() -> heartbeats.getDeclaredMethod("sendHeartbeat", member));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "spi.impl.operationparker.impl.WaitSetEntry, PassiveWaitPatch$PostponedExpiration",
+        "jet.impl.processor.TransactionPoolSnapshotUtility, ExpiredTransactionsPatch$TolerantRecovery"
+    })
+    void aNewSuperclassStandsInForTheOriginal(String target, String replacement) throws Exception {
+        for (Engine engine : engines()) {
+            Class<?> original = engine.load("com.hazelcast." + target).getSuperclass();
+            Class<?> own = engine.load("jetagent.results." + replacement);
+            assertEquals(original, own.getSuperclass(), engine.version);
+            for (Constructor<?> constructor : original.getDeclaredConstructors())
+                assertDoesNotThrow(() -> own.getDeclaredConstructor(constructor.getParameterTypes()));
+        }
+    }
+
     /** JobTimers recognizes the restart and the scan by these signatures, so no other timer may share them. */
     @ParameterizedTest
     @MethodSource("engines")

@@ -8,6 +8,8 @@ public enum Duty {
     PATCH_SNAPSHOTS("patchSnapshots", "4.5"),
     PATCH_JOB_CLASSES("patchJobClasses", "5.2"),
     JOURNALS("journals", "4.5"),
+    QUIET_PASSIVE("quietPassive", "4.5"),
+    EXPIRED_TRANSACTIONS("expiredTransactions", "5.2"),
     HOLD("hold"),
     SPLITS("splits"),
     HEAL_SUSPICIONS("healSuspicions", "4.5"),

@@ -31,7 +31,7 @@ export function LiveLoad({ part, stages }: LiveLoadProps) {
             live && (
               <>
                 <Diagnosis live={live} />
-<LateEvents live={live} />
+                <LateEvents live={live} />
                 <Graph live={live} selected={selected} onToggle={toggle} />
               </>
             )
@@ -60,7 +60,9 @@ function Diagnosis({ live: { vertices, slowVertex, note } }: { readonly live: Li
 }
 
 function LateEvents({ live: { vertices } }: { readonly live: LiveView }) {
-  const counts = vertices.flatMap(({ name, lateEvents }) => (lateEvents ? `${formatAmount(lateEvents)} in “${name}”` : []));
+  const counts = vertices.flatMap(({ name, lateEvents }) =>
+    lateEvents ? `${formatAmount(lateEvents)} in “${name}”` : [],
+  );
   if (counts.length === 0) return null;
   return (
     <Notice tone="warning" title="The job has dropped late events since it last started">

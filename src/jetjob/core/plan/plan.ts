@@ -21,6 +21,7 @@ import { releaseLock } from "./rollout/lock.ts";
 import { startStandbyPreparation } from "./rollout/standby-preparation.ts";
 import { recordAppliedStartFrom } from "./rollout/verify.ts";
 import { classRemedy } from "./step/class-remedies.ts";
+import { unknownTransactionRemedy } from "./step/kafka-remedies.ts";
 import { jobLogsCommand } from "./step/kubectl-commands.ts";
 import { act, done, type JobBlocker, type JobStep, waitFor } from "./step/step.ts";
 import {
@@ -153,7 +154,10 @@ function reportDamage(context: JobContext): JobStep | undefined {
 function reportRollback({ jetJob, ledger, cluster }: JobContext): JobStep | undefined {
   const { rejected, job } = ledger;
   if (!rejected || jetJob.spec.suspend || !requestedRevision(jetJob, ledger).isRejected) return undefined;
-  const correction = (jetJob.spec.jar && classRemedy(rejected.message, cluster)) || "correct the program or the spec";
+  const correction =
+    (jetJob.spec.jar && classRemedy(rejected.message, cluster)) ||
+    unknownTransactionRemedy(rejected.message) ||
+    "correct the program or the spec";
   return waitFor({
     check: "RolledBack",
     observed: `revision ${rejected.revision} was rolled back to revision ${job?.revision.number}: ${rejected.message}`,

@@ -13,6 +13,7 @@ import { snapshotsComplete, snapshotUndamaged } from "./checks/snapshots-complet
 import { lateRollback } from "./rollout/late-rollback.ts";
 import { awaitProof, hasProvenItself, interruptVerification, verified } from "./rollout/verify.ts";
 import { classRemedy } from "./step/class-remedies.ts";
+import { unknownTransactionRemedy } from "./step/kafka-remedies.ts";
 import { jobLogsCommand } from "./step/kubectl-commands.ts";
 import { act, inProgress, type JobStep, normal, record, waitFor, warning } from "./step/step.ts";
 import { suspendJob } from "./stop-job.ts";
@@ -119,7 +120,9 @@ function failureRemedy({ jetJob: { spec }, cluster }: JobContext, error: string)
   return /\bINSERT\s+INTO\b/i.test(spec.sql?.statement ?? "") && error.includes("Duplicate key")
     ? "use SINK INTO, which overwrites entries, or remove the existing entries: " +
         "INSERT INTO fails on every key that the map already has, including those that an earlier attempt wrote"
-    : (spec.jar && classRemedy(error, cluster)) || "remove the cause, or change the spec";
+    : (spec.jar && classRemedy(error, cluster)) ||
+        unknownTransactionRemedy(error) ||
+        "remove the cause, or change the spec";
 }
 
 /** All members are connected at this point. They must also have been so for a while, as for any other job. */

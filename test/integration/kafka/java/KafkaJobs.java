@@ -26,6 +26,10 @@ public class KafkaJobs {
                 }
             case "append":
                 return append(command[1], Integer.parseInt(command[2]), Integer.parseInt(command[3]), command[4].split(",", -1));
+            case "transactions":
+                try (Admin admin = Admin.create(settings())) {
+                    return admin.listTransactions().all().get().size();
+                }
             case "cancel":
                 Hazelcast.getAllHazelcastInstances().iterator().next().getJet().getJobs().stream()
                         .filter(job -> !job.getStatus().isTerminal())

@@ -303,6 +303,13 @@ test("the remedy for an SQL job that fails on a Kafka record names the option th
   });
 });
 
+test("the remedy for expired Kafka transactions replaces the failed job from its snapshot", () => {
+  const waiting = settle(stable, { job: failed("org.apache.kafka.common.errors.InvalidPidMappingException: unknown") });
+  expect(planJob(waiting)).toMatchObject({ for: { remedy: naming("AtLeastOnce") } });
+  const { ledger } = settle(waiting, { spec: { config: { processingGuarantee: "AtLeastOnce" } } });
+  expect(ledger).toHaveProperty("ledger.history.0", expect.objectContaining({ startedFrom: expect.any(String) }));
+});
+
 describe("a job that fails later", () => {
   const waiting = settle(stable, { job: failed("boom") });
   testRows([
