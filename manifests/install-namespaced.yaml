@@ -5808,6 +5808,25 @@ spec:
                       description: The last revision that was seen to read an item.
                       minimum: 0
                       format: int64
+                warnings:
+                  type: array
+                  description: How a restart or a restore can change the results of the current revision.
+                  maxItems: 100
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: object
+                    required:
+                      - reason
+                      - message
+                    properties:
+                      reason:
+                        type: string
+                        description: ResultsMayChange or InputMayBeSkipped.
+                        maxLength: 128
+                      message:
+                        type: string
+                        description: The stage, what happens to it, and the remedy.
+                        maxLength: 4096
                 lastError:
                   type: object
                   description: The most recent failure of the job. It stays after the job has recovered.

@@ -83,6 +83,7 @@ export const fullOnlyFiles = [
     "engine/suspension", // lifecycle/create-to-delete
     "kube/controller", // controller/second-controller
     "launcher/class-mistakes", // the unit test class-remedies
+    "launcher/restart-risks", // RestartRisksTest
     "launcher/edits", // jobs/rollouts
     "launcher/deploy", // jobs/rollouts
   ]),

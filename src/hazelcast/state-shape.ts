@@ -1,11 +1,18 @@
-/** What is certain about the state of a pipeline's stages. The launcher's `StateShape` class determines it. */
+/** What is certain about the state of a pipeline's stages, and what puts it at risk. The launcher determines both. */
 
 import * as z from "zod";
+
+/** The saved fields of a class by their paths. A type has a question mark if it says too little about the values. */
+const layoutSchema = z.object({ name: z.string(), fields: z.record(z.string(), z.string()) });
+
+type Layout = z.output<typeof layoutSchema>;
 
 const stageShapeSchema = z.object({
   window: z.string().optional(),
   key: z.string().optional(),
   state: z.string().optional(),
+  keyLayout: layoutSchema.optional(),
+  stateLayout: layoutSchema.optional(),
   /** The built-in aggregates in the order of their parts of the state, with `other` for any other part. */
   aggregates: z.array(z.string()).optional(),
   topics: z.array(z.string()).optional(),
@@ -15,6 +22,17 @@ const stageShapeSchema = z.object({
 export const stateShapeSchema = z.record(z.string(), stageShapeSchema);
 
 export type StateShape = z.output<typeof stateShapeSchema>;
+
+/** A stage whose results a restart or a restore can change. The launcher's `RestartRisks` class finds it. */
+export const restartRiskSchema = z.object({
+  stage: z.string(),
+  /** Any text is valid, so that the ledger of a newer operator stays readable. */
+  kind: z.string(),
+  /** The field, class or map at fault. */
+  subject: z.string().optional(),
+});
+
+export type RestartRisk = z.output<typeof restartRiskSchema>;
 
 const aspects = [
   ["window", "window"],
@@ -38,6 +56,38 @@ export function incompatibleChanges(before: StateShape, after: StateShape): stri
     const losesTopic = old.topics?.some((topic) => next.topics?.includes(topic) === false);
     return losesTopic ? [...changes, `the topics of ${subject} change from ${old.topics} to ${next.topics}`] : changes;
   });
+}
+
+/**
+ * Describes the edits of classes after which the engine restores a field as null or 0, often without an error. State
+ * may gain and lose fields, but a key that does so no longer identifies the same state.
+ */
+export function changedFields(before: StateShape, after: StateShape): string[] {
+  return Object.entries(before).flatMap(([stage, old]) => {
+    const next = (Object.hasOwn(after, stage) && after[stage]) || {};
+    const ofState = compareFields(old.stateLayout, next.stateLayout).filter(({ from, to }) => from && to);
+    return Object.entries({ key: compareFields(old.keyLayout, next.keyLayout), state: ofState }).flatMap(
+      ([part, fields]) =>
+        fields.map(
+          ({ path, from, to }) =>
+            `the field ${path} in the ${part} of ${JSON.stringify(stage)} ${describeEdit(from, to)}`,
+        ),
+    );
+  });
+}
+
+function compareFields(old: Layout | undefined, next: Layout | undefined) {
+  if (!old || old.name !== next?.name) return [];
+  const before = new Map(Object.entries(old.fields));
+  const after = new Map(Object.entries(next.fields));
+  return [...new Set([...before.keys(), ...after.keys()])]
+    .map((path) => ({ path, from: before.get(path), to: after.get(path) }))
+    .filter(({ from, to }) => !from || !to || (from !== to && !(from + to).includes("?")));
+}
+
+function describeEdit(from: string | undefined, to: string | undefined): string {
+  if (!from) return "is new";
+  return to ? `changes from ${from} to ${to}` : "is gone";
 }
 
 function aggregatesDiffer(old: readonly string[], next: readonly string[]): boolean {

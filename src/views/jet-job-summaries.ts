@@ -53,3 +53,7 @@ export function summarizeFlow({ flow }: JetJobStatus = {}): string | undefined {
     ? `${state ?? "Unknown"}, ${items.in.toLocaleString("en-US")} in, ${items.out.toLocaleString("en-US")} out`
     : state;
 }
+
+export function listWarnings({ status }: JetJob): string[] {
+  return (status?.warnings ?? []).map(({ reason, message }) => `${reason}: ${message}`);
+}

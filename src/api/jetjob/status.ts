@@ -134,6 +134,16 @@ export const status = z
       .describe("The job's last snapshot. While the job runs, this field is refreshed every five minutes.")
       .exactOptional(),
     flow: flow.describe("Whether data flows through the job.").exactOptional(),
+    warnings: z
+      .array(
+        z.object({
+          reason: shortText().describe("ResultsMayChange or InputMayBeSkipped."),
+          message: longText().describe("The stage, what happens to it, and the remedy."),
+        }),
+      )
+      .max(statusLimit.jobs)
+      .meta({ ...atomic, description: "How a restart or a restore can change the results of the current revision." })
+      .exactOptional(),
     lastError: z
       .object({
         at: time().describe("When the operator saw the failure."),

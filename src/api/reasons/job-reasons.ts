@@ -242,9 +242,9 @@ export const jobEventReasons = {
       "The job has processed all its input. It does not run again until you restart it, or its program or `spec.startFrom` changes.",
   },
   InputMayBeSkipped: {
-    meaning: "The job has a Kafka source that can skip records whenever the job restarts.",
+    meaning: "The job has a source that can skip input whenever the job restarts.",
     advice:
-      "Set [`auto.offset.reset`](connectors.md#kafka-offsets) to `earliest` in the source's mapping, properties or data connection.",
+      "For Kafka, set [`auto.offset.reset`](connectors.md#kafka-offsets) to `earliest`. [Replace](restart-warnings.md) a file watcher or a socket.",
   },
   JournalOverflowed: {
     meaning: "The job found that events had left a journal before it read them.",
@@ -265,6 +265,10 @@ export const jobEventReasons = {
       "Expect the output since the backup to be repeated. [Some sources](connectors.md) skip their input instead.",
   },
   RestartRequested: { meaning: "The restart annotation has a new value, so the job is deployed again." },
+  ResultsMayChange: {
+    meaning: "A restart or a restore can change the results of the stage that the message names, or make it fail.",
+    advice: "Apply [the remedy](restart-warnings.md) in the message.",
+  },
   Retained: { meaning: "The JetJob was deleted, and [its state is kept](jet-jobs.md#retained-state)." },
   SnapshotRequestFailed: {
     meaning: "A named snapshot was not created or not deleted. The job is not affected.",

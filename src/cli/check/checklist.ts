@@ -116,10 +116,14 @@ export function checkJetJobs(jobs: readonly JetJob[]): Finding {
       ? [`Deleting ${job.metadata.name} would delete its state. Set its spec.deletionPolicy to Retain.`]
       : []),
   ]);
-  if (problems.length > 0) return { result: "Failed", message: problems.join(" ") };
+  // A warning fails nothing, because only the job's author can tell whether it matters.
+  const warnings = active.flatMap(({ metadata, status }) =>
+    (status?.warnings ?? []).map(({ message }) => `Warning for ${metadata.name}: ${message}.`),
+  );
+  if (problems.length > 0) return { result: "Failed", message: [...problems, ...warnings].join(" ") };
   const message =
     active.length === 0
       ? "The cluster has no active JetJobs."
       : "All JetJobs are ready or suspended, and keep their state if deleted.";
-  return { result: "Passed", message };
+  return { result: "Passed", message: [message, ...warnings].join(" ") };
 }

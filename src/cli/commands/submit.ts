@@ -3,6 +3,7 @@ import { findCondition } from "../../api/common/condition-and-blocker-entries.ts
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { spec as specSchema } from "../../api/jetjob/spec.ts";
 import { printableText } from "../../terminal/escape-control-characters.ts";
+import { listWarnings } from "../../views/jet-job-summaries.ts";
 import { parseClusterName, parseDurationFlag } from "../arguments.ts";
 import { defineCommand, type Invocation } from "../command-definition.ts";
 import { UsageError } from "../errors.ts";
@@ -119,8 +120,8 @@ async function deploy(
       continue;
     }
     const rollout = followRollout(session, written, terminal, timeoutMillis);
-    await Promise.allSettled([rollout]);
-    for (const warning of await newWarnings(session, name, warnings))
+    const lasting = (await rollout.then(listWarnings, () => [])).map((text) => `Warning: ${text}`);
+    for (const warning of new Set([...(await newWarnings(session, name, warnings)), ...lasting]))
       terminal.printError(`${printableText(warning)}\n`);
     const result = await rollout;
     const summary = [describeUntestedUpgrade(written.job, result), describeState(written.job, result)];

@@ -51,6 +51,7 @@ function jobFindings(session: Session, object: JetJob) {
     error: currentJobError(object),
     rollout: object.status?.rollout,
     flow: object.status?.flow,
+    warnings: object.status?.warnings,
   };
 }
 

@@ -12,7 +12,7 @@ import {
   findJobsAwaitingStart,
   type Incident,
 } from "../../views/incident.ts";
-import { currentJobError } from "../../views/jet-job-summaries.ts";
+import { currentJobError, listWarnings } from "../../views/jet-job-summaries.ts";
 import {
   type CommandFormatter,
   createCommandRewriter,
@@ -80,6 +80,7 @@ function formatJob(output: Output, job: JetJob): string {
     rollout ? paragraph(terminal, "Rollout", rolloutText(rollout, now)) : "",
     error ? paragraph(terminal, "Error", errorText(error, now)) : "",
     data ? paragraph(terminal, "Data", data) : "",
+    ...listWarnings(job).map((text) => paragraph(terminal, "Risk", text)),
     risk ? paragraph(terminal, "Risk", risk) : "",
   ].join("");
 }

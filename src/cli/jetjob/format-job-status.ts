@@ -5,7 +5,12 @@ import { describeFlowWarnings } from "../../jetjob/core/status/flow-status.ts";
 import { formatShortSize } from "../../lib/format-numbers.ts";
 import { printableText } from "../../terminal/escape-control-characters.ts";
 import type { Cell } from "../../terminal/table.ts";
-import { findJetJobObstacles, summarizeFlow, summarizeJetJobHealth } from "../../views/jet-job-summaries.ts";
+import {
+  findJetJobObstacles,
+  listWarnings,
+  summarizeFlow,
+  summarizeJetJobHealth,
+} from "../../views/jet-job-summaries.ts";
 import type { Session } from "../api-server-session.ts";
 import { objectTitle } from "../fetch-clusters.ts";
 import { formatObstacleTable, healthCell } from "../format-obstacles.ts";
@@ -70,6 +75,7 @@ function summaryRows(job: JetJob, now: number): [string, string][] {
     ["Result", status.phase === "Completed" ? findCondition(job, "Ready")?.message : undefined],
     ["Note", suspensionText(job)],
     ["Copies", status.snapshotCopies?.join(", ")],
+    ...listWarnings(job).map((text): [string, string] => ["Warning", text]),
   ];
   return rows.flatMap(([fact, value]) => (value ? [[fact, printableText(value)]] : []));
 }

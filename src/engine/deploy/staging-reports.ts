@@ -4,7 +4,7 @@
  */
 
 import * as z from "zod";
-import { stateShapeSchema } from "../../hazelcast/state-shape.ts";
+import { restartRiskSchema, stateShapeSchema } from "../../hazelcast/state-shape.ts";
 
 /** Each report is a JSON string under the helper's key. Other entries of the helper have keys that begin with `KEY/`. */
 export const stagingMap = "__jet.operator.staging";
@@ -26,6 +26,7 @@ export const preparationReport = z.object({
   skippingSources: z.array(z.string()).optional(),
   /** The JAR's classes in stateful stages that have no serializer but the Compact one. */
   compactClasses: z.array(z.string()).optional(),
+  risks: z.array(restartRiskSchema).optional(),
   jarSha256: z.string().optional(),
   /** The line at which `main` was ended because it waits for the job. */
   mainEndedAt: z.string().optional(),

@@ -23,9 +23,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import jetlauncher.program.ClassFields;
 import jetlauncher.program.CompactClasses;
 import jetlauncher.program.JarResources;
 import jetlauncher.program.OwnPackages;
+import jetlauncher.program.RestartRisks;
 import jetlauncher.program.StateShape;
 
 /** Does what the engine's client does to submit a job, except that it stages the request instead of sending it. */
@@ -55,7 +57,7 @@ final class JarPreparation {
                             + " bytes, and the limit is 4 MiB. Load large data in the job, for example from a map or from the jar.");
         }
         boolean hasXaSink = hasXaSink(job.definition, pipeline, config);
-        boolean isInspected = !"false".equals(System.getProperty("jetoperator.inspectJobs"));
+        boolean isInspected = Report.isInspected();
         Set<String> compactClasses =
                 isInspected ? CompactClasses.of(job.definition, config, jar.classLoader) : Collections.emptySet();
         DAG dag = plan(job.definition);
@@ -65,7 +67,10 @@ final class JarPreparation {
         if (!compactClasses.isEmpty()) report.with("compactClasses", compactClasses);
         report.with("packages", OwnPackages.of(jar.main.getDeclaringClass().getName(), jar.classPath));
         if (job.awaitedAt != null) report.with("mainEndedAt", job.awaitedAt);
-        if (isInspected) report.with("shape", StateShape.of(job.definition));
+        if (isInspected) {
+            report.with("shape", StateShape.of(job.definition, new ClassFields(config, jar.classLoader)));
+            report.withRisks(RestartRisks.of(job.definition, config, jar.classLoader, this::isOutputOfAnotherJob));
+        }
         if (EngineInternals.snapshotsBeforeProcessing(config)) report.withFlag("initialSnapshot");
         if (hasXaSink) report.withFlag("xaSink");
         Set<String> skippingSources = isInspected ? KafkaOffsetReset.skippingSources(dag, jet) : Collections.emptySet();
@@ -81,6 +86,11 @@ final class JarPreparation {
         int end = start + snapshotPlaceholder.length();
         staging.putPart("config-tail", Arrays.copyOfRange(configBytes, end, configBytes.length));
         staging.putReport(report.with("jobId", Util.idToString(job.id)).with("jarSha256", jar.sha256));
+    }
+
+    private boolean isOutputOfAnotherJob(String map) {
+        return StoredPlan.isOutputOfAnotherJob(
+                map, options.text("name"), jet.getMap(JobRepository.JOB_RECORDS_MAP_NAME));
     }
 
     private JobConfig configure(RecordedJob job) {

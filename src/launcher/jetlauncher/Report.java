@@ -1,17 +1,33 @@
 package jetlauncher;
 
 import com.hazelcast.internal.json.Json;
+import com.hazelcast.internal.json.JsonArray;
 import com.hazelcast.internal.json.JsonObject;
 import com.hazelcast.jet.config.ProcessingGuarantee;
 import java.util.Collection;
+import jetlauncher.program.Risk;
 
 /** Builds the JSON that the operator reads as {@code preparationReport}. */
 final class Report {
+    /** The risks of several revisions must fit into the ledger. */
+    private static final int MAX_RISKS = 20;
+
     private final JsonObject json = new JsonObject().add("kind", "Prepared");
 
     Report(Collection<String> vertices, ProcessingGuarantee guarantee, long snapshotIntervalMillis) {
         with("vertices", vertices).with("guarantee", guarantee.name());
         json.add("snapshotIntervalMillis", snapshotIntervalMillis);
+    }
+
+    static boolean isInspected() {
+        return !"false".equals(System.getProperty("jetoperator.inspectJobs"));
+    }
+
+    Report withRisks(Collection<Risk> risks) {
+        JsonArray list = new JsonArray();
+        risks.stream().limit(MAX_RISKS).forEach(risk -> list.add(risk.toJson()));
+        if (!list.isEmpty()) json.add("risks", list);
+        return this;
     }
 
     Report with(String field, String value) {

@@ -48,7 +48,7 @@ final class SqlPreparation {
         SqlDryRun dryRun = new SqlDryRun(jet, options.text("name") + SqlDryRun.NAME_SUFFIX);
         JobRecord record =
                 dryRun.plan(options.text("statement"), statement -> execute(jet, STATEMENT_FIELD, statement));
-        SqlPlan plan = new SqlPlan(record.getDagJson(), record.getDag().toByteArray());
+        StoredPlan plan = new StoredPlan(record);
         ProcessingGuarantee guarantee = EngineInternals.isBatchSql(record.getConfig())
                 ? batchGuarantee()
                 : guaranteeOr(ProcessingGuarantee.EXACTLY_ONCE);
@@ -56,6 +56,7 @@ final class SqlPreparation {
                 ? options.number("snapshot-interval-seconds")
                 : DEFAULT_INTERVAL_SECONDS;
         Report report = new Report(plan.vertices, guarantee, seconds * 1_000L).with("sqlState", plan.kindsOfState());
+        if (guarantee != ProcessingGuarantee.NONE && Report.isInspected()) report.withRisks(plan.sqlRisks());
         new Staging(jet, options).putReport(report);
     }
 

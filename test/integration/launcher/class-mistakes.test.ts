@@ -4,6 +4,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { PreparationReport } from "../../../src/engine/deploy/staging-reports.ts";
+import { changedFields, type StateShape } from "../../../src/hazelcast/state-shape.ts";
+import { classRemedy } from "../../../src/jetjob/core/plan/step/class-remedies.ts";
 import { run } from "../../cluster/run.ts";
 import { blockerOf, failed } from "../../unit/jetjob/core/job-fixture.ts";
 import { settle } from "../../unit/jetjob/core/run-planner.ts";
@@ -27,6 +30,7 @@ describe.each(enginesToTest())("on %s", (version) => {
   // The current agent lends that loader to lookups, so they fail only on members without its patch.
   const member = { version, size: 1, partitions: 7, javaOptions, agent: false };
   let rig: Deployments;
+  let lastReport: PreparationReport;
   let original: string;
   let serializable: string;
 
@@ -54,6 +58,7 @@ describe.each(enginesToTest())("on %s", (version) => {
   async function attempt(on: Deployments, file: string, mistake: string, snapshot?: string) {
     const spec = { jar: { ...jar, mainClass: "mistakes.Mistakes", arguments: [mistake] } };
     const { key, report } = await on.prepare({ spec, imageFiles: { [jar.path]: file } });
+    lastReport = report;
     const jobId = report.jobId!;
     knownValue(await deployer.submitJar(on.target, { key, jobId, snapshot }, signal));
     const { record } = await eventually(
@@ -111,6 +116,56 @@ describe.each(enginesToTest())("on %s", (version) => {
     const [declaration = ""] = /private static .*?;/.exec(remedy) ?? [];
     expect(await attempt(rig, await withField(declaration), "after", "before")).toBeUndefined();
     expect(await rig.command("show after")).toBe("[last=exact]");
+  });
+
+  test("a merging sink is named, and fails on two members, unlike a total in the job's state", async () => {
+    await using pair = await Deployments.start({ ...member, size: 2, agent: true, network: "127.0.2" });
+    const error = await attempt(pair, original, "merging");
+    expect(classRemedy(error!, {}, lastReport.risks)).toContain("Sinks.map");
+    expect(lastReport.risks).toMatchObject([
+      { kind: "SinkFunctionInJar", subject: "mistakes.Mistakes" },
+      { kind: "RepeatedUpdates" },
+    ]);
+    expect(await attempt(pair, original, "total")).toBeUndefined();
+    expect(lastReport.risks).toBeUndefined();
+    expect(await pair.command("show total")).toBe("[last=exact]");
+  }, 300_000);
+
+  // Jet 4.5 cannot serialize plain classes.
+  describe.each(version.startsWith("4.") ? [] : ["plain"])("an upgrade of %s classes", (first) => {
+    let patched: Deployments;
+    let shape: StateShape;
+
+    beforeAll(async () => {
+      patched = await Deployments.start({ ...member, agent: true, network: "127.0.2" });
+      expect(await attempt(patched, original, first)).toBeUndefined();
+      shape = lastReport.shape!;
+      return () => patched[Symbol.asyncDispose]();
+    }, 300_000);
+
+    const upgrade = async (from: string, to: string) =>
+      attempt(patched, await build(source.replaceAll(from, to)), "edited", first);
+
+    test.each([
+      ["int seen", "long seen", "wrong"],
+      ["zone", "area", "wrong"],
+      ["int seen", "Integer seen = 0", "exact"],
+      ["String unused", "java.time.OffsetDateTime at = java.time.OffsetDateTime.now()", "exact"],
+    ])("from '%s' to '%s' is %s, and is held back only if it is wrong", async (from, to, result) => {
+      expect(await upgrade(from, to)).toBeUndefined();
+      expect(await patched.command("show edited")).toBe(`[last=${result}]`);
+      expect(changedFields(shape, lastReport.shape!).length > 0).toBe(result === "wrong");
+      expect(lastReport.risks).toBeUndefined();
+    });
+
+    test("that adds an Instant fails, and the remedy names that field", async () => {
+      const error = await upgrade("String unused", "Instant at");
+      expect(classRemedy(error!, {}, lastReport.risks)).toMatch(/Mistakes\$Tally\.at .*OffsetDateTime/);
+      const broken = lastReport.shape!;
+      expect(await upgrade("String unused", "long at")).toBeUndefined();
+      expect(await patched.command("show edited")).toBe("[last=exact]");
+      expect(changedFields(broken, lastReport.shape!)).toEqual([]);
+    });
   });
 
   test.each(["key", "state", "field", "item"])(

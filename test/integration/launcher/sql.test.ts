@@ -43,7 +43,11 @@ describe.each([...versions])("SQL on %s", (version) => {
   test("a job continues from an exported snapshot, whose vertices the dry run has reported", async () => {
     const config = { processingGuarantee: "AtLeastOnce", snapshotIntervalSeconds: 1 } as const;
     const { report } = await rig.prepare({ spec: { sql: { mappings, statement: keyedWindow }, config } });
-    expect(report).toMatchObject({ guarantee: "AT_LEAST_ONCE", snapshotIntervalMillis: 1_000 });
+    expect(report).toMatchObject({
+      guarantee: "AT_LEAST_ONCE",
+      snapshotIntervalMillis: 1_000,
+      risks: [{ kind: "GeneratedStream" }],
+    });
     const submit = async (marker: string, snapshot?: string) => {
       const submission = { ...report, name: "fraud", statement: keyedWindow, splitBrainProtection: false };
       knownValue(await deployer.submitSql(rig.target, { ...submission, marker, snapshot }, signal));

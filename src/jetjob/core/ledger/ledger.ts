@@ -4,7 +4,7 @@
  */
 
 import * as z from "zod";
-import { stateShapeSchema } from "../../../hazelcast/state-shape.ts";
+import { restartRiskSchema, stateShapeSchema } from "../../../hazelcast/state-shape.ts";
 import { isPlainObject } from "../../../lib/hash.ts";
 import { memoizeParser } from "../../../lib/memoize-parser.ts";
 import { launcherResultSchema } from "../model/launcher-result.ts";
@@ -46,6 +46,9 @@ export const revisionSchema = z.object({
   vertices: z.array(z.string()).optional(),
   /** Empty for SQL, whose definitions are compared instead. Absent if an earlier operator prepared the revision. */
   shape: stateShapeSchema.optional(),
+  risks: z.array(restartRiskSchema).optional(),
+  /** The Kafka sources of a JAR that can skip records. */
+  skippingSources: z.array(z.string()).optional(),
   /** The stages of the previous revision whose state this one did not take over. */
   droppedStages: z.array(z.string()).optional(),
   initialSnapshot: z.literal(true).optional(),

@@ -3,7 +3,7 @@ import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import type { HelperTask } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import type { SnapshotDelay } from "../../../hazelcast/blocked-jobs.ts";
 import type { JobFlow } from "../../../hazelcast/job-flow.ts";
-import type { StateShape } from "../../../hazelcast/state-shape.ts";
+import type { RestartRisk, StateShape } from "../../../hazelcast/state-shape.ts";
 import type { ClusterForJobs } from "../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import type { JobStamp } from "../ledger/job-stamp.ts";
@@ -147,6 +147,7 @@ export interface Preparation {
   readonly vertices: readonly string[];
   readonly guarantee: "NONE" | "AT_LEAST_ONCE" | "EXACTLY_ONCE";
   readonly snapshotIntervalMillis: Millis;
+  readonly risks?: readonly RestartRisk[] | undefined;
   readonly compactClasses?: readonly string[] | undefined;
   readonly xaSink?: true | undefined;
   readonly jarSha256?: string | undefined;

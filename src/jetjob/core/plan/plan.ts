@@ -154,8 +154,9 @@ function reportDamage(context: JobContext): JobStep | undefined {
 function reportRollback({ jetJob, ledger, cluster }: JobContext): JobStep | undefined {
   const { rejected, job } = ledger;
   if (!rejected || jetJob.spec.suspend || !requestedRevision(jetJob, ledger).isRejected) return undefined;
+  const risks = ledger.history?.find(({ revision }) => revision.number === rejected.revision)?.revision.risks;
   const correction =
-    (jetJob.spec.jar && classRemedy(rejected.message, cluster)) ||
+    (jetJob.spec.jar && classRemedy(rejected.message, cluster, risks)) ||
     unknownTransactionRemedy(rejected.message) ||
     "correct the program or the spec";
   return waitFor({

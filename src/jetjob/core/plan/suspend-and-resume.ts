@@ -113,14 +113,14 @@ function awaitBackOff(context: JobContext, { error }: EngineJob, { failure }: Ow
 
 export const skipBadRecordsOption = "'interceptor.classes' = 'jetagent.SkipBadRecords'";
 
-function failureRemedy({ jetJob: { spec }, cluster }: JobContext, error: string): string {
+function failureRemedy({ jetJob: { spec }, cluster, ledger }: JobContext, error: string): string {
   if (spec.sql && /(null|json|jackson).*in the stage "Kafka\[/is.test(error)) {
     return `remove the cause; to skip tombstones and malformed JSON and keep the state, add the option ${skipBadRecordsOption} to the source's mapping`;
   }
   return /\bINSERT\s+INTO\b/i.test(spec.sql?.statement ?? "") && error.includes("Duplicate key")
     ? "use SINK INTO, which overwrites entries, or remove the existing entries: " +
         "INSERT INTO fails on every key that the map already has, including those that an earlier attempt wrote"
-    : (spec.jar && classRemedy(error, cluster)) ||
+    : (spec.jar && classRemedy(error, cluster, ledger.job?.revision.risks)) ||
         unknownTransactionRemedy(error) ||
         "remove the cause, or change the spec";
 }

@@ -14,7 +14,8 @@ export function connectorWarning(observation: JobObservation, effect: JobEffect)
   if (effect.kind === "CreateHelper" && effect.task.task === "prepare")
     return inputWarning(describeSkippedInput(effect.task.program));
   // The sources of a JAR are known only after its preparation.
-  if (effect.kind === "Submit") return inputWarning(describeSkippingSources(effect.preparation));
+  if (effect.kind === "Submit" && effect.preparation.guarantee !== "NONE")
+    return inputWarning(describeSkippingSources(effect.preparation));
   const { ledger } = observation;
   const context = ledger.kind === "ledger" ? jobContext(observation, ledger.ledger) : undefined;
   const job = context?.ledger.job;
@@ -41,8 +42,10 @@ export function describeSkippedInput({ sql, config }: Pick<Program, "sql" | "con
   return `${skippedInputRisk}; set 'auto.offset.reset' = 'earliest' in spec.sql.mappings for ${names.join(", ")}`;
 }
 
-function describeSkippingSources({ skippingSources = [], guarantee }: Preparation): string | undefined {
-  if (skippingSources.length === 0 || guarantee === "NONE") return undefined;
+export function describeSkippingSources({
+  skippingSources = [],
+}: Pick<Preparation, "skippingSources">): string | undefined {
+  if (skippingSources.length === 0) return undefined;
   const names = skippingSources.map((name) => `"${withoutSecrets(name)}"`).join(", ");
   return `${skippedInputRisk}; set auto.offset.reset to earliest in the properties or the data connection of ${names}`;
 }

@@ -13,6 +13,7 @@ import { jobConditions } from "./conditions.ts";
 import { flowStatus, refreshMillis } from "./flow-status.ts";
 import { type Blockage, findBlockage, progressBlocker } from "./job-progress.ts";
 import { jobPhase } from "./phase.ts";
+import { lastingWarnings } from "./program-warnings.ts";
 
 /** Builds the status from the observation and the planned step. It does not change while nothing happens. */
 export function buildJobStatus(observation: JobObservation, step: JobStep): JetJobStatus {
@@ -37,6 +38,7 @@ export function buildJobStatus(observation: JobObservation, step: JobStep): JetJ
     phase,
     ...(jobStatus && { jobStatus }),
     ...describeLedger(ledger),
+    ...lastingWarnings(ledger),
     ...describeSnapshotRequest(ledger),
     ...(lastSnapshot && { lastSnapshot }),
     ...(flow && { flow }),

@@ -63,7 +63,7 @@ public final class CompactClasses {
         return types;
     }
 
-    private static List<Object> reachable(Object root, Predicate<Object> isEntered) throws IOException {
+    static List<Object> reachable(Object root, Predicate<Object> isEntered) throws IOException {
         List<Object> found = new ArrayList<>();
         try (ObjectOutputStream visitor = new ObjectOutputStream(new ByteArrayOutputStream()) {
             {

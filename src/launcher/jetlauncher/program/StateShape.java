@@ -34,24 +34,31 @@ import java.util.function.Supplier;
  */
 public final class StateShape {
     private static final long LIMIT_SECONDS = 10;
+    /** The ledger holds several shapes, and must fit into a ConfigMap. */
+    private static final int MAX_CHARACTERS = 32_000;
 
     private StateShape() {}
 
     /** Returns the aspects by stage name. The pipeline must have been planned, which makes its names unique. */
-    public static JsonObject of(Object pipeline) {
-        // This runs the program's functions that create state, which may wait for something that only a member has.
-        FutureTask<JsonObject> task = new FutureTask<>(() -> describeStages(pipeline));
+    public static JsonObject of(Object pipeline, ClassFields classes) {
+        JsonObject stages = withinLimit(() -> describeStages(pipeline, classes));
+        return stages == null ? new JsonObject() : stages;
+    }
+
+    /** Returns null after a failure. The program's functions that create state may wait for something that only a member has. */
+    static <T> T withinLimit(Callable<T> inspection) {
+        FutureTask<T> task = new FutureTask<>(inspection);
         Thread thread = new Thread(task, "state-shape");
         thread.setDaemon(true);
         thread.start();
         try {
             return task.get(LIMIT_SECONDS, TimeUnit.SECONDS);
         } catch (Exception unknown) {
-            return new JsonObject();
+            return null;
         }
     }
 
-    private static JsonObject describeStages(Object pipeline) throws ReflectiveOperationException {
+    private static JsonObject describeStages(Object pipeline, ClassFields classes) throws ReflectiveOperationException {
         JsonObject stages = new JsonObject();
         for (Object stage : ((Map<?, ?>) field(pipeline, "adjacencyMap")).keySet()) {
             JsonObject shape = new JsonObject();
@@ -59,9 +66,17 @@ public final class StateShape {
             boolean isStateful = isStateful(stage);
             if (isStateful) {
                 addIfKnown(shape, "window", () -> Json.value(window(field(stage, "wDef"))));
-                addIfKnown(shape, "key", () -> Json.value(keyClass(field(stage, "keyFns", "keyFn"))));
-                addIfKnown(shape, "state", () -> Json.value(stateClass(newState(field(stage, "aggrOp", "createFn")))));
+                addIfKnown(shape, "key", () -> Json.value(nameIfFinal(keyClass(stage))));
+                FutureTask<Object> state = new FutureTask<>(() -> newState(stage));
+                state.run();
+                addIfKnown(shape, "state", () -> Json.value(stateClass(state.get())));
                 addIfKnown(shape, "aggregates", () -> aggregates(field(stage, "aggrOp", "statefulMapFn")));
+                addIfKnown(shape, "keyLayout", () -> classes.layout(keyClass(stage)));
+                addIfKnown(
+                        shape, "stateLayout", () -> classes.layout(state.get().getClass()));
+                if (stages.toString().length() + shape.toString().length() > MAX_CHARACTERS) {
+                    shape.remove("keyLayout").remove("stateLayout");
+                }
             }
             if (isStateful || !shape.isEmpty()) stages.add(((Transform) stage).name(), shape);
         }
@@ -90,21 +105,25 @@ public final class StateShape {
         return window.windowSize() + " ms" + slide;
     }
 
-    /** Only a final class is certain to be the class of the keys. */
-    private static String keyClass(Object function) throws ReflectiveOperationException {
-        if (function instanceof List) return keyClass(((List<?>) function).get(0));
+    /** Returns the class that the stage's key function declares. */
+    static Class<?> keyClass(Object stage) throws ReflectiveOperationException {
+        return returnType(field(stage, "keyFns", "keyFn"));
+    }
+
+    private static Class<?> returnType(Object function) throws ReflectiveOperationException {
+        if (function instanceof List) return returnType(((List<?>) function).get(0));
         if (!function.getClass().isSynthetic()) {
             return Arrays.stream(function.getClass().getMethods())
                     .filter(method -> method.getName().equals("applyEx") && !method.isBridge())
                     .findFirst()
-                    .map(method -> nameIfFinal(method.getReturnType()))
-                    .orElse(null);
+                    .orElseThrow(NoSuchMethodException::new)
+                    .getReturnType();
         }
         SerializedLambda lambda = serialized(function);
-        if (lambda.getImplMethodName().contains("adaptKeyFn")) return keyClass(lambda.getCapturedArg(0));
+        if (lambda.getImplMethodName().contains("adaptKeyFn")) return returnType(lambda.getCapturedArg(0));
         String name =
                 lambda.getInstantiatedMethodType().replaceAll(".*\\)L|;$", "").replace('/', '.');
-        return nameIfFinal(Class.forName(name, false, function.getClass().getClassLoader()));
+        return Class.forName(name, false, function.getClass().getClassLoader());
     }
 
     static SerializedLambda serialized(Object lambda) throws ReflectiveOperationException {
@@ -120,11 +139,13 @@ public final class StateShape {
         return isUnknown ? Json.NULL : Json.array(names.toArray(new String[0]));
     }
 
+    /** Only a final class is certain to be the class of the keys. */
     private static String nameIfFinal(Class<?> type) {
         return Modifier.isFinal(type.getModifiers()) ? type.getName() : null;
     }
 
-    private static Object newState(Object source) {
+    static Object newState(Object stage) throws ReflectiveOperationException {
+        Object source = field(stage, "aggrOp", "createFn");
         return (source instanceof AggregateOperation
                         ? ((AggregateOperation<?, ?>) source).createFn()
                         : (Supplier<?>) source)
@@ -172,7 +193,7 @@ public final class StateShape {
     }
 
     /** Reads the first field that has one of these names. */
-    private static Object field(Object owner, String... names) throws ReflectiveOperationException {
+    static Object field(Object owner, String... names) throws ReflectiveOperationException {
         for (Class<?> type = owner.getClass(); type != null; type = type.getSuperclass()) {
             for (Field field : type.getDeclaredFields()) {
                 if (!Arrays.asList(names).contains(field.getName())) continue;

@@ -17,6 +17,7 @@ import com.hazelcast.jet.pipeline.*;
 import java.io.Serializable;
 import java.util.*;
 import java.util.concurrent.ConcurrentHashMap;
+import jetlauncher.program.ClassFields;
 import jetlauncher.program.StateShape;
 
 /**
@@ -238,7 +239,8 @@ public class Edits {
     static void print(String edit, Pipeline before, Pipeline after, String outcome) {
         ((PipelineImpl) before).toDag();
         ((PipelineImpl) after).toDag();
-        JsonObject shapes = new JsonObject().add("before", StateShape.of(before)).add("after", StateShape.of(after));
+        ClassFields classes = new ClassFields(new JobConfig(), Edits.class.getClassLoader());
+        JsonObject shapes = new JsonObject().add("before", StateShape.of(before, classes)).add("after", StateShape.of(after, classes));
         System.out.println(shapes.add("edit", edit).add("outcome", outcome));
     }
 }

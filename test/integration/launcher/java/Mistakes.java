@@ -11,7 +11,7 @@ import java.time.Instant;
 /** Jobs that fail because of one of their classes. The test edits this text to follow the operator's advice. */
 public final class Mistakes {
     public static void main(String[] args) {
-        Pipeline pipeline = Pipeline.create();
+        Pipeline pipeline = Pipeline.create().setPreserveOrder(true);
         StreamStage<Long> numbers = pipeline.readFrom(SourceBuilder.stream("numbers", context -> new long[1])
                         .<Long>fillBufferFn((next, buffer) -> {
                             buffer.add(next[0]++);
@@ -21,7 +21,11 @@ public final class Mistakes {
                         .restoreSnapshotFn((next, saved) -> next[0] = saved.get(0))
                         .build())
                 .withoutTimestamps();
-        results(args[0], numbers).setName("work").map(result -> Util.entry("last", result)).writeTo(Sinks.map(args[0]));
+        if (args[0].equals("merging")) {
+            numbers.map(number -> Util.entry(number % 20, 1L)).writeTo(Sinks.mapWithMerging(args[0], Long::sum));
+        } else {
+            results(args[0], numbers).setName("work").map(result -> Util.entry("last", result)).writeTo(Sinks.map(args[0]));
+        }
         JobConfig config = new JobConfig().setProcessingGuarantee(ProcessingGuarantee.EXACTLY_ONCE);
         Jet.bootstrappedInstance().newJob(pipeline, config.setSnapshotIntervalMillis(300));
     }
@@ -44,6 +48,10 @@ public final class Mistakes {
                 return numbers.mapStateful(Session::new, (session, number) -> number);
             case "item":
                 return numbers.map(number -> new Visit());
+            case "plain":
+            case "edited":
+                return numbers.groupingKey(number -> new Shop(7))
+                        .mapStateful(Tally::new, (tally, shop, number) -> tally.seen++ == number.longValue() ? "exact" : "wrong");
             default:
                 return numbers.mapStateful(Count::new, (count, number) -> count.total++ == number ? "exact" : "wrong");
         }
@@ -70,6 +78,29 @@ public final class Mistakes {
 
     static class Session implements Serializable {
         Visit first = new Visit();
+    }
+
+    static class Tally {
+        int seen;
+        String unused;
+    }
+
+    static class Shop {
+        int zone;
+
+        Shop(int zone) {
+            this.zone = zone;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Shop && ((Shop) other).zone == zone;
+        }
+
+        @Override
+        public int hashCode() {
+            return zone;
+        }
     }
 
     static class Count implements Serializable {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import com.hazelcast.internal.json.JsonObject;
 import com.hazelcast.jet.aggregate.AggregateOperations;
+import com.hazelcast.jet.config.JobConfig;
 import com.hazelcast.jet.pipeline.Pipeline;
 import com.hazelcast.jet.pipeline.test.TestSources;
 import org.junit.jupiter.api.Test;
@@ -17,11 +18,13 @@ class StateShapeTest {
                 .groupingKey(String::length)
                 .rollingAggregate(AggregateOperations.counting())
                 .setName("count");
-        JsonObject whole = StateShape.of(pipeline).get("count").asObject();
+        ClassFields classes = new ClassFields(new JobConfig(), getClass().getClassLoader());
+        JsonObject whole = StateShape.of(pipeline, classes).get("count").asObject();
         assertNotNull(whole.get("aggregates"));
         System.setProperty("jetoperator.aggregates", "false");
         try {
-            assertEquals(whole.remove("aggregates"), StateShape.of(pipeline).get("count"));
+            assertEquals(
+                    whole.remove("aggregates"), StateShape.of(pipeline, classes).get("count"));
         } finally {
             System.clearProperty("jetoperator.aggregates");
         }

@@ -297,6 +297,19 @@ describe("the rollout", () => {
     expect((await submit("totals.sql", sink)).errors).toBe("Warning: InputMayBeSkipped: text\n");
   });
 
+  test("prints a warning whose event has expired, as do the other commands", async () => {
+    const warned = { ...ready, warnings: [{ reason: "ResultsMayChange", message: "stage-at-risk" }] };
+    existing({ jar: { image: "a" }, deletionPolicy: "Retain" }, warned, warned);
+    expect((await submit("totals.sql", sink)).errors).toBe("Warning: ResultsMayChange: stage-at-risk\n");
+    for (const command of [["status"], ["why"], ["why", "-o=json"]])
+      expect(await api.plugin(...command, "jetjob/totals")).toMatchObject({
+        code: 0,
+        printed: expect.stringContaining("stage-at-risk"),
+      });
+    const { printed } = await api.plugin("check", "orders", "--skip=network,pings,image,operator");
+    expect(printed).toMatch(/jetjobs\tPassed\t.*stage-at-risk/);
+  });
+
   test("asks for a name before it replaces another main class", async () => {
     const manifest = Buffer.from("Manifest-Version: 1.0\r\nMain-Class: shop.Ref\r\n unds\r\n");
     const refunds = zipSync({ "META-INF/MANIFEST.MF": manifest, "shop/Refunds.class": Buffer.from("code") });

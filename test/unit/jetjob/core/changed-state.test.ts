@@ -43,6 +43,29 @@ describe("a JAR", () => {
     expect(refusalOf(held)).toContain("from counting to summingLong");
   });
 
+  test.each([
+    ["stateLayout", { id: "text", count: "long" }, /count in the state of "count" changes from int to long/],
+    ["keyLayout", { name: "text", count: "int" }, /id in the key .* is gone.*name in the key .* is new/],
+    ["stateLayout", { count: "int", constructor: "long" }, undefined],
+    ["keyLayout", { count: "int", id: "?" }, undefined],
+  ])("whose %s gets the fields %j is held back with %s", (part, edited, refusal) => {
+    const withFields = (fields: object) => ({
+      preparation: { shape: { count: { [part]: { name: "Total", fields } } } },
+    });
+    const status = statusOf(
+      deploy(deploy(created, {}, withFields({ id: "text", count: "int" })), next, withFields(edited)),
+    );
+    const blocker = refusal && {
+      observed: expect.stringMatching(refusal),
+      command: expect.stringContaining("jet snapshot"),
+    };
+    expect(status).toMatchObject(
+      blocker ? { revision: 1, jobStatus: "RUNNING", blockedBy: [blocker] } : { revision: 2 },
+    );
+    // An earlier operator has recorded no fields.
+    expect(statusOf(deploy(running, next, withFields(edited))).revision).toBe(2);
+  });
+
   test("is upgraded if either shape is unknown", () => {
     expect(statusOf(deploy(running, next)).revision).toBe(2);
     expect(statusOf(deploy(deploy(created, {}), next, withWindow("25000 ms"))).revision).toBe(2);

@@ -4,7 +4,7 @@
  */
 
 import { changedDefinitions, changedTopics } from "../../../../hazelcast/compare-sql-inputs.ts";
-import { incompatibleChanges, withoutSessionGaps } from "../../../../hazelcast/state-shape.ts";
+import { changedFields, incompatibleChanges, withoutSessionGaps } from "../../../../hazelcast/state-shape.ts";
 import type { Revision } from "../../ledger/ledger.ts";
 import { type RolloutContext, returnsToStableRevision, snapshotToCheck } from "../../model/job-context.ts";
 import type { Preparation } from "../../model/observation.ts";
@@ -131,15 +131,25 @@ function shapeIsKept(context: RolloutContext, { shape = {} }: Preparation): JobB
   const hasFailedEmpty = active?.status === "SUSPENDED" && snapshotToCheck(ledger, active) === undefined;
   if (!hasState(context) || hasFailedEmpty || rollout.kind === "Resubmit") return undefined;
   const before = previousRevision(context)?.shape ?? {};
-  const changes = [...incompatibleChanges(before, shape), ...compareSql(context, changedTopics)];
+  const fields = changedFields(before, shape);
+  const changes = [...incompatibleChanges(before, shape), ...fields, ...compareSql(context, changedTopics)];
   if (changes.length === 0) return undefined;
   const refusal = {
     check: "StateWouldBeDropped",
     observed: `the state does not fit the new revision: ${changes.slice(0, 5).join("; ")}`,
     needed: "the same windows, key types, state classes, aggregates and topics in each stage that keeps its name",
   } as const;
+  if (fields.length === changes.length && active) {
+    const remedy =
+      "undo the change; to give a state field another type, keep it and add a second field; " +
+      "or accept that the changed fields start as null or 0, and changed keys without their state, " +
+      "by starting from a named snapshot of the suspended job, as the command does";
+    return { ...refusal, remedy, command: forceUpgradeCommand(context.jetJob, rollout.revision.number) };
+  }
   const changesOnlyGaps =
-    context.jetJob.spec.jar && incompatibleChanges(withoutSessionGaps(before), withoutSessionGaps(shape)).length === 0;
+    context.jetJob.spec.jar &&
+    fields.length === 0 &&
+    incompatibleChanges(withoutSessionGaps(before), withoutSessionGaps(shape)).length === 0;
   if (changesOnlyGaps && active) {
     const remedy =
       "undo the change, or keep the state by starting from a named snapshot of the suspended job, as the command does; " +

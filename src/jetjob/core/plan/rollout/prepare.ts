@@ -239,7 +239,7 @@ export function awaitCopyPodTermination({ name }: HelperFacts): JobStep {
 
 function preparedRevision(
   context: RolloutContext,
-  { vertices, jarSha256, guarantee, mainEndedAt, packages, xaSink, shape = {}, initialSnapshot }: Preparation,
+  { vertices, jarSha256, guarantee, mainEndedAt, packages, xaSink, shape = {}, initialSnapshot, ...found }: Preparation,
 ): Revision {
   const { revision, preparation } = context.rollout;
   const dropped = droppedStages(context, vertices);
@@ -253,6 +253,8 @@ function preparedRevision(
     ...(packages && { packages: [...packages] }),
     xaSink,
     shape,
+    risks: found.risks && [...found.risks],
+    skippingSources: found.skippingSources && [...found.skippingSources],
     initialSnapshot,
     droppedStages: dropped.length > 0 ? dropped : undefined,
     takesSnapshots: guarantee !== "NONE",

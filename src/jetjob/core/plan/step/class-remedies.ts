@@ -1,15 +1,32 @@
 /** Recognizes the errors that a JAR's classes cause, because the engine's text does not say what to do about them. */
 
+import type { RestartRisk } from "../../../../hazelcast/state-shape.ts";
 import type { ClusterFacts } from "../../model/observation.ts";
 
 type Members = Pick<ClusterFacts, "lacksJobClassesPatch">;
 
-/** @param error A text that contains the result of `summarizeJobFailure`. */
-export function classRemedy(error: string, cluster: Members = {}): string | undefined {
+export const plainSinkAdvice =
+  "compute the value with rollingAggregate or mapStateful, and write it to a new map with Sinks.map";
+
+/** Making the class Serializable instead would leave its saved state unreadable. */
+export const supportedFieldAdvice =
+  "give that field a type that Compact serialization supports, such as long, String, OffsetDateTime, or a List, Set or Map of those";
+
+/**
+ * @param error A text that contains the result of `summarizeJobFailure`.
+ * @param risks What the preparation has found in the revision that failed.
+ */
+export function classRemedy(
+  error: string,
+  cluster: Members = {},
+  risks: readonly RestartRisk[] = [],
+): string | undefined {
   return (
     changedClassRemedy(error) ??
+    unsupportedFieldRemedy(error, risks) ??
     unserializableRemedy(error) ??
     libraryRemedy(error) ??
+    sinkFunctionRemedy(error, risks) ??
     missingClassRemedy(error, cluster)
   );
 }
@@ -24,15 +41,25 @@ function changedClassRemedy(error: string): string | undefined {
   );
 }
 
+/** The engine names at most the field's type. From 5.7 on, it restores such a class as a generic record without saying why. */
+function unsupportedFieldRemedy(error: string, risks: readonly RestartRisk[]): string | undefined {
+  const field = risks.find(({ kind }) => kind === "UnsupportedField")?.subject;
+  if (!field || !/zero configuration Compact|GenericRecord cannot be cast/.test(error)) return undefined;
+  return `Hazelcast cannot save or restore the field ${field}: ${supportedFieldAdvice}`;
+}
+
 /** The root cause comes first, so the first name is that of the innermost class. */
 function unserializableRemedy(error: string): string | undefined {
   if (!/NotSerializableException|zero configuration Compact|no suitable serializer/.test(error)) return undefined;
   const [, name] =
     /(?:NotSerializableException: |Failed to serialize '|serializer for class )([^\s';]+)/.exec(error) ?? [];
+  const saved = error.includes("zero configuration Compact")
+    ? `; but if saved state has that class, find the field of the type in the error, and ${supportedFieldAdvice}`
+    : "";
   return (
     name &&
     `Hazelcast cannot serialize a key, state or item of the job: let ${name} implement java.io.Serializable, ` +
-      "as well as the classes of its fields, or replace it if it is not your own"
+      `as well as the classes of its fields, or replace it if it is not your own${saved}`
   );
 }
 
@@ -43,6 +70,13 @@ export function libraryRemedy(error: string): string | undefined {
     ? "compile the JAR for the members' versions of Hazelcast and Java"
     : "if the image or spec.classPath of the JetCluster has another version of that library, it is used instead of the JAR's; " +
         "relocate the library's packages in the JAR, for example with the Maven Shade Plugin";
+}
+
+/** The class of a lambda is usually the main class, which no upgrade could replace once it is on the class path. */
+function sinkFunctionRemedy(error: string, risks: readonly RestartRisk[]): string | undefined {
+  const missing = /ClassNotFoundException: ([^\s;]+)/.exec(error)?.[1];
+  const isOfSink = risks.some(({ kind, subject }) => kind === "SinkFunctionInJar" && subject === missing);
+  return isOfSink ? `other members cannot load a map sink's function from the JAR: ${plainSinkAdvice}` : undefined;
 }
 
 /** A thread outside the job finds no class, which Compact turns into a generic record, or that of an earlier execution. */
@@ -59,8 +93,12 @@ function missingClassRemedy(error: string, { lacksJobClassesPatch }: Members): s
   const first = lacksJobClassesPatch
     ? "members lack the operator's patch for job classes, so if an earlier operator started them, stop and start the JetCluster; otherwise "
     : "";
+  // On the class path, the changed class would also replace that of the running revision.
+  const changed = error.includes("GenericRecord")
+    ? `if ${name} is part of a key or state, and has become Serializable or gained a field such as an Instant, undo that; otherwise `
+    : "";
   return (
-    `${first}make ${name} and what the job uses of it public, ` +
+    `${changed}${first}make ${name} and what the job uses of it public, ` +
     "and add a JAR with only that class and those that it needs to spec.classPath of the JetCluster, " +
     "because the members may not use the job's JAR for work outside the job's threads, such as an entry processor or a lookup with mapUsingIMap"
   );

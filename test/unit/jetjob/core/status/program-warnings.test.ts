@@ -1,7 +1,10 @@
+import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import type { JobObservation, Preparation } from "../../../../../src/jetjob/core/model/observation.ts";
 import { planJob } from "../../../../../src/jetjob/core/plan/plan.ts";
 import { programWarnings } from "../../../../../src/jetjob/core/status/program-warnings.ts";
+import { riskTexts } from "../../../../../src/jetjob/core/status/restart-risks.ts";
+import { buildJobStatus } from "../../../../../src/jetjob/core/status/status.ts";
 import { created, edit, jar } from "../job-fixture.ts";
 import { run, runUntil, settle } from "../run-planner.ts";
 
@@ -49,5 +52,44 @@ describe("stateful stages without names", () => {
     expect(warnings(prepare(created, ["map-stateful-keyed", "sliding-window"]))).toEqual([]);
     expect(warnings(prepare(created, ["step-1", "step-2", "top", "top-10"]))).toEqual([]);
     expect(warnings(prepare(created, unnamed, { guarantee: "NONE" }))).toEqual([]);
+  });
+});
+
+describe("restart risks", () => {
+  const statusOf = (observation: JobObservation) => buildJobStatus(observation, planJob(observation));
+  const deploying = (preparation: Partial<Preparation>) =>
+    edit(runUntil("wait WaitingForLock", created), { preparation });
+  const risks = [{ stage: "count", kind: "CollectionInKey", subject: "shop.Key.tags" }];
+
+  test("are events, and stay in the status of a stable job until a revision has none", () => {
+    const expected = [{ reason: "ResultsMayChange", message: expect.stringMatching(/"count".*shop\.Key\.tags/) }];
+    expect(warnings(deploying({ risks }))).toMatchObject(expected);
+    const running = settle(deploying({ risks }));
+    expect(statusOf(running)).toMatchObject({ phase: "Stable", warnings: expected });
+    expect(statusOf(settle(running, { spec: { jar: jar(2) } })).warnings).toBeUndefined();
+  });
+
+  test("include the Kafka sources that skip records", () => {
+    const sql = {
+      statement: "SINK INTO a SELECT * FROM sales",
+      mappings: ["CREATE OR REPLACE MAPPING sales TYPE Kafka"],
+    };
+    for (const first of [deploying({ skippingSources: ["sales"] }), edit(created, { spec: { jar: undefined, sql } })])
+      expect(statusOf(settle(first)).warnings).toEqual([
+        { reason: "InputMayBeSkipped", message: expect.stringContaining("sales") },
+      ]);
+  });
+
+  test("of an unknown kind are left out", () => {
+    expect(warnings(deploying({ risks: [{ stage: "count", kind: "toString" }] }))).toEqual([]);
+  });
+
+  test("have a text for exactly the kinds that the launcher reports", () => {
+    const kinds = ["StoredPlan", "program/RestartRisks"]
+      .map((name) =>
+        readFileSync(new URL(`../../../../../src/launcher/jetlauncher/${name}.java`, import.meta.url), "utf8"),
+      )
+      .flatMap((source) => source.match(/(?<=\(\s*(?:stage|vertex),\s*")\w+/g));
+    expect(new Set(kinds)).toEqual(new Set(Object.keys(riskTexts)));
   });
 });

@@ -23,7 +23,8 @@ public final class FirstJob {
 
     public static void main(String[] args) {
         String label = args.length > 0 ? args[0] : "v1";
-        Pipeline pipeline = Pipeline.create();
+        // The order matters, because an older count must not overwrite a newer one in the map.
+        Pipeline pipeline = Pipeline.create().setPreserveOrder(true);
         StreamStage<Long> count = pipeline
                 .readFrom(TestSources.itemStream(10))
                 .withoutTimestamps()

@@ -3,8 +3,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { classRemedy } from "../../../../../../src/jetjob/core/plan/step/class-remedies.ts";
 import { blockerOf, failed } from "../../job-fixture.ts";
-import { settle } from "../../run-planner.ts";
-import { preparing, stable, verifying } from "../../situations.ts";
+import { runUntil, settle } from "../../run-planner.ts";
+import { prepared, preparing, stable, verifying } from "../../situations.ts";
 
 /** Hazelcast 5.7.0 reported these for the jobs of `class-mistakes.test.ts`, which also follows the advice. */
 const errors = JSON.parse(readFileSync(new URL("../../../../../fixtures/class-errors.json", import.meta.url), "utf8"));
@@ -27,6 +27,16 @@ test("on members without the patch, a stop and start comes before an edit of the
   const edits = { job: failed(errors["compact-lookup"]), cluster: { lacksJobClassesPatch: true } };
   for (const situation of [stable, verifying])
     expect(blockerOf(settle(situation, edits)).remedy).toMatch(/stop and start.*spec\.classPath/);
+});
+
+test.each(["compact-lookup", "state"])("an unsupported field replaces the advice for the error %s", (name) => {
+  const risks = [{ stage: "count", kind: "UnsupportedField", subject: "shop.Total.at (java.time.Instant)" }];
+  const submitted = runUntil("wait Verifying", prepared, { preparation: { risks } });
+  for (const situation of [submitted, settle(submitted)]) {
+    const { remedy } = blockerOf(settle(situation, { job: failed(errors[name]) }));
+    expect(remedy).toContain("shop.Total.at");
+    expect(remedy).not.toMatch(/classPath|Serializable/);
+  }
 });
 
 test("a conflicting library is also explained if it fails main", () => {

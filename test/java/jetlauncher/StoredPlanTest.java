@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class SqlPlanTest {
+class StoredPlanTest {
     @ParameterizedTest
     @CsvSource({
         "Project, ConstantFunctionEx, []",
@@ -32,7 +32,7 @@ class SqlPlanTest {
         }
         String vertices =
                 names.stream().map(name -> "{\"name\":\"" + name + "\"}").collect(Collectors.joining(","));
-        SqlPlan plan = new SqlPlan("{\"vertices\":[" + vertices + "]}", dag.toByteArray());
+        StoredPlan plan = new StoredPlan("{\"vertices\":[" + vertices + "]}", dag.toByteArray());
         assertEquals(names, plan.vertices);
         assertEquals(expected, plan.kindsOfState().toString());
     }

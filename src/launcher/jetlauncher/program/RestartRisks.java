@@ -1,0 +1,191 @@
+package jetlauncher.program;
+
+import com.hazelcast.jet.config.JobConfig;
+import com.hazelcast.jet.config.ProcessingGuarantee;
+import com.hazelcast.jet.impl.pipeline.transform.Transform;
+import com.hazelcast.jet.pipeline.Pipeline;
+import com.hazelcast.jet.pipeline.SlidingWindowDefinition;
+import com.hazelcast.partition.PartitionAware;
+import java.io.IOException;
+import java.lang.invoke.SerializedLambda;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+
+/**
+ * Finds the stages of a JAR's job whose results a restart or a restore can change. A new kind needs a line in one of the
+ * {@code check} methods, its text in {@code restart-risks.ts}, and a row in {@code restart-warnings.md}.
+ */
+public final class RestartRisks {
+    private static final String UPDATING_SINK = "updateMapSupplier|updateMapProcessorFn|updateWithEntryProcessorFn";
+
+    private final List<Risk> risks = new CopyOnWriteArrayList<>();
+
+    private RestartRisks() {}
+
+    /** Inspects a job whose classes are those of the context class loader, without regard to other jobs. */
+    public static List<Risk> of(Object pipelineOrDag, JobConfig config) {
+        return of(pipelineOrDag, config, Thread.currentThread().getContextClassLoader(), map -> false);
+    }
+
+    /** Changes nothing and throws nothing. The stages' names are unique only if the pipeline has been planned. */
+    public static List<Risk> of(
+            Object pipelineOrDag, JobConfig config, ClassLoader program, Predicate<String> isOutputOfAnotherJob) {
+        RestartRisks search = new RestartRisks();
+        StateShape.withinLimit(() -> {
+            List<Stage> stages = Stage.allOf(pipelineOrDag);
+            for (Stage stage : stages) search.addSubject(stage, "SinkFunctionInJar", () -> functionInJar(stage));
+            // Without a guarantee, nobody expects a job to continue where it was.
+            if (config.getProcessingGuarantee() == ProcessingGuarantee.NONE) return null;
+            for (Stage stage : stages) {
+                search.checkInput(stage);
+                search.checkOutput(stage, pipelineOrDag);
+            }
+            // These come last, because they wait for the program's code and for the cluster.
+            for (Stage stage : stages) search.checkState(stage, new ClassFields(config, program));
+            for (Stage stage : stages)
+                search.addSubject(stage, "JournalOfAnotherJob", () -> journal(stage, isOutputOfAnotherJob));
+            return null;
+        });
+        return new ArrayList<>(search.risks);
+    }
+
+    private void checkInput(Stage stage) {
+        // The engine's test sources invent their items, so there is no input to miss or to catch up with.
+        boolean readsInput = stage.is("StreamSource") && !stage.uses("TestSources");
+        // The builder's constructor makes the default snapshot functions.
+        add(stage, "SourceWithoutSnapshot", () -> readsInput && stage.uses("SourceBuilder\\.new"));
+        add(
+                stage,
+                "SourceWithoutReplay",
+                () -> stage.uses("StreamFilesP|streamFileProcessorFn|StreamSocketP|streamSocketProcessorFn"));
+        add(stage, "BatchSourceInStream", () -> stage.is("BatchSource") && stage.feeds(RestartRisks::isInStream));
+        add(
+                stage,
+                "IngestionTime",
+                () -> readsInput && stage.uses("withIngestionTimestamps") && stage.feeds(next -> next.is("Window.*")));
+        add(
+                stage,
+                "TimestampsAfterSource",
+                () -> stage.is("Timestamp")
+                        && stage.follows(RestartRisks::isPartitioned)
+                        && stage.feeds(RestartRisks::dropsLateEvents));
+    }
+
+    private void checkOutput(Stage stage, Object pipeline) {
+        add(stage, "RepeatedUpdates", () -> stage.uses(UPDATING_SINK) && !keepsExtreme(stage));
+        add(stage, "RepeatedItems", () -> stage.uses("WriteListPSupplier"));
+        add(
+                stage,
+                "OvertakingUpdates",
+                () -> stage.uses("WriteMapP")
+                        && stage.follows(state -> isSpreadBetween(state, stage))
+                        && !((Pipeline) pipeline).isPreserveOrder());
+        add(stage, "UnorderedCalls", () -> stage.uses("AsyncTransformUsingServiceUnorderedP"));
+    }
+
+    private void checkState(Stage stage, ClassFields classes) {
+        Object transform = stage.definition;
+        if (!StateShape.isStateful(transform)) return;
+        add(
+                stage,
+                "PartitionAwareKey",
+                () -> StateShape.field(transform, "wDef") instanceof SlidingWindowDefinition
+                        && PartitionAware.class.isAssignableFrom(StateShape.keyClass(transform)));
+        addSubject(stage, "CollectionInKey", () -> classes.hashedCollection(StateShape.keyClass(transform)));
+        addSubject(stage, "UnsupportedField", () -> classes.unsupportedField(StateShape.keyClass(transform)));
+        addSubject(
+                stage,
+                "UnsupportedField",
+                () -> classes.unsupportedField(StateShape.newState(transform).getClass()));
+        addSubject(stage, "OrderedCollectionInState", () -> classes.orderedCollection(StateShape.newState(transform)));
+    }
+
+    private static boolean isInStream(Stage stage) {
+        return stage.follows(source -> source.is("StreamSource"));
+    }
+
+    private static boolean isPartitioned(Stage source) {
+        return source.uses("StreamEventJournalP|KafkaProcessors|StreamKafkaP");
+    }
+
+    private static boolean dropsLateEvents(Stage stage) {
+        try {
+            long timeout = (Long) StateShape.field(stage.definition, "ttl");
+            return timeout > 0 && timeout < Long.MAX_VALUE;
+        } catch (ReflectiveOperationException noTimeout) {
+            return stage.is("Window.*");
+        }
+    }
+
+    /** Whether this is the sink's last stateful stage, and its results for one key reach the sink by several ways. */
+    private static boolean isSpreadBetween(Stage state, Stage sink) {
+        Predicate<Stage> isOnTheWay = stage -> stage.feeds(sink::equals);
+        return state.is(".*Stateful")
+                && !state.feeds(isOnTheWay.and(stage -> StateShape.isStateful(stage.definition)))
+                && state.feeds(isOnTheWay.and(RestartRisks::isRoundRobin));
+    }
+
+    private static boolean isRoundRobin(Stage stage) {
+        Transform transform = (Transform) stage.definition;
+        if (!stage.is("Map|FlatMap|Processor|Merge|HashJoin")) return false;
+        return transform.shouldRebalanceInput(0)
+                ? transform.partitionKeyFnForInput(0) == null
+                : transform.localParallelism() != 1;
+    }
+
+    /** Merging a value twice does not change a maximum or a minimum. */
+    private static boolean keepsExtreme(Stage sink) {
+        return sink.parts.stream().anyMatch(part -> Stage.origin(part).matches("java\\.\\w+\\.\\w+\\.(max|min)"));
+    }
+
+    /** The sink sends its update function, but not its key function, to members that read it without the job's JAR. */
+    private static String functionInJar(Stage sink) throws IOException {
+        if (!sink.uses(UPDATING_SINK)) return null;
+        for (Object function : sink.parts) {
+            boolean isUpdate = function instanceof SerializedLambda
+                    ? ((SerializedLambda) function)
+                            .getFunctionalInterfaceClass()
+                            .endsWith("/BiFunctionEx")
+                    : function instanceof BiFunction;
+            if (!isUpdate) continue;
+            for (Object part : CompactClasses.reachable(function, any -> true)) {
+                String name = part instanceof SerializedLambda
+                        ? ((SerializedLambda) part).getCapturingClass().replace('/', '.')
+                        : part.getClass().getName();
+                try {
+                    Class.forName(name, false, JobConfig.class.getClassLoader());
+                } catch (ClassNotFoundException onlyInJar) {
+                    return name;
+                }
+            }
+        }
+        return null;
+    }
+
+    private static String journal(Stage source, Predicate<String> isSelected) {
+        return source.parts.stream()
+                .filter(part -> Stage.origin(part).equals("com.hazelcast.jet.pipeline.Sources.mapJournal"))
+                .map(lambda -> (String) ((SerializedLambda) lambda).getCapturedArg(0))
+                .filter(isSelected)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private void add(Stage stage, String kind, Callable<Boolean> applies) {
+        addSubject(stage, kind, () -> applies.call() ? "" : null);
+    }
+
+    /** The search returns null if the stage does not have the risk. */
+    private void addSubject(Stage stage, String kind, Callable<String> search) {
+        try {
+            String subject = search.call();
+            if (subject != null) risks.add(new Risk(stage.name, kind, subject));
+        } catch (Exception | LinkageError unknown) {
+            // The stage has no such part, or the program's code has failed. A warning is not worth a failed deployment.
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package jetlauncher.program;
+
+import static com.hazelcast.jet.aggregate.AggregateOperations.counting;
+import static com.hazelcast.jet.pipeline.JournalInitialPosition.START_FROM_OLDEST;
+import static com.hazelcast.jet.pipeline.WindowDefinition.session;
+import static com.hazelcast.jet.pipeline.WindowDefinition.tumbling;
+import static java.util.Arrays.asList;
+import static java.util.stream.Collectors.toList;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.hazelcast.jet.config.JobConfig;
+import com.hazelcast.jet.config.ProcessingGuarantee;
+import com.hazelcast.jet.core.DAG;
+import com.hazelcast.jet.core.processor.SinkProcessors;
+import com.hazelcast.jet.pipeline.JoinClause;
+import com.hazelcast.jet.pipeline.Pipeline;
+import com.hazelcast.jet.pipeline.ServiceFactories;
+import com.hazelcast.jet.pipeline.Sinks;
+import com.hazelcast.jet.pipeline.SourceBuilder;
+import com.hazelcast.jet.pipeline.Sources;
+import com.hazelcast.jet.pipeline.StreamSourceStage;
+import com.hazelcast.jet.pipeline.StreamStage;
+import com.hazelcast.jet.pipeline.test.TestSources;
+import com.hazelcast.partition.PartitionAware;
+import java.io.Serializable;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** These tests run with the oldest engine. The integration test restart-risks runs the jobs on newer ones. */
+class RestartRisksTest {
+    private final Pipeline pipeline = Pipeline.create();
+    private final JobConfig config = new JobConfig().setProcessingGuarantee(ProcessingGuarantee.EXACTLY_ONCE);
+
+    @Test
+    void findsSourcesWithoutAPositionExceptTestSources() {
+        pipeline.readFrom(Sources.fileWatcher("in")).withoutTimestamps().setName("files");
+        pipeline.readFrom(Sources.socket("localhost", 1)).withoutTimestamps().setName("lines");
+        pipeline.readFrom(SourceBuilder.stream("own", context -> 0)
+                        .fillBufferFn((state, buffer) -> {})
+                        .build())
+                .withoutTimestamps();
+        pipeline.readFrom(TestSources.itemStream(1))
+                .withIngestionTimestamps()
+                .window(tumbling(1))
+                .aggregate(counting());
+        assertRisks("files SourceWithoutReplay", "lines SourceWithoutReplay", "own SourceWithoutSnapshot");
+        config.setProcessingGuarantee(ProcessingGuarantee.NONE);
+        assertRisks();
+    }
+
+    @Test
+    void findsABatchSourceOnlyIfItsItemsJoinAStream() {
+        events().hashJoin(
+                        pipeline.readFrom(Sources.<Long, Long>map("table")),
+                        JoinClause.joinMapEntries(Map.Entry<Long, Long>::getKey),
+                        (event, row) -> row)
+                .writeTo(Sinks.noop());
+        pipeline.readFrom(Sources.map("apart")).writeTo(Sinks.map("copy"));
+        events().merge(pipeline.readFrom(Sources.<Long, Long>map("old"))
+                .setName("old")
+                .addTimestamps(Map.Entry::getValue, 0));
+        assertRisks("old BatchSourceInStream");
+    }
+
+    @Test
+    void findsTimestampsOnlyIfAStageDependsOnThem() {
+        StreamStage<?> ingested = journal().withIngestionTimestamps().setName("ingested");
+        StreamStage<?> stamped = journal().withoutTimestamps().addTimestamps(Map.Entry::getValue, 0);
+        stamped.groupingKey(event -> 0).rollingAggregate(counting());
+        assertRisks();
+        ingested.window(tumbling(1)).aggregate(counting());
+        stamped.groupingKey(event -> 0).filterStateful(10, () -> 0, (state, event) -> true);
+        assertRisks("ingested IngestionTime", "add-timestamps TimestampsAfterSource");
+    }
+
+    @Test
+    void findsOutputThatMustNotBeRepeated() {
+        events().writeTo(Sinks.map("plain"));
+        events().writeTo(Sinks.<Long, Long>mapWithMerging("highest", Math::max));
+        events().mapUsingIMap("table", Map.Entry::getKey, (event, row) -> row);
+        events().writeTo(Sinks.<Long, Long>mapWithMerging("sums", Long::sum)).setName("sums");
+        events().writeTo(Sinks.mapWithEntryProcessor("any", Map.Entry::getKey, event -> entry -> null))
+                .setName("processed");
+        events().mapUsingServiceAsync(ServiceFactories.sharedService(context -> 0), 2, false, (service, event) -> null)
+                .setName("call");
+        assertRisks("sums RepeatedUpdates", "processed RepeatedUpdates", "call UnorderedCalls");
+    }
+
+    @Test
+    void findsUpdatesThatCanOvertakeEachOther() {
+        StreamStage<Map.Entry<Long, Long>> totals =
+                events().groupingKey(Map.Entry::getKey).rollingAggregate(counting());
+        totals.writeTo(Sinks.map("direct"));
+        totals.filter(total -> true).setLocalParallelism(1).writeTo(Sinks.map("single"));
+        totals.filter(total -> true).writeTo(Sinks.map("parallel"));
+        assertRisks("mapSink(parallel) OvertakingUpdates");
+        pipeline.setPreserveOrder(true);
+        assertRisks();
+    }
+
+    @Test
+    void findsTheSinkOfAHandBuiltDag() {
+        DAG dag = new DAG();
+        dag.newVertex("list", SinkProcessors.writeListP("all"));
+        assertEquals(asList("list RepeatedItems"), describe(RestartRisks.of(dag, config)));
+    }
+
+    @Test
+    void findsKeysThatARestoreSendsElsewhere() {
+        events().groupingKey(event -> new Routed()).window(session(1)).aggregate(counting());
+        events().groupingKey(event -> new Routed())
+                .window(tumbling(1))
+                .aggregate(counting())
+                .setName("window");
+        events().groupingKey(event -> new Tagged()).rollingAggregate(counting()).setName("count");
+        assertRisks("window PartitionAwareKey", "count CollectionInKey");
+    }
+
+    @Test
+    void continuesAfterAFunctionOfTheProgramHasFailed() {
+        events().mapStateful(() -> Long.valueOf("not a number"), (state, event) -> event);
+        events().groupingKey(event -> new Tagged()).rollingAggregate(counting()).setName("count");
+        assertRisks("count CollectionInKey");
+    }
+
+    private StreamSourceStage<Map.Entry<Long, Long>> journal() {
+        return pipeline.readFrom(Sources.<Long, Long>mapJournal("events", START_FROM_OLDEST));
+    }
+
+    private StreamStage<Map.Entry<Long, Long>> events() {
+        return journal().withTimestamps(Map.Entry::getValue, 0);
+    }
+
+    private void assertRisks(String... expected) {
+        assertEquals(asList(expected), describe(RestartRisks.of(pipeline, config)));
+    }
+
+    private static List<String> describe(List<Risk> risks) {
+        return risks.stream().map(risk -> risk.stage + " " + risk.kind).collect(toList());
+    }
+
+    static class Tagged implements Serializable {
+        Tagged parent;
+        Set<String> tags;
+    }
+
+    static class Routed implements PartitionAware<Integer>, Serializable {
+        @Override
+        public Integer getPartitionKey() {
+            return 0;
+        }
+    }
+}
