@@ -1,6 +1,6 @@
 /** Three members with the default failure detector, while a client inserts, updates, deletes, offers and polls. */
 
-import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, onTestFailed, onTestFinished, test } from "vitest";
 import { port } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { createEngineJobs } from "../../../src/engine/jobs/client.ts";
 import { createEngineRest } from "../../../src/engine/rest/client.ts";
@@ -93,8 +93,11 @@ test("a split while the operator is down leaves a protected job on the larger si
   await expect.poll(() => cluster.kubectl("get", "events", "--field-selector=type=Warning"), patiently).toMatch(notice);
   await cluster.ready(3);
   const reader = await nextReader(undefined, connectionTarget(cluster, newestEngine));
-  const history = await historyAfterProgress(reader, job.name, "v1").finally(() => reader.stop());
-  expect(history).toMatchObject({ emptyStarts: 1, wrong: 0, missing: 0 });
+  onTestFinished(() => reader.stop());
+  // A source on the isolated member ran on for a minute. The merge brings its results, which are ahead of the restarted job.
+  await expect
+    .poll(() => historyAfterProgress(reader, job.name, "v1"), patiently)
+    .toMatchObject({ emptyStarts: 1, wrong: 0, missing: 0 });
   await runPlugin(cluster.namespace, "accept", cluster.name, "acknowledge-loss");
   await expect.poll(stateLost, patiently).toMatchObject({ status: "False" });
 });
