@@ -15,6 +15,7 @@ import jetagent.restarts.RescaleDelay;
 import jetagent.results.ExpiredTransactionsPatch;
 import jetagent.results.JobClassesPatch;
 import jetagent.results.PassiveWaitPatch;
+import jetagent.results.ProcessorPatches;
 import jetagent.results.SnapshotWriterPatch;
 import jetagent.splits.SplitWatcher;
 
@@ -28,6 +29,11 @@ public final class Agent {
             JobClassesPatch.install(instrumentation);
         } catch (ReflectiveOperationException | RuntimeException | LinkageError unsupported) {
             System.out.println("Jobs can lose state whose classes are not Serializable, because of " + unsupported);
+        }
+        try {
+            ProcessorPatches.install(instrumentation);
+        } catch (ReflectiveOperationException | RuntimeException | LinkageError unsupported) {
+            System.out.println("Map sinks, windows and timeouts can give wrong results, because of " + unsupported);
         }
         try {
             SnapshotWriterPatch.install(instrumentation);

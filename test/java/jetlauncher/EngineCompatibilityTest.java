@@ -146,6 +146,32 @@ class EngineCompatibilityTest {
 
     @ParameterizedTest
     @CsvSource({
+        "core.EventTimeMapper, newWmPolicyFn wmPolicies watermarkThrottlingFrame markIdleAt idleTimeoutNanos",
+        "impl.connector.AbstractUpdateMapP, map partitionBuffers currentPartitionId pendingItemCount",
+        "impl.connector.AsyncHazelcastWriterP, firstError",
+        "impl.connector.StreamEventJournalP, eventTimeMapper eventJournalReader predicate projection",
+        "impl.connector.StreamEventJournalP, partitionIds emitOffsets readOffsets readFutures currentPartitionIndex",
+        "impl.connector.WriteMapP, map",
+        "impl.processor.InsertWatermarksP, minRestoredWm",
+        "impl.processor.SessionWindowP, minRestoredCurrentWatermark currentWatermark",
+        "impl.processor.SlidingWindowP, minRestoredNextWinToEmit nextWinToEmit frameTimestampFns",
+        "impl.processor.TransformStatefulP, keyToState ttl"
+    })
+    void theFieldsOfTheWrappedProcessorsExist(String owner, String fields) throws Exception {
+        for (Engine engine : engines()) {
+            Class<?> type = engine.load("com.hazelcast.jet." + owner);
+            for (String name : fields.split(" ")) assertDoesNotThrow(() -> type.getDeclaredField(name), engine.version);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("engines")
+    void aForcedSuspensionFindsTheProcessorInTheAgentsTasklet(Engine engine) {
+        assertDoesNotThrow(() -> engine.load("jetagent.results.PatchingTasklet").getDeclaredField("processor"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
         "JetServiceBackend, getJobCoordinationService/0 getJobExecutionService/0",
         "JobCoordinationService, getMasterContext/1",
         "JobExecutionService, getExecutionContexts/0",

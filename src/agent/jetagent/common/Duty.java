@@ -7,6 +7,10 @@ package jetagent.common;
 public enum Duty {
     PATCH_SNAPSHOTS("patchSnapshots", "4.5"),
     PATCH_JOB_CLASSES("patchJobClasses", "5.2"),
+    ORDER_MAP_WRITES("orderMapWrites", "4.5"),
+    ORDER_TIMEOUTS("orderTimeouts", "4.5"),
+    JOURNAL_WATERMARKS("journalWatermarks", "4.5"),
+    PATCH_WINDOWS("patchWindows", "4.5"),
     JOURNALS("journals", "4.5"),
     QUIET_PASSIVE("quietPassive", "4.5"),
     EXPIRED_TRANSACTIONS("expiredTransactions", "5.2"),

@@ -15,11 +15,15 @@ public final class Fields {
     }
 
     public static Object field(Object owner, String name) throws ReflectiveOperationException {
+        return find(owner, name).get(owner);
+    }
+
+    public static Field find(Object owner, String name) throws NoSuchFieldException {
         for (Class<?> type = owner.getClass(); type != null; type = type.getSuperclass()) {
             for (Field field : type.getDeclaredFields()) {
                 if (!field.getName().equals(name)) continue;
                 field.setAccessible(true);
-                return field.get(owner);
+                return field;
             }
         }
         throw new NoSuchFieldException(name);

@@ -12,6 +12,7 @@ final class ClassPatch implements ClassFileTransformer {
     private final String original;
     private final String replacement;
     private boolean isApplied;
+    private Runnable afterLoad = () -> {};
 
     private ClassPatch(String target, String original, String replacement) {
         this.target = target.replace('.', '/');
@@ -38,6 +39,13 @@ final class ClassPatch implements ClassFileTransformer {
         }
     }
 
+    /** Like {@link #apply}, but leaves the loading for later, so that the same class can get another patch. */
+    static void applyOnLoad(Instrumentation instrumentation, String target, String original, String replacement) {
+        ClassPatch patch = new ClassPatch(target, original, replacement);
+        patch.afterLoad = () -> instrumentation.removeTransformer(patch);
+        instrumentation.addTransformer(patch);
+    }
+
     /** A class file refers to constants by index, so a name can be replaced with one of another length. */
     @Override
     public byte[] transform(
@@ -45,6 +53,7 @@ final class ClassPatch implements ClassFileTransformer {
         if (!target.equals(name)) {
             return null;
         }
+        afterLoad.run();
         String content = new String(bytes, ISO_8859_1);
         isApplied = content.contains(original);
         return content.replace(original, replacement).getBytes(ISO_8859_1);

@@ -9,7 +9,7 @@ import jetagent.common.EngineVersion;
 
 /** Makes Hazelcast create a {@link QueueingSnapshotWriter} in place of its own writer (docs/decisions/0082-patch-snapshot-writer.md). */
 public final class SnapshotWriterPatch {
-    private static final String EXECUTION_PLAN = "com.hazelcast.jet.impl.execution.init.ExecutionPlan";
+    static final String EXECUTION_PLAN = "com.hazelcast.jet.impl.execution.init.ExecutionPlan";
 
     private static volatile boolean isInstalled;
 

@@ -1,0 +1,117 @@
+package jetagent.results;
+
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Sends one write at a time. Batches that arrive meanwhile are joined into the next write, so that a slow network makes the
+ * writes larger instead of rarer. The caller limits the number of unfinished batches, and calls from one thread.
+ */
+final class OrderedWrites {
+    /** Keeps the packets of large values, and the time that one write takes from other jobs, within bounds. */
+    private static final int FULL_WRITE = 8_192;
+
+    /** A sink with such batches cannot keep up, and the engine then puts repeated keys into one write itself. */
+    private static final int FULL_BATCH = 1_024;
+
+    enum Join {
+        ANY_KEYS,
+        DISTINCT_KEYS
+    }
+
+    private final Function<Map<Object, Object>, CompletionStage<Void>> send;
+    private final Join join;
+    private final Consumer<Throwable> onFailure;
+    private final Deque<Write> waiting = new ArrayDeque<>();
+    /** Stays set after a failure, because later values must not be written without the earlier ones. */
+    private volatile boolean isSending;
+
+    OrderedWrites(Function<Map<Object, Object>, CompletionStage<Void>> send, Join join, Consumer<Throwable> onFailure) {
+        this.send = send;
+        this.join = join;
+        this.onFailure = onFailure;
+    }
+
+    /** Copies the batch, which Jet 4 reuses. The result completes when the batch is written, and never after a failure. */
+    CompletionStage<Void> add(Map<Object, Object> batch) {
+        Set<Object> keys =
+                join == Join.DISTINCT_KEYS && batch.size() < FULL_BATCH ? batch.keySet() : Collections.emptySet();
+        Write write = waiting.peekLast();
+        if (write == null || write.entries.size() >= FULL_WRITE || keys.stream().anyMatch(write.keys::contains)) {
+            write = new Write();
+            waiting.add(write);
+        }
+        write.entries.addAll(batch.entrySet());
+        write.keys.addAll(keys);
+        sendIfIdle();
+        return write.done;
+    }
+
+    void sendIfIdle() {
+        if (!isSending && !waiting.isEmpty()) {
+            sendNext();
+        }
+    }
+
+    /** Gives up the order. */
+    void sendAll() {
+        while (!waiting.isEmpty()) {
+            sendNext();
+        }
+    }
+
+    private void sendNext() {
+        Write write = waiting.remove();
+        isSending = true;
+        CompletableFuture<Void> done = write.done;
+        try {
+            send.apply(write).whenComplete((result, failure) -> finish(done, failure));
+        } catch (RuntimeException failure) {
+            finish(done, failure);
+        }
+    }
+
+    private void finish(CompletableFuture<Void> done, Throwable failure) {
+        if (failure != null) {
+            onFailure.accept(failure);
+            return;
+        }
+        isSending = false;
+        done.complete(null);
+    }
+
+    /** Keeps every value of a repeated key, because the map's journal and listeners must see each one. */
+    private static final class Write extends AbstractMap<Object, Object> {
+        final List<Entry<Object, Object>> entries = new ArrayList<>();
+        final Set<Object> keys = new HashSet<>();
+        final CompletableFuture<Void> done = new CompletableFuture<>();
+
+        @Override
+        public Set<Entry<Object, Object>> entrySet() {
+            return new AbstractSet<Entry<Object, Object>>() {
+                @Override
+                public Iterator<Entry<Object, Object>> iterator() {
+                    return entries.iterator();
+                }
+
+                @Override
+                public int size() {
+                    return entries.size();
+                }
+            };
+        }
+    }
+}

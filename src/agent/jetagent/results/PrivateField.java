@@ -1,0 +1,32 @@
+package jetagent.results;
+
+import java.lang.reflect.Field;
+import jetagent.common.Fields;
+
+/** A field of one object. Only the lookup can fail, so a patch cannot fail for lack of it in the middle of a job. */
+final class PrivateField<T> {
+    private final Object owner;
+    private final Field field;
+
+    PrivateField(Object owner, String name) throws NoSuchFieldException {
+        this.owner = owner;
+        this.field = Fields.find(owner, name);
+    }
+
+    @SuppressWarnings("unchecked")
+    T get() {
+        try {
+            return (T) field.get(owner);
+        } catch (IllegalAccessException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    void set(T value) {
+        try {
+            field.set(owner, value);
+        } catch (IllegalAccessException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package jetagent.results;
+
+import com.hazelcast.jet.core.Processor;
+import com.hazelcast.jet.impl.execution.ProcessorTasklet;
+import com.hazelcast.jet.impl.processor.ProcessorWrapper;
+import java.lang.instrument.Instrumentation;
+import java.lang.reflect.Constructor;
+import java.util.Objects;
+import java.util.stream.Stream;
+import jetagent.common.Duty;
+
+/** Wraps the engine's processors whose results can be wrong (docs/decisions/0093-wrap-processors.md). */
+public final class ProcessorPatches {
+    private ProcessorPatches() {}
+
+    /** Must precede {@link SnapshotWriterPatch#install}, which loads the class that both patch. */
+    public static void install(Instrumentation instrumentation) throws ReflectiveOperationException {
+        if (Stream.of(Duty.ORDER_MAP_WRITES, Duty.ORDER_TIMEOUTS, Duty.JOURNAL_WATERMARKS, Duty.PATCH_WINDOWS)
+                .noneMatch(Duty::isEnabledOrThrow)) {
+            return;
+        }
+        for (Constructor<?> original : ProcessorTasklet.class.getConstructors()) {
+            // This throws if a patch release has changed the constructor.
+            Objects.requireNonNull(PatchingTasklet.class.getConstructor(original.getParameterTypes()));
+        }
+        ClassPatch.applyOnLoad(
+                instrumentation,
+                SnapshotWriterPatch.EXECUTION_PLAN,
+                ProcessorTasklet.class.getName(),
+                PatchingTasklet.class.getName());
+    }
+
+    /** Returns the processor unchanged if it needs no patch, or lacks a field that its patch needs. */
+    static Processor patch(Processor processor, Processor.Context context) {
+        if (processor instanceof ProcessorWrapper) {
+            ProcessorWrapper outer = (ProcessorWrapper) processor;
+            outer.setWrapped(patch(outer.getWrapped(), context));
+            return outer;
+        }
+        try {
+            return wrap(processor);
+        } catch (ReflectiveOperationException | RuntimeException | LinkageError unsupported) {
+            context.logger().warning("This stage runs without the correction of its results.", unsupported);
+            return processor;
+        }
+    }
+
+    private static Processor wrap(Processor original) throws ReflectiveOperationException {
+        switch (original.getClass().getName()) {
+            case "com.hazelcast.jet.impl.connector.WriteMapP":
+                return Duty.ORDER_MAP_WRITES.isEnabled() ? new WriteMapP(original) : original;
+            case "com.hazelcast.jet.impl.connector.UpdateMapP":
+                return Duty.ORDER_MAP_WRITES.isEnabled() ? UpdateMapP.wrap(original) : original;
+            case "com.hazelcast.jet.impl.connector.StreamEventJournalP":
+                return Duty.JOURNAL_WATERMARKS.isEnabled() ? StreamEventJournalP.wrap(original) : original;
+            case "com.hazelcast.jet.impl.processor.TransformStatefulP":
+                return Duty.ORDER_TIMEOUTS.isEnabled() ? TransformStatefulP.wrap(original) : original;
+            case "com.hazelcast.jet.impl.processor.SlidingWindowP":
+                return Duty.PATCH_WINDOWS.isEnabled() ? new SlidingWindowP(original) : original;
+            case "com.hazelcast.jet.impl.processor.SessionWindowP":
+                return Duty.PATCH_WINDOWS.isEnabled() ? new SessionWindowP(original) : original;
+            case "com.hazelcast.jet.impl.processor.InsertWatermarksP":
+                return Duty.PATCH_WINDOWS.isEnabled() ? new NewStagePatch.InsertWatermarksP(original) : original;
+            default:
+                return original;
+        }
+    }
+}

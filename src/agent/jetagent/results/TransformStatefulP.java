@@ -1,0 +1,37 @@
+package jetagent.results;
+
+import com.hazelcast.jet.core.Processor;
+import com.hazelcast.jet.datamodel.TimestampedItem;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Sorts restored state by its age. The engine evicts keys in the order of their last access and stops at the first one that
+ * has not expired, but a snapshot returns them in any order.
+ */
+final class TransformStatefulP extends ProcessorPatch {
+    private final Map<Object, TimestampedItem<?>> states;
+
+    private TransformStatefulP(Processor original) throws NoSuchFieldException {
+        super(original);
+        states = new PrivateField<Map<Object, TimestampedItem<?>>>(original, "keyToState").get();
+    }
+
+    static Processor wrap(Processor original) throws NoSuchFieldException {
+        boolean hasTimeout = new PrivateField<Long>(original, "ttl").get() != Long.MAX_VALUE;
+        return hasTimeout ? new TransformStatefulP(original) : original;
+    }
+
+    @Override
+    public boolean finishSnapshotRestore() {
+        List<Map.Entry<Object, TimestampedItem<?>>> byAge = new ArrayList<>(states.entrySet());
+        byAge.sort(Comparator.comparingLong(entry -> entry.getValue().timestamp()));
+        for (Map.Entry<Object, TimestampedItem<?>> entry : byAge) {
+            // This only counts as an access.
+            states.replace(entry.getKey(), entry.getValue());
+        }
+        return super.finishSnapshotRestore();
+    }
+}

@@ -1,0 +1,62 @@
+package jetagent.results;
+
+import static java.util.Arrays.asList;
+import static java.util.Collections.singletonMap;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class OrderedWritesTest {
+    private final List<String> sent = new ArrayList<>();
+    private final List<Throwable> failures = new ArrayList<>();
+    private final List<CompletableFuture<Void>> batches = new ArrayList<>();
+    private CompletableFuture<Void> inFlight;
+
+    private OrderedWrites write(OrderedWrites.Join join, String... keys) {
+        OrderedWrites writes = new OrderedWrites(
+                entries -> {
+                    sent.add(entries.toString());
+                    inFlight = new CompletableFuture<>();
+                    return inFlight;
+                },
+                join,
+                failures::add);
+        for (String key : keys) {
+            batches.add(writes.add(singletonMap(key, batches.size())).toCompletableFuture());
+        }
+        return writes;
+    }
+
+    @Test
+    void joinsTheWaitingBatchesWithEveryValue() {
+        OrderedWrites writes = write(OrderedWrites.Join.ANY_KEYS, "a", "a", "b", "a");
+        assertEquals(asList("{a=0}"), sent);
+        inFlight.complete(null);
+        writes.sendIfIdle();
+        assertEquals(asList("{a=0}", "{a=1, b=2, a=3}"), sent);
+        assertTrue(batches.get(0).isDone());
+        assertFalse(batches.get(1).isDone());
+    }
+
+    @Test
+    void givesAStoreEachValueInAWriteOfItsOwn() {
+        write(OrderedWrites.Join.DISTINCT_KEYS, "a", "a", "b", "a").sendAll();
+        assertEquals(asList("{a=0}", "{a=1, b=2}", "{a=3}"), sent);
+    }
+
+    @Test
+    void reportsAFailureAndLetsNoSnapshotSucceed() {
+        OrderedWrites writes = write(OrderedWrites.Join.ANY_KEYS, "a", "a");
+        Exception failure = new IllegalStateException();
+        inFlight.completeExceptionally(failure);
+        writes.sendIfIdle();
+        assertEquals(asList(failure), failures);
+        assertEquals(1, sent.size());
+        assertFalse(batches.get(0).isDone());
+    }
+}
