@@ -123,6 +123,7 @@
             <includes>
               <include>src/**/*.java</include>
               <include>test/java/**/*.java</include>
+              <include>test/restarts/**/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>2.90.0</version>

@@ -8,6 +8,7 @@ import { benchJobUpgrade } from "./bench/job-upgrade/job-upgrade.ts";
 import { benchKafkaLag } from "./bench/kafka-lag.ts";
 import { benchMigration } from "./bench/migration.ts";
 import { benchRestoreMap } from "./bench/restore-map.ts";
+import { benchResults } from "./bench/results.ts";
 import { benchScale } from "./bench/scale/scale.ts";
 import { benchStatus } from "./bench/status.ts";
 import { benchSubmit } from "./bench/submit.ts";
@@ -24,6 +25,7 @@ import { abortOnTerminationSignal, StageFailed } from "./stages.ts";
  * - `npm run bench -- kafka-lag [--rounds=…]`
  * - `npm run bench -- restore-map [--rounds=…] [--megabytes=…]`
  * - `npm run bench -- migration [--rounds=…] [--entries=…]`
+ * - `npm run bench -- results [--rounds=…]`
  * - `npm run bench -- scale [--clusters=…] [--jobs=…] [--against=COMMIT] [--memory=MiB] [--rest=SECONDS] [--json=FILE]
  * [--profile=DIRECTORY]`
  * - `npm run bench -- status [--against=COMMIT] [--rounds=…]`
@@ -39,6 +41,7 @@ const benchmarks: Readonly<Record<string, typeof benchArchive>> = {
   "kafka-lag": benchKafkaLag,
   "restore-map": benchRestoreMap,
   migration: benchMigration,
+  results: benchResults,
   scale: benchScale,
   status: benchStatus,
   submit: benchSubmit,

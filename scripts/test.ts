@@ -29,6 +29,7 @@ const { signal } = abortOnTerminationSignal();
 if (task === "test:cluster") process.env["JET_TEST_CLASS_ARCHIVE"] ??= "1";
 // The other tasks upgrade only from the newest release.
 if (full) process.env["JET_TEST_RELEASES"] ??= "71a99866,2ca03fd4";
+if (full) process.env["JET_RESTART_CASES"] ??= "2000";
 
 function selectOrExit(): SelectedPart[] {
   try {
@@ -122,9 +123,14 @@ function downloadStage(parts: readonly SelectedPart[]): Stage {
     name: "download and build Kubernetes, the engine images and the operator image",
     async run() {
       // Imported lazily, so that a run without cluster tests does not load the whole test rig.
-      const { prepareAllTests, prepareMainStory, prepareSqlEngines } = await import("./test/downloads.ts");
+      const { prepareAllTests, prepareGeneratedJobs, prepareMainStory, prepareSqlEngines } = await import(
+        "./test/downloads.ts"
+      );
       const onlyStory = parts.every(({ files }) => files.every((file) => tierOf(file) === "quick"));
       await (onlyStory ? prepareMainStory : prepareAllTests)((line) => console.log(line));
+      if (parts.some(({ files }) => files.some((file) => file.includes("/restarts/")))) {
+        await prepareGeneratedJobs(engines.split(","));
+      }
       if (parts.some(needsOlderSqlEngines)) await prepareSqlEngines(console.log);
       if (parts.some(({ files }) => files.includes("test/integration/archive/migration.test.ts"))) {
         const { plainEngineJar, sourceVersions } = await import("../test/migration/shop.ts");

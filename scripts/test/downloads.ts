@@ -1,4 +1,5 @@
 /** Downloads and builds what the cluster tests run. Everything is cached, so only the first run takes long. */
+
 import { ensureBinaries, type Progress } from "../../test/cluster/binaries.ts";
 import { installedHelm4 } from "../../test/cluster/helm.ts";
 import { canInstallPackages } from "../../test/cluster/packages.ts";
@@ -18,6 +19,7 @@ import { engineClassPath, fastStartOptions } from "../../test/integration/engine
 import { brokerLibraries, kafkaConnector } from "../../test/integration/kafka/local-kafka.ts";
 import { installedLua } from "../../test/integration/lua.ts";
 import { sqlEngines } from "../../test/integration/sql-engines.ts";
+import { rigClassPath } from "../../test/restarts/rig.ts";
 import { kafkaClientApi, memberCompiler } from "../generate/member-classes.ts";
 
 /**
@@ -61,6 +63,11 @@ export async function prepareAllTests(progress: Progress): Promise<void> {
     sqlJar(newestEngine),
     prometheusImage(),
   ]);
+}
+
+/** The generated jobs need each engine's SQL module and Kafka connector. */
+export async function prepareGeneratedJobs(engines: readonly string[]): Promise<void> {
+  for (const version of engines) await rigClassPath(version);
 }
 
 /** Downloads the older engines and their SQL modules, which the tests that run before a merge do not need. */

@@ -45,8 +45,9 @@ export async function lintJava(): Promise<void> {
   await lint(files.filter(isInPom).map(inRepository), ["--release", "8", "-cp", classPath]);
   const programs = files.filter((file) => !isInPom(file)).map(inRepository);
   for (const [root, sources] of Map.groupBy(programs, sourceRoot)) {
-    const sourcePath = [root, sharedProgramSources, inRepository("src/launcher")].join(delimiter);
-    await lint(sources, ["-cp", await classPathOf(programLibraries), "-sourcepath", sourcePath]);
+    const sourcePath = [root, sharedProgramSources].join(delimiter);
+    const programPath = [await classPathOf(programLibraries), inRepository("target/classes")].join(delimiter);
+    await lint(sources, ["-cp", programPath, "-sourcepath", sourcePath]);
   }
 }
 

@@ -60,6 +60,7 @@ export const fullOnlyFiles = [
     "failures/dead-node", // failures/absent-pod
     "hot-restart/volumes", // hot-restart/stop-and-start
     "install/publish-release", // install/dockerfile
+    "jobs/exact-results", // restarts/generated-jobs
     "jobs/kafka-records", // kafka/records
     "lifecycle/manual-changes", // lifecycle/create-to-delete and desired/children
     "lifecycle/refused-by-kubernetes", // plugin/why

@@ -33,6 +33,15 @@ export function versionedJobJar(product: EngineProduct, progress: Progress): Pro
   return buildJar(program, product, progress);
 }
 
+/** Builds a job with each stage whose results the agent corrects. */
+export function exactResultsJar(progress: Progress): Promise<string> {
+  return buildJar(
+    { name: "exact-results", mainClass: "sample.ExactResults", parts: ["common", "results"] },
+    "platform",
+    progress,
+  );
+}
+
 interface Program {
   readonly name: string;
   readonly mainClass: string;

@@ -1,0 +1,188 @@
+/** Generates only cases whose results are determined, so that the comparison needs no tolerance. */
+
+import fc from "fast-check";
+import {
+  afterQuietPeriod,
+  aggregates,
+  type Case,
+  type Event,
+  type Job,
+  type KeyClass,
+  longTimeout,
+  type Restart,
+  type Sink,
+  type Source,
+  type Stage,
+  type StateClass,
+  steps,
+} from "./cases.ts";
+
+const between = (min: number, max: number) => fc.integer({ min, max });
+
+function weighted<T extends string>(weights: Record<T, number>): fc.Arbitrary<T> {
+  return fc.constantFrom(
+    ...Object.entries<number>(weights).flatMap(([value, weight]) => Array<T>(weight).fill(value as T)),
+  );
+}
+
+/** Jet 4 has neither Compact serialization nor windows in SQL. */
+export function cases(version: string): fc.Arbitrary<Case> {
+  const job = version.startsWith("4.")
+    ? pipelines(0)
+    : fc.oneof({ arbitrary: pipelines(1), weight: 7 }, { arbitrary: sqlJobs, weight: 1 });
+  const predecessor = fc.record({ reads: between(0, 20), hasTimestamps: fc.boolean() });
+  return fc
+    .record({
+      job,
+      keys: fc.constantFrom(2, 7, 40),
+      drafts: fc.array(eventDraft, { minLength: 1, maxLength: 200, size: "max" }),
+      restarts: fc.array(restart, { minLength: 1, maxLength: 3 }),
+      predecessor: fc.oneof({ arbitrary: fc.constant(undefined), weight: 4 }, { arbitrary: predecessor, weight: 1 }),
+    })
+    .map(({ keys, drafts, ...rest }) => ({
+      job: rest.job,
+      events: timeline(drafts, keys, rest.job.lag),
+      restarts: rest.restarts.map((each) => ({ ...each, after: each.after % (drafts.length + 1) })),
+      predecessor: rest.job.language === "java" ? rest.predecessor : undefined,
+    }))
+    .filter(isDetermined);
+}
+
+const restart: fc.Arbitrary<Restart> = fc.record({
+  kind: weighted({ restart: 12, suspend: 14, upgrade: 12, crash: 11, scale: 1 }),
+  after: between(0, 60),
+  isCaughtUp: fc.constantFrom(true, true, false),
+  backlog: between(0, 60),
+});
+
+interface EventDraft {
+  readonly key: number;
+  readonly advance: number;
+  readonly delay: number;
+  readonly value: number;
+}
+
+/** Values are positive, because a sliding window may or may not emit a key whose sum is zero. */
+const eventDraft = fc.record({ key: fc.nat(39), advance: fc.nat(3), delay: fc.nat(20), value: between(1, 50) });
+
+/** Events are out of order by at most the lag, and a quiet period follows the first quarter. */
+export function timeline(drafts: readonly EventDraft[], keys: number, lag: number): Event[] {
+  let clock = 20;
+  return drafts.map(({ key, advance, delay, value }, id) => {
+    clock += advance;
+    const start = id > drafts.length / 4 ? afterQuietPeriod : 0;
+    return { id, key: key % keys, time: start + clock - (delay % (lag + 1)), value };
+  });
+}
+
+function pipelines(compactWeight: number): fc.Arbitrary<Job> {
+  const key = weighted<KeyClass>({
+    integer: 8,
+    none: 8,
+    string: 6,
+    serializable: 8,
+    plain: 8 * compactWeight,
+    withSet: compactWeight,
+    partitionAware: 1,
+  });
+  const state = weighted<StateClass>({ serializable: 1, plain: compactWeight });
+  const aggregate = fc.constantFrom(...aggregates);
+  const window = { key, aggregate, variant: weighted({ plain: 4, early: 1, cascade: 1 }) };
+  const timeouts = fc.constantFrom(longTimeout, longTimeout, { period: 10, timeout: 10 });
+  const stage: fc.Arbitrary<Stage> = fc.oneof(
+    fc.constant({ kind: "none" } as const),
+    { weight: 3, arbitrary: fc.record({ kind: fc.constant("rolling"), key, aggregate }) },
+    {
+      weight: 4,
+      arbitrary: fc.record({ kind: fc.constant("checksum"), key: key.filter((each) => each !== "none"), state }),
+    },
+    {
+      weight: 4,
+      arbitrary: fc
+        .tuple(timeouts, state)
+        .map(([times, each]) => ({ kind: "timeout", ...times, state: each }) as const),
+    },
+    {
+      weight: 5,
+      arbitrary: fc.record({ kind: fc.constant("sliding"), step: between(1, 10), frames: between(1, 4), ...window }),
+    },
+    { weight: 2, arbitrary: fc.record({ kind: fc.constant("session"), gap: between(1, 15), ...window }) },
+  );
+  return fc.record({
+    language: fc.constant("java"),
+    source: weighted<Source>({
+      custom: 6,
+      timestamped: 10,
+      addTimestamps: 5,
+      merged: 4,
+      journal: 6,
+      quietJournal: 7,
+      sharedJournal: 0,
+      kafka: 2,
+      unsaved: 1,
+    }),
+    lag: between(0, 20),
+    preserveOrder: fc.boolean(),
+    steps: fc.shuffledSubarray([...steps], { maxLength: 2 }),
+    stage,
+    sink: weighted<Sink>({ map: 26, files: 10, custom: 14, list: 1, merging: 1, entryProcessor: 1 }),
+  });
+}
+
+const sqlJobs: fc.Arbitrary<Job> = fc.record({
+  language: fc.constant("sql"),
+  source: fc.constant("kafka"),
+  lag: between(0, 20),
+  preserveOrder: fc.constant(false),
+  steps: fc.subarray(["map", "filter", "lookup"] as const),
+  stage: fc.oneof(
+    fc.constant({ kind: "none" } as const),
+    {
+      weight: 3,
+      arbitrary: fc.record({
+        kind: fc.constant("sliding"),
+        step: between(1, 10),
+        frames: between(1, 4),
+        key: weighted({ integer: 4, none: 1 }),
+        aggregate: weighted({ count: 4, sum: 4, max: 4, countTimesSum: 4, distinct: 1 }),
+        variant: fc.constant("plain"),
+      }),
+    },
+    {
+      weight: 2,
+      arbitrary: fc.record({
+        kind: fc.constant("join"),
+        type: fc.constantFrom("INNER", "LEFT"),
+        on: fc.constantFrom("key", "time"),
+        within: between(1, 10),
+      }),
+    },
+  ),
+  sink: fc.constant("map"),
+});
+
+function isDetermined({ job, restarts }: Case): boolean {
+  // Only the author of a custom sink knows whether it may receive a result twice.
+  if (job.sink === "custom" && restarts.some(({ kind }) => kind === "crash")) return false;
+  // The engine refuses this combination.
+  if (job.preserveOrder && job.steps.includes("rebalance")) return false;
+  const keepsOrder = job.steps.length === 0 || (job.preserveOrder && !job.steps.includes("unorderedCalls"));
+  const hasOneReader = ["custom", "timestamped", "unsaved"].includes(job.source);
+  const keepsKeyOrder = keepsOrder && (job.preserveOrder || job.source !== "merged");
+  switch (job.stage.kind) {
+    case "checksum":
+      return keepsKeyOrder;
+    case "rolling":
+      // A map shows only the last result, and the others depend on the order.
+      return (
+        job.sink === "map" ||
+        job.stage.aggregate === "count" ||
+        (keepsKeyOrder && (hasOneReader || job.stage.key !== "none"))
+      );
+    case "timeout":
+      // State expires in the order of arrival, so a key that stays holds back those that arrive after it.
+      return job.stage.timeout !== longTimeout.timeout || (keepsOrder && hasOneReader);
+    default:
+      return true;
+  }
+}

@@ -1,0 +1,93 @@
+package restarts;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.hazelcast.internal.json.Json;
+import com.hazelcast.internal.json.JsonObject;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.util.Collection;
+import java.util.Collections;
+
+/** Runs real members in one JVM. It reads one JSON command per line, which rig.ts defines, and responds with a list of strings. */
+public final class Rig {
+    private final Members members = new Members();
+    private Input input;
+    private Output output;
+    private RunningJob job;
+
+    public static void main(String[] arguments) throws Exception {
+        Rig rig = new Rig();
+        BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+        for (String line = commands.readLine(); line != null; line = commands.readLine()) {
+            try {
+                System.out.println("> "
+                        + Json.array(rig.respond(Json.parse(line).asObject()).toArray(new String[0])));
+            } catch (Exception failure) {
+                failure.printStackTrace();
+                System.out.println("> " + Json.value(failure.toString()));
+            }
+        }
+    }
+
+    private Collection<String> respond(JsonObject command) throws Exception {
+        switch (command.get("do").asString()) {
+            case "submit":
+                return job.submit(Pipelines.build(command.get("job").asObject(), input, output));
+            case "submitSql":
+                return job.submitSql(command.get("statement").asString());
+            case "read":
+                job.requireNoFailure();
+                return output.read();
+            case "listProcessors":
+                return Processors.inEngine();
+            case "listUsedProcessors":
+                return Processors.USED;
+            default:
+                execute(command);
+                return Collections.emptyList();
+        }
+    }
+
+    private void execute(JsonObject command) throws Exception {
+        switch (command.get("do").asString()) {
+            case "resize":
+                members.resize(command.get("members").asInt());
+                break;
+            case "setDuty":
+                System.setProperty(
+                        "jetoperator." + command.get("duty").asString(),
+                        command.get("isOn").toString());
+                break;
+            case "open":
+                String name = command.get("name").asString();
+                input = new Input(members.first(), name, command.get("source").asString());
+                output = new Output(
+                        members.first(), name + "_results", command.get("sink").asString());
+                job = new RunningJob(members, name);
+                break;
+            case "defineSql":
+                members.first()
+                        .getSql()
+                        .execute(command.get("statement").asString())
+                        .close();
+                break;
+            case "write":
+                input.write(command.get("events").asArray());
+                break;
+            case "endInput":
+                input.end(command.get("time").asLong());
+                break;
+            case "awaitInput":
+                job.await("the source to read its input", input::isRead);
+                break;
+            case "close":
+                job.close();
+                input.close();
+                output.close();
+                break;
+            default:
+                job.interrupt(command.get("do").asString());
+        }
+    }
+}

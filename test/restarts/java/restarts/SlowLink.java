@@ -1,0 +1,49 @@
+package restarts;
+
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Arrays;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** A proxy that delays both directions without limiting the bandwidth. Not every kernel has netem. */
+final class SlowLink {
+    private static final long DELAY_MILLIS = 2;
+    private static final ExecutorService THREADS = Executors.newCachedThreadPool();
+
+    private SlowLink() {}
+
+    static void open(int port, int targetPort) throws Exception {
+        ServerSocket server = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
+        Object unused = THREADS.submit(() -> {
+            while (true) {
+                Socket caller = server.accept();
+                Socket target = new Socket(InetAddress.getLoopbackAddress(), targetPort);
+                forward(caller, target);
+                forward(target, caller);
+            }
+        });
+    }
+
+    private static void forward(Socket from, Socket to) throws Exception {
+        to.setTcpNoDelay(true);
+        ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
+        Object unused = THREADS.submit(() -> {
+            byte[] buffer = new byte[1 << 18];
+            for (int length; (length = from.getInputStream().read(buffer)) > 0; ) {
+                byte[] bytes = Arrays.copyOf(buffer, length);
+                Object unusedWrite = writer.schedule(
+                        () -> {
+                            to.getOutputStream().write(bytes);
+                            return null;
+                        },
+                        DELAY_MILLIS,
+                        TimeUnit.MILLISECONDS);
+            }
+            return null;
+        });
+    }
+}

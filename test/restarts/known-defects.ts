@@ -1,0 +1,91 @@
+/** For each correction of the agent, a case whose results are wrong without it. */
+
+import { type Case, type Job, longTimeout, type Restart } from "./cases.ts";
+import { timeline } from "./generate.ts";
+
+export const plainJob: Job = {
+  language: "java",
+  source: "timestamped",
+  lag: 2,
+  preserveOrder: false,
+  steps: [],
+  stage: { kind: "none" },
+  sink: "map",
+};
+const counted = { key: "integer", aggregate: "count", variant: "plain" } as const;
+export const sliding = { kind: "sliding", step: 1, frames: 3, ...counted } as const;
+const session = { kind: "session", gap: 5, ...counted } as const;
+
+export const orderedEvents = (length: number, keys: number) =>
+  timeline(
+    Array.from({ length }, (_, key) => ({ key, advance: 1, delay: 0, value: 1 + (key % 9) })),
+    keys,
+    0,
+  );
+export const eventsAt = (times: readonly number[]) => times.map((time, id) => ({ id, key: 0, time, value: 1 }));
+export const pause = (after: number, backlog = 0): Restart => ({ kind: "suspend", after, isCaughtUp: true, backlog });
+
+const addedStage = (job: Partial<Job>, predecessor: { hasTimestamps: boolean }): Case => ({
+  job: { ...plainJob, ...job },
+  events: orderedEvents(30, 3),
+  restarts: [],
+  predecessor: { reads: 10, ...predecessor },
+});
+
+const fastCount = (sink: Job["sink"], length: number): Case => ({
+  job: {
+    ...plainJob,
+    steps: ["flatMap", "flatMap", "flatMap"],
+    stage: { kind: "rolling", key: "integer", aggregate: "count" },
+    sink,
+  },
+  events: orderedEvents(length, length).map((event) => ({
+    ...event,
+    key: (event.id % 200) + 200 * Math.floor(event.id / 600),
+  })),
+  restarts: [],
+});
+
+export const knownDefects: readonly (Case & { readonly defect: string; readonly duty: string })[] = [
+  { defect: "a map keeps an older total", duty: "orderMapWrites", ...fastCount("map", 6_000) },
+  { defect: "a merging sink reorders updates", duty: "orderMapWrites", ...fastCount("merging", 1_800) },
+  {
+    defect: "timeouts fire late",
+    duty: "orderTimeouts",
+    job: { ...plainJob, stage: { kind: "timeout", ...longTimeout, state: "serializable" } },
+    events: orderedEvents(200, 200),
+    restarts: [pause(190)],
+  },
+  {
+    defect: "a journal's backlog is dropped",
+    duty: "journalWatermarks",
+    job: { ...plainJob, source: "quietJournal", stage: sliding },
+    events: orderedEvents(400, 40),
+    restarts: [pause(0, 400)],
+  },
+  {
+    defect: "a closed window comes again",
+    duty: "patchWindows",
+    job: { ...plainJob, stage: sliding, sink: "custom" },
+    events: eventsAt([0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 9, 11]),
+    restarts: [pause(11, 1), pause(0)],
+  },
+  {
+    defect: "a window drops the sessions before it",
+    duty: "patchWindows",
+    job: { ...plainJob, lag: 0, stage: { ...session, variant: "cascade" } },
+    events: eventsAt([5, 10, 15, 20]),
+    restarts: [pause(2)],
+  },
+  {
+    defect: "added timestamps close no window",
+    duty: "patchWindows",
+    ...addedStage({ source: "addTimestamps", stage: sliding }, { hasTimestamps: false }),
+  },
+  ...[sliding, session].map((stage) => ({
+    defect: `an added ${stage.kind} window drops its first input`,
+    duty: "patchWindows",
+    ...addedStage({ source: "custom", stage: { ...stage, variant: "early" } }, { hasTimestamps: true }),
+    events: eventsAt([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 9, 10, 11]),
+  })),
+];

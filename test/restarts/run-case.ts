@@ -1,0 +1,137 @@
+/** Runs a case on real members, and compares its results with the calculation. */
+
+import { randomUUID } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
+import { calculate } from "./calculate.ts";
+import { type Case, type Event, endOfTime, type Restart, usesEventTime } from "./cases.ts";
+import type { Rig } from "./rig.ts";
+import { sqlJob } from "./sql-jobs.ts";
+
+export interface Outcome {
+  /** The kinds of the warnings at submission. */
+  readonly warnings: readonly string[];
+  /** Missing and unexpected results, or the job's failure. */
+  readonly differences: readonly string[];
+}
+
+/** @param patienceMillis How long missing results may take. The wait ends as soon as the results are exact. */
+export async function runCase(rig: Rig, testCase: Case, patienceMillis = 30_000): Promise<Outcome> {
+  const run = new Run(rig, testCase);
+  const expected = calculate(testCase.job, withoutRestarts(testCase).events);
+  try {
+    await run.start();
+    for (const restart of testCase.restarts) await run.restart(restart);
+    const results = await run.finish(expected, patienceMillis);
+    return { warnings: run.warnings, differences: compare(expected, results) };
+  } catch (failure) {
+    return { warnings: run.warnings, differences: [`failed: ${failure}`] };
+  } finally {
+    await rig.send({ do: "close" });
+  }
+}
+
+/** Whether a warning announces a difference in this very case. Any other warning excuses nothing. */
+export function wasNamed({ job, restarts, predecessor }: Case, warnings: readonly string[]): boolean {
+  const has = (kind: Restart["kind"]) => restarts.some((restart) => restart.kind === kind);
+  const isRestarted = restarts.length > 0 || predecessor !== undefined;
+  const applies: Record<string, boolean> = {
+    CollectionInKey: isRestarted,
+    PartitionAwareKey: isRestarted,
+    SourceWithoutSnapshot: isRestarted,
+    RepeatedItems: has("crash"),
+    RepeatedUpdates: has("crash") || (job.sink === "entryProcessor" && has("scale")),
+    UnkeyedWindow: has("upgrade"),
+    DistinctInWindow: true,
+  };
+  return warnings.some((kind) => applies[kind]);
+}
+
+export function withoutRestarts({ job, events, predecessor }: Case): Case {
+  return { job, events: events.slice(predecessor?.reads ?? 0), restarts: [] };
+}
+
+function compare(expected: readonly string[], results: readonly string[]): string[] {
+  const surplus = new Map<string, number>();
+  for (const line of expected) surplus.set(line, (surplus.get(line) ?? 0) - 1);
+  for (const line of results) surplus.set(line, (surplus.get(line) ?? 0) + 1);
+  return [...surplus]
+    .filter(([, count]) => count !== 0)
+    .map(([line, count]) => `${count < 0 ? "missing" : "unexpected"} ${line.slice(0, 80)}`);
+}
+
+class Run {
+  warnings: readonly string[] = [];
+  readonly #rig: Rig;
+  readonly #case: Case;
+  readonly #name = `run${randomUUID().slice(0, 8)}`;
+  readonly #unwritten: Event[];
+  #revision = 0;
+
+  constructor(rig: Rig, testCase: Case) {
+    this.#rig = rig;
+    this.#case = testCase;
+    this.#unwritten = [...testCase.events];
+  }
+
+  async start(): Promise<void> {
+    const { job, predecessor } = this.#case;
+    await this.#rig.send({ do: "open", name: this.#name, source: job.source, sink: job.sink });
+    if (predecessor) {
+      await this.#rig.send({
+        do: "submit",
+        job: { ...job, stage: undefined, lag: predecessor.hasTimestamps ? job.lag : -1 },
+      });
+      await this.#write(predecessor.reads);
+      for (const step of ["awaitInput", "suspend", "export"] as const) await this.#rig.send({ do: step });
+    }
+    await this.#submit();
+  }
+
+  async restart({ kind, after, isCaughtUp, backlog }: Restart): Promise<void> {
+    await this.#write(after);
+    if (isCaughtUp) await this.#rig.send({ do: "awaitInput" });
+    if (kind === "lull") return sleep(2_500);
+    // Some crashes must find a periodic snapshot with these events.
+    if (kind === "crash") await sleep(backlog * 4);
+    if (kind !== "suspend" && kind !== "upgrade") {
+      await this.#rig.send({ do: kind });
+      return;
+    }
+    await this.#rig.send({ do: "suspend" });
+    await this.#write(backlog);
+    await this.#rig.send({ do: kind === "upgrade" ? "export" : "resume" });
+    if (kind === "upgrade") await this.#submit();
+  }
+
+  /** The final suspension flushes every stage, so a surplus result cannot arrive after the comparison. */
+  async finish(expected: readonly string[], patienceMillis: number): Promise<string[]> {
+    const { job } = this.#case;
+    await this.#write(this.#unwritten.length);
+    if (usesEventTime(job)) await this.#rig.send({ do: "endInput", time: endOfTime + job.lag });
+    await this.#rig.send({ do: "awaitInput" });
+    const read = async () => (await this.#rig.send({ do: "read" })).sort();
+    const deadline = Date.now() + (wasNamed(this.#case, this.warnings) ? 500 : patienceMillis);
+    while (!isDeepStrictEqual(await read(), expected) && Date.now() < deadline) await sleep(40);
+    await this.#rig.send({ do: "suspend" });
+    return read();
+  }
+
+  async #submit(): Promise<void> {
+    const { job } = this.#case;
+    if (job.language === "java") {
+      // Half of the jobs that need no timestamps have them anyway.
+      const lag = usesEventTime(job) || job.lag % 2 === 1 ? job.lag : -1;
+      this.warnings = await this.#rig.send({ do: "submit", job: { ...job, lag, revision: this.#revision++ } });
+      return;
+    }
+    const { mappings, statement } = sqlJob(job, this.#name);
+    for (const mapping of mappings) await this.#rig.send({ do: "defineSql", statement: mapping });
+    this.warnings = await this.#rig.send({ do: "submitSql", statement });
+  }
+
+  async #write(count: number): Promise<void> {
+    const events = this.#unwritten.splice(0, count).map(({ id, key, time, value }) => [id, key, time, value]);
+    await this.#rig.send({ do: "write", events });
+  }
+}
