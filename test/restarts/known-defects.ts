@@ -80,7 +80,7 @@ export const knownDefects: readonly (Case & { readonly defect: string; readonly 
   {
     defect: "added timestamps close no window",
     duty: "patchWindows",
-    ...addedStage({ source: "addTimestamps", stage: sliding }, { hasTimestamps: false }),
+    ...addedStage({ source: "addTimestamps", steps: ["unorderedCalls"], stage: sliding }, { hasTimestamps: false }),
   },
   ...[sliding, session].map((stage) => ({
     defect: `an added ${stage.kind} window drops its first input`,

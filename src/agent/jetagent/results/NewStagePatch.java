@@ -23,6 +23,21 @@ class NewStagePatch extends ProcessorPatch {
         return super.finishSnapshotRestore();
     }
 
+    static final class AsyncTransformUsingServiceUnorderedP extends NewStagePatch {
+        private AsyncTransformUsingServiceUnorderedP(Processor original) throws NoSuchFieldException {
+            super(original, "minRestoredWm");
+        }
+
+        /** Only Jet 4 has this field and its defect. */
+        static Processor wrap(Processor original) {
+            try {
+                return new AsyncTransformUsingServiceUnorderedP(original);
+            } catch (NoSuchFieldException corrected) {
+                return original;
+            }
+        }
+    }
+
     static final class InsertWatermarksP extends NewStagePatch {
         InsertWatermarksP(Processor original) throws NoSuchFieldException {
             super(original, "minRestoredWm");

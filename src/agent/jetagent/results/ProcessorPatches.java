@@ -61,6 +61,10 @@ public final class ProcessorPatches {
                 return Duty.PATCH_WINDOWS.isEnabled() ? new SessionWindowP(original) : original;
             case "com.hazelcast.jet.impl.processor.InsertWatermarksP":
                 return Duty.PATCH_WINDOWS.isEnabled() ? new NewStagePatch.InsertWatermarksP(original) : original;
+            case "com.hazelcast.jet.impl.processor.AsyncTransformUsingServiceUnorderedP":
+                return Duty.PATCH_WINDOWS.isEnabled()
+                        ? NewStagePatch.AsyncTransformUsingServiceUnorderedP.wrap(original)
+                        : original;
             default:
                 return original;
         }
