@@ -6,6 +6,7 @@ import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-poli
 import { createJobLoadClient } from "../../../src/engine/metrics/job-load-client.ts";
 import { nextJobFlow } from "../../../src/hazelcast/job-flow.ts";
 import { unknownTransactionRemedy } from "../../../src/jetjob/core/plan/step/kafka-remedies.ts";
+import { kafkaExampleJar } from "../../images/job-images.ts";
 import { eventually } from "../engine/eventually.ts";
 import { deployer, engineJobs, jar, knownValue, signal } from "../launcher/deployments.ts";
 import { cancelIntoSnapshot, frugalJavaOptions, startKafkaRig } from "./kafka-rig.ts";
@@ -153,6 +154,42 @@ describe("a backlog that takes longer than the idle timeout", { timeout: 600_000
 });
 
 const ordered = "SELECT * FROM TABLE(IMPOSE_ORDER(TABLE TOPIC, DESCRIPTOR(ts), 0))";
+
+describe("the preparation names a source whose partitions can count as idle", { timeout: 300_000 }, () => {
+  test.each([
+    [60_000, [{ stage: "input", kind: "IdleKafkaPartition" }]],
+    [600_000, []],
+  ])("in a JAR with a timeout of %i ms: %j", async (idleMillis, risks) => {
+    expect((await prepare(`windows events counts ${idleMillis} 16384`)).report.risks ?? []).toMatchObject(risks);
+  });
+
+  test.each([
+    [ordered, "", ["IdleKafkaPartitionInSql"]],
+    [ordered, ", 'max.partition.fetch.bytes'='16384'", []],
+    ["SELECT * FROM TOPIC", "", []],
+  ])("in %s%s: %j", async (query, option, kinds) => {
+    const options = `${kafkaOptions}, 'keyFormat'='int', 'valueFormat'='json-flat'${option}`;
+    const mappings = [
+      `CREATE OR REPLACE MAPPING sales (__key INT, ts BIGINT) TYPE Kafka OPTIONS (${options})`,
+      "CREATE OR REPLACE MAPPING times TYPE IMap OPTIONS ('keyFormat'='bigint', 'valueFormat'='bigint')",
+    ];
+    const statement = `SINK INTO times SELECT ts, ts FROM (${query.replace("TOPIC", "sales")})`;
+    const { report } = await rig.prepare({ spec: { sql: { mappings, statement } } });
+    expect(report.risks?.map(({ kind }) => kind) ?? []).toEqual(kinds);
+  });
+
+  test("but nothing in the Kafka example", async () => {
+    const { report } = await rig.prepare({
+      spec: {
+        jar: { ...jar, arguments: ["payments", "totals", "v1"] },
+        pod: { env: [{ name: "KAFKA_BOOTSTRAP_SERVERS", value: "localhost:9092" }] },
+      },
+      imageFiles: { [jar.path]: await kafkaExampleJar(console.log) },
+      libraries: [await kafkaConnector()],
+    });
+    expect([...(report.risks ?? []), ...(report.skippingSources ?? [])]).toEqual([]);
+  });
+});
 
 test.each([
   ["plain", `SELECT ts, ts FROM (${ordered})`],

@@ -34,6 +34,12 @@ export const riskTexts: Readonly<Record<string, (subject: string) => string>> = 
   TimestampsAfterSource: () =>
     "adds timestamps after the source has mixed its partitions, so events that have waited during a restart are dropped as late; " +
     "replace addTimestamps with withTimestamps on the source",
+  IdleKafkaPartition: () =>
+    "stops waiting for a Kafka partition that a slow restore or a backlog keeps it from reading, so those events are dropped as late; " +
+    "call setPartitionIdleTimeout on the source with more time than the job needs to catch up, and more than the default of a minute",
+  IdleKafkaPartitionInSql: () =>
+    "stops waiting for a Kafka partition that a backlog keeps it from reading for a minute, so those rows are dropped as late; " +
+    "set 'max.partition.fetch.bytes' in its mapping so low that the job reads that much from every partition in this time",
   UnorderedCalls: () =>
     "makes its unfinished calls again after each restart; " +
     "if they have side effects, pass true for preserveOrder, so that only a crash or a restore repeats them",
