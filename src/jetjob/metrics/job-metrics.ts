@@ -1,7 +1,6 @@
 import type { Registry } from "prom-client";
 import type { JetJob, JetJobStatus } from "../../api/jetjob/jet-job.ts";
 import { flowStates, jobPhases } from "../../api/jetjob/status.ts";
-import type { JobFlow } from "../../hazelcast/job-flow.ts";
 import {
   blockedGauge,
   conditionGauge,
@@ -11,13 +10,20 @@ import {
   singleSample,
 } from "../../observability/per-object-gauges.ts";
 
+interface ItemCounts {
+  readonly itemsIn: number;
+  readonly itemsOut: number;
+  readonly skippedRecords?: number | undefined;
+  readonly lateEvents?: number | undefined;
+}
+
 /** What the controller has read from the engine and does not write to the status, or writes only now and then. */
 export interface LiveJobFacts {
   /** When the last snapshot was completed, in milliseconds since the epoch. */
   readonly lastSnapshotAt?: number | undefined;
   /** The interval of the running job. A jar may set it in its own `JobConfig`, where the spec does not show it. */
   readonly snapshotIntervalMillis?: number | undefined;
-  readonly flow?: Pick<JobFlow, "itemsIn" | "itemsOut" | "skippedRecords" | "lateEvents"> | undefined;
+  readonly flow?: ItemCounts | undefined;
 }
 
 export interface JobMetrics {
