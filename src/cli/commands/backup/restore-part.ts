@@ -32,7 +32,7 @@ import {
 import type { RestoredPart } from "../../backup/parse-restored-part.ts";
 import { partialRestoreJob, targetName } from "../../backup/partial-restore-job.ts";
 import { createProgressPrinter, poll, type ShowProgress } from "../../backup/poll-and-print-progress.ts";
-import { describeIncompleteCopies } from "../../backup/read-ledger.ts";
+import { describeIncompleteCopies, readMapRestores } from "../../backup/read-ledger.ts";
 import { findCopies } from "../../backup/run-backup-listing-job.ts";
 import type { Invocation } from "../../command-definition.ts";
 import { Refused } from "../../errors.ts";
@@ -122,6 +122,10 @@ async function reportEarlierRestore({ session, cluster, part, show }: PartContex
       `The earlier restore ${outcome.kind === "Unchanged" ? "changed nothing" : `may have left "${target}" incomplete`}: ${outcome.cause}`,
     );
   if (!outcome.isKept) {
+    // Without the Job, the operator would report the map as incomplete, and advise replacing it.
+    const records = outcome.kind === "Restored" ? await readMapRestores(session, cluster) : [];
+    if (records?.some((record) => record.job === uid))
+      throw new Refused("the operator has not yet recorded the earlier restore; check that it runs, and try again");
     await deleteRestoreJob(session, { ...ref, uid });
     return undefined;
   }

@@ -49,7 +49,7 @@ export function resolved(context: ClusterContext, record: MapRestore): MapRestor
   return { ...record, state: "Resolved", until: observationTime(context) };
 }
 
-/** Another restore of the map completes it, and a restore of the whole cluster can bring the incomplete map back. */
+/** Another restore of the map or of its whole source completes it, and a restore of another copy can bring the incomplete map back. */
 function followLaterRestores(context: ClusterContext, record: MapRestore): MapRestore {
   const { restored } = context.ledger ?? {};
   const wentBackAt = restored ? Date.parse(restored.at) : 0;
@@ -58,6 +58,9 @@ function followLaterRestores(context: ClusterContext, record: MapRestore): MapRe
     const isBack = restored && wentBackAt > Date.parse(until) && affectsCopy(record, restored.stateAt);
     return isBack ? { ...open, state: "Interrupted" } : record;
   }
+  const hasSourceAgain = restored?.nonce === record.source.nonce && record.target === record.source.name;
+  if (record.state === "Interrupted" && hasSourceAgain && wentBackAt > Date.parse(record.since))
+    return resolved(context, record);
   const job = context.archive?.partialRestore;
   const isRepeated = job?.part === "map" && job.phase === "Succeeded" && job.target === record.target;
   return isRepeated && (job.endedAt ?? job.createdAt) > wentBackAt ? resolved(context, record) : record;

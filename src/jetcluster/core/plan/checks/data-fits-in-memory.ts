@@ -90,7 +90,12 @@ export function fitsAfterRestore(
     return undefined;
   const isMeasured = measured && !archive?.live && (archive?.bytes ?? 0) <= (measured.replicaBytes[0] ?? 0);
   const usage = isMeasured ? withAllBackups(context, measured) : archive && usageOfArchive(context, archive);
-  return usage && shortage(context, usage, { size, absent: 0, heapBytes }, maxHeapShare);
+  const blocker = usage && shortage(context, usage, { size, absent: 0, heapBytes }, maxHeapShare);
+  if (!blocker || isMeasured || !archive?.journalHeapBytes) return blocker;
+  // The copy can configure journals itself, so the spec does not show which of them come back.
+  const journals = `${Math.ceil(archive.journalHeapBytes / 2 ** 20)} MiB of event journals`;
+  const observed = `${blocker.observed}; the data includes ${journals}, which need no room if this cluster disables them`;
+  return { ...blocker, observed };
 }
 
 /** The JVM rounds the heap up to its alignment, so an unchanged limit can appear slightly smaller. */

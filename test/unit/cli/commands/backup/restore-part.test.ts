@@ -123,6 +123,13 @@ describe("with an interrupted restore in the ledger", () => {
     expect([(await restore(succeeds, "--map=prices")).code, api.objects["jobs"]]).toEqual([0, []]);
   });
 
+  test("keeps the only proof that a restore which the operator saw begin has succeeded", async () => {
+    await restore(succeeds, "--map=stock");
+    setRecord({ job: currentJob(api)?.metadata?.uid, state: "Writing" });
+    expect((await restore(succeeds, "--map=prices")).errors).toContain("not yet recorded");
+    expect(api.objects["jobs"]).toHaveLength(1);
+  });
+
   test("names the copies that have the incomplete map", async () => {
     setRecord({ state: "Resolved", until: "2026-01-03T12:00:00Z" });
     expect((await restore(succeeds, "--map=stock")).errors).toContain("incomplete in backup-3,");

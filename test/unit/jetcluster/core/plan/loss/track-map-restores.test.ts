@@ -95,6 +95,17 @@ test.each<[string, MapRestore[], Partial<PartialRestoreFacts> | undefined, strin
 });
 
 test.each([
+  ["n", 6, "Resolved"],
+  ["n", 1, "Interrupted"],
+  ["m", 6, "Interrupted"],
+])("an interrupted restore from n, after a full restore of %s at %i o'clock, is %s", (nonce, hour, state) => {
+  const restored = { nonce, source: "backup", generation: 1, stateAt: at(0), at: at(hour) } as const;
+  expect(currentMapRestores(contextWith({ mapRestores: [record("Interrupted")], restored }))).toMatchObject([
+    { state },
+  ]);
+});
+
+test.each([
   [1, "Resolved"],
   [3, "Interrupted"],
   [5, "Resolved"],
