@@ -5,7 +5,8 @@ import type { Aggregate, Job, Stage, Step } from "./cases.ts";
 /** @param name The topic. The results go to the map `NAME_results`. */
 export function sqlJob(job: Job, name: string): { mappings: string[]; statement: string } {
   const consumer =
-    "'bootstrap.servers'='localhost:9092', 'auto.offset.reset'='earliest', 'fetch.max.wait.ms'='50', 'interceptor.classes'='restarts.Topic$Observer'";
+    "'bootstrap.servers'='localhost:9092', 'auto.offset.reset'='earliest', 'fetch.max.wait.ms'='50', " +
+    "'max.partition.fetch.bytes'='16384', 'interceptor.classes'='restarts.Topic$Observer'";
   const ordered = `SELECT __key AS id, k, ts, v FROM TABLE(IMPOSE_ORDER(TABLE events, DESCRIPTOR(ts), ${job.lag}))`;
   const mappings = [
     `CREATE OR REPLACE MAPPING events EXTERNAL NAME ${name} (__key BIGINT, k INT, ts BIGINT, v BIGINT) TYPE Kafka ` +

@@ -110,7 +110,7 @@ final class Input {
                 stage.filter(event -> READ.add(event.id)).setName("observe").writeTo(Sinks.noop());
                 return stage;
             case "kafka":
-                return from(pipeline, topic.source(), lag);
+                return from(pipeline, topic.source().setPartitionIdleTimeout(600_000), lag);
             case "timestamped":
                 return from(pipeline, timestamped(), lag);
             case "merged":
