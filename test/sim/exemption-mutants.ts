@@ -9,7 +9,6 @@ import type { Planner } from "./operator.ts";
 import {
   allJobsRun,
   crash,
-  deletePods,
   edit,
   isSteady,
   ledgerListsUnscaledJob,
@@ -29,20 +28,6 @@ const takeQuorum: UserAction = {
   pause: [30_000, 40_000],
   act: ({ engine }) =>
     void Object.assign(engine.largest?.jobs.get("stranded") ?? {}, { status: "NOT_RUNNING", quorum: 4 }),
-};
-
-const crashOthersDuringSave: UserAction = {
-  message: "deletes all pods, of which all but one crash during the save",
-  when: allJobsRun,
-  pause: [30_000, 40_000],
-  act(world) {
-    const { engine, timeline } = world;
-    world.journalMillis = 110_000;
-    deletePods(world, world.pods);
-    timeline.after(60_000, () => {
-      for (const member of engine.joined.filter(({ ordinal }) => ordinal < 2)) engine.crash(member);
-    });
-  },
 };
 
 export const exemptionMutants: Record<ClusterExemption, Mutant> = {
@@ -77,31 +62,6 @@ export const exemptionMutants: Record<ClusterExemption, Mutant> = {
     },
     faults: [],
     workloads: ["scaled down manually"],
-  },
-  heldMinorityRetries: {
-    name: "a failed save resumes a job on the held member that has outlived a crash of the others",
-    caughtBy: "resumeOnQuorum",
-    plan: (plan) => (observation) => {
-      const isLongAlone = observation.pods.some(
-        ({ address, createdAt }) => !address && observation.now - createdAt > 180_000,
-      );
-      return isLongAlone && observation.heldPods?.length === 1
-        ? effectStep(observation, { kind: "ResumeJob", job: "plain" })
-        : plan(observation);
-    },
-    faults: [],
-    workloads: [
-      {
-        name: "most members crash during the save of deleted pods",
-        spec: { replicas: 3, backupCount: 2 },
-        acts: [
-          submit("plain", { protected: false }, whenSteady),
-          makeUnschedulableFrom(0, { when: allJobsRun }),
-          crashOthersDuringSave,
-          makeUnschedulableFrom(Number.POSITIVE_INFINITY, { pause: [300_000, 310_000] }),
-        ],
-      },
-    ],
   },
   jobIsStuck: {
     name: "a job without its quorum makes a stop skip the suspension of the other jobs",

@@ -9,8 +9,6 @@ export type ClusterExemption =
   | "scaleUpUndone"
   /** The operator reverts a manual scale-down at once, because it must save the members that it holds. */
   | "heldPodsTakenBack"
-  /** The failed save of a held minority resumes a job that was running on that same minority. */
-  | "heldMinorityRetries"
   /** A blocked job, or one without its quorum, keeps the cluster from becoming PASSIVE. */
   | "jobIsStuck"
   /** The rejected write has succeeded before the next status was written. */

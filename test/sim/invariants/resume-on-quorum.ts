@@ -64,8 +64,5 @@ function checkMajority(world: World, job: Job, members: number): string | undefi
   const isUndone =
     operation?.kind === "Roll" && operation.from > operation.to && members >= majorityOf(operation.replicas);
   if (isUndone && job.suspendedBy === "operator") return world.excuse("scaleUpUndone");
-  const areAllHeld = world.engine.joined.every(({ instruction }) => instruction?.kind === "hold");
-  const ranOnThem = job.suspendedBy === "operator" && job.sizeAtSuspension === world.engine.joined.length;
-  if (operation?.kind === "Stop" && areAllHeld && ranOnThem) return world.excuse("heldMinorityRetries");
   return `${job.id} resumed with ${members} members, ${needed} needed`;
 }

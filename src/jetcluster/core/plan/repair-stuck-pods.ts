@@ -5,7 +5,6 @@ import {
 } from "../../../api/jetcluster/spec/lossless-restart.ts";
 import type { StartOperation, StopOperation } from "../ledger/operation.ts";
 import type { ClusterContext, LedgerContext } from "../model/cluster-context.ts";
-import { isHeldMinority } from "../model/membership/held-minority.ts";
 import {
   anyCannotJoin,
   anyPodStuck,
@@ -124,8 +123,6 @@ function replaceStuck(context: ClusterContext, { name, uid }: PodFacts): Step {
 function removeSurplusPod(context: LedgerContext): Step | undefined {
   // Members with volumes keep their state there, so all of them must come back.
   if (context.ledger.operation?.kind === "Start" && keepsStateOnMemberVolumes(context)) return undefined;
-  // That scale-down could not finish, and would hold up the save.
-  if (isHeldMinority(context)) return undefined;
   const desiredSize = sizeToKeep(context);
   const isUnwanted = desiredSize > 0 && desiredSize < context.replicas;
   if (!isUnwanted || !anyCannotJoin(context, desiredSize)) return undefined;

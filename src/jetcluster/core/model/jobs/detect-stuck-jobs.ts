@@ -6,8 +6,6 @@
 import type { Millis } from "../../../../lib/millis.ts";
 import type { StopOperation } from "../../ledger/operation.ts";
 import type { ClusterContext } from "../cluster-context.ts";
-import { isIntactHeldMinority } from "../membership/held-minority.ts";
-import { heldPods } from "../pods/held-pods.ts";
 import { stopPolicy } from "../spec/deletion-waivers.ts";
 import type { JobFacts } from "./engine-job-facts.ts";
 import { unfinishedJobs } from "./job-status-queries.ts";
@@ -28,14 +26,10 @@ const snapshotDurationFactor = 5;
 const minJobTimeoutMillis: Millis = 10_000;
 
 /** Whether the job is neither running nor suspended, and its timeout has expired or it is known to hang. */
-export function isJobStuck(
-  context: ClusterContext,
-  { transition, snapshot, snapshotDelay, quorum = 0 }: JobFacts,
-): boolean {
+export function isJobStuck(context: ClusterContext, { transition, snapshot, snapshotDelay }: JobFacts): boolean {
   if (!transition) return false;
   const { cluster } = context;
-  const cannotStart = isIntactHeldMinority(context) && quorum > heldPods(context).length;
-  if (cannotStart || !stopPolicy(context).waitsFullJobTimeout) return transition.forMillis > minJobTimeoutMillis;
+  if (!stopPolicy(context).waitsFullJobTimeout) return transition.forMillis > minJobTimeoutMillis;
   const { archive } = cluster.spec.losslessRestart;
   // A user who sets a timeout wants the stop to wait that long for a final snapshot.
   if (snapshotDelay === "Blocked" && archive.jobTimeoutSeconds === undefined) return true;

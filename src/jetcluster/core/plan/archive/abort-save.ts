@@ -7,7 +7,7 @@ import type { LedgerContext } from "../../model/cluster-context.ts";
 import { isJobStuck } from "../../model/jobs/detect-stuck-jobs.ts";
 import { observationTime } from "../../model/observation.ts";
 import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
-import { readyToUndoStop } from "../checks/archive/save-with-absent-pods.ts";
+import { checkMajorityActive } from "../checks/cluster-health.ts";
 import { lostBySuspension } from "../checks/job-snapshots-complete.ts";
 import { recordSnapshotLossAcceptance } from "../jobs/block-or-accept-snapshot-loss.ts";
 import { resumeNextJob } from "../jobs/suspend-and-resume-for-operation.ts";
@@ -51,7 +51,7 @@ export function resumeAfterAbort(context: LedgerContext): Step {
  * save Job, and ends the operation.
  */
 export function undoArchive(context: LedgerContext, operation: StopOperation): Step {
-  const blocker = readyToUndoStop(context);
+  const blocker = checkMajorityActive(context);
   if (blocker) return waitOrBlocked(blocker);
   return resumeNextJob(context, (job) => isJobStuck(context, job)) ?? finishAbortedStop(context, operation);
 }

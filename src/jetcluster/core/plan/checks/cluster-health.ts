@@ -5,7 +5,6 @@
  * - `majorityAloneForNow`: a pod may also be in a crash loop. It returns without jobs, so this is enough to change them.
  * - `membersAccountedFor`: the same, without counting the pods of an unfinished scale-up. This is enough to record facts.
  * - `checkMajorityActive`: the absent members may still run. This is enough to undo a stop.
- * Only the save of deleted pods can do without a majority (`isIntactHeldMinority`).
  */
 
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";

@@ -5,7 +5,7 @@ import type { ClusterContext, LedgerContext } from "../../model/cluster-context.
 import { mayBeStuck } from "../../model/jobs/detect-stuck-jobs.ts";
 import { isInStopState, latePassiveMillis } from "../../model/membership/cluster-state-set-by-operator.ts";
 import { resumeAfterAbort } from "../archive/abort-save.ts";
-import { readyToUndoStop } from "../checks/archive/save-with-absent-pods.ts";
+import { checkMajorityActive } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown, noPassivePending } from "../checks/job-status-and-quorum.ts";
 import { remainingMembersRespond } from "../checks/members-connected-and-safe.ts";
@@ -24,7 +24,7 @@ export function reactivate(context: LedgerContext): Step {
   if (hasChanged) return resumeAfterAbort(context);
   const active = ensureActive(context);
   if (active) return active;
-  const blocker = readyToUndoStop(context) ?? firstBlocker(context, [jobsKnown, noPassivePending]);
+  const blocker = checkMajorityActive(context) ?? firstBlocker(context, [jobsKnown, noPassivePending]);
   if (blocker?.check === "JobMoving" && mayBeStuck(context) && !context.ledger.operation?.clientsIn) {
     const message = "the last snapshot of a job makes no progress: clients can connect meanwhile";
     return planEffect(context, { kind: "WriteLedger", ledger: recordClientsAllowed(context.ledger) }, message);

@@ -14,7 +14,6 @@ import { lossShownByMarkers } from "../../model/loss/loss-shown-by-markers.ts";
 import { areMarkersMissing, type CountedMarkers } from "../../model/loss/partition-marker-facts.ts";
 import { undividedView } from "../../model/membership/group-members-by-view.ts";
 import { userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
-import { savesHeldMinority } from "../checks/archive/save-with-absent-pods.ts";
 import { majorityAlone } from "../checks/cluster-health.ts";
 import { passes } from "../checks/gates.ts";
 import { markersCounted } from "../checks/unacknowledged-data-loss.ts";
@@ -47,7 +46,7 @@ function refuteLoss(context: LedgerContext): Step | undefined {
     return ledger.changing.lossInferred && writeLedger(context, withoutLossInChange(ledger), message);
   if (!ledger.loss.refutable || userAccepted(context, "restore-archive")) return undefined;
   // Until the new members are recorded, the same loss would be inferred again.
-  if (!(passes(context, majorityAlone) || savesHeldMinority(context)) || lostAtOnce(context)) return undefined;
+  if (!passes(context, majorityAlone) || lostAtOnce(context)) return undefined;
   return writeLedger(context, withoutPartialLoss(ledger), message);
 }
 
