@@ -148,7 +148,7 @@ class EngineCompatibilityTest {
     @CsvSource({
         "core.EventTimeMapper, newWmPolicyFn wmPolicies watermarkThrottlingFrame markIdleAt idleTimeoutNanos",
         "impl.connector.AbstractUpdateMapP, map partitionBuffers currentPartitionId pendingItemCount",
-        "impl.connector.AsyncHazelcastWriterP, firstError",
+        "impl.connector.AsyncHazelcastWriterP, firstError isLocal",
         "impl.connector.StreamEventJournalP, eventTimeMapper eventJournalReader predicate projection",
         "impl.connector.StreamEventJournalP, partitionIds emitOffsets readOffsets readFutures currentPartitionIndex",
         "impl.connector.WriteMapP, map",

@@ -54,6 +54,7 @@ final class OrderedWrites {
             write = new Write();
             waiting.add(write);
         }
+        write.batchStarts.push(write.entries.size());
         write.entries.addAll(batch.entrySet());
         write.keys.addAll(keys);
         sendIfIdle();
@@ -80,7 +81,21 @@ final class OrderedWrites {
         try {
             send.apply(write).whenComplete((result, failure) -> finish(done, failure));
         } catch (RuntimeException failure) {
+            sendEarlierBatches(write);
             finish(done, failure);
+        }
+    }
+
+    /** One invalid entry makes the map refuse the whole write, but the engine would have written the batches before it. */
+    private void sendEarlierBatches(Write write) {
+        while (write.batchStarts.size() > 1) {
+            write.entries.subList(write.batchStarts.pop(), write.entries.size()).clear();
+            try {
+                send.apply(write).exceptionally(alreadyFailing -> null);
+                return;
+            } catch (RuntimeException refused) {
+                // The invalid entry is in an earlier batch.
+            }
         }
     }
 
@@ -96,6 +111,7 @@ final class OrderedWrites {
     /** Keeps every value of a repeated key, because the map's journal and listeners must see each one. */
     private static final class Write extends AbstractMap<Object, Object> {
         final List<Entry<Object, Object>> entries = new ArrayList<>();
+        final Deque<Integer> batchStarts = new ArrayDeque<>();
         final Set<Object> keys = new HashSet<>();
         final CompletableFuture<Void> done = new CompletableFuture<>();
 

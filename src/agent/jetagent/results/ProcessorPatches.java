@@ -38,19 +38,25 @@ public final class ProcessorPatches {
             return outer;
         }
         try {
-            return wrap(processor);
+            return wrap(processor, context);
         } catch (ReflectiveOperationException | RuntimeException | LinkageError unsupported) {
             context.logger().warning("This stage runs without the correction of its results.", unsupported);
             return processor;
         }
     }
 
-    private static Processor wrap(Processor original) throws ReflectiveOperationException {
+    /** A remote sink's client closes with the job, so without snapshots, the writes that still wait would be lost. */
+    private static boolean mayOrder(Processor sink, Processor.Context context) throws NoSuchFieldException {
+        return Duty.ORDER_MAP_WRITES.isEnabled()
+                && (context.snapshottingEnabled() || new PrivateField<Boolean>(sink, "isLocal").get());
+    }
+
+    private static Processor wrap(Processor original, Processor.Context context) throws ReflectiveOperationException {
         switch (original.getClass().getName()) {
             case "com.hazelcast.jet.impl.connector.WriteMapP":
-                return Duty.ORDER_MAP_WRITES.isEnabled() ? new WriteMapP(original) : original;
+                return mayOrder(original, context) ? new WriteMapP(original) : original;
             case "com.hazelcast.jet.impl.connector.UpdateMapP":
-                return Duty.ORDER_MAP_WRITES.isEnabled() ? UpdateMapP.wrap(original) : original;
+                return mayOrder(original, context) ? UpdateMapP.wrap(original) : original;
             case "com.hazelcast.jet.impl.connector.StreamEventJournalP":
                 return Duty.JOURNAL_WATERMARKS.isEnabled() ? StreamEventJournalP.wrap(original) : original;
             case "com.hazelcast.jet.impl.processor.TransformStatefulP":

@@ -20,6 +20,7 @@ class OrderedWritesTest {
     private OrderedWrites write(OrderedWrites.Join join, String... keys) {
         OrderedWrites writes = new OrderedWrites(
                 entries -> {
+                    if (entries.containsKey("invalid")) throw new IllegalArgumentException();
                     sent.add(entries.toString());
                     inFlight = new CompletableFuture<>();
                     return inFlight;
@@ -47,6 +48,13 @@ class OrderedWritesTest {
     void givesAStoreEachValueInAWriteOfItsOwn() {
         write(OrderedWrites.Join.DISTINCT_KEYS, "a", "a", "b", "a").sendAll();
         assertEquals(asList("{a=0}", "{a=1, b=2}", "{a=3}"), sent);
+    }
+
+    @Test
+    void writesTheBatchesBeforeAnInvalidOne() {
+        write(OrderedWrites.Join.ANY_KEYS, "a", "b", "invalid", "c").sendAll();
+        assertEquals(asList("{a=0}", "{b=1}"), sent);
+        assertEquals(1, failures.size());
     }
 
     @Test
