@@ -16,6 +16,9 @@ export const riskTexts: Readonly<Record<string, (subject: string) => string>> = 
     `keeps an ordered collection in ${field}, which a restart turns into a HashMap or a HashSet; ` +
     "keep one of those in the field, and sort its entries where you read them",
   UnsupportedField: (field) => `cannot save or restore the field ${field}, so the job fails; ${supportedFieldAdvice}`,
+  ShadowedClass: (name) =>
+    `runs the version of ${name} from the members' class path, so the JAR's changes to it have no effect; ` +
+    "give the class another name in the JAR, or update spec.classPath of the JetCluster",
   SourceWithoutSnapshot: () =>
     "saves no position, so each restart reads its input again or skips a part of it; " +
     "give the source a createSnapshotFn and a restoreSnapshotFn",

@@ -7,7 +7,9 @@ import java.io.InputStream;
 import java.net.JarURLConnection;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.net.URLConnection;
 import java.security.CodeSource;
+import java.util.Arrays;
 import java.util.List;
 
 /** Loads the user's classes so that {@code System.exit} does not end the launcher. The members get the originals. */
@@ -33,7 +35,14 @@ public final class ProgramClassLoader extends URLClassLoader {
         }
     }
 
-    private static byte[] read(JarURLConnection entry) throws IOException {
+    /** Whether the parent, which is asked first, has this resource with other content. */
+    boolean isShadowed(String resource) throws IOException {
+        URL own = findResource(resource);
+        URL used = getParent().getResource(resource);
+        return own != null && used != null && !Arrays.equals(read(own.openConnection()), read(used.openConnection()));
+    }
+
+    private static byte[] read(URLConnection entry) throws IOException {
         try (InputStream content = entry.getInputStream()) {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             IOUtil.drainTo(content, bytes);

@@ -40,6 +40,10 @@ public final class RestartRisks {
         StateShape.withinLimit(() -> {
             List<Stage> stages = Stage.allOf(pipelineOrDag);
             for (Stage stage : stages) search.addSubject(stage, "SinkFunctionInJar", () -> functionInJar(stage));
+            for (Stage stage : stages) {
+                if (search.risks.stream().anyMatch(risk -> risk.kind.equals("ShadowedClass"))) break;
+                search.addSubject(stage, "ShadowedClass", () -> shadowedClass(stage, program));
+            }
             // Without a guarantee, nobody expects a job to continue where it was.
             if (config.getProcessingGuarantee() == ProcessingGuarantee.NONE) return null;
             for (Stage stage : stages) {
@@ -177,6 +181,17 @@ public final class RestartRisks {
                     return name;
                 }
             }
+        }
+        return null;
+    }
+
+    /** Returns a class with a lambda of the stage, if the members' class path has another version of it than the JAR. */
+    private static String shadowedClass(Stage stage, ClassLoader program) throws IOException {
+        for (Object part : stage.parts) {
+            if (!(part instanceof SerializedLambda) || !(program instanceof ProgramClassLoader)) continue;
+            String name = ((SerializedLambda) part).getCapturingClass();
+            if (!name.startsWith("com/hazelcast/") && ((ProgramClassLoader) program).isShadowed(name + ".class"))
+                return name.replace('/', '.');
         }
         return null;
     }

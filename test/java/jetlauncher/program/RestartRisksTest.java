@@ -23,15 +23,40 @@ import com.hazelcast.jet.pipeline.StreamStage;
 import com.hazelcast.jet.pipeline.test.TestSources;
 import com.hazelcast.partition.PartitionAware;
 import java.io.Serializable;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** These tests run with the oldest engine. The integration test restart-risks runs the jobs on newer ones. */
 class RestartRisksTest {
     private final Pipeline pipeline = Pipeline.create();
     private final JobConfig config = new JobConfig().setProcessingGuarantee(ProcessingGuarantee.EXACTLY_ONCE);
+
+    @Test
+    void namesAClassThatTheMembersHaveInAnotherVersion(@TempDir Path jar) throws Exception {
+        Pipeline pipeline = Pipeline.create();
+        pipeline.readFrom(Sources.list("in"))
+                .map(item -> item)
+                .filter(item -> true)
+                .writeTo(Sinks.noop());
+        Path own = Files.createDirectories(jar.resolve("jetlauncher/program")).resolve("RestartRisksTest.class");
+        Files.copy(getClass().getResourceAsStream("RestartRisksTest.class"), own);
+        ClassLoader program = new ProgramClassLoader(
+                Collections.singletonList(jar.toUri().toURL()), getClass().getClassLoader(), System.class);
+        assertEquals(
+                0,
+                RestartRisks.of(pipeline, new JobConfig(), program, map -> false)
+                        .size());
+        Files.write(own, new byte[1]);
+        List<Risk> risks = RestartRisks.of(pipeline, new JobConfig(), program, map -> false);
+        assertEquals(1, risks.size());
+        assertEquals(getClass().getName(), risks.get(0).subject);
+    }
 
     @Test
     void findsSourcesWithoutAPositionExceptTestSources() {

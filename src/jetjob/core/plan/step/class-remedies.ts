@@ -100,6 +100,7 @@ function missingClassRemedy(error: string, { lacksJobClassesPatch }: Members): s
   return (
     `${changed}${first}make ${name} and what the job uses of it public, ` +
     "and add a JAR with only that class and those that it needs to spec.classPath of the JetCluster, " +
-    "because the members may not use the job's JAR for work outside the job's threads, such as an entry processor or a lookup with mapUsingIMap"
+    "because the members may not use the job's JAR for work outside the job's threads, such as an entry processor or a lookup with mapUsingIMap; " +
+    "upgrades cannot change a class there, so if it builds the pipeline, first move the function into a class of its own"
   );
 }
