@@ -15,14 +15,14 @@ export interface Outcome {
   readonly differences: readonly string[];
 }
 
-/** @param patienceMillis How long missing results may take. The wait ends as soon as the results are exact. */
-export async function runCase(rig: Rig, testCase: Case, patienceMillis = 30_000): Promise<Outcome> {
+/** @param timeoutMillis How long missing results may take. The wait ends as soon as the results are exact. */
+export async function runCase(rig: Rig, testCase: Case, timeoutMillis = 30_000): Promise<Outcome> {
   const run = new Run(rig, testCase);
   const expected = calculate(testCase.job, withoutRestarts(testCase).events);
   try {
     await run.start();
     for (const restart of testCase.restarts) await run.restart(restart);
-    const results = await run.finish(expected, patienceMillis);
+    const results = await run.finish(expected, timeoutMillis);
     return { warnings: run.warnings, differences: compare(expected, results) };
   } catch (failure) {
     return { warnings: run.warnings, differences: [`failed: ${failure}`] };
@@ -105,13 +105,13 @@ class Run {
   }
 
   /** The final suspension flushes every stage, so a surplus result cannot arrive after the comparison. */
-  async finish(expected: readonly string[], patienceMillis: number): Promise<string[]> {
+  async finish(expected: readonly string[], timeoutMillis: number): Promise<string[]> {
     const { job } = this.#case;
     await this.#write(this.#unwritten.length);
     if (usesEventTime(job)) await this.#rig.send({ do: "endInput", time: endOfTime + job.lag });
     await this.#rig.send({ do: "awaitInput" });
     const read = async () => (await this.#rig.send({ do: "read" })).sort();
-    const deadline = Date.now() + (wasNamed(this.#case, this.warnings) ? 500 : patienceMillis);
+    const deadline = Date.now() + (wasNamed(this.#case, this.warnings) ? 500 : timeoutMillis);
     while (!isDeepStrictEqual(await read(), expected) && Date.now() < deadline) await sleep(40);
     await this.#rig.send({ do: "suspend" });
     return read();

@@ -10,7 +10,7 @@ import java.util.function.IntFunction;
  * Up to 5.5, the engine wakes no reader behind one whose filter rejects the event. A restore of the journal wakes none at all.
  */
 final class StuckReads {
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final PrivateField<CompletableFuture<?>[]> reads;
     private final IntFunction<CompletionStage<?>> readAgain;
@@ -30,7 +30,7 @@ final class StuckReads {
         if (read.isDone() || read != suspected[index]) {
             suspected[index] = read;
             suspectedSince[index] = now;
-        } else if (now - suspectedSince[index] > PATIENCE_NANOS) {
+        } else if (now - suspectedSince[index] > TIMEOUT_NANOS) {
             CompletableFuture<Object> first = new CompletableFuture<>();
             forward(read, first);
             reads.get()[index] = first;
