@@ -16,6 +16,8 @@ export const riskTexts: Readonly<Record<string, (subject: string) => string>> = 
     `keeps an ordered collection in ${field}, which a restart turns into a HashMap or a HashSet; ` +
     "keep one of those in the field, and sort its entries where you read them",
   UnsupportedField: (field) => `cannot save or restore the field ${field}, so the job fails; ${supportedFieldAdvice}`,
+  TransientField: (field) =>
+    `does not save the transient field ${field}, so each restart resets it; remove "transient" unless the job can compute the value again`,
   ShadowedClass: (name) =>
     `runs the version of ${name} from the members' class path, so the JAR's changes to it have no effect; ` +
     "give the class another name in the JAR, or update spec.classPath of the JetCluster",
@@ -36,7 +38,7 @@ export const riskTexts: Readonly<Record<string, (subject: string) => string>> = 
     "take the time from the events with withTimestamps",
   TimestampsAfterSource: () =>
     "adds timestamps after the source has mixed its partitions, so events that have waited during a restart are dropped as late; " +
-    "replace addTimestamps with withTimestamps on the source",
+    "replace addTimestamps with withTimestamps on the source, and list this stage in dropStateOf",
   IdleKafkaPartition: () =>
     "stops waiting for a Kafka partition that a slow restore or a backlog keeps it from reading, so those events are dropped as late; " +
     "call setPartitionIdleTimeout on the source with more time than the job needs to catch up, and more than the default of a minute",

@@ -63,6 +63,15 @@ public final class ClassFields {
         return null;
     }
 
+    /** Returns a transient field of a primitive type, or null. A transient object is usually a cache or a connection. */
+    String transientValue(Object state) {
+        if (!isSavedByField(state.getClass())) return null;
+        for (Field field : state.getClass().getDeclaredFields()) {
+            if (Modifier.isTransient(field.getModifiers()) && field.getType().isPrimitive()) return nameOf(field);
+        }
+        return null;
+    }
+
     /** Returns a field of a plain class that Compact serialization rejects, or null. */
     String unsupportedField(Class<?> type) {
         if (!isCompact(type)) return null;

@@ -113,6 +113,7 @@ public final class RestartRisks {
                 stage,
                 "UnsupportedField",
                 () -> classes.unsupportedField(StateShape.newState(transform).getClass()));
+        addSubject(stage, "TransientField", () -> classes.transientValue(StateShape.newState(transform)));
         addSubject(stage, "OrderedCollectionInState", () -> classes.orderedCollection(StateShape.newState(transform)));
     }
 

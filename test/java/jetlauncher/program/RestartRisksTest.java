@@ -144,6 +144,12 @@ class RestartRisksTest {
     }
 
     @Test
+    void findsATransientNumberInAState() {
+        events().mapStateful(Counter::new, (state, event) -> state.count++).setName("count");
+        assertRisks("count TransientField");
+    }
+
+    @Test
     void continuesAfterAFunctionOfTheProgramHasFailed() {
         events().mapStateful(() -> Long.valueOf("not a number"), (state, event) -> event);
         events().groupingKey(event -> new Tagged()).rollingAggregate(counting()).setName("count");
@@ -164,6 +170,10 @@ class RestartRisksTest {
 
     private static List<String> describe(List<Risk> risks) {
         return risks.stream().map(risk -> risk.stage + " " + risk.kind).collect(toList());
+    }
+
+    static class Counter {
+        transient long count;
     }
 
     static class Tagged implements Serializable {

@@ -290,7 +290,7 @@ function restoreFailed(message: string | undefined, archive: Archive): Blocker {
       "the operator retries every minute and leaves the archive unchanged; " +
       "check the Job's log and fix the cause (a corrected spec applies immediately); " +
       "if clients have written meanwhile, set suspend: true and then false: " +
-      `the cluster starts again empty. ${lostArchiveRemedy}`,
+      `that discards their writes, so stop the clients and copy what you need first. ${lostArchiveRemedy}`,
   };
 }
 
