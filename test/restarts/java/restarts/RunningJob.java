@@ -6,6 +6,7 @@ import static com.hazelcast.jet.core.JobStatus.SUSPENDED;
 import static java.util.stream.Collectors.toList;
 import static jetagent.common.Fields.field;
 
+import com.hazelcast.instance.BuildInfoProvider;
 import com.hazelcast.jet.JetInstance;
 import com.hazelcast.jet.Job;
 import com.hazelcast.jet.config.JobConfig;
@@ -25,7 +26,11 @@ import jetlauncher.program.RestartRisks;
 
 /** Takes one job through its restarts and upgrades. */
 final class RunningJob {
-    private static final int SNAPSHOT_MILLIS = 150;
+    /** Jet 4 can lose the barrier of a snapshot that begins in an execution's first moments (engine-defects.md). */
+    private static final int SETTLE_MILLIS =
+            BuildInfoProvider.getBuildInfo().getVersion().startsWith("4.") ? 800 : 0;
+
+    private static final int SNAPSHOT_MILLIS = SETTLE_MILLIS + 150;
 
     private final Members members;
     private final String name;
@@ -128,6 +133,7 @@ final class RunningJob {
         for (JetInstance member : members.all()) {
             Processors.recordUse(member);
         }
+        Thread.sleep(SETTLE_MILLIS);
     }
 
     void await(String what, Callable<Boolean> condition) throws Exception {
