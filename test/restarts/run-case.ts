@@ -42,6 +42,7 @@ export function wasNamed({ job, restarts, predecessor }: Case, warnings: readonl
     RepeatedItems: has("crash"),
     RepeatedUpdates: has("crash") || (job.sink === "entryProcessor" && has("scale")),
     UnkeyedWindow: has("upgrade"),
+    UnorderedCalls: isRestarted && usesEventTime(job) && /kafka|journal/i.test(job.source),
     DistinctInWindow: true,
   };
   return warnings.some((kind) => applies[kind]);

@@ -46,7 +46,8 @@ export const riskTexts: Readonly<Record<string, (subject: string) => string>> = 
     "stops waiting for a Kafka partition that a backlog keeps it from reading for a minute, so those rows are dropped as late; " +
     "set 'max.partition.fetch.bytes' in its mapping so low that the job reads that much from every partition in this time",
   UnorderedCalls: () =>
-    "makes its unfinished calls again after each restart; " +
+    "makes its unfinished calls again after each restart, " +
+    "and a window or timeout behind it can drop events as late; " +
     "if they have side effects, pass true for preserveOrder, so that only a crash or a restore repeats them",
   SinkFunctionInJar: (name) =>
     `sends a function of ${name} to members that cannot load it from the job's JAR, so the job keeps failing on more than one member; ` +
