@@ -48,7 +48,7 @@ export const riskTexts: Readonly<Record<string, (subject: string) => string>> = 
   UnorderedCalls: () =>
     "makes its unfinished calls again after each restart, " +
     "and a window or timeout behind it can drop events as late; " +
-    "if they have side effects, pass true for preserveOrder, so that only a crash or a restore repeats them",
+    "pass true for preserveOrder, so that only a crash or a restore repeats calls",
   SinkFunctionInJar: (name) =>
     `sends a function of ${name} to members that cannot load it from the job's JAR, so the job keeps failing on more than one member; ` +
     plainSinkAdvice,
