@@ -43,6 +43,7 @@ export function wasNamed({ job, restarts, predecessor }: Case, warnings: readonl
     RepeatedUpdates: has("crash") || (job.sink === "entryProcessor" && has("scale")),
     UnkeyedWindow: has("upgrade"),
     UnorderedCalls: isRestarted && usesEventTime(job) && /kafka|journal/i.test(job.source),
+    UnkeyedJoin: isRestarted,
     DistinctInWindow: true,
   };
   return warnings.some((kind) => applies[kind]);

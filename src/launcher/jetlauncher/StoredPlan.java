@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.hazelcast.internal.json.Json;
+import com.hazelcast.internal.json.JsonObject;
 import com.hazelcast.internal.json.JsonValue;
 import com.hazelcast.jet.impl.JobRecord;
 import java.nio.ByteBuffer;
@@ -19,6 +20,7 @@ public final class StoredPlan {
     private static final int STRING_TYPE = -11;
 
     final List<String> vertices = new ArrayList<>();
+    private final Set<String> broadcastTargets = new TreeSet<>();
     /** The serialized DAG, with one character for each byte. */
     private final String serialized;
 
@@ -27,8 +29,14 @@ public final class StoredPlan {
     }
 
     StoredPlan(String dagJson, byte[] dag) {
-        for (JsonValue vertex : Json.parse(dagJson).asObject().get("vertices").asArray()) {
+        JsonObject plan = Json.parse(dagJson).asObject();
+        for (JsonValue vertex : plan.get("vertices").asArray()) {
             vertices.add(vertex.asObject().get("name").asString());
+        }
+        for (JsonValue each :
+                plan.get("edges") == null ? Json.array() : plan.get("edges").asArray()) {
+            JsonObject edge = each.asObject();
+            if (edge.getString("type", "").equals("broadcast")) broadcastTargets.add(edge.getString("to", ""));
         }
         serialized = new String(dag, ISO_8859_1);
     }
@@ -59,6 +67,8 @@ public final class StoredPlan {
             if (vertex.startsWith("Stream[")) risks.add(new Risk(vertex, "GeneratedStream", ""));
             if (ordersLargeKafkaFetches(vertex)) risks.add(new Risk(vertex, "IdleKafkaPartitionInSql", ""));
             if (isWindow(vertex) && hasNoKey(vertex)) risks.add(new Risk(vertex, "UnkeyedWindow", ""));
+            if (vertex.startsWith("Stream-Stream Join") && broadcastTargets.contains(vertex))
+                risks.add(new Risk(vertex, "UnkeyedJoin", ""));
             if (collectsDistinctValues(vertex)) risks.add(new Risk(vertex, "DistinctInWindow", ""));
             if (serializedVertex(vertex).contains(".map.InsertProcessorSupplier"))
                 risks.add(new Risk(vertex, "StreamingInsert", ""));

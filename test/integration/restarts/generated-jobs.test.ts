@@ -64,6 +64,20 @@ describe.each(enginesToTest())("on %s", (version) => {
       .toEqual(["missing 0@0=2", "unexpected 0@0=1"]);
   });
 
+  test.each(version.startsWith("4.") ? [] : (["key", "time"] as const))(
+    "a join on %s is named only if it has no key",
+    async (on) => {
+      const job: Job = {
+        ...plainJob,
+        language: "sql",
+        source: "kafka",
+        stage: { kind: "join", type: "INNER", on, within: 3 },
+      };
+      const { warnings } = await expectExactOrNamed({ job, events: orderedEvents(10, 3), restarts: [] });
+      expect(warnings).toEqual(on === "key" ? [] : ["UnkeyedJoin"]);
+    },
+  );
+
   test("every processor of the engine is exercised, or excluded with a reason", async () => {
     const sql = { language: "sql", source: "kafka" } as const;
     const jobs: Partial<Job>[] = [
@@ -91,19 +105,24 @@ describe.each(enginesToTest())("on %s", (version) => {
   test("generated jobs have exact results, or their difference was named at submission", { timeout: 0 }, async () => {
     onTestFailed(() => console.error(rig.log.slice(-40).join("\n")));
     const counts = { cases: 0, withWarning: 0, withNamedDifference: 0 };
+    let shrinkUntil = Number.POSITIVE_INFINITY;
     for (const members of [3, 2, 1]) {
       const property = fc.asyncProperty(cases(version), async (testCase) => {
+        // A race fails only some attempts, so its shrinking could take hours.
+        if (Date.now() > shrinkUntil) return;
+        const earlierLimit = shrinkUntil;
+        shrinkUntil = Math.min(shrinkUntil, Date.now() + 120_000);
         await rig.send({ do: "resize", members });
         await expectExactOrNamed(withoutRestarts(testCase));
         const { warnings, differences } = await expectExactOrNamed(testCase);
+        // Only a failure leaves its limit in place.
+        shrinkUntil = earlierLimit;
         counts.cases++;
         if (warnings.length > 0) counts.withWarning++;
         if (differences.length > 0) counts.withNamedDifference++;
       });
       const numRuns = Math.ceil(Number(total) / 3);
-      // The limit ends the shrinking, in which each failing attempt waits for its missing results.
-      const limit = { interruptAfterTimeLimit: 300_000 + numRuns * 10_000, markInterruptAsFailure: true };
-      await fc.assert(property, { numRuns, seed: Number(seed) * 10 + members, unbiased: true, ...limit });
+      await fc.assert(property, { numRuns, seed: Number(seed) * 10 + members, unbiased: true });
     }
     console.log(version, counts);
     expect(counts.withWarning / counts.cases).toBeLessThanOrEqual(0.2);

@@ -68,6 +68,8 @@ export const riskTexts: Readonly<Record<string, (subject: string) => string>> = 
     "add that column to GROUP BY instead, and aggregate the rows when you query them",
   UnkeyedWindow: () =>
     "is a window without a grouping key, so an upgrade emits each open window twice, in parts; add a column to GROUP BY",
+  UnkeyedJoin: () =>
+    "joins two streams without a key, so a restart on several members can lose matches; add an equality of two columns to the ON clause",
   StreamingInsert: () =>
     'fails with "Duplicate key" when rows are written again after a crash or a restore; use SINK INTO instead of INSERT INTO',
 };
