@@ -44,7 +44,7 @@ public final class RestartRisks {
                 if (search.risks.stream().anyMatch(risk -> risk.kind.equals("ShadowedClass"))) break;
                 search.addSubject(stage, "ShadowedClass", () -> shadowedClass(stage, program));
             }
-            // Without a guarantee, nobody expects a job to continue where it was.
+            // A job without a guarantee is not expected to continue where it was.
             if (config.getProcessingGuarantee() == ProcessingGuarantee.NONE) return null;
             for (Stage stage : stages) {
                 search.checkInput(stage);

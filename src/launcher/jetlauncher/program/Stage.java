@@ -59,7 +59,7 @@ final class Stage {
             throws IOException, ReflectiveOperationException {
         if (stages.containsKey(transform)) return stages.get(transform);
         Stage stage = new Stage(transform.name(), transform);
-        // The other inputs of a hash join only fill its table, which each execution builds anew.
+        // The other inputs of a hash join only fill its table, which each execution rebuilds.
         for (Transform input : stage.is("HashJoin") ? transform.upstream().subList(0, 1) : transform.upstream()) {
             Stage previous = add(input, stages);
             stage.before.add(previous);
