@@ -12,7 +12,7 @@ const plannerFiles = [
   "model/{pods/held-pods,spec/deletion-waivers,loss/partial-loss-since-archive}.ts",
   "plan/{loss/*,checks/unacknowledged-data-loss,checks/archive/automatic-restore-allowed}.ts",
   "model/archive/{automatic-restore,newer-copy-search}.ts",
-  "plan/archive/{*restore*,search-for-newer-copy,record-lost-volume,configure-and-record-backups,await-and-record-archive}.ts",
+  "plan/archive/{*restore*,search-for-copy,record-lost-volume,configure-and-record-backups,await-and-record-archive}.ts",
 ].map((pattern) => `src/jetcluster/core/${pattern}`);
 
 const testFilters = process.argv.slice(2).filter((path) => path.startsWith("test/"));

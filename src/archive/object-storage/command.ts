@@ -35,9 +35,7 @@ import { describeCopy, describeIncomplete, maxNoteLength, skippedField } from ".
 import { download, verifyInBucket } from "./download.ts";
 import { findSecondWriter, writerOf } from "./find-second-writer.ts";
 import { openBucket } from "./open-bucket.ts";
-import { findIntactCopy } from "./search/find-intact-copy.ts";
-import type { NewerSearchResult } from "./search/find-newer-copy.ts";
-import { findNewerCopy } from "./search/find-newer-copy.ts";
+import { findCopy, type SearchResult } from "./search/find-copy.ts";
 import { withFieldNames } from "./spec-fields-in-errors.ts";
 import { removeSuperseded, tryCleanup, upload } from "./upload.ts";
 
@@ -120,10 +118,10 @@ async function runStorageTask(
   task: StorageTask,
   output: Output,
   signal: AbortSignal,
-): Promise<TransferResult | NewerSearchResult | NoBackup | undefined> {
+): Promise<TransferResult | SearchResult | NoBackup | undefined> {
   if (task.kind === "fetch-jar") return fetchJar(task, signal).then(() => undefined);
   if (task.kind === "search" || task.kind === "search-newer") {
-    const found = await (task.kind === "search" ? findIntactCopy(task, signal) : findNewerCopy(task, signal));
+    const found = await findCopy(task, signal);
     output.print(jsonText(found));
     return found;
   }

@@ -1,4 +1,4 @@
-/** Gives the searches one view of the copies on the volume and in the bucket. */
+/** Gives the search one view of the copies on the volume and in the bucket. */
 
 import { ArchiveError } from "../../format/errors.ts";
 import { generationDirectory, listGenerations, type ReadManifest } from "../../volume/generation-directories.ts";

@@ -11,7 +11,7 @@ import { recordLostVolume } from "./archive/record-lost-volume.ts";
 import { recordMemberPods } from "./archive/record-member-pods.ts";
 import { restoreAfterPartialLoss } from "./archive/restore-after-partial-loss.ts";
 import { restoreAfterTotalLoss } from "./archive/restore-after-total-loss.ts";
-import { adoptLedger, forgetSearch, searchForNewerCopy } from "./archive/search-for-newer-copy.ts";
+import { adoptLedger, forgetSearch, searchForNewerCopy } from "./archive/search-for-copy.ts";
 import { healthy } from "./checks/cluster-health.ts";
 import { lockHolderKnown } from "./checks/jet-jobs-and-lock.ts";
 import { ledgerReadable, namesFree, notPaused, statefulSetNotDeleting } from "./checks/preconditions.ts";

@@ -7,7 +7,7 @@ import { lastGoodCopy, withoutLoss } from "../../ledger/loss-record.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";
 import { editCommand, patchCommand } from "../../messages/kubectl-commands.ts";
 import { earlierArchiveRecord } from "../../model/archive/build-archive-record.ts";
-import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/find-archive-job.ts";
+import type { ArchiveAttempt } from "../../model/archive/find-archive-job.ts";
 import {
   currentRestoreRequest,
   fullBackupId,
@@ -26,8 +26,8 @@ import { whyCopyDoesNotFit } from "../checks/archive/copy-fits-cluster.ts";
 import { resumeNextWaitingJob } from "../jobs/resume-jobs-after-member-loss.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, blocked, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
-import { archiveJobNotReady, deleteArchiveJob, mayRetry, startArchiveJob } from "./manage-archive-job.ts";
-import { withoutSearch } from "./search-for-newer-copy.ts";
+import { archiveJobNotReady, deleteArchiveJob, isResultLost, runArchiveJob } from "./manage-archive-job.ts";
+import { withoutSearch } from "./search-for-copy.ts";
 
 /**
  * Makes the backup in the restore annotation the archive that a stopped cluster starts from. A Job verifies or
@@ -144,20 +144,15 @@ function withVerifiedCopy(
     return blocked(restoreFailed(request, "spec.backup.to is not set"));
   const value = restoreValue(metadata, request);
   const task: ArchiveAttempt = { kind: "select", size: 0, nonce: contentHash(value), requested: request };
-  const work = findArchiveJob(context, task);
-  if (!work) return startArchiveJob(context, task, `verifying ${describeRequest(request)} before it is restored`);
-  if (work.phase === "Ready" && request.source === "bucket") return waitFor(downloading(request));
-  if (work.phase === "Starting" || work.phase === "Ready") return waitFor(archiveJobNotReady(context));
-  const { result, phase, problem } = work;
-  if (result?.digest === request.digest) return proceed(earlierArchiveRecord(context, result), value);
-  const isResultLost = phase === "Succeeded" && !result;
-  if (isResultLost || mayRetry(context, work)) {
-    return (
-      deleteArchiveJob(context, `verifying ${describeRequest(request)} again`) ?? waitFor(archiveJobNotReady(context))
-    );
-  }
-  const cause = result ? `its digest is ${result.digest}, not ${request.digest}` : (problem ?? "the Job failed");
-  return blocked(restoreFailed(request, cause));
+  return runArchiveJob(context, task, {
+    message: `verifying ${describeRequest(request)} before it is restored`,
+    progress: request.source === "bucket" ? downloading(request) : undefined,
+    outcome: ({ result }) =>
+      result?.digest === request.digest ? proceed(earlierArchiveRecord(context, result), value) : undefined,
+    failure: ({ result, problem = "the Job failed" }) =>
+      restoreFailed(request, result ? `its digest is ${result.digest}, not ${request.digest}` : problem),
+    retriesAtOnce: isResultLost,
+  });
 }
 
 /** Drops everything that describes the jobs and losses of the abandoned state. */

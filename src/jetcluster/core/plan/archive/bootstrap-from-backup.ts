@@ -5,20 +5,14 @@ import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts
 import { type ReopenOptions, reopenStopped } from "../../ledger/rebuild-transitions.ts";
 import { earlierArchiveRecord } from "../../model/archive/build-archive-record.ts";
 import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/find-archive-job.ts";
+import type { ArchiveResult } from "../../model/archive/parse-archive-job-result.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { archiveImageKnown } from "../checks/archive/archive-volume-usable.ts";
 import { planEffect } from "../step/build-effect-step.ts";
-import { type Blocker, blocked, type Step, waitFor } from "../step/step.ts";
+import { type Blocker, blocked, type Step } from "../step/step.ts";
 import { bootstrapFromCluster } from "./bootstrap-from-cluster.ts";
-import {
-  archiveJobNotReady,
-  attemptNonce,
-  deleteArchiveJob,
-  deleteOutdatedArchiveJob,
-  mayRetry,
-  startArchiveJob,
-} from "./manage-archive-job.ts";
+import { attemptNonce, isResultLost, runArchiveJob } from "./manage-archive-job.ts";
 
 /**
  * Creates a new cluster from the backup of another one. The backup is first downloaded to the volume, and the cluster
@@ -38,13 +32,11 @@ export function bootstrapFromBackup(
   if (spec.restoreFrom.cluster) return bootstrapFromCluster(context, spec.restoreFrom.cluster, start);
   const storage = storageOf(spec.restoreFrom);
   if (!storage || startsWithoutBackup(context)) return undefined;
-  const task = downloadTask(context);
-  const { size } = task;
-  const work = findArchiveJob(context, task);
-  if (!work) return startArchiveJob(context, task, `downloading the backup from ${bucketUrl(storage)}`);
-  if (work.phase === "Failed") {
-    if (mayRetry(context, work)) return deleteArchiveJob(context, "retrying the backup download");
-    return blocked({
+  return runArchiveJob(context, downloadTask(context), {
+    message: `downloading the backup from ${bucketUrl(storage)}`,
+    outcome: ({ result }) => result && createFromBackup(context, result, start),
+    retriesAtOnce: isResultLost,
+    failure: (work) => ({
       check: "RestoreFailed",
       observed: `the backup cannot be downloaded from ${bucketUrl(storage)}: ${work.problem ?? "the download Job failed"}`,
       needed: "a complete backup on the cluster's volume",
@@ -52,13 +44,13 @@ export function bootstrapFromBackup(
         "the operator retries every minute: fix the reported cause; or delete this JetCluster, " +
         "which holds no data yet, and create it with another restoreFrom; " +
         "or remove spec.restoreFrom to start empty",
-    });
-  }
-  if (work.phase !== "Succeeded") return deleteOutdatedArchiveJob(context) ?? waitFor(archiveJobNotReady(context));
-  const { result } = work;
-  // The pod was lost with its node before it reported which backup it downloaded. The retry skips files that are
-  // already on the volume.
-  if (!result) return deleteArchiveJob(context, "retrying the backup download") ?? waitFor(archiveJobNotReady(context));
+    }),
+  });
+}
+
+function createFromBackup(context: ClusterContext, result: ArchiveResult, start: ReopenOptions): Step {
+  const { spec } = context.cluster;
+  const size = desiredReplicas(spec);
   const archive = earlierArchiveRecord(context, result);
   const version = spec.version ?? result.version;
   const stopped = reopenStopped({ size, quorumBase: size, epoch: 0, version, archive }, true, start);

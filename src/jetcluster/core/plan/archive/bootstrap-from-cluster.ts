@@ -4,19 +4,11 @@ import type { SourceCluster } from "../../../../api/jetcluster/migration.ts";
 import { type ReopenOptions, reopenStopped } from "../../ledger/rebuild-transitions.ts";
 import { formatProgress } from "../../model/archive/archive-job-progress.ts";
 import { earlierArchiveRecord } from "../../model/archive/build-archive-record.ts";
-import { findArchiveJob } from "../../model/archive/find-archive-job.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { planEffect } from "../step/build-effect-step.ts";
-import { type Blocker, blocked, type Step, waitFor } from "../step/step.ts";
-import {
-  archiveJobNotReady,
-  attemptNonce,
-  deleteArchiveJob,
-  deleteOutdatedArchiveJob,
-  mayRetry,
-  startArchiveJob,
-} from "./manage-archive-job.ts";
+import type { Blocker, Step } from "../step/step.ts";
+import { attemptNonce, isResultLost, runArchiveJob } from "./manage-archive-job.ts";
 
 /**
  * Copies a running cluster to the volume, and creates the new cluster as if it had been stopped with that copy. The
@@ -27,23 +19,25 @@ export function bootstrapFromCluster(context: ClusterContext, source: SourceClus
   const size = Math.max(1, desiredReplicas(spec));
   const declared = context.config?.desired?.declared ?? {};
   const task = { kind: "fetch", size, declared, nonce: attemptNonce({ uid: metadata.uid, epoch: 0 }) } as const;
-  const work = findArchiveJob(context, task);
-  if (!work) return startArchiveJob(context, task, `copying the cluster at ${source.address}`);
-  if (work.phase === "Starting") return deleteOutdatedArchiveJob(context) ?? waitFor(archiveJobNotReady(context));
-  if (work.phase === "Ready") return waitFor(copyInProgress(context, source));
-  if (work.phase === "Failed" && !mayRetry(context, work)) return blocked(copyFailed(context, source, work.problem));
-  const { result } = work;
-  if (!result) return deleteArchiveJob(context, "copying the source again") ?? waitFor(archiveJobNotReady(context));
-  const archive = earlierArchiveRecord(context, result);
-  const version = spec.version ?? (result.version.match(versionPattern) ? result.version : context.engine.version);
-  const ledger = {
-    ...reopenStopped({ size, quorumBase: size, epoch: 0, version, archive }, true, start),
-    pendingRestore: { nonce: archive.nonce },
-    jobsOnHold: [],
-    migration: result.migration,
-  };
-  const message = `the cluster at ${source.address} is copied: check status.migration, and then set spec.suspend to false`;
-  return planEffect(context, { kind: "CreateStatefulSet", replicas: 0, ledger }, message);
+  return runArchiveJob(context, task, {
+    message: `copying the cluster at ${source.address}`,
+    progress: copyInProgress(context, source),
+    failure: ({ problem }) => copyFailed(context, source, problem),
+    retriesAtOnce: isResultLost,
+    outcome: ({ result }) => {
+      if (!result) return undefined;
+      const archive = earlierArchiveRecord(context, result);
+      const version = spec.version ?? (result.version.match(versionPattern) ? result.version : context.engine.version);
+      const ledger = {
+        ...reopenStopped({ size, quorumBase: size, epoch: 0, version, archive }, true, start),
+        pendingRestore: { nonce: archive.nonce },
+        jobsOnHold: [],
+        migration: result.migration,
+      };
+      const message = `the cluster at ${source.address} is copied: check status.migration, and then set spec.suspend to false`;
+      return planEffect(context, { kind: "CreateStatefulSet", replicas: 0, ledger }, message);
+    },
+  });
 }
 
 const needed = "a complete copy of the source on the archive volume";

@@ -1,5 +1,5 @@
 /**
- * Creates, finds and deletes the Kubernetes Job that works on the archive volume. Only one such Job may use the volume
+ * Runs, retries and deletes the Kubernetes Job that works on the archive volume. Only one such Job may use the volume
  * at a time.
  */
 
@@ -13,7 +13,12 @@ import { remediesFor, remedyCommandFor } from "../../messages/kubernetes-error-r
 import { lostZoneAdvice } from "../../messages/lost-volume-advice.ts";
 import { formatProgress } from "../../model/archive/archive-job-progress.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
-import { type ArchiveAttempt, isArchiveBeingChecked, isImageCheck } from "../../model/archive/find-archive-job.ts";
+import {
+  type ArchiveAttempt,
+  findArchiveJob,
+  isArchiveBeingChecked,
+  isImageCheck,
+} from "../../model/archive/find-archive-job.ts";
 import { isRestoreWanted, mayHaveNewerCopy } from "../../model/archive/newer-copy-search.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
 import { memberIp } from "../../model/membership/group-members-by-view.ts";
@@ -23,7 +28,7 @@ import { runningClusterName } from "../../model/spec/stop-or-restart-needed.ts";
 import { archiveJobStillExists } from "../checks/archive/archive-volume-usable.ts";
 import { recordInterruption } from "../loss/track-map-restores.ts";
 import { planEffect } from "../step/build-effect-step.ts";
-import { type Blocker, type Step, waitFor } from "../step/step.ts";
+import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 
 /**
  * Returns a nonce that is unique to this attempt. The combination of UID and ledger epoch never repeats, even if the
@@ -32,6 +37,32 @@ import { type Blocker, type Step, waitFor } from "../step/step.ts";
 export function attemptNonce({ uid, epoch }: Pick<Ledger, "uid" | "epoch">): string {
   return (uid.replaceAll("-", "") + epoch.toString(16).padStart(8, "0")).slice(-16).padStart(16, "0");
 }
+
+interface ArchiveJobRun {
+  readonly message: string;
+  /** Sees the Job in every phase, and returns the step that records or acts on its outcome, if it has a usable one. */
+  outcome(work: ArchiveJobFacts): Step | undefined;
+  /** What the status says while the pod works. */
+  readonly progress?: Blocker | undefined;
+  /** What the status says between an end without a usable outcome and the retry. */
+  failure(work: ArchiveJobFacts): Blocker;
+  retriesAtOnce?(work: ArchiveJobFacts): boolean;
+}
+
+/** Starts the task's Job, waits for it, and repeats it every minute until it has an outcome. */
+export function runArchiveJob(context: ClusterContext, task: ArchiveAttempt, run: ArchiveJobRun): Step {
+  const work = findArchiveJob(context, task);
+  if (!work) return startArchiveJob(context, task, run.message);
+  const step = run.outcome(work) ?? deleteOutdatedArchiveJob(context);
+  if (step) return step;
+  if (work.phase === "Starting") return waitFor(archiveJobNotReady(context));
+  if (work.phase === "Ready") return waitFor(run.progress ?? archiveJobNotReady(context));
+  if (!run.retriesAtOnce?.(work) && !mayRetry(context, work)) return waitOrBlocked(run.failure(work));
+  return planEffect(context, { kind: "DeleteArchiveJob", name: work.name, uid: work.uid }, `retrying: ${run.message}`);
+}
+
+/** Whether the pod was lost with its node before the operator read its result. */
+export const isResultLost = ({ phase, result }: ArchiveJobFacts): boolean => phase === "Succeeded" && !result;
 
 /**
  * Creates the Job for this attempt. The Job of an earlier attempt and its pod are deleted first, because only one pod
@@ -133,7 +164,7 @@ export function deleteUnwantedArchiveJob(context: LedgerContext): Step | undefin
  * Deletes a Job whose pod has not started after the user changed the admission or scheduling settings, for example to
  * add a missing toleration. A Job's pod template is immutable, so only a new Job can pick up the correction.
  */
-export function deleteOutdatedArchiveJob(context: ClusterContext): Step | undefined {
+function deleteOutdatedArchiveJob(context: ClusterContext): Step | undefined {
   const { phase, address, admissionHash } = context.archive?.work ?? {};
   if (phase !== "Starting" || address !== undefined || admissionHash === undefined) return undefined;
   if (admissionHash === podAdmissionHash(context.cluster.spec)) return undefined;

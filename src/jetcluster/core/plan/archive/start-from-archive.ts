@@ -42,7 +42,7 @@ import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 import { sizeToStart } from "./defer-scale-up.ts";
 import { handleRejectedData } from "./handle-unrestorable-data.ts";
-import { archiveJobNotReady, deleteArchiveJob, mayRetry, memberHosts, startArchiveJob } from "./manage-archive-job.ts";
+import { deleteArchiveJob, memberHosts, runArchiveJob, startArchiveJob } from "./manage-archive-job.ts";
 
 /**
  * Starts a stopped cluster whose state is in an archive. The members start empty, at any size that the jobs can run
@@ -197,21 +197,19 @@ function runRestoreJob(context: LedgerContext, operation: StartOperation, archiv
   const work = findArchiveJob(context, task);
   const missing = work?.address === undefined && work?.phase !== "Succeeded" && archiveVolumeExists(context);
   if (missing) return waitOrBlocked(missing);
-  if (!work) return startArchiveJob(context, task, "starting the Job that restores the archive");
-  if (work.isStandby && work.phase === "Ready") {
+  if (work?.isStandby && work.phase === "Ready") {
     const request = { name: work.name, uid: work.uid, nonce: archive.nonce, members: memberHosts(context) };
     return planEffect(context, { kind: "BeginRestore", ...request }, "asking the restore pod to begin");
   }
-  if (work.phase === "Failed") {
-    if (work.refusal === "DataNotRestorable") return handleRejectedData(context, { operation, work });
-    // A held pod may only have waited too long for the members.
-    if (work.isStandby || mayRetry(context, work))
-      return deleteArchiveJob(context, "retrying the restore") ?? waitFor(archiveJobNotReady(context));
-    return waitOrBlocked(restoreFailed(work.problem, archive));
-  }
-  if (work.phase !== "Succeeded")
-    return waitOrBlocked(work.phase === "Ready" ? restoreInProgress(context) : archiveJobNotReady(context));
-  return recordRestoreResult(context, operation, archive, work);
+  if (work?.refusal === "DataNotRestorable") return handleRejectedData(context, { operation, work });
+  return runArchiveJob(context, task, {
+    message: "starting the Job that restores the archive",
+    progress: restoreInProgress(context),
+    outcome: (job) => (job.phase === "Succeeded" ? recordRestoreResult(context, operation, archive, job) : undefined),
+    failure: ({ problem }) => restoreFailed(problem, archive),
+    // A standby pod may only have waited too long for the members.
+    retriesAtOnce: ({ isStandby }) => isStandby === true,
+  });
 }
 
 /** Records what a successful Job has restored, or restores again if the members do not show it. */

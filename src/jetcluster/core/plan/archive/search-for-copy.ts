@@ -1,19 +1,19 @@
 /**
- * A tool such as Velero restores the ledger as it was when the objects were exported, so the volume or the bucket may have
- * newer copies than it names. These rules ask the storage before such a ledger decides what is restored.
+ * Asks the volume and the bucket for another copy than the ledger names. That copy may be unreadable. It may also be old,
+ * because a tool such as Velero restores the ledger as it was when the objects were exported.
  */
 
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { contentHash } from "../../../../lib/hash.ts";
-import { archiveName } from "../../ledger/archive-record-schema.ts";
+import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import { isLedgerIdle, type Ledger } from "../../ledger/ledger.ts";
-import { withLastGoodCopy } from "../../ledger/loss-record.ts";
+import { totalLoss, withLastGoodCopy } from "../../ledger/loss-record.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";
 import { listBackupsCommand } from "../../messages/kubectl-commands.ts";
 import { reportsMissingSecretOrConfigMap } from "../../messages/kubernetes-error-remedies.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
-import { earlierArchiveRecord } from "../../model/archive/build-archive-record.ts";
-import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/find-archive-job.ts";
+import { earlierArchiveRecord, toArchiveRecord } from "../../model/archive/build-archive-record.ts";
+import { findArchiveJob } from "../../model/archive/find-archive-job.ts";
 import {
   copyToRestore,
   isRestoreWanted,
@@ -29,20 +29,17 @@ import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-arc
 import { currentIdentity } from "../../model/membership/current-cluster-identity.ts";
 import { observationTime } from "../../model/observation.ts";
 import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
-import { lossAcknowledgement } from "../../model/spec/risk-acceptance-annotation.ts";
+import {
+  acceptCommand,
+  consumeExistingAcceptance,
+  lossAcknowledgement,
+} from "../../model/spec/risk-acceptance-annotation.ts";
 import { isStopRequested } from "../../model/spec/stop-or-restart-needed.ts";
 import { archiveVolumeExists } from "../checks/archive/archive-volume-usable.ts";
 import { passes } from "../checks/gates.ts";
 import { planEffect } from "../step/build-effect-step.ts";
-import { type Step, waitOrBlocked } from "../step/step.ts";
-import {
-  archiveJobNotReady,
-  archiveJobWarning,
-  deleteArchiveJob,
-  mayRetry,
-  startArchiveJob,
-} from "./manage-archive-job.ts";
-import { retryOrReport } from "./verify-copy-before-restore.ts";
+import type { Blocker, Step } from "../step/step.ts";
+import { archiveJobWarning, runArchiveJob } from "./manage-archive-job.ts";
 
 /** This precedes all other writes, whose times would hide how old the ledger is. */
 export function adoptLedger(context: LedgerContext): Step | undefined {
@@ -81,22 +78,44 @@ export function searchForNewerCopy(context: LedgerContext): Step | undefined {
   if (ledger.stopped ? isStopRequested(context) : lossAcknowledgement(context)) return undefined;
   const isAwaited = ledger.archive !== undefined && (ledger.stopped !== undefined || isRestoreWanted(context));
   const newer = newerCopyCriteria(context);
-  const task: ArchiveAttempt = {
-    kind: "search",
-    size: 0,
-    nonce: contentHash([newer, cluster.spec.backup?.to ?? {}]),
-    newer,
-  };
-  const work = findArchiveJob(context, task);
-  if (work?.result) return recordNewerCopy(context, work.result);
-  if (work?.noBackup) return endSearch(context, ledger, "Done", work.skipped);
+  const task = { kind: "search", size: 0, nonce: contentHash([newer, cluster.spec.backup?.to ?? {}]), newer } as const;
+  const { result, noBackup } = findArchiveJob(context, task) ?? {};
   // A backup of the lost cluster may still reach the bucket.
-  const isUploading = context.archive?.backups?.some(({ phase, result }) => phase === "Starting" && result);
-  if (isUploading && !isAwaited) return undefined;
-  const step = work
-    ? ((isAwaited ? limitWait(context, work) : undefined) ?? awaitSearch(context, work))
-    : startArchiveJob(context, task, "searching for a newer copy than the recorded one");
+  const isUploading = context.archive?.backups?.some((backup) => backup.phase === "Starting" && backup.result);
+  if (isUploading && !isAwaited && !result && !noBackup) return undefined;
+  const remedy = "wait: the time depends on the size of the backup and the speed of the bucket";
+  const step = runArchiveJob(context, task, {
+    message: "searching for a newer copy than the recorded one",
+    progress: { check: "Restoring", observed: "searching for a newer copy", needed, remedy },
+    failure: (work) => searchFailed(context, work),
+    outcome: (work) => {
+      if (result) return recordNewerCopy(context, result);
+      if (noBackup) return endSearch(context, ledger, "Done", work.skipped);
+      return isAwaited ? limitWait(context, work) : undefined;
+    },
+  });
   return isAwaited || step.kind === "effect" ? step : undefined;
+}
+
+const needed = "the newest good copy on the volume";
+
+/** Searches for the recorded copy, which cannot be read on the volume, or else for an earlier one. */
+export function searchForIntactCopy(context: LedgerContext, archive: Archive): Step {
+  const clusterId = archive.clusterId ?? (totalLoss(context.ledger) ?? context.ledger).clusterId;
+  const search = { clusterId, before: archive.at };
+  const task = { kind: "search", size: context.replicas, nonce: archive.nonce, search } as const;
+  return runArchiveJob(context, task, {
+    message: "searching for the newest intact copy",
+    failure: (work) => copyUnreadable(context, archive, work),
+    outcome: ({ result, refusal }) => {
+      if (result) return recordCopy(context, archive, result);
+      const { inBucket, ...ledger } = withNextEpoch(context.ledger);
+      const { location, ...local } = archive;
+      if (refusal !== "CopyUnreadable" || !inBucket || inBucket.location !== location) return undefined;
+      const message = `${archiveName(archive)} cannot be read in the bucket either`;
+      return planEffect(context, { kind: "WriteLedger", ledger: withLastGoodCopy(ledger, local) }, message);
+    },
+  });
 }
 
 /** An inherited ledger is probably old, and the Secret for its bucket may be restored a little later. */
@@ -129,27 +148,70 @@ function limitWait(context: LedgerContext, work: ArchiveJobFacts): Step | undefi
   return endSearch(context, ledger, "GivenUp", `any newer copies, because the search for them failed: ${cause}`);
 }
 
-function awaitSearch(context: LedgerContext, work: ArchiveJobFacts): Step {
+function searchFailed(context: LedgerContext, work: ArchiveJobFacts): Blocker {
   const { ledger, cluster } = context;
-  if (work.phase === "Starting") return waitOrBlocked(archiveJobNotReady(context));
-  const needed = "the newest good copy on the volume";
-  if (work.phase === "Ready") {
-    const remedy = "wait: the time depends on the size of the backup and the speed of the bucket";
-    return waitOrBlocked({ check: "Restoring", observed: "searching for a newer copy", needed, remedy });
-  }
   const recorded = copyToRestore(ledger);
-  if (recorded?.unreadable !== undefined) return retryOrReport(context, recorded, work);
-  const retry = mayRetry(context, work) ? deleteArchiveJob(context, "searching for a newer copy again") : undefined;
-  return (
-    retry ??
-    waitOrBlocked({
-      check: "ArchiveNotReady",
-      observed: `the search for a newer copy failed: ${work.problem ?? "its pod is gone"}`,
-      needed,
-      remedy: `fix the cause, or wait: after ${timeoutMinutes(ledger)} min, the restore uses the recorded copy`,
-      command: listBackupsCommand(cluster.metadata),
-    })
+  if (recorded?.unreadable !== undefined) return copyUnreadable(context, recorded, work);
+  return {
+    check: "ArchiveNotReady",
+    observed: `the search for a newer copy failed: ${work.problem ?? "its pod is gone"}`,
+    needed,
+    remedy: `fix the cause, or wait: after ${timeoutMinutes(ledger)} min, the restore uses the recorded copy`,
+    command: listBackupsCommand(cluster.metadata),
+  };
+}
+
+export function copyUnreadable(context: LedgerContext, archive: Archive, work: ArchiveJobFacts): Blocker {
+  const usesBucket = archive.unreadable !== undefined && context.cluster.spec.backup?.to;
+  const command = listBackupsCommand(context.cluster.metadata);
+  return {
+    check: "RestoreFailed",
+    observed: `${archiveName(archive)} cannot be read: ${work.problem ?? "the Job that reads it failed"}`,
+    needed: "a complete archive, before the remaining members are stopped",
+    remedy:
+      "nothing was stopped, and the operator retries every minute: fix the reported cause; " +
+      (usesBucket ? "if the bucket is lost, remove spec.backup.to, so that only the volume is searched; " : "") +
+      `or, to keep the members' current data and confirm the loss: ${acceptCommand(context, "acknowledge-loss")}; ` +
+      `or choose another copy for kubectl jet backup restore (${command})`,
+    // The bucket may be what fails.
+    command: usesBucket ? `${command} --from=volume` : command,
+    accepts: ["acknowledge-loss"],
+  };
+}
+
+export function recordIntact(context: LedgerContext, { unreadable: _, volumeDeleted: __, ...copy }: Archive): Step {
+  const ledger = withLastGoodCopy(withNextEpoch(context.ledger), copy);
+  return planEffect(context, { kind: "WriteLedger", ledger }, `${archiveName(copy)} is intact on the volume again`);
+}
+
+/** An older copy loses more than the user has accepted, so it needs a new acceptance, or must be within the age limit. */
+function recordCopy(context: LedgerContext, { unreadable = "", ...recorded }: Archive, found: ArchiveResult): Step {
+  if (found.digest === recorded.digest) return recordIntact(context, recorded);
+  const next = withNextEpoch(context.ledger);
+  const { since = recorded.at, jobs, quorum = 0, names, skipped = unreadable } = found;
+  const insteadOf = recorded.insteadOf ?? { name: archiveName(recorded), at: recorded.at };
+  const { millis: _, ...older } = toArchiveRecord(
+    found,
+    { savedWith: { ...context.savedWith, running: recorded.savedWith } },
+    { at: since, jobs: [] },
   );
+  const { toSubmit, live: { waiting } = {} } = recorded;
+  const live = { jobs, quorum, ...(names && { names }), ...(waiting && { waiting }) };
+  const archive = { ...older, clusterId: found.clusterId, insteadOf, live, ...(toSubmit && { toSubmit }) };
+  const message = `${archiveName(archive)} of ${since} is the newest intact copy; ${insteadOf.name} is skipped: ${skipped}`;
+  const ledger = { ...withLastGoodCopy(next, archive), ...consumeExistingAcceptance(context) };
+  const skippedCopies = [next.skippedCopies ?? [], `${archiveName(recorded)}: ${skipped}`]
+    .flat()
+    .join("; ")
+    .slice(0, 1_000);
+  const effect = { kind: "WriteLedger", ledger: { ...withoutNewerUpload(ledger, archive), skippedCopies } } as const;
+  return planEffect(context, effect, message, "BackupFailed");
+}
+
+/** The search has found nothing intact that is newer, so neither the status nor any advice may rely on such a backup. */
+function withoutNewerUpload({ inBucket, ...ledger }: Ledger, { at, location }: Archive): Ledger {
+  if (location !== undefined) return { ...ledger, inBucket: { ...inBucket, at, location } };
+  return inBucket && Date.parse(inBucket.at) < Date.parse(at) ? { ...ledger, inBucket } : ledger;
 }
 
 /** An acceptance stays valid, because the newer copy loses less than the user has accepted. */

@@ -10,7 +10,7 @@ import {
   adoptLedger,
   forgetSearch,
   searchForNewerCopy,
-} from "../../../../../../src/jetcluster/core/plan/archive/search-for-newer-copy.ts";
+} from "../../../../../../src/jetcluster/core/plan/archive/search-for-copy.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import type { Step } from "../../../../../../src/jetcluster/core/plan/step/step.ts";
 import { naming } from "../../../../../naming.ts";
