@@ -1,7 +1,7 @@
-/** Generates the tables of reasons in the troubleshooting page. The text around them is edited in the page. */
+/** Generates the tables of reasons in the manual. The text around them is edited in the page. */
 
 import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, posix } from "node:path";
 import { archiveErrors } from "../../src/api/reasons/archive-errors.ts";
 import { autoscalingReasons } from "../../src/api/reasons/autoscaling-reasons.ts";
 import { blockReasons } from "../../src/api/reasons/cluster-block-reasons.ts";
@@ -60,12 +60,22 @@ export function withTables(page: string, tables: TablesByHeading): string {
   return sections.join("");
 }
 
+/** The links in the reasons' texts are relative to the troubleshooting page. */
+function withLinksFrom(file: string, text: string): string {
+  return text.replaceAll(/(?<=\]\()[\w./-]*(?=[#)])/g, (path) =>
+    posix.relative(posix.dirname(file), posix.join("docs/guide", path || "troubleshooting.md")),
+  );
+}
+
 function pageOutput(file: string, tables: TablesByHeading): Output {
-  return { file, content: () => withTables(readFileSync(join(import.meta.dirname, "../..", file), "utf8"), tables) };
+  const linked = Object.fromEntries(
+    Object.entries(tables).map(([heading, table]) => [heading, withLinksFrom(file, table)]),
+  );
+  return { file, content: () => withTables(readFileSync(join(import.meta.dirname, "../..", file), "utf8"), linked) };
 }
 
 export const troubleshootingOutputs: readonly Output[] = [
-  pageOutput("docs/guide/troubleshooting.md", {
+  pageOutput("docs/reference/reasons.md", {
     Conditions: generatedTable(
       ["Condition", "It is True when"],
       Object.entries(conditionTypes).map(([type, { meaning }]) => [`\`${type}\``, meaning]),

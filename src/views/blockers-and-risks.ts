@@ -6,7 +6,7 @@ import { acceptanceCommand, offeredAcceptances } from "./acceptance-prompts.ts";
 
 /** A problem that keeps a JetCluster or a JetJob from matching its spec, or keeps jobs from running. */
 export interface Obstacle {
-  /** The name of the check. docs/guide/troubleshooting.md explains it in more detail than the message does. */
+  /** The name of the check. docs/reference/reasons.md explains it in more detail than the message does. */
   readonly check: string;
   readonly observed: string;
   readonly needed?: string;

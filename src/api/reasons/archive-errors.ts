@@ -66,7 +66,7 @@ export const archiveErrors = {
   },
   OtherCluster: {
     meaning: "A backup found that all members had been replaced, and did not copy the empty cluster.",
-    advice: "[Restore a backup or acknowledge the loss](backup-and-recovery.md#all-members-were-lost).",
+    advice: "[Restore a backup or acknowledge the loss](recovery.md#all-members-were-lost).",
   },
   OtherJobs: {
     meaning: "The cluster has jobs that are not in the archive.",

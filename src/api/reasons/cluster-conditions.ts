@@ -141,7 +141,7 @@ export const warningReasons = {
   JobsWaiting: {
     meaning: "Jobs that a failure or a restore left suspended have not been resumed yet.",
     advice:
-      "Read in the message what they are waiting for. See [Which jobs are resumed](failures.md#which-jobs-are-resumed).",
+      "Read in the message what they are waiting for. See [Which jobs are resumed](../reference/failure-handling.md#which-jobs-are-resumed).",
   },
   KilledForMemory: {
     meaning:
@@ -165,7 +165,7 @@ export const warningReasons = {
     meaning:
       "None of the previous members is left. The `StateLost` condition is Unknown until all new members have connected.",
     advice:
-      "If the condition becomes True, [restore a backup or acknowledge the loss](backup-and-recovery.md#all-members-were-lost).",
+      "If the condition becomes True, [restore a backup or acknowledge the loss](recovery.md#all-members-were-lost).",
   },
   MembersShareNode: {
     meaning: "One node runs more members than there are partition backups.",

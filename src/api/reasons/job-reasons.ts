@@ -21,7 +21,7 @@ export const jobBlockReasons = {
   ClusterStateLost: {
     resolution: "NeedsUser",
     meaning: "The cluster has lost state, and a restore would discard what is deployed now.",
-    advice: "[Restore the cluster](backup-and-recovery.md), or acknowledge the loss on the JetCluster.",
+    advice: "[Restore the cluster](recovery.md), or acknowledge the loss on the JetCluster.",
   },
   ClusterStopped: {
     resolution: "Transient",
@@ -54,7 +54,7 @@ export const jobBlockReasons = {
     resolution: "Transient",
     meaning: "A loss of members, a split or a restore left the job suspended, and the cluster decides when it resumes.",
     advice:
-      "See [Split brain](failures.md#split-brain) or [Restoring with the jobs suspended](backup-and-recovery.md#restoring-with-the-jobs-suspended).",
+      "See [Split brain](failures.md#split-brain) or [Restoring with the jobs suspended](restoring.md#restoring-with-the-jobs-suspended).",
   },
   JetJobsNotAllowed: {
     resolution: "NeedsUser",

@@ -6,7 +6,7 @@ import type { JobId } from "../../engine/jobs/job-id.ts";
  * change.
  */
 export class ArchiveRefusedError extends Error {
-  /** The code under which docs/guide/troubleshooting.md explains the problem. */
+  /** The code under which docs/reference/reasons.md explains the problem. */
   readonly reason: RefusalReason;
   readonly observed: string;
   readonly remedy: string;

@@ -22,7 +22,7 @@ export async function writeTerminationMessage(file: string, text: string, { prin
 
 /**
  * Formats an error as a termination message, which ends up in the JetCluster's status. It starts with the error's reason
- * code, which docs/guide/troubleshooting.md explains, and the affected job. The operator reads only these two, with
+ * code, which docs/reference/reasons.md explains, and the affected job. The operator reads only these two, with
  * src/jetcluster/core/model/archive/read-refusal.ts, so the remaining text may change.
  * @param fileReason the code of an ArchiveError that has none of its own
  */

@@ -63,8 +63,18 @@ test.each(["README.md", "docs/README.md"])("%s links to every page", (start) => 
   expect(userPages.filter((page) => page !== start && !linked.includes(page))).toEqual([]);
 });
 
-test("the contents of the troubleshooting page list every section", () => {
-  const page = "docs/guide/troubleshooting.md";
+// The messages and CRDs of released versions name these pages and sections.
+test.each([
+  ["backup-and-recovery.md", "credentials"],
+  ["connectors.md", "expired-transactions"],
+  ["connectors.md", "prepared-transactions"],
+  ["monitoring.md", "late-events"],
+  ["upgrade.md", "another-minor-version-of-the-engine"],
+])("%s keeps the section %s", (page, anchor) => {
+  expect(headingAnchors(`docs/guide/${page}`)).toContain(anchor);
+});
+
+test.each(["docs/guide/troubleshooting.md", "docs/reference/reasons.md"])("%s lists all its sections", (page) => {
   const [introduction = ""] = read(page).split("\n## ");
   const [_title, ...sections] = headingAnchors(page);
   expect(sections.filter((anchor) => !introduction.includes(`](#${anchor})`))).toEqual([]);

@@ -30,7 +30,7 @@ export const jobReasons = {
     resolution: "Transient",
     meaning: "A stop is waiting for all jobs to be suspended.",
     advice:
-      "Cancel a job that never starts, or wait for the [job timeout](stop-and-start.md#a-job-cannot-be-suspended).",
+      "Cancel a job that never starts, or wait for the [job timeout](../reference/archives.md#a-job-cannot-be-suspended).",
   },
   JobsStarting: {
     resolution: "Transient",

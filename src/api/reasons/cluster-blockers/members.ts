@@ -44,7 +44,7 @@ export const memberReasons = {
     meaning: "A member does not respond to the operator.",
     advice:
       "Check its log, its CPU throttling, and NetworkPolicies between the operator and the members. " +
-      "Check [the links between the members](failures.md#members-that-suspect-each-other) too.",
+      "Check [the links between the members](../reference/failure-handling.md#members-that-suspect-each-other) too.",
   },
   MemoryUnchecked: {
     resolution: "Transient",
@@ -58,13 +58,13 @@ export const memberReasons = {
       "`MemorySafe`, it would not fit after the loss of a member, which blocks evictions, or a running member had an `OutOfMemoryError`.",
     advice:
       "Use the number of members or the memory limit in the message, remove data, or accept the risk with the command in the message. " +
-      "A save that [cannot read a structure](stop-and-start.md#very-large-or-unusual-data) has no acceptance.",
+      "A save that [cannot read a structure](../reference/archives.md#very-large-or-unusual-data) has no acceptance.",
   },
   PartitionsNotSafe: {
     resolution: "Transient",
     meaning:
       "Partition backups are being rebuilt, partitions are migrating or being merged after a split, " +
-      "or their [markers](failures.md#how-a-loss-is-detected) are being counted.",
+      "or their [markers](../reference/failure-handling.md#how-a-loss-is-detected) are being counted.",
     advice:
       "Read the members' logs. After a member was wrongly suspected of failure, migrations can pause for five " +
       "minutes (`hazelcast.partition.migration.timeout`). " +
@@ -94,8 +94,8 @@ export const memberReasons = {
   ViewsDiffer: {
     resolution: "Transient",
     meaning:
-      "The members disagree about who is in the cluster, or [suspect each other](failures.md#members-that-suspect-each-other).",
+      "The members disagree about who is in the cluster, or [suspect each other](../reference/failure-handling.md#members-that-suspect-each-other).",
     advice:
-      "See [Split brain](failures.md#split-brain). If only the pod that your last change replaced is isolated, revert the spec and delete that pod.",
+      "See [During a split](recovery.md#during-a-split). If only the pod that your last change replaced is isolated, revert the spec and delete that pod.",
   },
 } satisfies Record<string, BlockingProblem>;

@@ -31,8 +31,8 @@ export const savedStateReasons = {
     resolution: "NeedsUser",
     meaning: "The archive PVC is missing or is being deleted, or it has no readable copy of the newest backup.",
     advice:
-      "Back up a running cluster again. Otherwise [recreate the PVC](backup-and-recovery.md#recovering-from-the-volume-alone) from its volume or a snapshot. " +
-      "If the archive is gone for good, [restore from the bucket](backup-and-recovery.md#a-damaged-backup-or-a-lost-volume), or recreate the JetCluster.",
+      "Back up a running cluster again. Otherwise [recreate the PVC](restoring.md#recovering-from-the-volume-alone) from its volume or a snapshot. " +
+      "If the archive is gone for good, [restore from the bucket](recovery.md#a-lost-volume), or recreate the JetCluster.",
   },
   Archiving: {
     resolution: "Transient",
@@ -98,7 +98,7 @@ export const savedStateReasons = {
     resolution: "Transient",
     meaning: "The last save failed. The jobs were resumed, and the stop is retried every minute.",
     advice:
-      "Each attempt blocks clients, so set `spec.suspend: false` until you have fixed the [error in the message](#errors-of-the-archive-job).",
+      "Each attempt blocks clients, so set `spec.suspend: false` until you have fixed the [error in the message](../reference/reasons.md#errors-of-the-archive-job).",
   },
   StampMissing: {
     resolution: "Transient",
@@ -111,12 +111,12 @@ export const savedStateReasons = {
       "All members were replaced without a stop, or the previous JetCluster of this name was deleted unsaved. The " +
       "operator changes nothing until you decide. With `spec.backup.autoRestore`, the message says why it did not " +
       "restore.",
-    advice: "[Restore a backup or acknowledge the loss](backup-and-recovery.md#all-members-were-lost).",
+    advice: "[Restore a backup or acknowledge the loss](recovery.md#all-members-were-lost).",
   },
   StatePartlyLost: {
     resolution: "NeedsUser",
     meaning:
-      "Some jobs or data are lost, or may be, for example [after a split](failures.md#after-a-split). The cluster keeps running.",
+      "Some jobs or data are lost, or may be, for example [after a split](recovery.md#after-a-split). The cluster keeps running.",
     advice: "Restore a backup or acknowledge the loss. See [StatePartlyLost](#statepartlylost).",
   },
   TooFewForJobs: {

@@ -207,7 +207,7 @@ describe("why", () => {
 
   // Ready and Reconciling repeat status.blockedBy, and Suspended does not indicate a problem.
   const documented = (
-    read("docs/guide/troubleshooting.md")
+    read("docs/reference/reasons.md")
       .split("\n## ")
       .find((part) => part.startsWith("Conditions")) ?? ""
   ).matchAll(/^\| `(\w+)`/gm);
