@@ -24,6 +24,8 @@ export const fullOnlyFiles = [
   ...paths("e2e", ["rig/kubernetes", "rig/up-and-down", "rig/network", "rig/images"]),
   // These take every feature of the engine through every operation.
   ...testFiles("e2e").filter((file) => file.startsWith("test/e2e/matrix/")),
+  // This runs the manual's jobs, which documented-code only compiles.
+  ...paths("integration", ["documented-jobs"]),
   // These start plain members of several old engines. backup/automatic-restore has a short migration.
   ...paths("integration", ["archive/migration"]),
   ...paths("e2e", ["backup/migration"]),
