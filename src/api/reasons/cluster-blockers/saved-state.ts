@@ -98,7 +98,8 @@ export const savedStateReasons = {
     resolution: "Transient",
     meaning: "The last save failed. The jobs were resumed, and the stop is retried every minute.",
     advice:
-      "Each attempt blocks clients, so set `spec.suspend: false` until you have fixed the [error in the message](../reference/reasons.md#errors-of-the-archive-job).",
+      "Each attempt blocks clients, so set `spec.suspend: false` until you have fixed the " +
+      "[error in the message](../reference/reasons.md#errors-of-the-archive-job).",
   },
   StampMissing: {
     resolution: "Transient",
