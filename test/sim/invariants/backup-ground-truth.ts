@@ -120,7 +120,12 @@ export class BackupTruth {
     this.#doubted.set(clusterId, this.#world.timeline.now);
     // A backup that was reported just before the loss is not recorded either.
     const last = this.#reported.at(-1);
-    if (last && this.#world.truth.recently(last.reportedAt)) this.#overlapping.add(last.nonce);
+    if (!last) return;
+    // Neither is one that was still being verified at the loss, however long the operator takes to record that loss.
+    const wasOvertaken = this.#world.engine.losses.some(
+      ({ at, smallerSide }) => !smallerSide && last.savedAt < at && at <= last.reportedAt,
+    );
+    if (wasOvertaken || this.#world.truth.recently(last.reportedAt)) this.#overlapping.add(last.nonce);
   }
 
   #hear({ metadata, status }: StoredObject): void {
@@ -164,7 +169,10 @@ export class BackupTruth {
     const doubtedSince = this.#doubted.get(clusterId) ?? Number.POSITIVE_INFINITY;
     if (keptSince === undefined || reportedAt >= doubtedSince || this.#disturbed.has(nonce)) return false;
     if (this.#overlapping.has(nonce) && !this.#recorded.has(nonce)) return false;
-    return !this.#world.engine.losses.some(({ at, smallerSide }) => !smallerSide && at >= keptSince && at <= savedAt);
+    return !this.#world.engine.losses.some(
+      ({ at, smallerSide, intactSurvivors }) =>
+        !smallerSide && !intactSurvivors.includes(clusterId) && at >= keptSince && at <= savedAt,
+    );
   }
 
   #discardNewerThan(chosen = ""): void {

@@ -48,6 +48,8 @@ export interface PartitionLoss {
   readonly members: number;
   /** True if another side of a split was larger and still has the partitions. */
   readonly smallerSide: boolean;
+  /** If the last member of a subcluster has ended, the cluster IDs of the others that still have all their partitions. */
+  readonly intactSurvivors: readonly string[];
   readonly partitions: readonly number[];
   readonly cause: "crash" | "leave" | "split";
 }
@@ -479,11 +481,13 @@ export class Engine {
     const before = cause === "split" ? members : members + uuids.size;
     const others = this.subclusters.filter((other) => other !== subcluster);
     const smallerSide = others.some((other) => other.members.filter(isInCluster).length > before);
+    const intact = others.filter((other) => other.members.some(isInCluster) && other.table.lost.size === 0);
     this.losses.push({
       at: this.timeline.now,
       subclusters: this.subclusters.length,
       members,
       smallerSide,
+      intactSurvivors: members === 0 ? intact.map(({ clusterId }) => clusterId) : [],
       partitions,
       cause,
     });
