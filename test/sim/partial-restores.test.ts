@@ -2,7 +2,8 @@
 
 import type { V1CronJob } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
-import { childNames } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { beginPortVariable } from "../../src/api/jetcluster/archive-pod-requests.ts";
+import { annotation, childNames } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { resources } from "../../src/kube/resource-types.ts";
 import { findIncompleteMap } from "../../src/views/blockers-and-risks.ts";
 import { explainCluster } from "../../src/views/incident.ts";
@@ -37,15 +38,13 @@ const hasEnded = (world: World) => outcome(world) !== undefined;
 const hasFinished = (kind: string) => (world: World) => world.ledger?.lastOperation?.kind === kind;
 
 const ignoresRestore = mutateObservation((observation) => {
-  if (!observation.archive) return observation;
+  // The restore begins only if the planner sees it at first.
+  if (!observation.archive || observation.cluster.metadata.generation === 1) return observation;
   const { partialRestore: _, ...archive } = observation.archive;
   return { ...observation, archive };
 });
 
-async function duringRestore(
-  options: Partial<WorldOptions> = {},
-  source: "volume" | "bucket" = "volume",
-): Promise<World> {
+async function beforeRestore(options: Partial<WorldOptions> = {}): Promise<World> {
   const spec = { backup: { schedule: "* * * * *", keep: 2, to: { s3: { bucket: "backups" } } } };
   const world = new World({ seed: firstSeed, spec, faults: noFaults, invariants, ...options });
   world.startOperator();
@@ -54,6 +53,14 @@ async function duringRestore(
   archiveActions.writers().act(world);
   backupActions.writeStock().act(world);
   await until(world, (now) => allJobsRun(now) && backupActions.hasStockBackup(now));
+  return world;
+}
+
+async function duringRestore(
+  options: Partial<WorldOptions> = {},
+  source: "volume" | "bucket" = "volume",
+): Promise<World> {
+  const world = await beforeRestore(options);
   world.bucket.lacksSecret = source === "bucket";
   backupActions.restoreOneMap({}, source).act(world);
   await world.timeline.advance(10_000);
@@ -172,6 +179,59 @@ async function afterBackups(world: World, count: number): Promise<void> {
     await until(world, (now) => backupActions.backedUp(now) && now.ledger?.archive?.nonce !== before);
   }
 }
+
+describe("a restore that starts while no operator runs", () => {
+  async function unrecorded() {
+    const world = await beforeRestore();
+    world.operators.at(-1)?.kill();
+    backupActions.restoreOneMap().act(world);
+    await world.timeline.advance(20_000);
+    return world;
+  }
+
+  test.each([
+    ["is deleted", deleteJob],
+    ["gives up", (world: World) => until(world, hasEnded)],
+  ])("has erased nothing when its Job %s", async (_, end) => {
+    const world = await unrecorded();
+    await end(world);
+    await world.timeline.advance(10_000);
+    world.startOperator();
+    await afterBackups(world, 1);
+    expect([liveStock(world), isReported(world)]).toEqual([{ writtenAt: expect.any(Number) }, false]);
+  });
+
+  test.each([
+    ["today's plugin", { [annotation.awaitsRecord]: "true" }, "Writing"],
+    ["the plugin of 0.5.0", {}, "Created"],
+  ])("begins after it is recorded, with %s", async (_, annotations, state) => {
+    const world = await unrecorded();
+    world.api.change("person", resources.jobs, names.partialRestoreJob, (job) => ({
+      ...job,
+      metadata: { ...job.metadata, annotations },
+    }));
+    world.startOperator();
+    await until(world, (now) => liveStock(now)?.restIn !== undefined);
+    expect(world.ledger?.mapRestores).toMatchObject([{ state, source: { nonce: liveStock(world)?.restIn } }]);
+    await until(world, hasEnded);
+    expect(outcome(world)).toBe("Complete");
+  });
+});
+
+test("a restore that the planner does not record never begins", async () => {
+  const plan = mutateObservation(({ archive, ...seen }) => ({
+    ...seen,
+    archive: { claim: archive?.claim, work: archive?.work, backups: archive?.backups ?? [] },
+  }));
+  const world = await duringRestore({ plan });
+  await until(world, hasEnded);
+  expect([outcome(world), liveStock(world)?.restIn]).toEqual(["Failed", undefined]);
+});
+
+test("the restore's pod inherits the instruction to wait from the CronJob", async () => {
+  const { api } = await duringRestore({}, "bucket");
+  expect(JSON.stringify(api.get(resources.jobs, names.partialRestoreJob))).toContain(beginPortVariable);
+});
 
 describe("a restore whose Job is deleted", () => {
   async function interruptedBy(interrupt: (world: World) => unknown, options: Partial<WorldOptions> = {}) {

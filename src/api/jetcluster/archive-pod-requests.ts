@@ -10,3 +10,9 @@ export function beginRequestPath(nonce: string, hosts: readonly string[]): strin
 export function hurryRequestPath(nonce: string): string {
   return `/hurry/${nonce}`;
 }
+
+/**
+ * Names the port on which the restore of one map waits for the request to begin. Every plugin copies the environment of the
+ * backup CronJob, and earlier images ignore the variable, so a pod waits only for an operator that sends the request.
+ */
+export const beginPortVariable = "JET_RESTORE_BEGIN_PORT";

@@ -12,6 +12,7 @@ import { resolveMembers, withoutDroppedMember } from "../job/resolve-member-addr
 import { formatTerminationMessage, writeTerminationMessage } from "../job/termination-message.ts";
 import { withFieldNames } from "../object-storage/spec-fields-in-errors.ts";
 import { type PartialTask, parsePartialTask } from "./arguments.ts";
+import { awaitRecord } from "./await-record.ts";
 import { listContents } from "./list-contents.ts";
 import { openLocalCopy } from "./local-copy.ts";
 import { restorePart } from "./restore-part.ts";
@@ -22,6 +23,7 @@ interface PartialOptions {
   readonly terminationMessagePath: string | undefined;
   /** By default, pod addresses are allowed and loopback is rejected. */
   readonly addresses?: AddressPolicy;
+  readonly recordWaitMillis?: number;
 }
 
 /** @returns the exit code: 0 on success, 2 for invalid arguments, 3 for a failure before the first write, and 1 for a later one */
@@ -48,8 +50,11 @@ export async function runPartialCommand(argv: readonly string[], options: Partia
   }
 }
 
-async function runTask(task: PartialTask, { output, signal, addresses }: PartialOptions, beforeFirstWrite: () => void) {
+async function runTask(task: PartialTask, options: PartialOptions, beforeFirstWrite: () => void) {
+  const { output, signal, addresses } = options;
   await using cleanup = new AsyncDisposableStack();
+  // This precedes every outcome, so that the plugin cannot delete a finished Job while its record is being written.
+  if (task.kind === "restore-one") await awaitRecord(task, cleanup, signal, options.recordWaitMillis);
   const copy = await openLocalCopy(task.source, cleanup, signal);
   if (task.kind === "contents") return await listContents(copy);
   const policy = addresses ? { addresses } : {};

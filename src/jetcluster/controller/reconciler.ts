@@ -19,6 +19,7 @@ import { resetEnginePolling } from "./engine-polling.ts";
 import type { ClusterReconcileResult } from "./health-poller.ts";
 import type { ReconcileContext, ReconcilerDependencies } from "./reconcile-context.ts";
 import { computeRequeue } from "./requeue.ts";
+import { beginMapRestore } from "./restore/begin-map-restore.ts";
 import { debounceStatus, type StatusTiming } from "./status-debounce.ts";
 import { idlePollMillis, progressRequeueMillis, staleCacheRequeueMillis } from "./timing.ts";
 
@@ -89,6 +90,7 @@ async function planAndApply(
     return { requeueAfterMillis: idlePollMillis };
   }
   hurrySave(deps, assessment.context);
+  beginMapRestore(deps.postToArchivePod, state, observation);
   const timing = hasUnverifiedRejection ? deferUntilWritesAttempted : debounceStatus(state, observation, step, status);
   return applyStep(deps, reconcile, { step, status, timing });
 }

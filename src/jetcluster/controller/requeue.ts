@@ -8,6 +8,7 @@ import { pollDelayForWait } from "./engine-polling.ts";
 import type { ClusterReconcileResult } from "./health-poller.ts";
 import type { Observer } from "./observe/observer.ts";
 import type { PerClusterState } from "./per-cluster-state.ts";
+import { mapRestoreToBegin } from "./restore/begin-map-restore.ts";
 import { computeResyncInterval } from "./resync-interval.ts";
 import { idlePollMillis, progressRequeueMillis } from "./timing.ts";
 
@@ -38,7 +39,7 @@ export function computeRequeue(
           ),
     };
   }
-  if (isJobListUnconfirmed(finished) || areJetJobsLoading(observation))
+  if (isJobListUnconfirmed(finished) || areJetJobsLoading(observation) || mapRestoreToBegin(state, observation))
     return { requeueAfterMillis: progressRequeueMillis };
   const dueInMillis = Math.min(millisUntilWindow(finished), millisUntilSettled(observation));
   const isDone = step.kind === "done" && state.rejectedWrites.current().length === 0;

@@ -1,7 +1,9 @@
 import { beginRequestPath, hurryRequestPath } from "../../../src/api/jetcluster/archive-pod-requests.ts";
+import { unchangedExitCode } from "../../../src/api/jetcluster/partial-restore-reports.ts";
 import type { BackupTask, RestoreTask, SaveTask, Task } from "../../../src/archive/job/arguments.ts";
 import { timeForJournals } from "../../../src/archive/job/journal-limits.ts";
 import type { RestoreOneTask } from "../../../src/archive/partial/arguments.ts";
+import { recordWaitMillis } from "../../../src/archive/partial/await-record.ts";
 import { quorumAfterRestore } from "../../../src/hazelcast/majority-arithmetic.ts";
 import { successResult } from "./archive-result.ts";
 import { type ArchiveVolume, type StoredGeneration, VolumeError } from "./archive-volume.ts";
@@ -67,6 +69,7 @@ export class ArchiveProgram {
   readonly #parts: ProgramParts;
   #aborted = false;
   #isHurried = false;
+  #listens = false;
   #wasAskedToBegin = false;
 
   constructor(task: Task | DownloadTask | RestoreOneTask, volume: ArchiveVolume, parts: ProgramParts) {
@@ -85,13 +88,24 @@ export class ArchiveProgram {
       this.#isHurried = !this.#parts.bend.ignoresHurry;
       return true;
     }
-    const isAwaited =
-      this.alive &&
-      this.task.kind === "restore" &&
-      this.restoring !== undefined &&
-      path === beginRequestPath(this.task.nonce, this.#hosts);
+    const isAwaited = this.alive && path === this.#beginPath;
     this.#wasAskedToBegin ||= isAwaited;
     return isAwaited;
+  }
+
+  get #beginPath(): string | undefined {
+    const { task } = this;
+    if (task.kind === "restore-one" && this.#listens) return beginRequestPath(task.source.nonce, []);
+    return task.kind === "restore" && this.restoring ? beginRequestPath(task.nonce, this.#hosts) : undefined;
+  }
+
+  /** The model's restores of a map always replace it. Like the real pod, it listens only a moment after it is ready. */
+  async #awaitRecord(): Promise<void> {
+    for (let waited = 0; !this.#wasAskedToBegin; waited += 500) {
+      if (waited >= recordWaitMillis) throw new ProgramAborted("the operator has not confirmed its record");
+      this.#listens = waited >= 4_000;
+      await this.#step("waits for the operator", 500);
+    }
   }
 
   /** Simulates SIGTERM. */
@@ -110,7 +124,9 @@ export class ArchiveProgram {
       if (error instanceof Killed || !this.alive) return undefined;
       this.alive = false;
       if (error instanceof VolumeError) return { exitCode: 1, message: `/archive: ${error.message}` };
-      if (error instanceof ProgramAborted) return { exitCode: 1, message: error.message };
+      const isUnchanged = this.task.kind === "restore-one" && this.task.part === "map" && !this.#wasAskedToBegin;
+      if (error instanceof ProgramAborted)
+        return { exitCode: isUnchanged ? unchangedExitCode : 1, message: error.message };
       throw error;
     }
   }
@@ -135,6 +151,7 @@ export class ArchiveProgram {
           () => this.#requireSingleView().subcluster,
           (name) => this.#step(name),
         );
+      await this.#awaitRecord();
       return restoreOne(
         task,
         typeof task.source.place === "string"

@@ -8,6 +8,8 @@ import type { ArchiveFacts } from "../../core/model/archive/archive-pvc-and-job-
 export interface StandbyRestoreState {
   /** The UID of the last Job whose pod confirmed the request. A new process repeats the request, which is harmless. */
   begunRestore?: string;
+  /** The same for the restore of one map. */
+  begunMapRestore?: string;
 }
 
 const limits: HttpLimits = { connectMillis: 2_000, totalMillis: 4_000, bodyBytes: 1_024, headerBytes: 4 * 1_024 };

@@ -1,4 +1,4 @@
-import type { V1Container, V1PodSpec, V1PodTemplateSpec } from "@kubernetes/client-node";
+import type { V1Container, V1EnvVar, V1PodSpec, V1PodTemplateSpec } from "@kubernetes/client-node";
 import { childNames, label, managedBy, port } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { ObjectStorage } from "../../../../api/jetcluster/spec/object-storage.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
@@ -24,6 +24,7 @@ type PodContext = Pick<DesiredContext, "cluster" | "archiveImage" | "archiveImag
 export interface ArchiveStep {
   readonly name: string;
   readonly args: readonly string[];
+  readonly env?: readonly V1EnvVar[];
   /** The bucket that the step accesses, if any. */
   readonly storage?: ObjectStorage;
 }
@@ -148,7 +149,10 @@ const readiness = {
 };
 
 /** Builds a container that runs the archive program. The caller adds the security context and the volume mounts. */
-export function archiveProgramContainer(context: PodContext, { name, args, storage }: ArchiveStep): V1Container {
+export function archiveProgramContainer(
+  context: PodContext,
+  { name, args, env = [], storage }: ArchiveStep,
+): V1Container {
   const { archive } = context.cluster.spec.losslessRestart;
   return {
     name,
@@ -170,6 +174,7 @@ export function archiveProgramContainer(context: PodContext, { name, args, stora
       [
         { name: "MALLOC_MMAP_THRESHOLD_", value: mallocThreshold },
         { name: "MALLOC_TRIM_THRESHOLD_", value: mallocThreshold },
+        ...env,
       ],
       storage,
     ),

@@ -1,4 +1,5 @@
 import type { V1CronJob, V1CronJobSpec, V1PodFailurePolicyRule } from "@kubernetes/client-node";
+import { beginPortVariable } from "../../../../api/jetcluster/archive-pod-requests.ts";
 import {
   annotation,
   archiveContainerName,
@@ -90,7 +91,8 @@ function permanentFailureRules(steps: readonly ArchiveStep[]): V1PodFailurePolic
 }
 
 function backupSteps(context: DesiredContext, source: BackupSource): [...ArchiveStep[], ArchiveStep] {
-  const copy = { name: archiveContainerName, args: backupArguments(context, source) };
+  const env = [{ name: beginPortVariable, value: String(port.archiveHealth) }];
+  const copy = { name: archiveContainerName, env, args: backupArguments(context, source) };
   const storage = storageOf(context.cluster.spec.backup?.to);
   // Without a cluster ID, the cluster may be empty or partly restored, so skip the upload. An incomplete backup would
   // become the newest one in the bucket, and a new cluster would start from it.

@@ -1,0 +1,34 @@
+import { beginPortVariable, beginRequestPath } from "../../api/jetcluster/archive-pod-requests.ts";
+import { serveHealth } from "../job/health-server.ts";
+import type { RestoreOneTask } from "./arguments.ts";
+
+/** This leaves time for another operator to take over. */
+export const recordWaitMillis = 60_000;
+
+/**
+ * Waits until the operator has recorded the map and its source, because the Job can be deleted while the map is incomplete.
+ * A restore that erases nothing continues without the record, so that a backup can be read while no operator runs.
+ * @param cleanup keeps the port open, because a restarted operator repeats its request
+ */
+export async function awaitRecord(
+  task: RestoreOneTask,
+  cleanup: AsyncDisposableStack,
+  signal: AbortSignal,
+  waitMillis = recordWaitMillis,
+): Promise<void> {
+  const port = process.env[beginPortVariable];
+  if (task.part !== "map" || !port) return;
+  const server = cleanup.use(await serveHealth(Number(port)));
+  const timeout = AbortSignal.timeout(waitMillis);
+  try {
+    await server.waitForRequest(beginRequestPath(task.source.nonce, []), AbortSignal.any([signal, timeout]));
+  } catch (cause) {
+    if (!timeout.aborted) throw cause;
+    if (!task.replace) return;
+    throw new Error(
+      "the operator has not confirmed its record of the restore, which --replace needs; check that it runs, that the cluster is not paused, " +
+        `and that it can reach port ${port} of archive pods; or restore into an empty map with --as`,
+      { cause },
+    );
+  }
+}
