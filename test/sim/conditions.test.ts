@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { findCondition } from "../../src/api/common/condition-and-blocker-entries.ts";
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
+import { resources } from "../../src/kube/resource-types.ts";
 import { backupActions } from "./backup-user-actions.ts";
 import { type ConditionCheck, conditionChecks } from "./conditions/condition-checks.ts";
 import { randomNodes, randomSituations, randomSpec } from "./conditions/situations.ts";
@@ -10,6 +11,8 @@ import { createRandom } from "./model/random.ts";
 import { acceptResume } from "./move-user-actions.ts";
 import { checkedWorld } from "./report.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
+import { clusterName } from "./stored-cluster.ts";
+import { until } from "./until.ts";
 import { edit, isSteady, submit } from "./user-actions.ts";
 import type { World, WorldOptions } from "./world.ts";
 
@@ -96,6 +99,38 @@ describe("scheduled backups", { timeout: testTimeoutMillis }, () => {
     world.cronJobController.isRefused = false;
     await world.timeline.advance(120_000);
     expect(backedUp(world)).toBe("True");
+  });
+
+  test("the loss of the volume's node is a doubt at first, and a failure from the next backup until it returns", async () => {
+    const world = checkedWorld(options);
+    const statuses = () => [backedUp(world), findCondition(world.cluster ?? {}, "LosslessReady")?.status];
+    world.statefulSetController.namesNodes = true;
+    world.startOperator();
+    await until(world, backupActions.backedUp);
+    const pod = world.pods[2]!;
+    const selected = { "volume.kubernetes.io/selected-node": (pod.spec as { nodeName: string }).nodeName };
+    world.api.change("person", resources.persistentVolumeClaims, `${clusterName}-archive`, (claim) => ({
+      ...claim,
+      metadata: { ...claim.metadata, annotations: { ...claim.metadata.annotations, ...selected } },
+    }));
+    world.cronJobController.isRefused = true;
+    world.archivePods.isZoneDown = true;
+    world.kubelet.loseNodeOf(pod);
+    await world.timeline.advance(maxStaleSeconds * 1_000);
+    expect(statuses()).toEqual(["Unknown", "Unknown"]);
+    world.cronJobController.isRefused = false;
+    expect(await findWrongConditions(world)).toEqual([]);
+    expect(statuses()).toEqual(["False", "False"]);
+    world.archivePods.isZoneDown = false;
+    await perform(world, () => world.kubelet.nodesBack());
+    expect(statuses()).toEqual(["True", "True"]);
+  });
+
+  test("an unreachable volume is reported although all members are healthy", async () => {
+    const world = await createRunningCluster(options);
+    world.archivePods.isZoneDown = true;
+    expect(await findWrongConditions(world)).toEqual([]);
+    expect(findCondition(world.cluster ?? {}, "LosslessReady")?.reason).toBe("ArchiveVolumeUnavailable");
   });
 
   test("a stop, a start and a rolling update cause no warning", async () => {

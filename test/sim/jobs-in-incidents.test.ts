@@ -4,6 +4,7 @@ import { outcomeOf } from "./jetjob/convergence.ts";
 import { beforeIncident, incidentSpec, within } from "./jetjob/incident.ts";
 import type { JobWorld, JobWorldOptions } from "./jetjob/job-world.ts";
 import { perform, suspend, unsuspend, upgrade } from "./jetjob/user-actions.ts";
+import { isArchivePod } from "./model/archive-pods.ts";
 import { healNetwork, splitNetwork } from "./model/network-split.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 import { clusterName } from "./stored-cluster.ts";
@@ -34,6 +35,11 @@ describe.each(seeds)("a backup whose pod is Pending (seed %i)", { timeout: testT
     const { base } = world;
     const before = base.ledger?.archive?.nonce;
     await within(world, 180, () => base.ledger?.jobLock);
+    // The garbage collector deletes the pod of the canceled backup a moment after its Job.
+    const pods = () => base.api.list(resources.pods).filter(isArchivePod);
+    await within(world, 5, () =>
+      pods().every(({ status, metadata }) => status?.phase !== "Pending" || metadata.deletionTimestamp),
+    );
     base.archivePods.isZoneDown = false;
     await within(world, 60, () => {
       // A backup that began now could lack the job, and would still become the newest one in a bucket.

@@ -1,4 +1,5 @@
 import { resources } from "../../../src/kube/resource-types.ts";
+import { isArchivePod } from "../model/archive-pods.ts";
 import type { PartitionLoss } from "../model/engine.ts";
 import type { Job } from "../model/jobs.ts";
 import { isInCluster } from "../model/member.ts";
@@ -24,8 +25,8 @@ export const conditionChecks: readonly ConditionCheck[] = [
   { type: "JobsHealthy", good: "True", contradiction: unhealthyJobs },
   { type: "JobsProtected", good: "True", contradiction: unprotectedJob },
   { type: "MinorityLossSafe", good: "True", contradiction: tooFewBackups },
-  { type: "LosslessReady", good: "True", contradiction: withoutVolume },
-  { type: "BackedUp", good: "True", contradiction: withoutRecentBackup },
+  { type: "LosslessReady", good: "True", contradiction: (world) => volumeOutOfReach(world) ?? withoutVolume(world) },
+  { type: "BackedUp", good: "True", contradiction: (world) => volumeOutOfReach(world) ?? withoutRecentBackup(world) },
   { type: "AllStateKept", good: "True", contradiction: jobsWithoutGuarantee },
   { type: "MemorySafe", good: "True", contradiction: tooLittleMemory },
   { type: "StateLost", good: "False", contradiction: lostPartition },
@@ -108,6 +109,14 @@ function withoutVolume({ api, cluster }: World): string | undefined {
   if (cluster?.spec.losslessRestart.mode !== "Archive") return "nothing keeps the state";
   const claim = api.get(resources.persistentVolumeClaims, `${clusterName}-archive`);
   return claim && claim.metadata.deletionTimestamp === undefined ? undefined : "no volume for archives";
+}
+
+/** The operator may not read PersistentVolumes, so it can be sure only once a pod needs the volume. */
+function volumeOutOfReach({ api, archivePods }: World): string | undefined {
+  const waits =
+    archivePods.isZoneDown &&
+    api.list(resources.pods).some((pod) => isArchivePod(pod) && pod.status?.phase === "Pending");
+  return waits ? "no node can mount the archive's volume" : undefined;
 }
 
 /** The schedule is every minute. A backup may run for one more, and be two minutes late. */

@@ -24,6 +24,18 @@ const graceMillis = 10_000;
 /** Kubernetes marks the pods of a silent node after this time. */
 const nodeMonitorMillis = 50_000;
 
+const volumeOutOfReach = {
+  phase: "Pending",
+  conditions: [
+    {
+      type: "PodScheduled",
+      status: "False",
+      reason: "Unschedulable",
+      message: "0/3 nodes are available: 1 node(s) had untolerated taint, 2 node(s) had volume node affinity conflict.",
+    },
+  ],
+};
+
 export function isArchivePod({ metadata }: StoredObject): boolean {
   return metadata.labels?.[label.archiveOf] !== undefined;
 }
@@ -129,6 +141,7 @@ export class ArchivePods {
       if (!now || now.metadata.deletionTimestamp !== undefined) return;
       if (!(pod.spec as unknown as PodSpec).volumes) return this.#checkImage(pod);
       const claim = this.#api.get(resources.persistentVolumeClaims, mountedPvcName(pod));
+      if (this.isZoneDown && !now.status?.conditions) this.#setStatus(pod, volumeOutOfReach);
       if (claim?.status?.phase !== "Bound" || this.isZoneDown) return this.#schedule(pod);
       if (this.#bucket.lacksSecret && usesBucket(pod)) return this.#awaitSecret(now);
       this.#setStatus(pod, { phase: "Running", conditions: [{ type: "Ready", status: "False" }] });
