@@ -13,3 +13,16 @@ const reservedBytes = 16 * 1024 * 1024;
 export function requiredFreeBytes(newestBytes: number): number {
   return reservedBytes + growthFactor * newestBytes;
 }
+
+/** Small journals are always worth their space. */
+export function areJournalsNegligible(journalBytes: number, copyBytes: number): boolean {
+  return journalBytes <= Math.max(1024 * 1024, 0.05 * copyBytes);
+}
+
+/**
+ * Returns the size of the volume on which a copy keeps its journals. Archives and backups share it, so each kind leaves as
+ * much room as it takes, but no more than the archives of stops can need. What they do not use lets the maps grow.
+ */
+export function capacityForJournals(copyBytes: number, keep: number): number {
+  return (keep + Math.min(keep, maxKeptArchives)) * copyBytes + requiredFreeBytes(copyBytes);
+}

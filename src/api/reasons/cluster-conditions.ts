@@ -155,7 +155,7 @@ export const warningReasons = {
   },
   LossUnknown: {
     meaning: "The operator could not determine what a stop would lose.",
-    advice: "Wait until the members respond, and check again before you stop the cluster.",
+    advice: "Follow the message, or wait until the members respond. Check again before you stop the cluster.",
   },
   MapsNotArchived: {
     meaning: "Some maps have a `map-store`, so a stop does not archive them.",

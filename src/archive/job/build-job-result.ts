@@ -1,3 +1,4 @@
+import { createConfigLookup } from "../../hazelcast/data-structure-config.ts";
 import { sqlCatalog } from "../../hazelcast/sql-catalog-compatibility.ts";
 import { isArchivedJournal, journaledMap } from "../format/journal-encoding.ts";
 import { archivedCollections, type Manifest, totalStoredBytes } from "../format/manifest.ts";
@@ -17,6 +18,8 @@ export interface ArchiveJobResult {
   readonly bytes: number;
   /** The heap that one replica of the event journals takes at least. `entries` and `bytes` leave the journals out. */
   readonly journalHeapBytes?: number;
+  /** The largest parts of that heap which come back only as far as the target's configuration has room for their events. */
+  readonly journals?: readonly JournalHeap[];
   readonly jobs: number;
   /** For a live backup, the number of omitted jobs. The manifest names them and gives the reasons. */
   readonly jobsLeftOut?: number;
@@ -62,7 +65,14 @@ export function buildJobResult(
   startedAt: number,
 ): ArchiveJobResult {
   const catalog = archivedCollections(manifest).find(({ name }) => name === sqlCatalog);
-  const journalHeapBytes = leastJournalHeap(manifest);
+  const heaps = leastJournalHeaps(manifest);
+  const journalHeapBytes = heaps.reduce((sum, { bytes }) => sum + bytes, 0);
+  const ownConfig = createConfigLookup(manifest.runTime?.configs ?? []);
+  const journals = truncateToBytes(
+    heaps.filter(({ name, bytes }) => bytes >= 2 ** 20 && !ownConfig("map", name)),
+    journalListBytes,
+  );
+  const nameBytes = listBytes - (journals.length > 0 ? Buffer.byteLength(JSON.stringify({ journals })) : 0);
   const data = { ...manifest, maps: manifest.maps.filter((map) => !isArchivedJournal(map)) };
   return {
     ...{ generation: number, nonce, digest },
@@ -71,17 +81,30 @@ export function buildJobResult(
     entries: manifestTotal(data, "entries"),
     bytes: manifestTotal(data, "bytes"),
     ...(journalHeapBytes > 0 && { journalHeapBytes }),
+    ...(journals.length > 0 && { journals }),
     jobs: manifest.jobs.length,
     ...(manifest.live && { jobsLeftOut: manifest.notArchived.filter(({ kind }) => kind === "job").length }),
     savedAt: manifest.createdAt,
     ...(manifest.live && { since: manifest.live.since }),
     quorum: Math.max(0, ...manifest.jobs.map((job) => job.quorum)),
-    names: truncateToBytes(manifest.jobs.map(({ id, name = id }) => name)),
+    names: truncateToBytes(
+      manifest.jobs.map(({ id, name = id }) => name),
+      nameBytes,
+    ),
     ...(catalog && { sqlObjects: catalog.entries }),
     storedBytes: totalStoredBytes(manifest),
     millis: Math.round(performance.now() - startedAt),
   };
 }
+
+interface JournalHeap {
+  readonly name: string;
+  readonly events: number;
+  readonly bytes: number;
+}
+
+const listBytes = 2_000;
+const journalListBytes = 300;
 
 /** The objects of an event and its key take at least this much more than the archive's framing. */
 const heapBytesPerEvent = 35;
@@ -90,21 +113,23 @@ const heapBytesPerEvent = 35;
  * An archive has a value up to twice, as the new value of one event and as the old value of the next. In the heap, the
  * two events share it, and the last event of a key shares its value with the map.
  */
-function leastJournalHeap(manifest: Manifest): number {
+function leastJournalHeaps(manifest: Manifest): JournalHeap[] {
   const collections = archivedCollections(manifest);
-  return manifest.maps.filter(isArchivedJournal).reduce((total, journal) => {
+  const heaps = manifest.maps.filter(isArchivedJournal).map((journal) => {
     const inMap = collections
       .filter(({ name }) => name === journaledMap(journal))
       .reduce((sum, { bytes }) => sum + bytes, 0);
-    return total + Math.round(Math.max(0, journal.bytes - inMap) / 2) + journal.entries * heapBytesPerEvent;
-  }, 0);
+    const bytes = Math.round(Math.max(0, journal.bytes - inMap) / 2) + journal.entries * heapBytesPerEvent;
+    return { name: journaledMap(journal), events: journal.entries, bytes };
+  });
+  return heaps.sort((a, b) => b.bytes - a.bytes);
 }
 
-/** Returns as many leading names as fit into `bytes`, which defaults to half of a termination message. */
-export function truncateToBytes(names: readonly string[], bytes = 2_000): string[] {
+/** Returns as many leading items as fit into `bytes`, which defaults to half of a termination message. */
+export function truncateToBytes<Item>(items: readonly Item[], bytes = listBytes): Item[] {
   let bytesLeft = bytes;
-  return names.filter((name) => {
-    bytesLeft -= Buffer.byteLength(JSON.stringify(name)) + 1;
+  return items.filter((item) => {
+    bytesLeft -= Buffer.byteLength(JSON.stringify(item)) + 1;
     return bytesLeft >= 0;
   });
 }

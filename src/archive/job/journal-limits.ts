@@ -2,17 +2,19 @@
 
 import { rm, statfs } from "node:fs/promises";
 import { join } from "node:path";
-import { maxKeptArchives, requiredFreeBytes } from "../../api/jetcluster/required-archive-free-space.ts";
+import {
+  areJournalsNegligible,
+  capacityForJournals,
+  requiredFreeBytes,
+} from "../../api/jetcluster/required-archive-free-space.ts";
 import { isArchivedJournal, journaledMap, journalKind } from "../format/journal-encoding.ts";
 import { type Manifest, totalStoredBytes } from "../format/manifest.ts";
 import type { SaveTask } from "./arguments.ts";
 
 /** Clients cannot write during a stop, and the operator may be down when a deadline arises. */
 const maxMillis = 120_000;
-/** Small journals are always worth their time and their space. */
+/** Small journals are always worth their time. */
 const minMillis = 3_000;
-const negligibleShare = 0.05;
-const negligibleBytes = 1024 * 1024;
 
 /** Returns how long the journals may take if their copy began at `since`. */
 export function timeForJournals(
@@ -28,22 +30,16 @@ export function timeForJournals(
   return Math.max(minMillis, Math.min(journalMillis, left));
 }
 
-/**
- * Removes the largest journals from a new copy until later copies of its size still find room. Archives and backups
- * share the volume, so each kind leaves as much room as it takes, but no more than the archives of stops can need.
- * What they do not use lets a stop succeed after the maps have grown.
- */
+/** Removes the largest journals from a new copy until later copies of its size still find room. */
 export async function dropOversizedJournals(copied: Manifest, directory: string, keep: number): Promise<Manifest> {
   const bytesOf = (maps: Manifest["maps"]) =>
     maps.flatMap(({ files }) => files).reduce((sum, file) => sum + file.storedBytes, 0);
   const journals = copied.maps.filter(isArchivedJournal);
   const [largest] = journals.toSorted((a, b) => bytesOf([b]) - bytesOf([a]));
   const total = totalStoredBytes(copied);
-  if (!largest || bytesOf(journals) <= Math.max(negligibleBytes, negligibleShare * total)) return copied;
+  if (!largest || areJournalsNegligible(bytesOf(journals), total)) return copied;
   const { blocks, bavail, bsize } = await statfs(directory);
-  const needed = requiredFreeBytes(total);
-  const copies = keep + Math.min(keep, maxKeptArchives);
-  if (needed <= bavail * bsize && copies * total + needed <= blocks * bsize) return copied;
+  if (requiredFreeBytes(total) <= bavail * bsize && capacityForJournals(total, keep) <= blocks * bsize) return copied;
   for (const { path } of largest.files) await rm(join(directory, path));
   const omitted = {
     kind: journalKind,

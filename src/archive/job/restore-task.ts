@@ -51,8 +51,10 @@ export async function runRestoreTask(
   const restored = await restoreCluster(request, generation);
   const { manifest } = generation;
   const skipped = restored.skipped && { dropped: shortList(restored.skipped) };
+  // The list of jobs may need all the room in the result.
+  const { journals: _, ...result } = buildJobResult({ ...requested, manifest }, startedAt);
   return {
-    ...buildJobResult({ ...requested, manifest }, startedAt),
+    ...result,
     ...summarizeRestoredJobs(manifest, restored),
     ...skipped,
   };

@@ -44,11 +44,14 @@ export async function copyJournals(
   const archived: ArchivedMap[] = [];
   const leftOut: OmittedItem[] = [];
   for (const name of await mayHaveJournal(maps, names)) {
-    if (isUnmanaged && withStore.some((map) => map.name === name)) {
+    const hasStore = withStore.some((map) => map.name === name);
+    if (isUnmanaged && hasStore) {
       leftOut.push({ kind: journalKind, name, reason: "reading it would start the MapLoader of its map" });
       continue;
     }
     try {
+      // A map without a journal must not be reported for lack of time. A slow store could hold the probe up, though.
+      if (!hasStore && Date.now() >= deadline()) await maps.probeJournal(name);
       archived.push(await copier.batches(archivedJournal(name), readUntil(maps, name, deadline)));
     } catch (error) {
       if (!concernsOnlyJournal(error)) throw error;

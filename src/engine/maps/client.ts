@@ -11,7 +11,7 @@ import type { Message } from "../protocol/message.ts";
 import { addConfig, addIndex, mapIndexes } from "../protocol/messages/add-config-and-indexes.ts";
 import { clusterMetadata, joinJob, mapGet, ping } from "../protocol/messages/cluster-and-jobs.ts";
 import { type CompactSchema, fetchSchema, sendSchema } from "../protocol/messages/compact-schemas.ts";
-import { type JournalPart, writeJournal } from "../protocol/messages/event-journals.ts";
+import { type JournalPart, journalBounds, writeJournal } from "../protocol/messages/event-journals.ts";
 import {
   createProxy,
   type DistributedObject,
@@ -93,6 +93,8 @@ export interface ClusterMaps {
   reader(name: string): MapReader;
   writer(name: string): MapWriter;
   readJournal(name: string): AsyncIterable<JournalPart>;
+  /** Makes one small request, which throws the same EngineError as `readJournal` if the map has no event journal. */
+  probeJournal(name: string): Promise<unknown>;
   /** Needs the agent in the members. Resolves to false if the map or cache has no event journal. */
   writeJournal(owner: DistributedObject, part: JournalPart): Promise<boolean>;
   expiry(name: string, options?: ExpiryOptions): MapExpiry;
@@ -229,6 +231,7 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
     reader: (name) => createMapReader(target(name), batchBytes),
     writer: (name) => createMapWriter(target(name), cluster.limits),
     readJournal: (name) => readJournalApart(cluster, name),
+    probeJournal: (name) => channels.of(0).request(journalBounds(name, 0)),
     writeJournal: (owner, part) => channels.of(part.partition).request(writeJournal(owner, part)),
     expiry: (name, options) => mapExpiry({ ...target(name), now, batchBytes, ...options }),
     expiringMaps: async () => findExpiringMapConfigs(parseStructureConfigs(await cachedMemberConfig())),

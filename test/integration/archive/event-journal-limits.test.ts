@@ -1,9 +1,13 @@
 import { cpSync, readdirSync } from "node:fs";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { archivedJournal } from "../../../src/archive/format/journal-encoding.ts";
 import { buildJobResult } from "../../../src/archive/job/build-job-result.ts";
 import { dropOversizedJournals } from "../../../src/archive/job/journal-limits.ts";
 import type { VerifiedGeneration } from "../../../src/archive/volume/verified-generations.ts";
 import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
+import { createMapStatsSource } from "../../../src/engine/metrics/read-map-and-object-stats.ts";
+import { estimateFullJournals } from "../../../src/jetcluster/core/model/archive/estimate-journal-sizes.ts";
+import { observe } from "../../unit/jetcluster/core/observation-fixture.ts";
 import { type ClusterOptions, enginesToTest, startCluster } from "../engine/members.ts";
 import { archiveVolumes, memberAddresses, restoreAll, saveAll } from "./archives.ts";
 import { cacheApi } from "./holdings.ts";
@@ -29,6 +33,7 @@ describe.each(enginesToTest())("archived event journals on %s", (version) => {
   let hurried: VerifiedGeneration;
   let limited: VerifiedGeneration;
   let savedHeapShare: number;
+  let estimates: ReturnType<typeof estimateFullJournals>;
 
   beforeAll(async () => {
     // The members that are saved may have any earlier agent.
@@ -47,6 +52,13 @@ describe.each(enginesToTest())("archived event journals on %s", (version) => {
       members: memberAddresses(cluster),
       addresses: podOrLoopbackAddresses(),
     };
+    const targets = access.members.map((address) => ({ address, clusterName: cluster.name }));
+    await vi.waitFor(async () => {
+      const stats = await createMapStatsSource(access).read(targets, AbortSignal.timeout(60_000));
+      const contents = stats.known && stats.value.others.known && { ...stats.value, ...stats.value.others.value };
+      estimates = contents ? estimateFullJournals(contents, observe({ size: 1 }).cluster.spec, partitions) : [];
+      expect(estimates.map(({ name }) => name)).toEqual(["in", "in-large"]);
+    }, polling);
     const limits = { valueBytes: 150_000 };
     limited = await saveAll(access.members, volumes.next(), { recordedJobs, cluster: { ...access, limits } });
   });
@@ -65,6 +77,25 @@ describe.each(enginesToTest())("archived event journals on %s", (version) => {
     expect(omittedJournals(await dropOversizedJournals(complete.manifest, directory, 1e9))).toEqual(["in-large"]);
     expect(readdirSync(directory)).toHaveLength(readdirSync(complete.directory).length - 1);
   });
+
+  test("are estimated beforehand with about the size that their events have in a copy", () => {
+    const { bytes, entries } = complete.manifest.maps.find(({ name }) => name === archivedJournal("in-large").name)!;
+    // Half of these events are insertions, which have no old value.
+    expect(bytes / entries / (estimates[1]!.amount / (partitions * eventsPerPartition))).toBeCloseTo(0.75, 1);
+  });
+
+  // Jet 4 cannot be saved with this setting.
+  if (!version.startsWith("4."))
+    test("are missed by a save without time only if they exist, although the members hide their configuration", async () => {
+      await using cluster = await start({ sections: { "management-center": { "trusted-interfaces": ["10.1.1.*"] } } });
+      for (const map of ["in", "plain"]) await cluster.members[0]!.command(`fill ${map} 10 10`);
+      await createJobControl(cluster).changeState("PASSIVE");
+      const { manifest } = await saveAll(memberAddresses(cluster), volumes.next(), {
+        recordedJobs: [],
+        journalMillis: () => 0,
+      });
+      expect(omittedJournals(manifest)).toEqual(["in"]);
+    });
 
   test("count for the memory check with no more than the values that their maps no longer have", () => {
     const { manifest } = complete;

@@ -229,6 +229,8 @@ export class FakeCluster {
       readJournal: () => {
         throw new EngineError("UnsupportedOperationException", "the map has no event journal");
       },
+      probeJournal: () =>
+        Promise.reject(new EngineError("UnsupportedOperationException", "the map has no event journal")),
       writeJournal: async () => false,
       expiringMaps: async () => ({}),
       createProxy: async (name) => {

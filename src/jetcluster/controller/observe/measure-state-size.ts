@@ -2,6 +2,7 @@ import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { MapStatsSource } from "../../../engine/metrics/read-map-and-object-stats.ts";
 import { estimateStateSize, hasStateSizeChanged } from "../../core/model/archive/estimate-archive-size.ts";
+import { estimateFullJournals } from "../../core/model/archive/estimate-journal-sizes.ts";
 import { sqlObjectCount, unsavedStructures } from "../../core/model/archive/list-state-lost-by-stop.ts";
 import type { StateSizeFacts } from "../../core/model/archive/state-size-types.ts";
 import { memberIp } from "../../core/model/membership/group-members-by-view.ts";
@@ -135,11 +136,13 @@ async function measureStateSize(
   if (!others.known) return size;
   const inventory = { maps, ...others.value };
   const fewBackups = underReplicatedStructures(inventory, cluster.spec.backupCount);
+  const fullJournals = estimateFullJournals(inventory, cluster.spec, config?.partitionCount);
   const sqlObjects = sqlObjectCount(inventory);
   return {
     ...size,
     notKept: unsavedStructures(inventory, cluster.spec, { config, line: engine?.line }),
     ...(fewBackups.length > 0 && { fewBackups }),
+    ...(fullJournals.length > 0 && { fullJournals }),
     ...(sqlObjects > 0 && { sqlObjects }),
     ...(inventory.objects.some(({ service }) => service === "hz:impl:replicatedMapService") && {
       hasReplicatedMaps: true,

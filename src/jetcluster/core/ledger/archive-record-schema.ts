@@ -71,6 +71,8 @@ export const archiveSchema = z.object({
   bytes: z.number().min(0),
   /** The heap that one replica of the event journals takes at least, in addition to `bytes`. */
   journalHeapBytes: z.number().min(0).optional(),
+  /** The largest parts of that heap which come back only as far as the spec's configuration has room for their events. */
+  journals: z.array(z.object({ name: z.string(), events: z.number().min(0), bytes: z.number().min(0) })).optional(),
   /** The size of the files on the volume. `millis` is the time it took to write them and read them back. */
   storedBytes: z.number().min(0).optional(),
   millis: z.number().min(0).optional(),

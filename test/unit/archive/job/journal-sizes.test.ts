@@ -6,6 +6,7 @@ import { buildJobResult } from "../../../../src/archive/job/build-job-result.ts"
 import { dropOversizedJournals } from "../../../../src/archive/job/journal-limits.ts";
 import { archiveSchema } from "../../../../src/jetcluster/core/ledger/archive-record-schema.ts";
 import { earlierArchiveRecord } from "../../../../src/jetcluster/core/model/archive/build-archive-record.ts";
+import { restoredJournalHeap } from "../../../../src/jetcluster/core/model/archive/estimate-journal-sizes.ts";
 import { readArchiveResult } from "../../../../src/jetcluster/core/model/archive/parse-archive-job-result.ts";
 import { clusterContext } from "../../../../src/jetcluster/core/model/cluster-context.ts";
 import { fitsAfterRestore } from "../../../../src/jetcluster/core/plan/checks/data-fits-in-memory.ts";
@@ -28,6 +29,8 @@ function manifestWith(mapBytes: number, journalBytes: number) {
   });
 }
 
+const configWith = (journal: object) => ({ hazelcast: { map: { "i*": { "event-journal": journal } } } });
+
 test.each([
   [10, 2_000, "NotEnoughMemory"],
   [10, 200, undefined],
@@ -42,7 +45,10 @@ test.each([
     usedBytes: 3e7,
   }));
   const observation = {
-    ...observe({ size: 3, spec: { replicas: 3, resources: { limits: { memory: "1167Mi" } } } }),
+    ...observe({
+      size: 3,
+      spec: { replicas: 3, config: configWith({ enabled: true }), resources: { limits: { memory: "1167Mi" } } },
+    }),
     memory: { usage: { members, fixedBytes: 3e7, replicaBytes: [] } },
   };
   const stored = archiveSchema.parse(earlierArchiveRecord(observation, readArchiveResult(message)!));
@@ -60,4 +66,31 @@ test.each([
   const journalBytes = (blocks * bsize) / 1024;
   const { notArchived } = await dropOversizedJournals(manifestWith(10 * journalBytes, journalBytes), volume.path, keep);
   expect(notArchived.map(({ name }) => name)).toEqual(expected);
+});
+
+const addedByClient = { section: "map", name: "in", settings: { "event-journal@enabled": "true" }, indexes: [] };
+
+test.each([
+  [1, "has it", configWith({ enabled: true }), []],
+  [0.25, "has room for a quarter of its events", configWith({ enabled: true, capacity: 250 }), []],
+  [0, "disables it", configWith({ enabled: false }), []],
+  [0, "does not configure it", {}, []],
+  [1, "gets its configuration from the copy", {}, [addedByClient]],
+])("%f of a journal counts for a target that %s", (share, _, config, configs) => {
+  const manifest = { ...manifestWith(mebibyte, 2_000 * mebibyte), runTime: { configs, indexes: [] } };
+  const result = readArchiveResult(
+    JSON.stringify(buildJobResult({ ...manifest.generation, digest: "d", manifest }, 0)),
+  )!;
+  const observation = observe({ size: 3, spec: { replicas: 3, config } });
+  const stored = archiveSchema.parse(earlierArchiveRecord(observation, result));
+  expect(restoredJournalHeap(observation.cluster.spec, stored) / result.journalHeapBytes!).toBeCloseTo(share);
+});
+
+test.each([
+  ["", 900],
+  [',"journals":[{"name":"in","events":5,"bytes":700}]', 200],
+])("reads the stored record with '%s'", (field, expected) => {
+  const stored = `{"generation":1,"nonce":"${"a".repeat(16)}","digest":"d","at":"2020-01-01T00:00:00Z","version":"5.7.0","entries":1,"bytes":1,"jobs":[]`;
+  const archive = archiveSchema.parse(JSON.parse(`${stored},"journalHeapBytes":900${field}}`));
+  expect(restoredJournalHeap(observe({ size: 3 }).cluster.spec, archive)).toBe(expected);
 });

@@ -81,6 +81,7 @@ export function toArchiveRecord(
     ...(location !== undefined && { location }),
     ...(saved.sqlObjects !== undefined && { sqlObjects: saved.sqlObjects }),
     ...(saved.journalHeapBytes !== undefined && { journalHeapBytes: saved.journalHeapBytes }),
+    ...(saved.journals && { journals: saved.journals }),
     ...known,
   };
 }

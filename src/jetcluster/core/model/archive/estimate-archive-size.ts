@@ -9,7 +9,7 @@ import { hasUnsavedStateChanged } from "./list-state-lost-by-stop.ts";
 import type { StateSize } from "./state-size-types.ts";
 
 /** The engine's measured overhead per entry, beyond key and value. See docs/decisions/0024-archive-estimate.md. */
-const entryOverheadBytes = 100;
+export const entryOverheadBytes = 100;
 
 /**
  * Selects maps as `archive save` does: all of the engine's internal maps, and the user maps that are not excluded and
@@ -49,6 +49,7 @@ export function hasStateSizeChanged(before: StateSize, now: StateSize): boolean 
     JSON.stringify([fewBackups, sqlObjects, hasReplicatedMaps]);
   if (others(before) !== others(now)) return true;
   if (now.notKept && hasUnsavedStateChanged(before.notKept ?? [], now.notKept)) return true;
+  if (hasUnsavedStateChanged(before.fullJournals ?? [], now.fullJournals ?? [])) return true;
   const difference = Math.abs(now.bytes - before.bytes);
   return difference > negligibleBytes && difference > before.bytes / 4;
 }
@@ -57,7 +58,7 @@ export function hasStateSizeChanged(before: StateSize, now: StateSize): boolean 
  * A factor for file system overhead. With ext4, the overhead is 5% of a 1 GiB volume, and a smaller share of larger
  * volumes.
  */
-const fileSystemOverhead = 1.1;
+export const fileSystemOverhead = 1.1;
 
 /**
  * Returns the capacity in bytes that the archive volume needs. It covers the retained archives, each at its current or
@@ -74,7 +75,7 @@ export function requiredArchiveCapacity(bytes: number, keep: number, last: Archi
 }
 
 /** Returns the last archive's size on disk as a fraction of its keys and values, or 1 if unknown. */
-function compressionRatio(last: Archive | undefined): number {
+export function compressionRatio(last: Archive | undefined): number {
   if (!last?.storedBytes || last.bytes === 0) return 1;
   return Math.min(1, last.storedBytes / last.bytes);
 }

@@ -144,7 +144,7 @@ export function jobsPossiblyWithoutSnapshots(observation: Observation): UnsavedI
     .sort(byKindAndName);
 }
 
-const defaultPartitionCount = 271;
+export const defaultPartitionCount = 271;
 
 /** Lists the event journals if the next members could not take them back, which needs the agent and the same partitions. */
 export function unsavedJournals({ cluster: { spec }, engine, config }: ClusterContext): UnsavedItem[] {

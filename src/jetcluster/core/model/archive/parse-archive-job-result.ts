@@ -2,6 +2,7 @@ import * as z from "zod";
 import { parseStoredJson } from "../../../../api/common/parse-stored-json.ts";
 import { migrationStatus } from "../../../../api/jetcluster/migration.ts";
 import { memoizeParser } from "../../../../lib/memoize-parser.ts";
+import { archiveSchema } from "../../ledger/archive-record-schema.ts";
 
 const archiveResultSchema = z.object({
   generation: z.int().min(1),
@@ -14,6 +15,7 @@ const archiveResultSchema = z.object({
   bytes: z.number().min(0),
   /** The heap that one replica of the event journals takes at least, in addition to `bytes`. */
   journalHeapBytes: z.number().min(0).optional(),
+  journals: archiveSchema.shape.journals,
   jobs: z.int().min(0),
   /** The size of the files on the volume. */
   storedBytes: z.number().min(0).optional(),

@@ -11,6 +11,8 @@ export interface StateSize {
   readonly users: boolean;
   /** What a stop would lose, apart from jobs and event journals. Absent if the members did not report it. */
   readonly notKept?: readonly UnsavedItem[];
+  /** The event journals, each with the estimated bytes of its copy when it is full. */
+  readonly fullJournals?: readonly Required<UnsavedItem>[];
   readonly fewBackups?: readonly UnderReplicatedStructure[];
   /** The number of mappings, views and other objects in the SQL catalog. */
   readonly sqlObjects?: number;

@@ -12,6 +12,7 @@ import {
   withAllBackups,
 } from "../../messages/explain-memory-shortage.ts";
 import { editCommand, patchCommand } from "../../messages/kubectl-commands.ts";
+import { restoredJournalHeap } from "../../model/archive/estimate-journal-sizes.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { baselineBytes } from "../../model/memory/estimate-memory-usage.ts";
 import {
@@ -91,10 +92,9 @@ export function fitsAfterRestore(
   const isMeasured = measured && !archive?.live && (archive?.bytes ?? 0) <= (measured.replicaBytes[0] ?? 0);
   const usage = isMeasured ? withAllBackups(context, measured) : archive && usageOfArchive(context, archive);
   const blocker = usage && shortage(context, usage, { size, absent: 0, heapBytes }, maxHeapShare);
-  if (!blocker || isMeasured || !archive?.journalHeapBytes) return blocker;
-  // The copy can configure journals itself, so the spec does not show which of them come back.
-  const journals = `${Math.ceil(archive.journalHeapBytes / 2 ** 20)} MiB of event journals`;
-  const observed = `${blocker.observed}; the data includes ${journals}, which need no room if this cluster disables them`;
+  const journalBytes = archive ? restoredJournalHeap(cluster.spec, archive) : 0;
+  if (!blocker || isMeasured || journalBytes === 0) return blocker;
+  const observed = `${blocker.observed}; the data includes ${Math.ceil(journalBytes / 2 ** 20)} MiB of event journals`;
   return { ...blocker, observed };
 }
 
@@ -104,12 +104,10 @@ function isSmallerHeap(heapBytes: number, usage: MemoryUsage): boolean {
 }
 
 /** A lower bound, because an archive's record says nothing about indexes or the working state of jobs. */
-function usageOfArchive(
-  { cluster: { spec } }: ClusterContext,
-  { bytes, entries, journalHeapBytes = 0 }: Archive,
-): MemoryUsage {
+function usageOfArchive({ cluster: { spec } }: ClusterContext, archive: Archive): MemoryUsage {
   const copies = 1 + Math.min(spec.backupCount, minMapBackupCount(spec));
-  const replicaBytes = Array.from({ length: copies }, () => bytes + entries * heapBytesPerEntry + journalHeapBytes);
+  const bytes = archive.bytes + archive.entries * heapBytesPerEntry + restoredJournalHeap(spec, archive);
+  const replicaBytes = Array.from({ length: copies }, () => bytes);
   return { members: [], fixedBytes: baselineBytes, replicaBytes };
 }
 

@@ -6,6 +6,7 @@ import { keepsStateOnMemberVolumes, keepsStateWhenStopped } from "../../../../ap
 import { isCatalogCompatible, sqlCatalog } from "../../../../hazelcast/sql-catalog-compatibility.ts";
 import { groupBy } from "../../../../lib/group-by.ts";
 import { truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
+import { journalsAtRisk } from "../../model/archive/estimate-journal-sizes.ts";
 import {
   droppedByBackup,
   jobsPossiblyWithoutSnapshots,
@@ -110,7 +111,18 @@ export function lossAtStop({ context, cluster }: Assessment): StopLoss {
   const journals = droppedByBackup(context);
   if (journals.length > 0)
     unknown ??= `The last backup had to leave out ${journals.join(", ")}, and a stop may too: see the condition BackedUp.`;
+  unknown ??= largeJournalsMessage(journalsAtRisk(context).filter(isNotAccepted));
   return { lost, accepted: lost.length < all.length, unknown };
+}
+
+function largeJournalsMessage(journals: readonly UnsavedItem[]): string | undefined {
+  if (journals.length === 0) return undefined;
+  const names = journals.slice(0, maxListedNames).map(({ kind, name }) => `${kind}/${name}`);
+  return (
+    `If the event journals are full, a stop may lack the room or the time for ${names.join(", ")}, and jobs would miss the events that they had not read. ` +
+    "Lower the capacity of the largest journals, enlarge spec.losslessRestart.archive.storage.size, schedule backups to learn their real size, " +
+    "or accept it in spec.losslessRestart.mayLose."
+  );
 }
 
 function incompatibleCatalog(context: ClusterContext): UnsavedItem[] {
