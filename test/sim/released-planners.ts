@@ -4,6 +4,8 @@ import type { ArchiveTask } from "../../src/jetcluster/core/desired/archive/arch
 import type { Observation } from "../../src/jetcluster/core/model/observation.ts";
 import type { Effect, Preconditions, Step } from "../../src/jetcluster/core/plan/step/step.ts";
 import * as previousRelease from "../fixtures/planners/2ca03fd4.mjs";
+import * as release050 from "../fixtures/planners/8b0364fd.mjs";
+import * as release040 from "../fixtures/planners/71a99866.mjs";
 import * as firstRelease from "../fixtures/planners/f63df2d.mjs";
 
 interface ReleasedEffectStep {
@@ -16,11 +18,15 @@ interface ReleasedEffectStep {
   };
 }
 
-export function planAsPreviousRelease(observation: Observation): Step {
+export const planAsPreviousRelease = (observation: Observation) => planWithHeldRestores(previousRelease, observation);
+export const planAs040 = (observation: Observation) => planWithHeldRestores(release040, observation);
+export const planAs050 = (observation: Observation) => release050.plan(withLedgerAsReadBy(release050, observation));
+
+function planWithHeldRestores(release: typeof previousRelease, observation: Observation): Step {
   const { archive } = observation;
   const work = archive?.work && { ...archive.work, isHeld: archive.work.isStandby };
   const renamed = archive && work ? { ...observation, archive: { ...archive, work } } : observation;
-  const step = previousRelease.plan(withLedgerAsReadBy(previousRelease, withoutVerdict(renamed)));
+  const step = release.plan(withLedgerAsReadBy(release, withoutVerdict(renamed)));
   if (step.kind !== "effect" || step.effect.kind !== "CreateArchiveJob" || !("isHeld" in step.effect.task)) return step;
   return { ...step, effect: { ...step.effect, task: { ...step.effect.task, isStandby: true } } };
 }

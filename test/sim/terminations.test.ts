@@ -1,43 +1,11 @@
 import { describe, expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
-import { archiveActions } from "./archive-user-actions.ts";
-import { noFaults } from "./faults.ts";
-import { invariants } from "./invariants/all.ts";
 import { detectMutant } from "./lanes.ts";
 import { journalName } from "./model/archive-program.ts";
 import { heapBytes, Usage } from "./model/usage.ts";
-import { firstSeed } from "./settings.ts";
-import { allJobsRun, deleteCluster, deletePods, edit, isSteady, isStopped, setState, submit } from "./user-actions.ts";
-import { World, type WorldOptions } from "./world.ts";
+import { killOperator, type Options, outcome, runningCluster, until } from "./termination-scripts.ts";
+import { deleteCluster, deletePods, edit, isStopped, setState } from "./user-actions.ts";
+import type { World } from "./world.ts";
 
-type Options = Partial<WorldOptions>;
-
-async function until(world: World, holds: (world: World) => boolean): Promise<void> {
-  for (let step = 0; step < 1_800 && !holds(world) && !world.violation; step++) await world.timeline.advance(500);
-}
-
-async function runningCluster(spec: JetClusterSpecInput, options: Options = {}): Promise<World> {
-  const world = new World({ seed: firstSeed, spec, faults: noFaults, invariants, ...options });
-  world.startOperator();
-  await until(world, isSteady);
-  submit("counts", { protected: false }).act(world);
-  archiveActions.clients().act(world);
-  await until(world, allJobsRun);
-  await world.timeline.advance(30_000);
-  return world;
-}
-
-/** Waits for the deleted pods to go and for the job to run, and returns `kept`, `lost` or the violated invariant. */
-async function outcome(world: World): Promise<string> {
-  await world.timeline.advance(20_000);
-  await until(world, ({ pods }) => pods.every(({ metadata }) => !metadata.deletionTimestamp));
-  if (!world.operators.some(({ alive }) => alive)) world.startOperator();
-  const runs = ({ engine }: World) => engine.largest?.jobs.get("counts")?.status === "RUNNING";
-  await until(world, runs);
-  return world.violation?.invariant ?? (runs(world) ? "kept" : "lost");
-}
-
-const killOperator = ({ operators }: World) => operators.at(-1)?.kill();
 const copiesJournal = ({ archivePods }: World) => archivePods.programs.some((each) => each.copiesJournalSince);
 
 describe("a node that shuts down with 15 seconds of notice", () => {

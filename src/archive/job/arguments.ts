@@ -65,6 +65,8 @@ export interface ArchivingTask extends Common {
   readonly retained?: readonly string[];
   /** The cluster has an unresolved loss, so the copy is marked. */
   readonly doubtful?: boolean;
+  /** See interim-backups.ts. */
+  readonly interim?: boolean;
   readonly exclude: readonly string[];
   /** The jobs that the operator keeps suspended after a restore, although their users had them running. */
   readonly held?: readonly JobId[];
@@ -263,6 +265,7 @@ const jobCommands: CommandTable<Task> = {
         member: optionalMembersFlag,
         "members-of": serviceFlag.exactOptional(),
         "cluster-id": textFlag.exactOptional(),
+        interim: booleanFlag,
       },
       toTask(values) {
         requireMembers("backup", values);

@@ -7,6 +7,7 @@ import { startWorkerThread } from "../worker/worker-thread.ts";
 import type { BackupTask } from "./arguments.ts";
 import { acquireLock } from "./backup-lock.ts";
 import { type ArchiveJobResult, shortList } from "./build-job-result.ts";
+import { retainOrdinaryBackups } from "./interim-backups.ts";
 import { dropOversizedJournals, timeForJournals } from "./journal-limits.ts";
 import {
   countDoubtfulApart,
@@ -35,7 +36,7 @@ export async function runBackupTask(
   const directory = await openBackups(volume, owner);
   const foreign = await findForeignGenerations(task);
   await using _lock = await acquireLock(directory, options.signal);
-  const backupTask = await countDoubtfulApart({ ...task, directory, retained: foreign });
+  const backupTask = await countDoubtfulApart(await retainOrdinaryBackups({ ...task, directory, retained: foreign }));
   const older = await prepareVolume(backupTask);
   await using files = startWorkerThread();
   options.health.ready();

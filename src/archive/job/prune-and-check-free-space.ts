@@ -7,6 +7,7 @@ import { listGenerations, removeInterrupted, removeUnverified } from "../volume/
 import { tryPrune } from "../volume/verified-generations.ts";
 import { claimVolume, findBackupDirectories, requireWritable } from "../volume/volume-ownership.ts";
 import type { ArchivingTask, BackupTask } from "./arguments.ts";
+import { removeSupersededInterimBackups } from "./interim-backups.ts";
 
 /**
  * Checks, before anything is stopped, that the volume belongs to this cluster, is writable and has space for another
@@ -29,6 +30,7 @@ export async function prepareVolume({
     await removeInterrupted(each);
     await removeUnverified(each, noted);
   }
+  await removeSupersededInterimBackups({ directory, pinned, retained, ...(noted && { noted }) });
   // An archive that cannot be removed reduces the free space, which is checked below.
   await tryPrune(directory, keep, [noted, ...pinned, ...retained]);
   await requireWritable(directory);
@@ -79,7 +81,7 @@ export async function retainGoodArchives<Task extends Retention>(task: Task): Pr
 /** Returns the nonces of the newest `keep` copies that are not doubtful, apart from those that are retained anyway. */
 async function newestGoodCopies({ directory, keep, retained = [] }: Retention): Promise<string[]> {
   return (await listGenerations(directory))
-    .filter(({ content }) => content.kind === "complete" && content.verified && !content.doubtful)
+    .filter(({ content }) => content.kind === "complete" && content.verified && !content.doubtful && !content.interim)
     .map(({ nonce }) => nonce)
     .filter((nonce) => !retained.includes(nonce))
     .slice(0, keep);

@@ -9,7 +9,7 @@ import { type CopyRequest, copyCluster } from "../save/copy-quiesced-cluster.ts"
 import { drainQueues, flushSlowMaps, requireAllWritten, type Unwritten } from "../save/drain-write-behind-queues.ts";
 import type { RecordedJob } from "../save/read-jobs-and-verify-copies.ts";
 import { findForeignGenerations } from "../volume/foreign-generations.ts";
-import { type Generation, markDoubtful } from "../volume/generation-directories.ts";
+import { type Generation, markDoubtful, markInterim } from "../volume/generation-directories.ts";
 import { writeVerifiedGeneration } from "../volume/verified-generations.ts";
 import { claimVolume } from "../volume/volume-ownership.ts";
 import type { FileProcessor } from "../worker/file-processor-interface.ts";
@@ -82,6 +82,7 @@ export async function copyAndVerify(
     ...{ nonce, signal, files, noted, pinned: task.pinned, retained: task.retained },
     async copy(generation) {
       if (task.doubtful) await markDoubtful(generation);
+      if (task.interim) await markInterim(generation);
       const manifest = withJobsOnHoldRunning(await copy(request, generation), task);
       meter = new ProgressMeter("reading back", manifestTotal(manifest, "entries"), health.progress);
       return manifest;

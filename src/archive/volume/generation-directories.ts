@@ -34,7 +34,12 @@ export type GenerationContent =
   /** The manifest is invalid or belongs to another generation. */
   | { readonly kind: "unreadable"; readonly error: ArchiveError }
   /** `verified` means that every file was read back after it was written. See also `markDoubtful`. */
-  | ({ readonly kind: "complete"; readonly verified: boolean; readonly doubtful?: true } & ReadManifest);
+  | ({
+      readonly kind: "complete";
+      readonly verified: boolean;
+      readonly doubtful?: true;
+      readonly interim?: true;
+    } & ReadManifest);
 
 export interface ReadManifest {
   readonly manifest: Manifest;
@@ -130,6 +135,19 @@ export async function markDoubtful({ directory }: Generation): Promise<void> {
   await writeDurably(doubtfulMarker(directory), "");
 }
 
+const interimMarker = (directory: string) => `${directory}.interim`;
+
+/**
+ * Records that the backup does not count toward `keep`.
+ * @throws ArchiveIoError
+ */
+export async function markInterim({ directory }: Generation): Promise<void> {
+  await writeDurably(interimMarker(directory), "");
+}
+
+export const isInterim = ({ content }: FoundGeneration): boolean =>
+  content.kind === "complete" && content.interim === true;
+
 /**
  * Finds the generation with exactly the number, nonce and digest that were recorded when it was saved.
  * @throws ArchiveError if it is missing or differs
@@ -189,7 +207,7 @@ export async function prune(
   const generations = await listGenerations(volume);
   const verified = generations.filter(({ content }) => content.kind === "complete" && content.verified);
   const newest = verified[0];
-  const oldest = verified[keep - 1];
+  const oldest = verified.filter((each) => !isInterim(each))[keep - 1];
   const superseded = ({ number, nonce, content }: FoundGeneration) => {
     if (!newest || number >= newest.number || protectedNonces.includes(nonce)) return false;
     if (content.kind === "interrupted" || (content.kind === "complete" && !content.verified)) return true;
@@ -240,7 +258,8 @@ async function readGenerationContent(generation: Generation): Promise<Generation
     const read = await readManifest(generation);
     const verified = (await readMarker(join(generation.directory, verifiedMarkerName))) === read.digest;
     const doubtful = (await readMarker(doubtfulMarker(generation.directory))) !== undefined;
-    return { kind: "complete", ...read, verified, ...(doubtful && { doubtful }) };
+    const interim = (await readMarker(interimMarker(generation.directory))) !== undefined;
+    return { kind: "complete", ...read, verified, ...(doubtful && { doubtful }), ...(interim && { interim }) };
   } catch (error) {
     if ((error as { code?: unknown }).code === "ENOENT") return { kind: "interrupted" };
     if (error instanceof ArchiveError) return { kind: "unreadable", error };
@@ -283,6 +302,7 @@ async function removeAll(generations: readonly Generation[]): Promise<Generation
       await syncDirectory(directory);
       await rm(directory, { recursive: true, force: true });
       await rm(doubtfulMarker(directory), { force: true });
+      await rm(interimMarker(directory), { force: true });
     } catch (error) {
       throw ioError(directory, "cannot be written", error);
     }

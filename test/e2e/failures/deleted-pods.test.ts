@@ -4,6 +4,7 @@ import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
 import type { JetCluster, JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { annotation, label } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { clusterHost } from "../../cluster/cluster.ts";
 import { run } from "../../cluster/run.ts";
 import { findAnomalies } from "../../consistency/checker.ts";
@@ -15,6 +16,7 @@ import { testedJob } from "../support/jobs/jet-jobs.ts";
 import { connectionTarget } from "../support/jobs/job-cluster.ts";
 import {
   expectExactlyOnce,
+  historyAfterProgress,
   jetJobClusterSpec,
   uploadVersionedJar,
   versionedSpec,
@@ -165,6 +167,50 @@ test("one of five pods hands its data over without a save", async () => {
   await deleteMemberPods(cluster, { count: 1 });
   await expectNothingLost(5);
   expect((await cluster.read()).status?.archive).toEqual(status?.archive);
+});
+
+/** Keeps new member pods Pending with the anti-affinity of a pod that bypasses the scheduler. Helper pods still get a node. */
+async function withholdRoom(): Promise<() => Promise<unknown>> {
+  const { spec } = (await cluster.api.request("GET", cluster.at("pods", "workload"))) as { spec: object };
+  const term = {
+    topologyKey: "kubernetes.io/hostname",
+    labelSelector: { matchLabels: { [label.cluster]: cluster.name } },
+  };
+  const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
+  const pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "occupant", namespace }, spec: { ...spec, affinity } };
+  await clusterHost.kubectl(["create", "-f", "-"], { input: JSON.stringify(pod) });
+  return () => cluster.kubectl("delete", "pod", "occupant", "--grace-period=1");
+}
+
+test("the last member is backed up after the others have handed their data to it", async () => {
+  // The data must fit on one member.
+  stock = { entries: Math.max(stock.entries, 1_000), length: 100 };
+  await client.fill("stock", stock);
+  await apply(3);
+  await cluster.ready(3);
+  await cluster.waitFor("the heaps", ({ status }) => status?.memory?.members.length === 3);
+  const makeRoom = await withholdRoom();
+  try {
+    await scaleOperator(0);
+    await deleteMemberPods(cluster, { count: 2 });
+    await scaleOperator(1);
+    await operator.leads();
+    await cluster.kubectl("delete", "pod", "orders-2", "--wait=false");
+    const hasSecondBackup = ({ status }: JetCluster) =>
+      status?.blockedBy?.some(({ observed }) => /only backup [2-9] of/.test(observed)) === true;
+    await cluster.waitFor("two backups", hasSecondBackup);
+    await cluster.kubectl("delete", "pod", "orders-2", "--grace-period=1");
+  } finally {
+    await makeRoom();
+  }
+  const { status } = await cluster.waitFor("the loss", (now) => condition(now, "StateLost")?.status === "True");
+  const offer = status?.acceptances?.find(({ value }) => value.includes("/restore-archive"));
+  await cluster.kubectl("annotate", "--overwrite", "jetcluster", "orders", `${annotation.accept}=${offer?.value}`);
+  await cluster.waitFor("the restore", (now) => now.status?.lastRestore !== undefined);
+  await cluster.ready(3);
+  client = await nextReader(client, connectionTarget(cluster, newestEngine));
+  expect(await client.differing("stock", stock)).toBe(0);
+  expect(await historyAfterProgress(client, "counter", "v1")).toMatchObject({ emptyStarts: 1, wrong: 0, missing: 0 });
 });
 
 test("a save that five seconds of grace cut short is reported as a loss", async () => {

@@ -1,13 +1,21 @@
 /** Tests how the agent waits after SIGTERM. The tests use up the members of one cluster, in order. */
 
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
-import { beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import { createTerminationClient } from "../../../src/engine/instruct-terminating-member.ts";
 import { known } from "../../../src/engine/known-or-unknown.ts";
+import { createMarkerClient } from "../../../src/engine/maps/partition-markers.ts";
+import { withSession } from "../../../src/engine/protocol/authenticated-session.ts";
 import { createEngineRest } from "../../../src/engine/rest/client.ts";
 import type { TerminationInstruction } from "../../../src/jetcluster/core/plan/lifecycle/decide-on-deleted-pods.ts";
+import { createJobControl, readSampleCounts, waitForHigherCounts } from "../archive/jobs.ts";
+import { startArchiveProgram } from "../archive/program.ts";
+import { sampleClasses } from "../archive/sample-classes.ts";
 import type { TestCluster, TestMember } from "./members.ts";
 import { clusterName, enginesToTest, fastStartOptions, startCluster } from "./members.ts";
 
@@ -111,3 +119,70 @@ test.each(enginesToTest())("two of three members on a node that shuts down lose 
   expect(await survivor.command("size stock")).toBe("3000");
   await expect.poll(() => survivor.command("jobs"), { timeout: 60_000 }).toMatch(/\bRUNNING/);
 });
+
+/** Writes the partition markers, and returns a function that counts them. */
+async function markPartitions({ address }: TestMember) {
+  const markers = createMarkerClient(addresses);
+  const limits = { connectMillis: 5_000, totalMillis: 30_000, receivedBytes: 1 << 20 };
+  const clusterId = await withSession({ address, clusterName, limits, signal }, async ({ peer }) => peer.clusterId);
+  const target = { address, clusterName, clusterId, withMultiMap: true };
+  expect(await markers.write(target, signal)).toMatchObject({ known: true });
+  return () => markers.count(target, signal);
+}
+
+// These are the steps that the planner takes in test/sim/held-minority.test.ts.
+test.each(enginesToTest())(
+  "the last of three deleted members is backed up with all their state, and can still hand it over, on %s",
+  { timeout: 600_000 },
+  async (version) => {
+    const directory = mkdtempSync(join(tmpdir(), "jet-last-member-"));
+    onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+    const paths = {
+      volume: mkdtempSync(join(directory, "volume-")),
+      terminationMessagePath: join(directory, "result"),
+    };
+    const { jar, classPath } = await sampleClasses(version);
+    const javaOptions = [
+      ...(await fastStartOptions(version)),
+      "-Djetoperator.hold=true",
+      "-Dhazelcast.shutdownhook.policy=GRACEFUL",
+    ];
+    await using cluster = await startCluster({ version, size: 3, partitions: 21, javaOptions, classPath });
+    const [first, second, last] = cluster.members as [TestMember, TestMember, TestMember];
+    await last.command("fill stock 3000 100");
+    await last.command(`sample ${jar} true name=guarded map=out protected=true rate=50 keys=10 snapshotMillis=500`);
+    await expect.poll(() => last.command("size out"), { timeout: 60_000 }).toBe("10");
+    const countMarkers = await markPartitions(last);
+
+    for (const { pid } of [first, second]) process.kill(pid, "SIGTERM");
+    await sleep(10_000);
+    process.kill(last.pid, "SIGTERM");
+    await sleep(10_000);
+    expect(await instruct(last, "hold")).toEqual(known(true));
+    const jobs = createJobControl(cluster);
+    await jobs.safe(1);
+    expect(await countMarkers()).toMatchObject({ value: { missingInMap: 0, missingInMultiMap: 0 } });
+    await jobs.reaches("guarded", "NOT_RUNNING");
+    const before = await readSampleCounts(cluster, "out");
+    const options = ["--interim", "--uid=u", "--keep=2"];
+    const backup = await startArchiveProgram("backup", { ...cluster, members: [last] }, paths, options);
+    expect(await backup.ended, backup.output.join("\n")).toBe(0);
+    await last.command("fill later 100 100");
+    const replacement = await cluster.add();
+    await instruct(last, "allow");
+    for (const member of [first, second, last]) await exitOf(member);
+    expect([await replacement.command("size stock"), await replacement.command("size later")]).toEqual(["3000", "100"]);
+    process.kill(replacement.pid, "SIGKILL");
+    await exitOf(replacement);
+
+    const { digest } = JSON.parse(readFileSync(paths.terminationMessagePath, "utf8"));
+    await using next = await startCluster({ version, size: 2, partitions: 21, javaOptions });
+    await createJobControl(next).safe(2);
+    const restore = await startArchiveProgram("restore", next, paths, ["--generation=1", `--digest=${digest}`]);
+    expect(await restore.ended, restore.output.join("\n")).toBe(0);
+    expect(await next.members[0]!.command("size stock")).toBe("3000");
+    await createJobControl(next).resume("guarded");
+    for (const [key, count] of await waitForHigherCounts(next, "out", before))
+      expect(count).toMatchObject({ origin: before.get(key)?.origin, right: true });
+  },
+);

@@ -1,7 +1,8 @@
 /** Members wait after SIGTERM. These invariants check that the wait is used, and that it loses nothing by itself. */
 
+import { majorityOf } from "../../../src/hazelcast/majority-arithmetic.ts";
 import { journalName } from "../model/archive-program.ts";
-import { isInCluster, type Member } from "../model/member.ts";
+import { isAlive, isInCluster, type Member } from "../model/member.ts";
 import type { World } from "../world.ts";
 import { newlyRecordedArchive, scalesToZero } from "./archive-ground-truth.ts";
 import type { Invariant } from "./invariant.ts";
@@ -34,17 +35,28 @@ const noticeIsUsed: Invariant = {
 
 const heldMembersAreSaved: Invariant = {
   name: "heldMembersAreSaved",
-  message: "a complete cluster with a usable volume is saved before its held members run out of time",
+  message:
+    "a cluster with all its data and a usable volume is stopped, or a minority backed up, before its held members run out of time",
   holds(world) {
     const { engine, timeline, truth, archiveTruth } = world;
     const since = timeline.now - saveMillis;
     if (Math.max(truth.membersChangedAt, world.lastFaultAt) > since) return undefined;
     const held = engine.largest?.members.find((each) => isWaiting(each) && (each.signaledAt ?? 0) < since);
-    if (!held || engine.subclusters.length > 1 || engine.joined.length !== world.ledger?.quorumBase) return undefined;
+    if (!held || engine.subclusters.length > 1 || !canBeSaved(world)) return undefined;
+    const isMinority = engine.joined.length < majorityOf(world.ledger?.quorumBase ?? 0);
+    if (isMinority && Date.parse((world.ledger?.lastGood ?? world.ledger?.archive)?.at ?? "") > (held.signaledAt ?? 0))
+      return undefined;
     const { full = true, stalled } = archiveTruth.volume?.disk ?? {};
     return full || stalled ? undefined : `${held.pod} is still held: ${JSON.stringify(world.lastStep)}`;
   },
 };
+
+/** Members may be missing if they took no data with them, and if no member outlives the held ones. */
+function canBeSaved({ engine, ledger }: World): boolean {
+  if (engine.joined.length === ledger?.quorumBase) return true;
+  if (engine.losses.length > 0 || ledger?.splits?.notice) return false;
+  return engine.members.filter(isAlive).every(isWaiting);
+}
 
 const journalsAreKeptOrNamed: Invariant = {
   name: "journalsAreKeptOrNamed",

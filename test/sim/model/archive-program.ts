@@ -169,8 +169,8 @@ export class ArchiveProgram {
     return task.kind === "save" ? this.#save(task) : this.#restore(task);
   }
 
-  #origin({ uid, doubtful }: SaveTask | BackupTask) {
-    return { writer: uid, doubtful, createdAt: new Date(this.#parts.engine.timeline.now).toISOString() };
+  #origin({ uid, doubtful, interim }: SaveTask | BackupTask) {
+    return { writer: uid, doubtful, interim, createdAt: new Date(this.#parts.engine.timeline.now).toISOString() };
   }
 
   async #step(name: string, millis = this.#parts.stepTime()): Promise<void> {
@@ -331,13 +331,16 @@ export class ArchiveProgram {
     directory = this.volume,
   ): Promise<void> {
     const [newest] = directory.marked;
-    const oldest = directory.marked[keep - 1];
+    const oldest = directory.marked.filter(({ manifest }) => !manifest?.interim)[keep - 1];
+    const recorded = directory.marked.find(({ nonce }) => nonce === noted);
     const stays = this.#parts.bend.ignoresNoted
       ? []
       : [noted, ...(("pinned" in this.task && this.task.pinned) || []), ...this.#retainedAfterLoss()];
     const superseded = directory.generations.filter((each) => {
       if (!newest || (each.number >= newest.number && keep > 0) || stays.includes(each.nonce) || each === own)
         return false;
+      if (each.manifest?.interim && each.number < (recorded?.number ?? 0)) return true;
+      if (this.task.kind === "backup" && this.task.interim) return false;
       return keep === 0 || !each.manifest || !each.verified || (oldest !== undefined && each.number < oldest.number);
     });
     for (const generation of superseded) {
@@ -474,7 +477,7 @@ export class ArchiveProgram {
    */
   get #hosts(): readonly string[] {
     const { task } = this;
-    if (task.kind !== "backup" && task.kind !== "restore-one" && "members" in task)
+    if ((task.kind !== "backup" || task.interim) && task.kind !== "restore-one" && "members" in task)
       return task.members.map(({ host }) => host);
     return this.#parts.engine.joined.map(({ address }) => address);
   }

@@ -34,6 +34,7 @@ export interface StoredManifest {
   /** The UID of the JetCluster. */
   readonly writer?: string;
   readonly doubtful?: boolean | undefined;
+  readonly interim?: boolean | undefined;
   readonly createdAt?: string;
   readonly clusterId: string;
   readonly version: string;

@@ -1,6 +1,7 @@
 import { clusterContext } from "../model/cluster-context.ts";
 import type { Observation } from "../model/observation.ts";
 import { checkRequestedBackup, selectBackup, trackCanceledRestore } from "./archive/apply-restore-request.ts";
+import { finishInterimBackup } from "./archive/back-up-held-minority.ts";
 import {
   discardOverlappingBackup,
   recordBackupTarget,
@@ -65,6 +66,7 @@ const rules: readonly Rule[] = [
     // These rules record facts. They come before the operations, which may wait for hours.
     adoptLedger,
     enforceReplicas,
+    finishInterimBackup,
     deleteUnwantedArchiveJob,
     deleteUnwantedImageCheck,
     detectPartialLoss,

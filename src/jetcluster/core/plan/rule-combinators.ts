@@ -1,6 +1,7 @@
 /** The type of a planner rule, and the functions that combine rules into the planner's ordered list. */
 
 import { type ClusterContext, hasLedger, type LedgerContext } from "../model/cluster-context.ts";
+import { startInterimBackup } from "./archive/back-up-held-minority.ts";
 import type { Gate } from "./checks/gates.ts";
 import { repair } from "./repair-stuck-pods.ts";
 import { type Step, waitOrBlocked } from "./step/step.ts";
@@ -31,12 +32,13 @@ export function unlessDeleting(rule: Rule): Rule {
 
 /**
  * Returns a rule that evaluates the rules that need a ledger. If their step is held up by a pod that cannot run, the
- * repair of that pod replaces the step.
+ * repair of that pod replaces the step. If that leaves nothing to do, deleted members that wait for such a pod are backed up.
  */
 export function withRepair(rules: readonly Rule<LedgerContext>[]): Rule {
   return (context) => {
     if (!hasLedger(context)) return undefined;
     const step = firstStep(context, rules);
-    return step && (repair(context, step) ?? step);
+    const repaired = step && (repair(context, step) ?? step);
+    return repaired?.kind === "effect" ? repaired : (startInterimBackup(context) ?? repaired);
   };
 }

@@ -5,8 +5,13 @@ import type { BlockedBy } from "../../../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { BlockReason } from "../../../api/reasons/cluster-block-reasons.ts";
 import { toApiTimestamp, truncateText } from "../../../lib/truncate-text-and-format-time.ts";
+import { archiveName } from "../ledger/archive-record-schema.ts";
+import { lastGoodCopy } from "../ledger/loss-record.ts";
 import { editCommand } from "../messages/kubectl-commands.ts";
 import { heldPodsWarning } from "../messages/recognized-phrases.ts";
+import { isInterimBackup } from "../model/archive/find-archive-job.ts";
+import type { ClusterContext } from "../model/cluster-context.ts";
+import { isHeldMinority } from "../model/membership/held-minority.ts";
 import { heldPods } from "../model/pods/held-pods.ts";
 import { acceptCommand, ineffectiveAcceptance } from "../model/spec/risk-acceptance-annotation.ts";
 import type { Blocker } from "../plan/step/step.ts";
@@ -32,13 +37,24 @@ function withHeldPodsNotice({ context, ledger, blockers }: Assessment): readonly
   if (held.length === 0) return blockers;
   const deadline = toApiTimestamp(Math.min(...held.map(({ deletionDeadline = 0 }) => deletionDeadline)));
   const save = ledger?.operation?.kind === "Stop" ? "a save is running" : "a save has yet to begin";
+  const names = held.map(({ name }) => name).join(", ");
+  const isMinority = !ledger?.operation && isHeldMinority(context);
   const notice: Blocker = {
     check: "PodsLeaving",
-    observed: `${save}, and the members of these deleted pods keep running for it: ${held.map(({ name }) => name).join(", ")}`,
-    needed: `a complete save before the grace period ends at ${deadline}`,
+    observed: isMinority
+      ? `the members of these deleted pods are too few for a save, and keep running: ${names}; ${describeFallback(context)}`
+      : `${save}, and the members of these deleted pods keep running for it: ${names}`,
+    needed: `${isMinority ? "a replacement that joins" : "a complete save"} before the grace period ends at ${deadline}`,
     remedy: `wait, at most until ${deadline}, and ${heldPodsWarning}`,
   };
   return [...blockers.filter(({ check }) => check !== notice.check), notice];
+}
+
+function describeFallback({ ledger, archive }: ClusterContext): string {
+  const copy = lastGoodCopy(ledger);
+  const problem = isInterimBackup(archive?.work) ? archive?.work?.problem : undefined;
+  const remains = copy ? `only ${archiveName(copy)} of ${copy.at}` : "no copy";
+  return `if they ended now, ${remains} would remain${problem ? `; their backup reports: ${truncateText(problem, 200)}` : ""}`;
 }
 
 /** The checks that fail because the spec cannot be fulfilled. Their remedy is to edit the spec again. */

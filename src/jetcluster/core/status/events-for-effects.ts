@@ -33,7 +33,7 @@ const reasonByEffectKind: {
   SetJobProtection: () => "SetJobProtection",
   CreateArchiveJob: ({ task }) => {
     if (task.kind === "image") return undefined;
-    return task.kind === "save" ? "BackupStarted" : "RestoreStarted";
+    return task.kind === "save" || task.kind === "backup" ? "BackupStarted" : "RestoreStarted";
   },
   BeginRestore: () => undefined,
   DeleteArchiveJob: () => undefined,

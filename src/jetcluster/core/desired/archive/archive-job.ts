@@ -67,6 +67,10 @@ export interface ArchiveTask {
   readonly dropsUnwritten?: true;
   /** For a save with a deadline: the time after which event journals are left out. */
   readonly journalsUntil?: string;
+  /** For an interim backup, which also uses `retainedNonce`, `held` and `declared`: the engine's ID of the cluster. */
+  readonly clusterId?: string;
+  /** Replaces the spec's time limit, so that the pod ends in time even without the operator. */
+  readonly deadlineSeconds?: number;
   /** For a restore: the pod starts before the members have joined, and waits for the effect `BeginRestore`. */
   readonly isStandby?: true;
   /** For a restore: skip the data structures that the members reject. */
@@ -116,7 +120,8 @@ export function archiveJob(context: DesiredContext, task: ArchiveTask): V1Job {
       backoffLimit: 0,
       completions: 1,
       parallelism: 1,
-      activeDeadlineSeconds: archive.deadlineSeconds + (task.kind === "save" ? suspendWaitSeconds : 0),
+      activeDeadlineSeconds:
+        task.deadlineSeconds ?? archive.deadlineSeconds + (task.kind === "save" ? suspendWaitSeconds : 0),
       template: task.kind === "image" ? imageCheckPod(context) : archivePod(context, buildStep(context, task)),
     },
   };
@@ -197,7 +202,8 @@ function taskArguments(context: DesiredContext, task: ArchiveTask): string[] {
   const { archive } = context.cluster.spec.losslessRestart;
   const common = [
     `--directory=${archiveDirectory}`,
-    `--nonce=${task.nonce}`,
+    // A backup chooses its own nonce, because its attempts are not recorded in the ledger.
+    ...(task.kind === "backup" ? [] : [`--nonce=${task.nonce}`]),
     `--cluster-name=${task.clusterName}`,
     `--namespace=${context.cluster.metadata.namespace}`,
     `--name=${context.cluster.metadata.name}`,
@@ -206,6 +212,8 @@ function taskArguments(context: DesiredContext, task: ArchiveTask): string[] {
     ...(archive.maps.include ?? []).map((name) => `--include=${name}`),
     ...task.members.map((host) => `--member=${host.includes(":") ? `[${host}]` : host}:${port.member}`),
   ];
+  if (task.kind === "backup")
+    return ["backup", "--interim", `--cluster-id=${task.clusterId}`, ...common, ...saveArguments(context, task)];
   if (task.kind !== "save") {
     const quorumArguments = task.mostQuorum === undefined ? [] : [`--most-quorum=${task.mostQuorum}`];
     const archiveArguments = [`--generation=${task.generation}`, `--digest=${task.digest}`];

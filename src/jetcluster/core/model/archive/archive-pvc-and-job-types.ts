@@ -50,9 +50,9 @@ export interface ArchiveFacts {
  * `check` reads a whole archive and writes nothing. `fetch` downloads the archive from which a new cluster starts.
  * `search` finds the newest intact copy, on the volume or in the bucket, if the recorded one cannot be read or may be old.
  * `select` verifies or downloads the backup that the user has chosen for a stopped cluster. `image` runs a new engine
- * image before a full restart, in any mode and without the volume.
+ * image before a full restart, in any mode and without the volume. `backup` makes an interim backup of deleted members.
  */
-export type ArchiveJobKind = "save" | "restore" | "check" | "search" | "fetch" | "select" | "image";
+export type ArchiveJobKind = "save" | "backup" | "restore" | "check" | "search" | "fetch" | "select" | "image";
 
 /** The Kubernetes Job that saves, restores or checks an archive. */
 export interface ArchiveJobFacts {

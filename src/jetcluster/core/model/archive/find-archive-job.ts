@@ -27,6 +27,9 @@ export function isArchiveBeingChecked({ archive }: ClusterContext): boolean {
 
 export const isImageCheck = (work: ArchiveJobFacts | undefined): boolean => work?.run?.startsWith("image/") ?? false;
 
+export const isInterimBackup = (work: ArchiveJobFacts | undefined): boolean =>
+  work?.run?.startsWith("backup/") ?? false;
+
 export const saveTask = ({ archive = "", from }: StopOperation): ArchiveAttempt => ({
   kind: "save",
   nonce: archive,

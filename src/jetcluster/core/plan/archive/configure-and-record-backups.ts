@@ -6,7 +6,7 @@ import { longestPauseSeconds } from "../../../../lib/cron.ts";
 import { formatCount } from "../../../../lib/format-numbers.ts";
 import type { BackupSource } from "../../desired/desired-state-inputs.ts";
 import { isLossRecorded, type Ledger, suspendedJobs } from "../../ledger/ledger.ts";
-import { lastGoodCopy, totalLoss } from "../../ledger/loss-record.ts";
+import { type Evidence, lastGoodCopy, totalLoss } from "../../ledger/loss-record.ts";
 import { recordArchive } from "../../ledger/stop-transitions.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
@@ -113,6 +113,12 @@ export function recordNewestBackup(context: LedgerContext): Step | undefined {
     .sort((a, b) => beganAt(b) - beganAt(a));
   const lastRecorded = ledger.archive?.insteadOf ?? ledger.archive;
   if (!newest || beganAt(newest) <= Date.parse(lastRecorded?.at ?? "1970-01-01")) return undefined;
+  // After a total loss, only backups of the lost cluster get here.
+  return recordBackup(context, newest, totalLoss(ledger) ? undefined : doubtAboutCopy(context));
+}
+
+export function recordBackup(context: LedgerContext, newest: ArchiveResult, doubt: Evidence | undefined): Step {
+  const { ledger } = context;
   const at = new Date(beganAt(newest)).toISOString();
   const { jobs, quorum = 0, names, dropped } = newest;
   const copied = toArchiveRecord(newest, context, { at, jobs: [] });
@@ -132,8 +138,7 @@ export function recordNewestBackup(context: LedgerContext): Step | undefined {
     live,
     ...(isOnOldVolume && { unreadable: deletedVolumeText(context), volumeDeleted: true as const }),
   };
-  // After a total loss, only backups of the lost cluster get here.
-  const next = recordArchive(ledger, backup, totalLoss(ledger) ? undefined : doubtAboutCopy(context));
+  const next = recordArchive(ledger, backup, doubt);
   const message = `backup ${newest.generation} of ${at} is written and verified (${newest.entries} entries, ${formatCount(jobs, "job")})`;
   return planEffect(context, { kind: "WriteLedger", ledger: withUploadNotes(next, newest) }, message);
 }

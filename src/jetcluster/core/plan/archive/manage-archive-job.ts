@@ -18,6 +18,7 @@ import {
   findArchiveJob,
   isArchiveBeingChecked,
   isImageCheck,
+  isInterimBackup,
 } from "../../model/archive/find-archive-job.ts";
 import { isRestoreWanted, mayHaveNewerCopy } from "../../model/archive/newer-copy-search.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
@@ -138,7 +139,7 @@ function deleteBackupJob(context: ClusterContext): Step | undefined {
  * as long as the user still wants to restore that archive.
  */
 export function deleteUnwantedArchiveJob(context: LedgerContext): Step | undefined {
-  if (isImageCheck(context.archive?.work)) return undefined;
+  if (isImageCheck(context.archive?.work) || isInterimBackup(context.archive?.work)) return undefined;
   const { operation, stopped } = context.ledger;
   const { run, phase } = context.archive?.work ?? {};
   // The user can start a backup at any time, even after the volume was freed for the archive Job.

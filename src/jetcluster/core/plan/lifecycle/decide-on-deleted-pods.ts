@@ -72,14 +72,15 @@ export function mustHandOver(context: ClusterContext): boolean {
   const members = context.pods.filter((pod) => isMember(context, pod));
   const deleted = members.filter(({ deletionDeadline }) => deletionDeadline !== undefined);
   const staying = members.length - deleted.length;
-  return staying > 0 && deleted.some((pod) => isHandoverDue(context, pod)) && fitsOn(context, staying);
+  return staying > 0 && deleted.some((pod) => context.now > handoverTime(pod)) && fitsOn(context, staying);
 }
 
-function isHandoverDue({ now }: ClusterContext, { deletionDeadline = 0, graceMillis = 0 }: PodFacts): boolean {
-  return deletionDeadline - now < Math.max(minHandoverMillis, graceMillis / 4);
+/** Returns when the part of the grace period begins that is reserved for a handover. */
+export function handoverTime({ deletionDeadline = 0, graceMillis = 0 }: PodFacts): number {
+  return deletionDeadline - Math.max(minHandoverMillis, graceMillis / 4);
 }
 
-/** Returns when a held member must act by itself. This is after `isHandoverDue`, so it matters only if the operator fails. */
+/** Returns when a held member must act by itself. This is after `handoverTime`, so it matters only if the operator fails. */
 export function millisUntilLastHandover(
   { now }: ClusterContext,
   { deletionDeadline = 0, graceMillis = 0 }: PodFacts,
@@ -117,7 +118,7 @@ function canHandOver(
   return (isOnlyOne && ledger.changing !== undefined) || fitsOn(context, staying);
 }
 
-function fitsOn(context: ClusterContext, members: number): boolean {
+export function fitsOn(context: ClusterContext, members: number): boolean {
   const usage = context.memory?.usage;
   return !usage || fitsInHeap(context, usage, afterMemberLoss(usage, members + 1), relaxedHeapShare);
 }
