@@ -94,6 +94,8 @@ export const splitReportTiming = {
   maxAgeMillis: { Idle: 300_000, Leave: 5_000, Save: Number.POSITIVE_INFINITY },
   /** The maximum age during a merge or a suspicion, and the delay after a request without an answer. */
   unsettledMillis: 2_000,
+  /** The longest wait for a report after a deletion. A deleted member waits only 3 seconds for its instruction. */
+  hurriedMillis: 250,
   attempts: 3,
 };
 

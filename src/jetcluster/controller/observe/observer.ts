@@ -192,12 +192,24 @@ async function queryEngine(
   const { metadata, status } = cached.cluster;
   const mayLeave = ledger?.changing !== undefined || status?.observedGeneration !== metadata.generation;
   const occasion = options.closeConnections ? "Save" : mayLeave ? "Leave" : "Idle";
+  const hasDeadline = () => {
+    const cluster = deps.caches.jetClusters.get(metadata.namespace, metadata.name) ?? cached.cluster;
+    return isAnyMemberDeleted({ ...readCaches(deps, state, cached.cluster), cluster }, members);
+  };
   members = await deps.splitReports.observe(
     state,
-    { members, clusterName: runningClusterName(cached), occasion },
+    { members, clusterName: runningClusterName(cached), occasion, hasDeadline },
     signal,
   );
   return { members, jobs, sides: await observeMinoritySides(deps.jobs, state, cached, members, signal) };
+}
+
+/** A pod whose member does not answer is left out, because it can stay terminating for as long as its node is lost. */
+function isAnyMemberDeleted({ cluster, pods }: CachedObservation, members: Observation["members"]): boolean {
+  if (cluster.metadata.deletionTimestamp !== undefined) return true;
+  return pods.some(
+    ({ uid, terminating }) => terminating && members.some(({ known, podUid }) => known && podUid === uid),
+  );
 }
 
 /**

@@ -1,4 +1,4 @@
-import { expect, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { known, unknown } from "../../../../../src/engine/known-or-unknown.ts";
 import type { SplitReportReader } from "../../../../../src/engine/read-split-report.ts";
 import { createSplitReportSource } from "../../../../../src/jetcluster/controller/loss/add-split-reports.ts";
@@ -20,15 +20,16 @@ const member: KnownMember = {
 /** Each observation comes ten seconds after the one before. */
 function sourceWith(answer: Awaited<ReturnType<SplitReportReader>>) {
   const read = vi.fn<SplitReportReader>().mockResolvedValue(answer);
+  const hasDeadline = vi.fn(() => false);
   const state = {};
   let now = 0;
   const source = createSplitReportSource(read, () => now);
   const observe = async (occasion: "Idle" | "Leave" | "Save" = "Idle", change: Partial<KnownMember> = {}) => {
     now += 10_000;
-    const request = { members: [{ ...member, ...change }], clusterName: "orders", occasion };
+    const request = { members: [{ ...member, ...change }], clusterName: "orders", occasion, hasDeadline };
     return (await source.observe(state, request, new AbortController().signal))[0];
   };
-  return { read, observe };
+  return { read, observe, hasDeadline };
 }
 
 test("asks a settled member again only before a leave or after its health has changed", async () => {
@@ -68,4 +69,31 @@ test("a suspicion that can no longer be confirmed expires", async () => {
     true,
     false,
   ]);
+});
+
+test("a missing report does not hold up a save that has a deadline", async () => {
+  const { observe, hasDeadline } = sourceWith(unknown("NoAnswer", "timeout"));
+  await observe();
+  hasDeadline.mockReturnValue(true);
+  expect(await observe()).toEqual(member);
+});
+
+test("a deletion ends the wait for a slow report, and never uses up the attempts", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const { read, observe, hasDeadline } = sourceWith(unknown("NoAnswer", "timeout"));
+  for (let deletions = 0; deletions < 3; deletions++) {
+    read.mockReturnValueOnce(new Promise(() => {}));
+    const observed = vi.fn();
+    void observe().then(observed);
+    await vi.advanceTimersByTimeAsync(1_000);
+    expect(observed).not.toHaveBeenCalled();
+    hasDeadline.mockReturnValue(true);
+    await vi.advanceTimersByTimeAsync(250);
+    expect(observed).toHaveBeenCalledWith(member);
+    expect(read.mock.lastCall?.[1].aborted).toBe(true);
+    hasDeadline.mockReturnValue(false);
+  }
+  expect(await observe()).toMatchObject({ safe: false });
+  expect(vi.getTimerCount()).toBe(0);
 });
