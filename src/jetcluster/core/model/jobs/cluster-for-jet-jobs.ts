@@ -155,8 +155,9 @@ function describeRestore(cluster: JetCluster, ledger: Ledger): RestoreForJobs {
   return { ...last, restoreOffer: { copy: archiveName(archive), stateAt: archive.at, command } };
 }
 
-function describeJobRepair({ spec }: JetCluster, ledger: Ledger): RestoreForJobs {
-  const copy = copyForJobRepair(ledger);
+function describeJobRepair(cluster: JetCluster, ledger: Ledger): RestoreForJobs {
+  const { spec } = cluster;
+  const copy = copyForJobRepair(ledger, { cluster });
   const copyForRepair = copy && { ...asRepairSource(copy), jobs: savedJobNames(copy) };
   if (!spec.backup || spec.suspend || spec.replicas === 0 || (ledger.loss && !copyForRepair)) return {};
   const { repairSource } = ledger.archive ?? {};

@@ -3,16 +3,27 @@
  * because a restore of the whole cluster would discard the entries that have survived.
  */
 
+import { minMapBackupCount } from "../../../../api/jetcluster/maps/min-partition-backup-count.ts";
 import { type Archive, archiveKind, type RepairSource } from "../../ledger/archive-record-schema.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { lastGoodCopy, partialLoss } from "../../ledger/loss-record.ts";
 import { fullBackupId } from "../archive/restore-request-annotation.ts";
+import type { Observation } from "../observation.ts";
+
+type BackupCounts = Pick<Observation, "cluster"> & Partial<Pick<Observation, "stateSize">>;
+
+/** Whether one crash loses users' data together with job state. The multimap's markers have a backup, so they do not show that. */
+export function losesDataWithJobState({ cluster: { spec }, stateSize }: BackupCounts): boolean {
+  const observed = (stateSize?.known && stateSize.fewBackups?.map(({ backups }) => backups)) || [];
+  return spec.backupCount === 0 && [minMapBackupCount(spec), ...observed].includes(0);
+}
 
 /** Returns the last good copy, unless it is unusable or more than job state may be lost. */
-export function copyForJobRepair(ledger: Ledger | undefined): Archive | undefined {
+export function copyForJobRepair(ledger: Ledger | undefined, counts: BackupCounts): Archive | undefined {
   const copy = lastGoodCopy(ledger);
   if (!ledger || !copy || copy.doubtful || (copy.unreadable !== undefined && !copy.location)) return undefined;
   if (ledger.loss) return partialLoss(ledger)?.extent === "JobState" ? copy : undefined;
+  if (losesDataWithJobState(counts)) return undefined;
   // With the multimap's markers, a loss of users' data would have been recorded. An acknowledgment briefly removes them.
   return (ledger.markers?.withMultiMap ?? copy.repairSource) ? copy : undefined;
 }

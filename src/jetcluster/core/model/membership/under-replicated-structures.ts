@@ -20,7 +20,7 @@ export function underReplicatedStructures(contents: ClusterContents, backupCount
       const { "backup-count": sync = defaultBackups, "async-backup-count": async = 0 } = config?.settings ?? {};
       const backups = Number(sync) + Number(async);
       const configuredBy = `${configSectionForKind(kind)}.${config?.name ?? "default"}`;
-      return backups < backupCount ? [{ kind, name, backups, configuredBy }] : [];
+      return backups < Math.max(1, backupCount) ? [{ kind, name, backups, configuredBy }] : [];
     })
     .sort((a, b) => (`${a.kind}/${a.name}` < `${b.kind}/${b.name}` ? -1 : 1));
 }

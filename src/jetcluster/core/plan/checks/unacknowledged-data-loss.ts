@@ -119,7 +119,7 @@ export const noLossSinceArchive: Gate = (context) => {
   if (!archive) return { ...blocker, remedy: keep, accepts: ["acknowledge-loss"] };
   const restore = `to stop all members, restore ${describeArchiveContents(archive)}, and lose what they hold now: ${acceptCommand(context, "restore-archive")}`;
   const accepts = ["restore-archive", "acknowledge-loss"] as const;
-  if (copyForJobRepair(context.ledger))
+  if (copyForJobRepair(context.ledger, context))
     return {
       ...blocker,
       remedy: `${jobRepairRemedy(context, archive)}; or, ${restore}`,

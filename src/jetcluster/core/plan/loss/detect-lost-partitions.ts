@@ -10,6 +10,7 @@ import {
 } from "../../ledger/loss-transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { lostAtOnce } from "../../model/loss/detect-simultaneous-member-loss.ts";
+import { losesDataWithJobState } from "../../model/loss/job-repair-source.ts";
 import { lossShownByMarkers } from "../../model/loss/loss-shown-by-markers.ts";
 import { areMarkersMissing, type CountedMarkers } from "../../model/loss/partition-marker-facts.ts";
 import { undividedView } from "../../model/membership/group-members-by-view.ts";
@@ -67,7 +68,7 @@ function recordMissingMarkers(context: LedgerContext, count: CountedMarkers): St
       return write({ ...withLossIrrefutable(ledger), ...consumed }, "Uncounted", "partition markers are missing");
     return found && !earlier ? write(record({ ...found, certain: false }), "Uncounted", found.says) : undefined;
   }
-  const extent = count.missingInMultiMap === 0 ? "JobState" : undefined;
+  const extent = count.missingInMultiMap === 0 && !losesDataWithJobState(context) ? "JobState" : undefined;
   if (!found) return write(withMarkers(ledger, undefined), extent, "partitions lost only their markers");
   const { markers: _, ...next } = record(found);
   return write(next, extent, found.says);

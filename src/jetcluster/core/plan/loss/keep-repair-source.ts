@@ -17,7 +17,7 @@ import type { Step } from "../step/step.ts";
 /** Returns the ledger to acknowledge the loss in. An earlier source stays, because no later copy has its jobs. */
 export function withRepairSource(context: LedgerContext): Ledger {
   const { ledger } = context;
-  const copy = hasLoss(context, "Partial", "VanishedJobs") && copyForJobRepair(ledger);
+  const copy = hasLoss(context, "Partial", "VanishedJobs") && copyForJobRepair(ledger, context);
   if (!copy || !ledger.archive || ledger.archive.repairSource || !context.cluster.spec.backup) return ledger;
   const candidates = areJetJobsUnknown(context)
     ? (copy.live?.names ?? copy.jobs.flatMap(({ name }) => name ?? []))

@@ -5,6 +5,7 @@ import { readLedger, writeLedger } from "../../../../../../src/jetcluster/core/l
 import { withInferredLoss, withMarkers } from "../../../../../../src/jetcluster/core/ledger/loss-transitions.ts";
 import { clusterContext, type LedgerContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import type { JetJobsFacts } from "../../../../../../src/jetcluster/core/model/jobs/jet-job-facts.ts";
+import { underReplicatedStructures } from "../../../../../../src/jetcluster/core/model/membership/under-replicated-structures.ts";
 import { noLossSinceArchive } from "../../../../../../src/jetcluster/core/plan/checks/unacknowledged-data-loss.ts";
 import { detectLostPartitions } from "../../../../../../src/jetcluster/core/plan/loss/detect-lost-partitions.ts";
 import {
@@ -90,6 +91,25 @@ test.each<[string, Ledger]>([
   const blocker = noLossSinceArchive(contextOf(ledger));
   expect(blocker?.accepts?.[0]).toBe("restore-archive");
   expect(blocker?.remedy).not.toContain("--job");
+});
+
+const config = { hazelcast: { map: { orders: { "backup-count": 0 } } } };
+const queue = { objects: [{ service: "hz:impl:queueService", name: "mails", amount: 1 }], maps: [] };
+const configs = [{ section: "queue", name: "mails", settings: { "backup-count": "0" }, indexes: [] }];
+const fewBackups = underReplicatedStructures({ ...queue, configs, lightJobs: [], stores: {} }, 0);
+const stateSize = { known: true, bytes: 0, lacking: [], users: false, fewBackups } as const;
+
+test.each<[string, string, Case]>([
+  ["restore-archive", "jobs and a map", { spec: { ...spec, backupCount: 0, config } }],
+  ["restore-archive", "jobs and a queue", { spec: { ...spec, backupCount: 0 }, stateSize }],
+  ["acknowledge-loss", "only jobs", { spec: { ...spec, backupCount: 0 } }],
+  ["acknowledge-loss", "only merged maps", { spec: { ...spec, config } }],
+])("offers %s first if %s have no partition backups", (expected, _, cluster) => {
+  const count = { kind: "Counted", partitions: 271, missingInMap: 90, missingInMultiMap: 0 } as const;
+  const recorded = written(detectLostPartitions(Object.assign(contextOf(lost, cluster), { markers: count })))!;
+  // The recorded loss keeps its advice after the user has corrected the spec.
+  const offers = [contextOf(recorded), contextOf(lost, cluster)].map((each) => noLossSinceArchive(each)?.accepts?.[0]);
+  expect(offers).toEqual([expected, expected]);
 });
 
 test.each<[string, Ledger, Case, string[]]>([
