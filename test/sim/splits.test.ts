@@ -217,6 +217,25 @@ describe("a merge", () => {
     remove(world);
     await until(world, ({ ledger }) => ledger?.archive !== undefined && !ledger.archive.live);
   });
+
+  test.each([
+    ["ends", false],
+    ["never ends", true],
+  ])("that %s delays only its own member's handover after a failed save", async (_, isStuck) => {
+    const world = await duringEndlessMerge();
+    await world.timeline.advance(60_000);
+    const [members, last] = [world.engine.joined, merging(world)!];
+    const remaining = () => members.filter(({ phase }) => phase === "joined").map(({ uuid }) => uuid);
+    world.archiveTruth.volume!.disk.full = true;
+    deletePods(world, world.pods);
+    await world.timeline.advance(240_000);
+    expect(remaining()).toEqual([last.uuid]);
+    last.isMergeStuck = isStuck;
+    await world.timeline.advance(isStuck ? 150_000 : 60_000);
+    expect(remaining()).toEqual([]);
+    await until(world, (now) => isReady(now) && allJobsRun(now));
+    expect(world.ledger?.partLost ?? world.ledger?.stateLost).toBeUndefined();
+  });
 });
 
 describe("members that suspect each other", () => {
@@ -244,6 +263,51 @@ describe("members that suspect each other", () => {
     deletePod(Number(advised)).act(world);
     await until(world, hasFinished("Shrink"));
     expect(world.ledger?.splits).toBeUndefined();
+  });
+
+  /** Returns a cluster whose change has suspended the job, and in which only the master has yet to leave. */
+  async function beforeMasterLeaves(kind: "Roll" | "Shrink"): Promise<World> {
+    const world = await runningCluster({}, kind === "Roll" ? 3 : 5);
+    const { engine } = world;
+    while (kind === "Shrink" && engine.largest!.members[0]!.address !== world.pods[3]!.status?.podIP) {
+      deletePods(
+        world,
+        world.pods.filter(({ status }) => status?.podIP === engine.largest!.members[0]!.address),
+      );
+      await world.timeline.advance(120_000);
+    }
+    const before = engine.joined;
+    const change = kind === "Roll" ? { jvm: { heapPercent: 80 } } : { replicas: 3 };
+    edit({ ...change, jobs: { duringDisruption: "Suspend" } }).act(world);
+    await until(world, () => before.filter(({ phase }) => phase !== "joined").length === (kind === "Roll" ? 2 : 1));
+    world.operators.at(-1)!.kill();
+    await world.timeline.advance(120_000);
+    const [, one, other] = engine.largest!.members;
+    await causeSuspicion(engine, one!, other!);
+    expect(allJobsRun(world)).toBe(false);
+    world.startOperator();
+    return world;
+  }
+
+  describe.each(["Roll", "Shrink"] as const)("before the last step of the operation %s", (kind) => {
+    test("let jobs and backups continue, and the master leaves after the suspicion", async () => {
+      const world = await beforeMasterLeaves(kind);
+      const [master, copy] = [world.engine.largest!.members[0]!, world.ledger?.archive?.nonce];
+      await until(world, (now) => allJobsRun(now) && now.ledger?.archive?.nonce !== copy);
+      expect(master.phase).toBe("joined");
+      expect(world.cluster?.status?.blockedBy).toMatchObject([{ observed: expect.stringContaining("suspects") }]);
+      for (const member of world.engine.joined) delete member.suspect;
+      await until(world, (now) => master.phase !== "joined" && isSteady(now) && allJobsRun(now));
+      expect(world.ledger?.splits).toBeUndefined();
+    });
+
+    test("do not hold up a stop", async () => {
+      const world = await beforeMasterLeaves(kind);
+      edit({ suspend: true }).act(world);
+      await until(world, isStopped);
+      edit({ suspend: false }).act(world);
+      await until(world, (now) => isReady(now) && allJobsRun(now));
+    });
   });
 
   test("split if the planner ignores them", async () => {

@@ -2,6 +2,8 @@ import type { ClusterContext } from "../../model/cluster-context.ts";
 import { findMasterPod } from "../../model/membership/member-of-pod.ts";
 import type { PodFacts } from "../../model/pods/pod-facts.ts";
 import { placementInUse } from "../../model/pods/pod-zone-and-public-address.ts";
+import { passes } from "./gates.ts";
+import { masterStaysDuringSuspicion } from "./splits/merges-and-suspicions.ts";
 
 /** Returns the pods whose template differs from the current template of the StatefulSet, highest ordinal first. */
 export function outdatedPods({ pods, statefulSet }: ClusterContext): PodFacts[] {
@@ -21,4 +23,10 @@ export function nextToReplace(context: ClusterContext, outdated: readonly PodFac
   const rank = (pod: PodFacts) =>
     (pod.readyButForSidecar ? 0 : 4) + Number(pod === master) + Number(podZone(pod) === podZone(master));
   return outdated.toSorted((a, b) => rank(a) - rank(b) || podZone(a).localeCompare(podZone(b), "en"))[0];
+}
+
+/** Such an update is interrupted, because a suspicion can last until the user acts, and jobs, backups and a stop would wait too. */
+export function isUpdateHeldBySuspicion(context: ClusterContext): boolean {
+  const next = nextToReplace(context, outdatedPods(context));
+  return next !== undefined && !passes(context, masterStaysDuringSuspicion(next.ordinal));
 }

@@ -103,6 +103,9 @@ export const remainingMembersRespond: Gate = (context) => allMembersRespondExcep
 export const remainingMembersSafe: Gate = (context) =>
   firstBlocker(context, [remainingMembersRespond, oneViewExcept(nonMembers(context)), allPartitionsSafe]);
 
+export const remainingMembersSafeDespiteMerge: Gate = (context) =>
+  firstBlocker(context, [remainingMembersRespond, oneViewExcept(nonMembers(context)), allBackupsInPlace]);
+
 /**
  * The cluster state is ACTIVE. Any other state was set either by the user with the engine's tools or by the operator
  * for a stop.
@@ -158,13 +161,13 @@ const noLiteMember: Gate = ({ members, views, cluster }) => {
   };
 };
 
+export const allPartitionsSafe: Gate = (context) => mergeEnded(context) ?? allBackupsInPlace(context);
+
 /**
  * All partition backups are in place. Every member must confirm this, because the engine's response covers only the
  * queried member.
  */
-export const allPartitionsSafe: Gate = (context) => {
-  const merging = mergeEnded(context);
-  if (merging) return merging;
+const allBackupsInPlace: Gate = (context) => {
   const unsafe = context.members.filter((m) => m.known && (!m.safe || m.migrations > 0)).map((m) => m.pod);
   if (unsafe.length === 0) return undefined;
   const stuck = explainStuckMigration(context);

@@ -10,7 +10,7 @@ import { changePods } from "./choose-restart-or-rolling-update.ts";
 
 /** Scales first and updates pods afterward, so that new members get the same template as the existing members. */
 export function applySpecChanges(context: LedgerContext): Step | undefined {
-  const step = resize(context) ?? changePods(context);
+  const step = targetReplicas(context) === context.replicas ? changePods(context) : resize(context);
   if (!step) return refreshQuorums(context);
   return isRefusedEdit(step) ? (continueDespiteRefusal(context, step) ?? step) : step;
 }
@@ -32,6 +32,5 @@ function continueDespiteRefusal(context: LedgerContext, refusal: Step): Step | u
 function resize(context: LedgerContext): Step | undefined {
   const { replicas } = context;
   const desiredSize = targetReplicas(context);
-  if (desiredSize === replicas) return undefined;
   return desiredSize > replicas ? scaleUp(context, desiredSize) : scaleDown(context, desiredSize);
 }

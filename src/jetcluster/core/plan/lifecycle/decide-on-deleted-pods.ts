@@ -11,6 +11,7 @@ import type { ClusterContext, LedgerContext } from "../../model/cluster-context.
 import { hasLedger } from "../../model/cluster-context.ts";
 import { startingJobs } from "../../model/jobs/job-status-queries.ts";
 import { isInStopState } from "../../model/membership/cluster-state-set-by-operator.ts";
+import { mergingPods } from "../../model/membership/splits-and-merges.ts";
 import { afterMemberLoss, fitsInHeap, relaxedHeapShare } from "../../model/memory/predict-heap-use.ts";
 import { deletionTime, isGraceSpent } from "../../model/pods/held-pods.ts";
 import type { PodFacts } from "../../model/pods/pod-facts.ts";
@@ -18,7 +19,7 @@ import type { PodSlot } from "../../model/pods/pod-state-per-ordinal.ts";
 import { connectedMemberCount, isLastMajority, runsNoProcess } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown } from "../checks/job-status-and-quorum.ts";
-import { remainingMembersSafe } from "../checks/members-connected-and-safe.ts";
+import { remainingMembersSafeDespiteMerge } from "../checks/members-connected-and-safe.ts";
 import { isInUsersState } from "./override-cluster-state.ts";
 
 /** With `allow`, a member first waits a second, in which the deletion of further pods can change the instruction. */
@@ -46,10 +47,17 @@ export function terminationInstruction(
   // No data moves in the user's cluster state, so the members wait until `overrideClusterState` has ended it.
   if (isInUsersState(context) && context.replicas - staying > context.cluster.spec.backupCount) return "hold";
   if (mustHandOver(context)) return "allow";
+  if (held.includes(pod.uid) && awaitsOwnMerge(context, pod)) return "hold";
   // Even during a rolling update, this may be the first of several pods that a user deletes.
   if (canHandOver(context, deleted, staying, held)) return "allow";
-  const isNextInTurn = pod === deleted[0] && deleted.every(({ uid }) => held.includes(uid));
+  const next = deleted.find((each) => !awaitsOwnMerge(context, each));
+  const isNextInTurn = pod === next && deleted.every(({ uid }) => held.includes(uid));
   return isNextInTurn && isSaveFailing(context, deleted) && canSpareOneMember(context, pod) ? "leave" : "hold";
+}
+
+/** A member cannot hand over the entries that it has yet to merge. The others do not wait, because a merge has no time limit. */
+function awaitsOwnMerge(context: ClusterContext, pod: PodFacts): boolean {
+  return mergingPods(context).includes(pod.name) && !isGraceSpent([pod], context.now, 1 / 2);
 }
 
 function hasStateToSave(context: LedgerContext): boolean {
@@ -146,5 +154,5 @@ function canSpareOneMember(context: LedgerContext, leaving: PodFacts): boolean {
     (pod) => !pod.terminating && isMember(context, pod) && pod.createdAt >= deletionTime(leaving),
   );
   if (!hasReplacement && members - 1 < majorityOf(context.ledger.quorumBase)) return false;
-  return !firstBlocker(context, [remainingMembersSafe, jobsKnown]) && fitsOn(context, members - 1);
+  return !firstBlocker(context, [remainingMembersSafeDespiteMerge, jobsKnown]) && fitsOn(context, members - 1);
 }

@@ -5,7 +5,7 @@ import type { LedgerContext } from "../../model/cluster-context.ts";
 import { observationTime } from "../../model/observation.ts";
 import { nextWindow } from "../../model/spec/maintenance-windows.ts";
 import { recordPendingSuspensions } from "../archive/skip-stuck-jobs-in-save.ts";
-import { outdatedPods } from "../checks/choose-next-outdated-pod.ts";
+import { isUpdateHeldBySuspicion, outdatedPods } from "../checks/choose-next-outdated-pod.ts";
 import { healthy, isHealthy } from "../checks/cluster-health.ts";
 import { markersCounted } from "../checks/unacknowledged-data-loss.ts";
 import { isHanging } from "../jobs/handle-blocked-jobs.ts";
@@ -83,6 +83,7 @@ function finishMembershipChange(context: LedgerContext, changing: MembershipChan
 function whyUpdateGivesWay(context: LedgerContext): string | undefined {
   if (outdatedPods(context).length === 0) return undefined;
   if (isRolloutAbandoned(context)) return "the whole cluster is about to stop";
+  if (isUpdateHeldBySuspicion(context)) return "the master must stay while members suspect each other";
   const lacksPod = context.replicas % 2 === 0 && context.replicas < sizeToKeep(context);
   return lacksPod ? "a removed pod has to come back first" : undefined;
 }

@@ -12,7 +12,7 @@ import {
   podSpecChanged,
   revertsSerializationChange,
 } from "../../model/spec/stop-or-restart-needed.ts";
-import { nextToReplace, outdatedPods } from "../checks/choose-next-outdated-pod.ts";
+import { isUpdateHeldBySuspicion, nextToReplace, outdatedPods } from "../checks/choose-next-outdated-pod.ts";
 import { healthy, isHealthy, remainingMembersHealthy } from "../checks/cluster-health.ts";
 import { fitsDuringRollingUpdate } from "../checks/data-fits-in-memory.ts";
 import { firstBlocker, passes } from "../checks/gates.ts";
@@ -25,7 +25,6 @@ import { jobsKnown, jobsStarted } from "../checks/job-status-and-quorum.ts";
 import { remainingMembersSafe } from "../checks/members-connected-and-safe.ts";
 import { allNodesReachable, evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
 import { protectionNotRaisedAbove } from "../checks/split-brain-minimum-size.ts";
-import { masterStaysDuringSuspicion } from "../checks/splits/merges-and-suspicions.ts";
 import { noLossDuringChange } from "../checks/unacknowledged-data-loss.ts";
 import { placementKnown } from "../checks/zone-and-address-assigned.ts";
 import { holdForSnapshots } from "../jobs/block-or-accept-snapshot-loss.ts";
@@ -113,7 +112,7 @@ export function continueRollingUpdate(context: LedgerContext): Step | undefined 
   const outdated = outdatedPods(context);
   // Never replace the only member. It may have recovered by itself after the update began for a pod that could not run.
   if (outdated.length === 0 || size === 1 || isFinishedRepair(context, changing)) return undefined;
-  return replaceNext(context, outdated);
+  return isUpdateHeldBySuspicion(context) ? undefined : replaceNext(context, outdated);
 }
 
 /**
@@ -149,7 +148,6 @@ function replaceNext(context: LedgerContext, outdated: readonly PodFacts[]): Ste
   if (!next) throw new RangeError("no pod has an outdated template");
   const blocker = firstBlocker(context, [
     healthy,
-    masterStaysDuringSuspicion(next.ordinal),
     noLossDuringChange,
     placementKnown,
     fitsDuringRollingUpdate,

@@ -9,7 +9,7 @@ import { targetReplicas } from "../../model/spec/desired-and-current-replicas.ts
 import { isStopRequested } from "../../model/spec/stop-or-restart-needed.ts";
 import { isHealthy, remainingMembersHealthy, scaleDownGates } from "../checks/cluster-health.ts";
 import { fitsAfterScaleDown } from "../checks/data-fits-in-memory.ts";
-import { firstBlocker } from "../checks/gates.ts";
+import { firstBlocker, passes } from "../checks/gates.ts";
 import {
   membershipChangeReliance,
   noUnacceptedSnapshotLoss,
@@ -28,12 +28,15 @@ import { type Step, waitOrBlocked } from "../step/step.ts";
  * Removes the member with the highest ordinal, then waits until all partition backups are restored. Removing members in
  * quick succession can exhaust memory or lose data.
  * @returns undefined if some members have already left and a job or the data needs the rest. Only the user can resolve
- * that, which may take long, so the jobs that were suspended for the scale-down are resumed in the meantime.
+ * that, which may take long, so the jobs that were suspended for the scale-down are resumed in the meantime. The same
+ * applies while a suspicion keeps the master from leaving, which a later rule reports.
  */
 export function scaleDown(context: LedgerContext, desiredSize: number): Step | undefined {
   const size = context.replicas;
   const nonMemberCount = countLastThatCannotJoin(context);
   if (nonMemberCount > 0) return removeNonMemberPod(context, Math.max(desiredSize, size - nonMemberCount));
+  const masterMayLeave = masterStaysDuringSuspicion(size - 1);
+  if (!passes(context, masterMayLeave) && isHealthy(context)) return undefined;
   // Check again before each member leaves. A member that crashes and rejoins while its old entry is still in the member
   // list makes the cluster look larger, which raises the job quorums.
   const jobs = jobsToSuspendForScaleDown(context, desiredSize);
@@ -42,7 +45,7 @@ export function scaleDown(context: LedgerContext, desiredSize: number): Step | u
   const staysUsable = [jobsKnown, jobsCanRestart, runningProtectionMet(desiredSize)];
   const gates = [
     ...scaleDownGates(context, desiredSize),
-    masterStaysDuringSuspicion(size - 1),
+    masterMayLeave,
     noLossDuringChange,
     ...staysUsable,
     noUnacceptedSnapshotLoss(reliance),

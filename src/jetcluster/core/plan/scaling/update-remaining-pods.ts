@@ -1,7 +1,7 @@
 import { recordMembershipChange } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { observationTime } from "../../model/observation.ts";
-import { outdatedPods } from "../checks/choose-next-outdated-pod.ts";
+import { isUpdateHeldBySuspicion, outdatedPods } from "../checks/choose-next-outdated-pod.ts";
 import { healthy } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown } from "../checks/job-status-and-quorum.ts";
@@ -18,6 +18,7 @@ import { type Step, waitOrBlocked } from "../step/step.ts";
  */
 export function updateRemainingPods(context: LedgerContext, base = context.ledger): Step | undefined {
   if (outdatedPods(context).length === 0 || context.statefulSet?.replicas === 1) return undefined;
+  if (isUpdateHeldBySuspicion(context)) return undefined;
   const blocker = firstBlocker(context, [healthy, noLossDuringChange, jobsKnown]);
   if (blocker) return waitOrBlocked(blocker);
   const next = recordMembershipChange(base, { rollout: true }, observationTime(context));
