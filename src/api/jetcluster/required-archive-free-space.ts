@@ -21,8 +21,10 @@ export function areJournalsNegligible(journalBytes: number, copyBytes: number): 
 
 /**
  * Returns the size of the volume on which a copy keeps its journals. Archives and backups share it, so each kind leaves as
- * much room as it takes, but no more than the archives of stops can need. What they do not use lets the maps grow.
+ * much room as it takes. What the archives do not use lets the maps grow, so only journals that take at most a tenth of the
+ * volume may reduce that room to what the archives of stops can need.
  */
-export function capacityForJournals(copyBytes: number, keep: number): number {
-  return (keep + Math.min(keep, maxKeptArchives)) * copyBytes + requiredFreeBytes(copyBytes);
+export function capacityForJournals(journalBytes: number, copyBytes: number, keep: number): number {
+  const withRoomFor = (others: number) => (keep + others) * copyBytes + requiredFreeBytes(copyBytes);
+  return Math.min(withRoomFor(keep), Math.max(withRoomFor(maxKeptArchives), 10 * keep * journalBytes));
 }

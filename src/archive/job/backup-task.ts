@@ -9,6 +9,7 @@ import { acquireLock } from "./backup-lock.ts";
 import { type ArchiveJobResult, shortList } from "./build-job-result.ts";
 import { retainOrdinaryBackups } from "./interim-backups.ts";
 import { dropOversizedJournals, timeForJournals } from "./journal-limits.ts";
+import { makeRoomForPins } from "./make-room-for-pins.ts";
 import {
   countDoubtfulApart,
   prepareVolume,
@@ -46,6 +47,7 @@ export async function runBackupTask(
     async copy(request, generation) {
       const copied = await copyCluster({ ...request, bytesPerSecond, clusterId, snapshots, journalMillis }, generation);
       const manifest = await dropOversizedJournals(copied, generation.directory, task.keep);
+      await makeRoomForPins(backupTask, volume, totalStoredBytes(manifest));
       await requireSpaceForStop(volume, totalStoredBytes(manifest));
       dropped = manifest.notArchived
         .filter(({ kind }) => kind === journalKind)

@@ -39,7 +39,8 @@ export async function dropOversizedJournals(copied: Manifest, directory: string,
   const total = totalStoredBytes(copied);
   if (!largest || areJournalsNegligible(bytesOf(journals), total)) return copied;
   const { blocks, bavail, bsize } = await statfs(directory);
-  if (requiredFreeBytes(total) <= bavail * bsize && capacityForJournals(total, keep) <= blocks * bsize) return copied;
+  const capacity = capacityForJournals(bytesOf(journals), total, keep);
+  if (requiredFreeBytes(total) <= bavail * bsize && capacity <= blocks * bsize) return copied;
   for (const { path } of largest.files) await rm(join(directory, path));
   const omitted = {
     kind: journalKind,

@@ -46,10 +46,14 @@ export async function prepareVolume({
  * @throws ArchiveError
  */
 export async function requireSpaceForStop(volume: string, backupBytes: number): Promise<void> {
-  const [newest = 0] = await verifiedSizes(volume);
-  const needed = requiredFreeBytes(Math.max(newest, backupBytes));
+  const needed = await bytesForStop(volume, backupBytes);
   // This is not VolumeFull, because the backup is given up and the stop then has room.
   await requireFreeSpace(volume, needed, "for the archive of the next stop, in addition to this backup");
+}
+
+export async function bytesForStop(volume: string, backupBytes: number): Promise<number> {
+  const [newest = 0] = await verifiedSizes(volume);
+  return requiredFreeBytes(Math.max(newest, backupBytes));
 }
 
 type Retention = Pick<ArchivingTask, "directory" | "keep" | "doubtful" | "retained">;
@@ -139,7 +143,7 @@ async function requireFreeSpace(volume: string, needed: number, purpose: string,
   throw new ArchiveError(volume, problem, { reason });
 }
 
-async function freeBytes(volume: string): Promise<number> {
+export async function freeBytes(volume: string): Promise<number> {
   try {
     const { bavail, bsize } = await statfs(volume);
     return bavail * bsize;

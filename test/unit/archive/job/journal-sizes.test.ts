@@ -56,6 +56,21 @@ test.each([
 });
 
 test.each([
+  [25, []],
+  [50, ["in"]],
+])(
+  "with %i copies that are mostly journal and of which 62 would fill the volume, %j are left out",
+  async (keep, expected) => {
+    using volume = temporaryVolume();
+    writeFileSync(join(volume.path, journalFile), "");
+    const { blocks, bsize } = statfsSync(volume.path);
+    const mapBytes = (blocks * bsize) / 620;
+    const { notArchived } = await dropOversizedJournals(manifestWith(mapBytes, 9 * mapBytes), volume.path, keep);
+    expect(notArchived.map(({ name }) => name)).toEqual(expected);
+  },
+);
+
+test.each([
   [48, []],
   [90, ["in"]],
 ])("with %i copies of which 93 would fill the volume, the journals %j are left out", async (keep, expected) => {

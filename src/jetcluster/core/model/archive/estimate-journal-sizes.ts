@@ -52,7 +52,8 @@ export function journalsAtRisk({ cluster: { spec }, stateSize, archive, ledger }
   return journals.filter(({ amount }) => {
     const total = ratio * (stateSize.bytes + bytes);
     const fits =
-      areJournalsNegligible(ratio * bytes, total) || capacityForJournals(total, keep) * fileSystemOverhead <= capacity;
+      areJournalsNegligible(ratio * bytes, total) ||
+      capacityForJournals(ratio * bytes, total, keep) * fileSystemOverhead <= capacity;
     bytes -= amount;
     return !fits;
   });

@@ -1,0 +1,65 @@
+import fs from "node:fs/promises";
+import { syncBuiltinESMExports } from "node:module";
+import { afterEach, expect, test, vi } from "vitest";
+import { requiredFreeBytes } from "../../../../src/api/jetcluster/required-archive-free-space.ts";
+import { totalStoredBytes } from "../../../../src/archive/format/manifest.ts";
+import { runBackupTask } from "../../../../src/archive/job/backup-task.ts";
+import type { TaskContext } from "../../../../src/archive/job/save-task.ts";
+import { listGenerations } from "../../../../src/archive/volume/generation-directories.ts";
+import { claimVolume, openBackups } from "../../../../src/archive/volume/volume-ownership.ts";
+import { temporaryDirectory } from "../format/map-file-fixture.ts";
+import { freshVolume, owner, saveGeneration, writeMaps } from "../volume/volume-fixture.ts";
+import { commonTaskOptions } from "./attempt-task.ts";
+
+afterEach(() => {
+  vi.restoreAllMocks();
+  syncBuiltinESMExports();
+});
+
+const parent = temporaryDirectory();
+const context = { health: { ready() {}, progress() {} }, signal: new AbortController().signal };
+
+// `room` is the number of backups that fit beside the next stop. Backups 1 to 4 exist, and the task makes number 5.
+test.each([
+  { keep: 3, room: 4, pins: [1], noted: 4, left: [5, 4, 3, 1] },
+  { keep: 3, room: 4, pins: [1, 2], noted: 4, left: [5, 4, 2, 1] },
+  { keep: 3, room: 5, pins: [1, 2], noted: 4, left: [5, 4, 3, 2, 1] },
+  { keep: 3, room: 4, pins: [1], noted: 2, left: [5, 4, 2, 1] },
+  { keep: 3, room: 3, pins: [1], noted: 4, left: [4, 3, 2, 1] },
+  { keep: 3, room: 3, pins: [], noted: 4, left: [4, 3, 2] },
+  { keep: 1, room: 2, pins: [1], noted: 1, left: [4, 1] },
+])(
+  "with keep $keep, room for $room and the pins $pins, a backup leaves $left",
+  async ({ keep, room, pins, noted, left }) => {
+    const directory = await freshVolume(parent);
+    const backups = await openBackups(directory, owner);
+    await claimVolume(backups, owner);
+    const copies = [await saveGeneration(backups)];
+    while (copies.length < 4) copies.push(await saveGeneration(backups));
+    const numbers = async () => (await listGenerations(backups)).map(({ number }) => number);
+    const bytes = totalStoredBytes(copies[0]!.manifest);
+    // Mounting a small file system would need root.
+    const real = await fs.statfs(directory);
+    vi.spyOn(fs, "statfs").mockImplementation(async () => ({
+      ...real,
+      bsize: 1,
+      bavail: requiredFreeBytes(bytes) + (room + 0.5 - (await numbers()).length) * bytes,
+    }));
+    syncBuiltinESMExports();
+    const nonceOf = (number: number) => copies[number - 1]!.nonce;
+    const task = {
+      ...commonTaskOptions,
+      kind: "backup",
+      directory,
+      keep,
+      noted: nonceOf(noted),
+      pinned: pins.map(nonceOf),
+    } as const;
+    const outcome = await runBackupTask(task, context as unknown as TaskContext, (_, to) => writeMaps(to)).then(
+      () => "done",
+      String,
+    );
+    expect(outcome).toMatch(left.includes(5) ? "done" : "are needed");
+    expect(await numbers()).toEqual(left);
+  },
+);
