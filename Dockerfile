@@ -1,4 +1,5 @@
 # The operator's image: docker build -t jet-operator .
+# Docker needs its buildx plugin, without which the next step fails with "failed to parse platform".
 # Built on the builder's own platform, for all: the bundle is the same, and the image runs nothing while it is made.
 FROM --platform=$BUILDPLATFORM node:24-slim AS build
 WORKDIR /src

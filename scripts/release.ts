@@ -1,22 +1,23 @@
 import { createHash } from "node:crypto";
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join, resolve } from "node:path";
 import process from "node:process";
 import { parseArgs } from "node:util";
 import { run } from "../test/cluster/run.ts";
 import { writeBillOfMaterials } from "./release/bill-of-materials.ts";
 import { packageChart, pushChart } from "./release/chart.ts";
-import { type Builder, builders, pushImage } from "./release/image.ts";
+import { type Builder, builders, defaultBuilderName, pushImage } from "./release/image.ts";
 import { packNpmPackage } from "./release/npm-package.ts";
 import { clearOutput } from "./release/output.ts";
-import { runStages, StageFailed } from "./stages.ts";
+import { command, runStages, StageFailed } from "./stages.ts";
 
 /** `npm run release` builds all release artifacts from a clean checkout. See docs/contributing/development.md. */
 const usage = `Usage: npm run release -- --repository=REGISTRY/PATH/jet-operator [options]
 
   --repository   the image repository; the chart is pushed to REGISTRY/PATH/charts
   --platforms    default linux/amd64,linux/arm64
-  --builder      ${Object.keys(builders).join(" or ")}, default docker; log in to the registry with it and with helm first
+  --builder      ${Object.keys(builders).join(" or ")}, default docker if it has buildx; first log in with it and with helm
   --output       folder for chart, npm package, manifest, bill of materials and checksums, default dist/release
   --plain-http   for a registry without TLS
 `;
@@ -36,7 +37,7 @@ function parseReleaseArguments(argv: readonly string[]): Release {
   const options = {
     repository: { type: "string" },
     platforms: { type: "string", default: "linux/amd64,linux/arm64" },
-    builder: { type: "string", default: "docker" },
+    builder: { type: "string", default: defaultBuilderName() },
     output: { type: "string", default: join(repositoryRoot, "dist", "release") },
     "plain-http": { type: "boolean", default: false },
   } as const;
@@ -86,6 +87,28 @@ function writeChecksums(output: string): void {
   writeFileSync(join(output, "SHA256SUMS"), files.map((file) => `${sum(file)}  ${file}\n`).join(""));
 }
 
+async function inTemporaryFolder(work: (folder: string) => Promise<unknown>): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), "release-"));
+  try {
+    await work(folder);
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** The final chart differs only in the image's digest, which is known after the push. */
+function tryChart(repository: string): Promise<void> {
+  return inTemporaryFolder((folder) => packageChart({ repository, digest: `sha256:${"0".repeat(64)}` }, folder));
+}
+
+/** `npm pack` deletes `dist`, and with it the default output folder, so this must be the first file of the output. */
+function addNpmPackage(output: string): Promise<void> {
+  return inTemporaryFolder(async (folder) => {
+    const file = await packNpmPackage(folder);
+    cpSync(file, join(output, basename(file)));
+  });
+}
+
 async function release(argv: readonly string[]): Promise<void> {
   if (argv.includes("--help")) {
     console.log(usage);
@@ -94,27 +117,23 @@ async function release(argv: readonly string[]): Promise<void> {
   const { repository, platforms, builder, output, plainHttp } = parseReleaseArguments(argv);
   const version = await versionOfCheckout();
   clearOutput(output);
+  const imageBuild = { image: `${repository}:${version}`, platforms, plainHttp };
   let digest = "";
+  // Everything is built first, so that a failed build leaves no unsigned image in the registry.
   await runStages([
+    { name: "trial build of the chart", run: () => tryChart(repository) },
+    { name: "npm package", run: () => addNpmPackage(output) },
+    { name: "bill of materials", run: () => writeBillOfMaterials(join(output, `jet-operator-${version}.cdx.json`)) },
+    { name: `image for ${platforms}`, run: () => command(builder.buildCommand(imageBuild)) },
     {
-      name: `image ${repository}:${version} for ${platforms}`,
+      name: `push of ${imageBuild.image} and the chart`,
       run: async () => {
-        digest = await pushImage(builder, { image: `${repository}:${version}`, platforms, plainHttp });
-      },
-    },
-    {
-      name: "chart and manifest",
-      run: async () => {
+        digest = await pushImage(builder, imageBuild);
         const chart = await packageChart({ repository, digest }, output);
         const pushed = { image: `${repository}@${digest}`, chart: await pushChart(chart, repository, plainHttp) };
         writeFileSync(join(output, "digests.json"), `${JSON.stringify(pushed, undefined, 2)}\n`);
       },
     },
-    {
-      name: "npm package",
-      run: async () => void (await packNpmPackage(output)),
-    },
-    { name: "bill of materials", run: () => writeBillOfMaterials(join(output, `jet-operator-${version}.cdx.json`)) },
   ]);
   writeChecksums(output);
   console.log(`\nImage: ${repository}:${version}@${digest}\nFiles: ${output}\n${readdirSync(output).join("\n")}`);

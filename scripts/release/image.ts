@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -13,39 +14,55 @@ export interface ImageBuild {
   readonly plainHttp: boolean;
 }
 
-/** A program that builds the Dockerfile for several platforms and pushes one image index. */
+/** A program that builds the Dockerfile for several platforms, and later pushes the results as one image index. */
 export interface Builder {
-  commands(imageBuild: ImageBuild, digestFile: string): readonly (readonly string[])[];
+  buildCommand(imageBuild: ImageBuild): readonly string[];
+  pushCommands(imageBuild: ImageBuild, digestFile: string): readonly (readonly string[])[];
   digestIn(text: string): string;
 }
 
+const buildx = ({ platforms }: ImageBuild, ...flags: string[]) => [
+  ...["docker", "buildx", "build", `--platform=${platforms}`],
+  ...[...flags, repositoryRoot],
+];
+
 const docker: Builder = {
+  // Docker's classic image store cannot hold an index, so the result waits in the build cache.
+  buildCommand: (imageBuild) => buildx(imageBuild, "--output=type=cacheonly"),
   // There is no flag for plain HTTP. Docker itself assumes that a registry on a loopback address has no TLS.
-  commands: ({ image, platforms }, digestFile) => [
-    [
-      ...["docker", "buildx", "build", `--platform=${platforms}`, `--tag=${image}`, "--push"],
-      ...[`--metadata-file=${digestFile}`, repositoryRoot],
-    ],
+  pushCommands: (imageBuild, digestFile) => [
+    buildx(imageBuild, `--tag=${imageBuild.image}`, "--push", `--metadata-file=${digestFile}`),
   ],
   digestIn: (text) => (JSON.parse(text) as { "containerimage.digest": string })["containerimage.digest"],
 };
 
+const localIndex = `localhost/release-${Date.now()}`;
+
 const buildah: Builder = {
-  commands: ({ image, platforms, plainHttp }, digestFile) => {
-    const list = `localhost/release-${Date.now()}`;
-    return [
-      ["buildah", "build", `--platform=${platforms}`, `--manifest=${list}`, repositoryRoot],
-      [
-        ...["buildah", "manifest", "push", "--all", `--tls-verify=${!plainHttp}`],
-        ...[`--digestfile=${digestFile}`, list, `docker://${image}`],
-      ],
-      ["buildah", "manifest", "rm", list],
-    ];
-  },
+  buildCommand: ({ platforms }) => [
+    "buildah",
+    "build",
+    `--platform=${platforms}`,
+    `--manifest=${localIndex}`,
+    repositoryRoot,
+  ],
+  pushCommands: ({ image, plainHttp }, digestFile) => [
+    [
+      ...["buildah", "manifest", "push", "--all", `--tls-verify=${!plainHttp}`],
+      ...[`--digestfile=${digestFile}`, localIndex, `docker://${image}`],
+    ],
+    ["buildah", "manifest", "rm", localIndex],
+  ],
   digestIn: (text) => text.trim(),
 };
 
 export const builders: Readonly<Record<string, Builder>> = { docker, buildah };
+
+/** Prefers Docker, whose packages for Debian and Ubuntu come without buildx. */
+export function defaultBuilderName(): string {
+  const succeeds = (program: string, ...args: string[]) => spawnSync(program, args).status === 0;
+  return !succeeds("docker", "buildx", "version") && succeeds("buildah", "--version") ? "buildah" : "docker";
+}
 
 /**
  * @returns the digest of the image in the registry
@@ -55,7 +72,7 @@ export async function pushImage(builder: Builder, imageBuild: ImageBuild): Promi
   const folder = mkdtempSync(join(tmpdir(), "release-"));
   const digestFile = join(folder, "digest");
   try {
-    for (const argv of builder.commands(imageBuild, digestFile)) await command(argv);
+    for (const argv of builder.pushCommands(imageBuild, digestFile)) await command(argv);
     return builder.digestIn(readFileSync(digestFile, "utf8"));
   } finally {
     rmSync(folder, { recursive: true, force: true });

@@ -48,12 +48,26 @@ async function ensureBuildah(progress: Progress): Promise<void> {
 /** Writes a `buildah` wrapper script into `folder`, so that any caller builds with the options used here. */
 export async function writeBuildah(folder: string, progress: Progress): Promise<void> {
   await ensureBuildah(progress);
+  const context = `--build-context node:24-slim=docker-image://${await createBaseIndex()}`;
   const [program, ...options] = buildahCommand().map((word) => `'${word}'`);
   const script = `#!/bin/sh
-if [ "$1" = build ]; then shift; set -- build ${buildOptions.join(" ")} "$@"; fi
+if [ "$1" = build ]; then shift; set -- build ${buildOptions.join(" ")} ${context} "$@"; fi
 exec /usr/bin/${program} ${options.join(" ")} "$@"
 `;
   writeFileSync(join(folder, "buildah"), script, { mode: 0o755 });
+}
+
+/** Offers the substitute for the Node image for both platforms of a release. Its arm64 variant differs only in its metadata. */
+async function createBaseIndex(): Promise<string> {
+  const [amd64, arm64, index] = ["localhost/node:24-slim", "localhost/node:arm64", "localhost/node:index"] as const;
+  const container = (await buildah("from", "--pull-never", amd64)).trim();
+  await buildah("config", "--arch=arm64", container);
+  await buildah("commit", "--rm", "--timestamp=0", container, arm64);
+  // Only an earlier run has left one.
+  await buildah("manifest", "rm", index).catch(() => undefined);
+  await buildah("manifest", "create", index);
+  for (const image of [amd64, arm64]) await buildah("manifest", "add", index, `containers-storage:${image}`);
+  return index;
 }
 
 async function extract(path: string, target: string): Promise<void> {
