@@ -21,7 +21,7 @@ import { type Phase, type ScaleTask, tableLine } from "./scale-results.ts";
  * and it writes the results to a file.
  */
 const task = JSON.parse(process.argv[2] ?? "") as ScaleTask;
-const { clusters: count, program, nodeOptions, crd, memoryMiB, profile } = task;
+const { clusters: count, program, node, nodeOptions, crd, memoryMiB, profile } = task;
 
 const minute = 60_000;
 /** A phase is over once the operator has sent only Lease requests for this long. */
@@ -55,7 +55,7 @@ const server = await startTestApiServer({
   ],
 });
 const kubeconfig = await server.kubeconfigFor(operatorUser, ["system:masters"]);
-const operator = operatorProcess({ program, nodeOptions, kubeconfig, directory, memoryMiB, profile });
+const operator = operatorProcess({ program, node, nodeOptions, kubeconfig, directory, memoryMiB, profile });
 const stopping = new AbortController();
 
 try {

@@ -1,6 +1,5 @@
 import { fstatSync, openSync, readFileSync, readSync } from "node:fs";
 import { join } from "node:path";
-import process from "node:process";
 import { until } from "../../../test/cluster/run.ts";
 import { type ManagedProcess, managedProcess } from "../../../test/integration/managed-process.ts";
 import { readProcessUsage } from "../measured-process.ts";
@@ -32,6 +31,7 @@ const allocatorEnvironment = {
 interface OperatorOptions {
   /** Path of the bundle that the operator image contains. */
   readonly program: string;
+  readonly node: readonly string[];
   readonly nodeOptions: readonly string[];
   readonly kubeconfig: string;
   readonly directory: string;
@@ -42,6 +42,7 @@ interface OperatorOptions {
 
 export function operatorProcess({
   program,
+  node,
   nodeOptions,
   kubeconfig,
   directory,
@@ -57,7 +58,7 @@ export function operatorProcess({
   ];
   const profiling = profile === undefined ? [] : ["--cpu-prof", `--cpu-prof-dir=${profile}`];
   return managedProcess(
-    ["env", ...variables, process.execPath, ...nodeOptions, ...profiling, program, ...flags],
+    ["env", ...variables, ...node, ...nodeOptions, ...profiling, program, ...flags],
     join(directory, "operator.log"),
   );
 }

@@ -6,6 +6,8 @@ export interface ScaleTask {
   /** Paths of the operator bundle and of its matching CustomResourceDefinition. */
   readonly program: string;
   readonly crd: string;
+  /** The command line that starts Node under the memory limit. */
+  readonly node: readonly string[];
   readonly nodeOptions: readonly string[];
   /** Number of jobs running in each cluster. */
   readonly jobs: number;

@@ -4,11 +4,13 @@ import { join, resolve } from "node:path";
 import process from "node:process";
 import { parseArgs } from "node:util";
 import { ensureBinaries } from "../../../test/cluster/binaries.ts";
+import { cacheDirectory } from "../../../test/cluster/paths.ts";
 import { bundleOperatorFrom, cachedCheckout } from "../../../test/images/commit-checkout.ts";
 import { operatorBundle } from "../../bundle.ts";
 import { inNetworkNamespace } from "../../isolated.ts";
-import { command } from "../../stages.ts";
+import { command, StageFailed } from "../../stages.ts";
 import { parsePositiveInteger } from "../arguments.ts";
+import { createMemoryLimit } from "./memory-limit.ts";
 import { readNodeOptions } from "./scale-operator.ts";
 import { type Phase, type ScaleTask, tableHead, tableLine } from "./scale-results.ts";
 
@@ -43,6 +45,7 @@ export async function benchScale(argv: readonly string[], signal: AbortSignal): 
     restSeconds: parsePositiveInteger("rest", values.rest),
     ...(values.profile !== undefined && { profile: resolve(values.profile) }),
   };
+  if (process.getuid?.() !== 0) throw new StageFailed("this benchmark needs root, to limit the operator's memory");
   await ensureBinaries(["kubernetes", "etcd"], console.error);
   const directory = mkdtempSync(join(tmpdir(), "bench-scale-"));
   const all: Record<string, readonly Phase[]> = {};
@@ -53,7 +56,7 @@ export async function benchScale(argv: readonly string[], signal: AbortSignal): 
       const dist = join(directory, "dist");
       await bundleOperatorFrom(sourceRoot, dist);
       const program = join(dist, operatorBundle.main);
-      const task: ScaleTask = {
+      const task = {
         ...common,
         program,
         nodeOptions: readNodeOptions(join(sourceRoot, "Dockerfile")),
@@ -71,11 +74,31 @@ export async function benchScale(argv: readonly string[], signal: AbortSignal): 
   }
 }
 
-async function measure(task: ScaleTask, signal: AbortSignal): Promise<readonly Phase[]> {
-  const program = join(import.meta.dirname, "scale-isolated.ts");
-  await command(inNetworkNamespace([process.execPath, program, JSON.stringify(task)]), {
-    signal,
-    timeoutMillis: 14_400_000,
-  });
-  return JSON.parse(readFileSync(task.resultsPath, "utf8")) as Phase[];
+/** @throws StageFailed as soon as the operator exceeds its memory limit */
+async function measure(task: Omit<ScaleTask, "node">, signal: AbortSignal): Promise<readonly Phase[]> {
+  const limit = createMemoryLimit(task.memoryMiB);
+  const exceeded = new AbortController();
+  const failure = new StageFailed(`the operator was killed at its memory limit of ${task.memoryMiB} MiB`);
+  const timer = setInterval(() => limit.hasKilled() && exceeded.abort(failure), 500);
+  // A cached file counts for the cgroup that read it first, so the operator gets an uncached copy of Node, as in a pod.
+  const node = join(cacheDirectory, `bench-node-${process.pid}`);
+  try {
+    await command(["install", process.execPath, node]);
+    await command(["dd", `of=${node}`, "oflag=nocache", "conv=notrunc,fdatasync", "count=0", "status=none"]);
+    const program = join(import.meta.dirname, "scale-isolated.ts");
+    await command(
+      inNetworkNamespace([process.execPath, program, JSON.stringify({ ...task, node: limit.wrap([node]) })]),
+      {
+        name: "the benchmark",
+        signal: AbortSignal.any([signal, exceeded.signal]),
+        timeoutMillis: 14_400_000,
+      },
+    );
+    if (limit.hasKilled()) throw failure;
+    return JSON.parse(readFileSync(task.resultsPath, "utf8")) as Phase[];
+  } finally {
+    clearInterval(timer);
+    rmSync(node, { force: true });
+    await limit.remove();
+  }
 }
