@@ -59,6 +59,7 @@ export const fullOnlyFiles = [
     "failures/last-good-copy", // failures/lost-partitions and lifecycle/main-story
     "failures/split-brain", // failures/outage
     "install/upgrade-and-remove-pings", // install/upgrade-and-rollback
+    "install/upgrade-with-pings-and-bucket", // install/upgrade-and-rollback
     "failures/dead-node", // failures/absent-pod
     "hot-restart/volumes", // hot-restart/stop-and-start
     "install/publish-release", // install/dockerfile

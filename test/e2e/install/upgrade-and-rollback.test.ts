@@ -18,7 +18,7 @@ import type { Release } from "../support/operator/operator-release.ts";
 import { runPlugin } from "../support/operator/plugin-from-source.ts";
 import { helmIn, switchToCurrent, switchToRelease } from "../support/operator/released-chart.ts";
 
-const { JET_TEST_RELEASES: releases = "71a99866" } = process.env;
+const { JET_TEST_RELEASES: releases = "8b0364fd" } = process.env;
 const installation = { name: "released", namespace: "released-system", watches: "jet-e2e-released" };
 const cluster = testedCluster(installation.watches, "orders");
 const target = connectionTarget(cluster, newestEngine);
