@@ -127,10 +127,11 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
         # By default, Kubernetes waits five minutes before it replaces a pod on a failed node. The first match applies.
+        # A returning node keeps its taint for a few seconds, during which 0 would evict every new pod at once.
         - key: node.kubernetes.io/unreachable
           operator: Exists
           effect: NoExecute
-          tolerationSeconds: 0
+          tolerationSeconds: 10
         - key: node.kubernetes.io/not-ready
           operator: Exists
           effect: NoExecute

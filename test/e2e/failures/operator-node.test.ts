@@ -17,7 +17,7 @@ const [first, dead] = nodePlans;
 
 afterAll(() => down({ purge: true }, console.log));
 
-test("another operator works within 90 seconds of a power failure, and the plugin distrusts the status until then", async () => {
+test("another operator works within 100 seconds of a power failure, and the plugin distrusts the status until then", async () => {
   await down({ purge: true }, console.log);
   await up({ nodes: 2 }, console.log);
   // The installation reads the metrics, which the NetworkPolicy allows only on the API server's node.
@@ -58,5 +58,5 @@ test("another operator works within 90 seconds of a power failure, and the plugi
   ]);
   console.log(`another operator worked after ${seconds} s\n${events}`);
   expect(await printStatus()).not.toContain("outdated");
-  expect(seconds).toBeLessThan(90);
+  expect(seconds).toBeLessThan(100);
 });

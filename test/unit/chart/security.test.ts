@@ -157,3 +157,9 @@ test("user permissions for JetClusters and JetJobs are aggregated into the built
   expect(verbsOn(editing, "jetjobs")).toEqual(["create", "update", "patch", "delete"]);
   expect(verbsOn(editing, "jetjobs/status")).toEqual([]);
 });
+
+test.each(installations)("the %s operator's pod outlasts the taint of a returning node", (_, objects) => {
+  expect(findDeployment(objects).spec?.template.spec?.tolerations).toContainEqual(
+    expect.objectContaining({ key: "node.kubernetes.io/unreachable", tolerationSeconds: 10 }),
+  );
+});

@@ -21,12 +21,12 @@ const sdkUrl = new URL(import.meta.url.endsWith(".ts") ? "azure-sdk.ts" : "archi
 
 /**
  * The SDK asks for its newest API version, which an account rejects until that version has reached its region. The SDK
- * has no option for another one.
+ * has no option for another one. This is the first version that knows blobs in the Cold tier.
  */
 const olderApiVersion: RequestPolicyFactory = {
   create: (next) => ({
     sendRequest(request) {
-      request.headers.set("x-ms-version", "2021-08-06");
+      request.headers.set("x-ms-version", "2021-12-02");
       return next.sendRequest(request);
     },
   }),

@@ -88,6 +88,11 @@ test("works with an Azure account that lacks the newest API versions", async () 
   await expectAllRequestsToWork(bucket);
 });
 
+test("asks Azure for an API version that knows the Cold tier", async () => {
+  using bucket = await connect(azure, ({ headers }) => String(headers["x-ms-version"]) < "2021-12-02" && 400);
+  await expectAllRequestsToWork(bucket);
+});
+
 test("does not list the directories of a hierarchical namespace", async () => {
   using bucket = await connect(azure);
   for await (const { key } of bucket.objects("", signal)) expect(key).toBe("file");
