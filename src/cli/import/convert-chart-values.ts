@@ -1,4 +1,5 @@
 import { acceptedVersions, maxReplicas, versionPattern } from "../../api/common/validation-limits.ts";
+import { withPatchNumber } from "./community-versions.ts";
 import { importEnvironment, importJavaOptions } from "./convert-chart-jvm-options.ts";
 import { importPod } from "./convert-chart-pod-settings.ts";
 import type { Draft } from "./draft-spec-with-notes.ts";
@@ -132,7 +133,6 @@ export function importChartValues(values: Tree, draft: Draft): void {
   // Helm treats a null as an absent value, and the chart's templates do the same with empty ones.
   removeNulls(values, "");
   removeEmpty(values);
-  const isEnterprise = String(valueAt(values, ["image", "repository"])).endsWith("-enterprise");
   importImage(values, draft);
   importMemberCount("cluster.memberCount", take(values, "cluster.memberCount"), draft);
   for (const [key, field] of Object.entries(specFieldByValueKey)) {
@@ -144,9 +144,6 @@ export function importChartValues(values: Tree, draft: Draft): void {
   importFeatures(values, draft);
   importPod(values, draft);
   noteDroppedValues(values, draft);
-  if (isEnterprise && draft.get("licenseKeySecretRef") === undefined) {
-    draft.note("warning", "image.repository", "is an Enterprise image, but no license is set. Pass --license-secret");
-  }
 }
 
 /**
@@ -186,18 +183,24 @@ function importImage(values: Tree, draft: Draft): void {
 }
 
 /** The repository must be imported first. */
-export function importTag(key: string, tag: string, draft: Draft): void {
+export function importTag(key: string, given: string, draft: Draft): void {
   const image = draft.get("image.repository") === undefined ? "public" : "own";
+  const tag = image === "public" ? withPatchNumber(given) : given;
   const version = /^\d+\.\d+\.\d+/.exec(tag)?.[0] ?? "";
   const isSupported = new RegExp(versionPattern).test(version);
+  if (isSupported && tag !== given && draft.get("version") === undefined)
+    draft.note("changed", key, `from ${given} to ${tag}. If you run another patch release, pass --engine-version`);
   if (isSupported) draft.move(key, "version", version);
   if (image === "own" && draft.get("version") === undefined) {
     draft.note("error", key, `"${tag}" does not name a supported Hazelcast version; pass --engine-version`);
   } else if (image === "own" || (draft.get("version") === version && tag !== version)) {
     draft.move(key, "image.tag", tag);
   } else if (!isSupported) {
-    const accepted = `${acceptedVersions}, with all three numbers`;
-    draft.note("warning", key, `"${tag}" was dropped, because only ${accepted}, is supported. Check spec.version`);
+    draft.note(
+      "warning",
+      key,
+      `"${given}" was dropped, because only ${acceptedVersions}, is supported. Check spec.version`,
+    );
   }
 }
 

@@ -4,6 +4,7 @@ import { jetClusterKind } from "../../api/jetcluster/labels-annotations-and-name
 import { engineCapabilities, newestVersion } from "../../jetcluster/core/model/spec/engine-capabilities.ts";
 import type { Input } from "../read-file-or-stdin.ts";
 import { addEmbeddedFiles, addRoots, collectSources, noteConfigMapReference, type Sources } from "./collect-sources.ts";
+import { useCommunityVersion } from "./community-versions.ts";
 import { describesMembers, importChartValues } from "./convert-chart-values.ts";
 import { importHazelcast, importHazelcastJet } from "./convert-hazelcast-yaml.ts";
 import { Draft, type Note } from "./draft-spec-with-notes.ts";
@@ -12,7 +13,7 @@ import { noteRemainingSteps } from "./note-remaining-steps.ts";
 import { checkSpec } from "./validate-spec-against-crd.ts";
 import { importHazelcastObject } from "./vendor-operator/convert-hazelcast-object.ts";
 import { importJetJobObject } from "./vendor-operator/convert-jet-job-object.ts";
-import { asTree, isTree, type Tree, take } from "./yaml-tree.ts";
+import { asTree, isTree, type Tree, take, valueAt } from "./yaml-tree.ts";
 
 export interface ImportOptions {
   readonly name?: string | undefined;
@@ -49,6 +50,13 @@ export function convert(inputs: readonly Input[], options: ImportOptions): Conve
       "metadata.name",
       `${name} is the old cluster's name. To run both in one namespace, pass another --name`,
     );
+  } else if (hasCluster && options.name === undefined) {
+    const old = cluster?.name ? ` instead of ${cluster.name}, so that both clusters can run in one namespace` : "";
+    draft.note(
+      "changed",
+      "metadata.name",
+      `is ${name}${old}. Clients connect to the Service of that name; to choose another, pass --name`,
+    );
   }
   const objects = [
     ...(hasCluster ? [importCluster(sources, { ...options, name }, draft)] : []),
@@ -68,9 +76,20 @@ function importCluster(sources: Sources, { name, version, licenseSecret }: Impor
   // JVM options and environment variables override the engine's files, so they are imported first, because the first
   // value for a field wins.
   const { deployment } = sources;
+  const enterpriseKey = findEnterpriseImage(sources);
   if (deployment && "object" in deployment) importHazelcastObject(deployment, sources, draft);
   else if (deployment) importChart(deployment, sources, draft);
   importEngineFiles(sources, draft);
+  if (enterpriseKey !== undefined && draft.get("licenseKeySecretRef") === undefined) {
+    const isPublic = draft.get("image.repository") === undefined;
+    const effect = isPublic ? ", so the members would run Community Edition" : "";
+    draft.note(
+      "warning",
+      enterpriseKey,
+      `is an Enterprise image, but no license is set${effect}. Pass --license-secret`,
+    );
+    if (isPublic && version === undefined) useCommunityVersion(draft);
+  }
   if (sources.jobs.length > 0) {
     draft.set("jobs.allowJetJobs", true);
     draft.note(
@@ -89,6 +108,16 @@ function importCluster(sources: Sources, { name, version, licenseSecret }: Impor
   if (bytes > maxManifestBytes)
     draft.note("error", "spec", `has ${bytes} bytes; kubectl apply accepts about ${maxManifestBytes}`);
   return cluster;
+}
+
+/** Returns the key that names an Enterprise image. The conversion removes that key from the input. */
+function findEnterpriseImage({ deployment }: Sources): string | undefined {
+  if (!deployment) return undefined;
+  const [key, repository] =
+    "object" in deployment
+      ? [`${deployment.source} spec.repository`, valueAt(deployment.object, ["spec", "repository"])]
+      : ["image.repository", valueAt(deployment.values, ["image", "repository"])];
+  return String(repository).endsWith("-enterprise") ? key : undefined;
 }
 
 /** Without it, a protected job that has run on five members needs all three after a scale-down. */

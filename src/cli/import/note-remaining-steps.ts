@@ -18,5 +18,11 @@ export function noteRemainingSteps(draft: Draft): void {
   if (draft.get("zoneAware") === true) {
     draft.note("warning", "spec.zoneAware", `${needsValue("rbac.nodes")} before Kubernetes 1.35`);
   }
+  if (draft.get("resources.limits.memory") === undefined)
+    draft.note(
+      "warning",
+      "spec.resources.limits.memory",
+      "set it, or each member sizes its heap from the whole node's memory",
+    );
   draft.note("warning", "spec.network.clients", "list your clients here. A NetworkPolicy blocks all others");
 }

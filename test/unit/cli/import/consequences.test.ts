@@ -85,3 +85,37 @@ test.each([
   const { printed, errors } = await importText(`hazelcast: {javaOpts: "${options}"}`);
   expect(parse(printed), errors).toMatchObject({ spec });
 });
+
+const enterprise = "repository: hazelcast/hazelcast-enterprise";
+
+test.each([
+  ["image: {tag: 5.5}", [], { version: "5.5.0" }],
+  ["image: {tag: 5.3-slim}", [], { version: "5.3.8", image: { tag: "5.3.8-slim" } }],
+  ["image: {tag: 5.5}", ["--engine-version=5.6.0"], { version: "5.6.0" }],
+  [`image: {${enterprise}, tag: 5.5.2}`, [], { version: "5.5.0" }],
+  [`image: {${enterprise}, tag: 5.3.2}`, [], { version: "5.3.2" }],
+  [`image: {${enterprise}, tag: 5.5.2}`, ["--license-secret=license"], { version: "5.5.2" }],
+  [vendorCluster(`${enterprise}, version: 5.5.2-slim`), [], { version: "5.5.0", image: { tag: "5.5.0-slim" } }],
+])("%s with %j becomes %j", async (text, flags, spec) => {
+  expect(parse((await importText(text, ...flags)).printed).spec).toMatchObject(spec);
+});
+
+test("reports another edition, version and name, and a missing memory limit", async () => {
+  const notes = [
+    /Enterprise image.*Community/,
+    /spec\.version: is 5\.5\.0.*5\.5\.2/,
+    /name: is hazelcast instead of old/,
+    /limits\.memory/,
+  ];
+  const image = `${enterprise}, version: 5.5.2`;
+  const bare = await importText(vendorCluster(image));
+  const whole = await importText(
+    vendorCluster(`${image}, resources: {limits: {memory: 4Gi}}`),
+    "--name=new",
+    "--license-secret=license",
+  );
+  for (const note of notes) {
+    expect(bare.errors).toMatch(note);
+    expect(whole.errors).not.toMatch(note);
+  }
+});
