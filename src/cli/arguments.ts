@@ -155,9 +155,9 @@ function parseOptionValue(
   { rawName, value, inlineValue }: OptionToken,
 ): string | boolean {
   if (type === "boolean") {
+    if (value !== undefined && modes.includes(value)) return value;
     if (value === undefined || value === "true" || value === "false") return value !== "false";
-    if (modes.includes(value)) return value;
-    const accepted = [...modes, "true or false"].join(", ");
+    const accepted = [...modes.filter((mode) => mode !== "false"), "true or false"].join(", ");
     throw new UsageError(`${rawName}=${value}: flag ${rawName} does not take a value other than ${accepted}`);
   }
   // kubectl also accepts the form `-n=shop`.

@@ -6,7 +6,7 @@ export interface Option {
   readonly short?: string;
   /** The placeholder that `--help` shows for the value. */
   readonly value?: string;
-  /** The words that a boolean option accepts after `=`, as in kubectl's `--dry-run=server`. */
+  /** The words that a boolean option accepts after `=`, as in kubectl's `--dry-run=server`. Unless it is listed, `false` omits the option. */
   readonly modes?: readonly string[];
   /** The option may be repeated, and its value is a list. */
   readonly multiple?: true;

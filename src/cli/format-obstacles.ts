@@ -7,6 +7,7 @@ import type { Cell } from "../terminal/table.ts";
 import { wrap } from "../terminal/word-wrap.ts";
 import type { Obstacle } from "../views/blockers-and-risks.ts";
 import type { Health } from "../views/health-and-job-summaries.ts";
+import { startFromInManifest } from "../views/suggested-commands.ts";
 import { objectTitle } from "./fetch-clusters.ts";
 import { coloredCell, colorize, formatAge, formatTable, type Terminal } from "./terminal-output-formatting.ts";
 
@@ -36,7 +37,11 @@ export function formatCommands(terminal: Terminal, { command, otherCommands = []
   const line = (label: string, text: string) =>
     `  ${label.padEnd(labelWidth)}${colorize(terminal, "bold", printableLine(text))}\n`;
   const run = command === undefined ? "" : line("Run", command);
-  return [run, ...otherCommands.map((other) => line("Or", other))].join("");
+  const edit = startFromInManifest(command ?? "");
+  const inManifest =
+    edit &&
+    `  ${"Edit".padEnd(labelWidth)}If the JetJob has a manifest, replace its startFrom too: ${printableLine(edit)}\n`;
+  return [run, inManifest ?? "", ...otherCommands.map((other) => line("Or", other))].join("");
 }
 
 export function formatObstacleTable(terminal: Terminal, obstacles: readonly Obstacle[], now: number): string {

@@ -67,6 +67,17 @@ export function withAcceptCommands(session: CommandFormatter, cluster: JetCluste
 
 const patchArgument = /( --patch=(?:'[^']*'|\\')+)/;
 
+/**
+ * Returns the `startFrom` that a command patches into a JetJob, as a line for its manifest. Applying a manifest with
+ * an older value would merge `empty` and `snapshot`, which the API server rejects.
+ */
+export function startFromInManifest(command: string): string | undefined {
+  const fields = /"startFrom":\{((?:"(?:[^"\\]|\\.)*"|[^"}])*)\}/.exec(command.replaceAll("'\\''", "'"))?.[1];
+  if (fields === undefined) return undefined;
+  const values = [...fields.matchAll(/"(\w+)":("(?:[^"\\]|\\.)*"|true)/g)].map(([, key, value]) => `${key}: ${value}`);
+  return `startFrom: {${values.join(", ")}}`;
+}
+
 export function withConnectionFlags(
   session: CommandFormatter,
   object: JetCluster | JetJob,

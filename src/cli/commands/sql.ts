@@ -6,7 +6,7 @@ import { UsageError } from "../errors.ts";
 import { readCluster } from "../fetch-clusters.ts";
 import { parseRowFormat, rowFormatOption } from "../sql/format-rows.ts";
 import { defaultEntryLimit, type QueryContext, runStatements, showEntries, showMaps } from "../sql/run-on-cluster.ts";
-import { readSqlFile, splitSqlStatements } from "../sql/split-sql-statements.ts";
+import { readSqlFile, splitSqlStatements, warnOfInvisibleCharacters } from "../sql/split-sql-statements.ts";
 import { cancelledNote, runShell } from "../sql/sql-shell.ts";
 
 type Target = Omit<QueryContext, "signal">;
@@ -44,6 +44,7 @@ It needs Hazelcast 5 and the permission to port-forward to the members.`,
       if (/^\S+\.sql$/i.test(text))
         throw new UsageError(`sql: "${text}" is not a statement; to run a file, use -f ${text}`);
       const statements = splitSqlStatements({ source: "STATEMENTS", text });
+      warnOfInvisibleCharacters("STATEMENTS", statements, terminal);
       return untilInterrupted(target(), (context) => runStatements(context, statements));
     }
     if (filename === undefined && terminal.input() instanceof ReadStream) return openShell(target());

@@ -40,7 +40,7 @@ export const start = defineCommand({
     const { cluster, changed } = await editCluster(session, call.positionals[0] ?? "", (current) =>
       startPatch(session, current, replicas),
     );
-    const notes = pausedNotice(session, cluster);
+    const notes = [...pausedNotice(session, cluster), ...(changed ? manifestNotice(cluster) : [])];
     return finish(session, {
       object: cluster,
       changed,
@@ -49,6 +49,14 @@ export const start = defineCommand({
     });
   },
 });
+
+/** The manifest of a migration had to say `suspend: true` until now. */
+function manifestNotice({ spec }: JetCluster): string[] {
+  if (!spec.restoreFrom?.cluster) return [];
+  return [
+    'Also set "suspend: false" in the manifest. Otherwise a GitOps tool or the next kubectl apply stops the cluster again.',
+  ];
+}
 
 function missingPodsNotice(cluster: JetCluster): string[] {
   if (!runsWithoutSomePods(cluster)) return [];

@@ -5,11 +5,14 @@ import { spec as specSchema } from "../../api/jetjob/spec.ts";
 import { printableText } from "../../terminal/escape-control-characters.ts";
 import { listWarnings } from "../../views/jet-job-summaries.ts";
 import { parseClusterName, parseDurationFlag } from "../arguments.ts";
-import { defineCommand, type Invocation } from "../command-definition.ts";
+import { defineCommand, type Invocation, type OptionValues } from "../command-definition.ts";
+import type { Target } from "../connection/connection-flags.ts";
 import { UsageError } from "../errors.ts";
 import { objectTitle, readCluster } from "../fetch-clusters.ts";
 import { requireClusterAccepts } from "../submit/check-cluster.ts";
+import { parseGuarantee } from "../submit/convert-sql-script.ts";
 import { followRollout } from "../submit/follow-rollout.ts";
+import { describeMissingProtections, readProtections } from "../submit/missing-protections.ts";
 import { previewOffline, previewOnServer } from "../submit/preview-submissions.ts";
 import { readSubmissions, type Submission } from "../submit/read-submissions.ts";
 import { countWarnings, describeState, describeUntestedUpgrade, newWarnings } from "../submit/summarize-rollout.ts";
@@ -20,6 +23,16 @@ import { formatJson } from "../terminal-output-formatting.ts";
 const options = {
   name: { type: "string", value: "JETJOB", description: "name of the JetJob; default: from CREATE JOB or the file" },
   class: { type: "string", value: "CLASS", description: "main class; default: from the JAR's manifest" },
+  guarantee: {
+    type: "string",
+    value: "GUARANTEE",
+    description: "ExactlyOnce, AtLeastOnce or None; default: unchanged, or the file's",
+  },
+  "split-brain-protection": {
+    type: "boolean",
+    modes: ["false"],
+    description: "run only on the majority side of a split; default: as above",
+  },
   "deletion-policy": {
     type: "string",
     value: "POLICY",
@@ -49,6 +62,7 @@ Exits with code 1 if the revision is refused or rolled back.`,
   options,
   examples: [
     "kubectl jet submit orders target/fraud-1.4.jar -- --threshold 0.9",
+    "kubectl jet submit orders fraud.jar --guarantee=ExactlyOnce --split-brain-protection",
     "kubectl jet submit orders totals.sql",
     "kubectl jet submit orders totals.sql --dry-run -o yaml",
   ],
@@ -65,15 +79,22 @@ Exits with code 1 if the revision is refused or rolled back.`,
     const timeoutMillis = parseDurationFlag("timeout", timeout);
     const cluster = parseClusterName(word);
     const policy = parseDeletionPolicy(optionValues["deletion-policy"]);
-    const { submissions: read, notes } = await readSubmissions({ cluster, path, name, mainClass, args }, terminal);
-    const submissions = read.map((each) => ({ ...each, spec: { ...each.spec, ...policy } }));
+    const config = parseJobConfig(optionValues);
+    const target = optionValues as Target;
+    const { submissions: read, notes } = await readSubmissions(
+      { cluster, path, name, mainClass, args, target },
+      terminal,
+    );
+    const submissions = read.map((each) => ({
+      ...each,
+      spec: { ...each.spec, ...policy, ...(config && { config: { ...each.spec.config, ...config } }) },
+    }));
     for (const note of notes) terminal.printError(`${printableText(note)}\n`);
     if (optionValues["dry-run"]) {
-      const { namespace } = optionValues as { readonly namespace?: string };
       const previews =
         optionValues["dry-run"] === "server"
           ? await previewOnServer(call.connect(), cluster, submissions)
-          : submissions.map((each) => previewOffline(each, namespace));
+          : submissions.map((each) => previewOffline(each, target.namespace));
       for (const note of previews.flatMap((each) => each.notes)) terminal.printError(`${printableText(note)}\n`);
       const manifests = previews.map(({ manifest }) => manifest);
       await terminal.print(formatObjects(manifests, output ?? "yaml"));
@@ -90,6 +111,18 @@ function parseDeletionPolicy(given: string | undefined): Pick<Submission["spec"]
   const deletionPolicy = specSchema.shape.deletionPolicy.safeParse(given).data;
   if (!deletionPolicy) throw new UsageError(`invalid --deletion-policy "${given}": expected Cancel, Retain or Orphan`);
   return { deletionPolicy };
+}
+
+function parseJobConfig(flags: OptionValues<typeof options>): Submission["spec"]["config"] {
+  const { guarantee, "split-brain-protection": protection } = flags;
+  if (guarantee === undefined && protection === undefined) return undefined;
+  const processingGuarantee = guarantee && parseGuarantee(guarantee.replace(/[-_]/g, ""));
+  if (guarantee && !processingGuarantee)
+    throw new UsageError(`invalid --guarantee "${guarantee}": expected ExactlyOnce, AtLeastOnce or None`);
+  return {
+    ...(processingGuarantee && { processingGuarantee }),
+    ...(protection && { splitBrainProtection: protection === true }),
+  };
 }
 
 /** Checks all jobs of a file first, and then rolls them out in their order until one fails. */
@@ -116,6 +149,7 @@ async function deploy(
     if (written.warning) terminal.printError(`Warning: ${written.warning}\n`);
     await report(`${objectTitle(written.job)} ${written.action}\n`);
     if (optionValues["no-wait"]) {
+      terminal.printError(describeMissingProtections(written.job, {}));
       jobs.push(written.job);
       continue;
     }
@@ -124,6 +158,9 @@ async function deploy(
     for (const warning of new Set([...(await newWarnings(session, name, warnings)), ...lasting]))
       terminal.printError(`${printableText(warning)}\n`);
     const result = await rollout;
+    // A batch job, which needs no protection, has usually completed by now.
+    if (jar && result.status?.phase === "Stable")
+      terminal.printError(describeMissingProtections(result, await readProtections(session, result)));
     const summary = [describeUntestedUpgrade(written.job, result), describeState(written.job, result)];
     for (const line of [findCondition(result, "Ready")?.message, ...summary])
       if (line !== undefined) await report(`${printableText(line)}\n`);

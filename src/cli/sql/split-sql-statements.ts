@@ -1,5 +1,6 @@
 /** Splits SQL text at the semicolons that are outside string literals, quoted names and comments. Only the engine parses the statements. */
 
+import { printableText } from "../../terminal/escape-control-characters.ts";
 import { UsageError } from "../errors.ts";
 import { type Input, readInput } from "../read-file-or-stdin.ts";
 import type { Terminal } from "../terminal-output-formatting.ts";
@@ -50,7 +51,36 @@ export async function readSqlFile(
   terminal: Terminal,
 ): Promise<{ readonly source: string; readonly statements: readonly SqlStatement[] }> {
   const input = await readInput(path, terminal, maxMebibytes);
-  return { source: input.source, statements: splitSqlStatements(input) };
+  const statements = splitSqlStatements(input);
+  warnOfInvisibleCharacters(input.source, statements, terminal);
+  return { source: input.source, statements };
+}
+
+/** Text from a web page often has no-break spaces, and the engine's error would show what looks like a valid statement. */
+export function warnOfInvisibleCharacters(
+  source: string,
+  statements: readonly SqlStatement[],
+  terminal: Terminal,
+): void {
+  for (const { text, line } of statements) {
+    const code = text.replace(tokenPattern, (token) =>
+      /^(['"]|--|\/[/*])/.test(token) ? token.replace(/[^\n]/g, "") : token,
+    );
+    const found = /(?! )[\p{Z}\p{Cf}]/u.exec(code);
+    if (!found) continue;
+    const name = /[\u00a0\u2007\u202f]/.test(found[0]) ? "a no-break space" : "an invisible character";
+    const number = found[0].codePointAt(0)?.toString(16).toUpperCase().padStart(4, "0");
+    const where = `${printableText(source)}, line ${line + createLineCounter(code)(found.index) - 1}`;
+    terminal.printError(
+      `${where}: warning: the statement contains ${name} (U+${number}), which the engine does not read as a space; replace each with an ordinary space\n`,
+    );
+  }
+}
+
+/** Returns the value of a literal or a quoted name, and any other token unchanged. */
+export function unquote(text: string): string {
+  const quote = text.charAt(0);
+  return quote === "'" || quote === '"' ? text.slice(1, -1).replaceAll(quote + quote, quote) : text;
 }
 
 /**

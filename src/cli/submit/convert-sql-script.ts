@@ -2,7 +2,9 @@
 
 import type { JetJobSpec } from "../../api/jetjob/jet-job.ts";
 import { UsageError } from "../errors.ts";
-import type { SqlStatement } from "../sql/split-sql-statements.ts";
+import { type SqlStatement, unquote } from "../sql/split-sql-statements.ts";
+import type { DataChange, Definition } from "./describe-data-changes.ts";
+import { describePasswords } from "./find-passwords.ts";
 
 /** Marks a `startFrom` that comes from a script. */
 export const scriptToken = "initialSnapshotName";
@@ -22,46 +24,68 @@ const kinds = "(?:EXTERNAL )?(MAPPING|VIEW|TYPE|DATA CONNECTION|JOB)";
 const createPattern = new RegExp(`^CREATE (?:OR REPLACE )?${kinds} (?:IF NOT EXISTS )?`);
 const dropPattern = new RegExp(`^DROP ${kinds} (?:IF EXISTS )?`);
 const insertPattern = /^(INSERT|SINK) INTO /;
+const dataPattern = /^((INSERT|SINK) INTO|UPDATE|DELETE FROM|CREATE INDEX) /;
 const queryPattern = /^(SELECT|SHOW|EXPLAIN|WITH) /;
 
 /**
- * Returns a job for each `CREATE JOB`, or for the only `INSERT` or `SINK`, with the definitions above it.
- * @throws UsageError for a statement that a JetJob cannot repeat before each submission
+ * Returns a job for each `CREATE JOB`, or for the only `INSERT` or `SINK`, with the definitions above it. A JetJob
+ * repeats its statements before each submission, so those that change data are returned separately.
+ * @throws UsageError for any other statement that a JetJob cannot repeat
  */
 export function convertSqlScript(source: string, statements: readonly SqlStatement[]) {
   if (statements.length > maxStatements)
     throw new UsageError(`${source} has ${statements.length} statements, and the limit is ${maxStatements}`);
-  const mappings: string[] = [];
+  const definitions: Definition[] = [];
+  const dataChanges: DataChange[] = [];
   const jobs: SqlJob[] = [];
   const notes: string[] = [];
   const heads = statements.map((statement) => matchHead(statement, createPattern));
   const createdAt = new Map(heads.map((head, index) => [head?.object, index]));
-  const isJob = statements.map(
-    (each, index) => heads[index]?.kind === "JOB" || matchHead(each, insertPattern) !== undefined,
-  );
-  const firstJob = isJob.indexOf(true);
-  const lastJob = isJob.lastIndexOf(true);
-  if (firstJob < 0)
-    throw new UsageError(
-      `${source} has no CREATE JOB, INSERT INTO or SINK INTO at the start of a statement; ` +
-        "separate statements with semicolons, and run other statements with kubectl jet sql",
-    );
+  const lastJob = findLastJob(source, statements);
   for (const [index, statement] of statements.entries()) {
     const where = `${source}, line ${statement.line}`;
     const created = heads[index];
     const dropped = matchHead(statement, dropPattern);
+    const mappings = definitions.map(({ text }) => text);
     requireSingleStatement(where, statement);
     if (created?.kind === "JOB") jobs.push(convertJob(where, created.rest, mappings));
-    else if (created) mappings.push(`CREATE OR REPLACE ${created.kind} ${created.rest.text}`);
-    else if (index === firstJob && index === lastJob)
-      jobs.push({ name: undefined, spec: { sql: sqlSpec(mappings, statement) } });
+    else if (created) definitions.push(toDefinition(created.kind, created.rest));
+    else if (index === lastJob) jobs.push({ name: undefined, spec: { sql: sqlSpec(mappings, statement) } });
+    else if (matchHead(statement, dataPattern))
+      dataChanges.push({ statement, definitions: [...definitions], jobsAbove: jobs.length });
     else if (matchHead(statement, queryPattern))
       notes.push(`${where}: the query is skipped; run it with kubectl jet sql`);
-    else if (!dropped || (createdAt.get(dropped.object) ?? -1) < index) throw unsupported(where, statement);
+    else if (!dropped || (createdAt.get(dropped.object) ?? -1) < index) throw unsupportedStatement(source, statement);
     if (created && index > lastJob) notes.push(`${where}: the definition is skipped, because no job follows it`);
   }
-  notes.push(...statements.filter(hasPassword).map(({ line }) => `${source}, line ${line}: ${passwordWarning}`));
-  return { jobs: jobs.map((job) => asUpgrade(job, statements)), notes };
+  notes.push(...describeKeptState(source, statements, jobs), ...describePasswords(source, statements));
+  return { jobs: jobs.map((job) => asUpgrade(job, statements)), notes, dataChanges };
+}
+
+/** Without a `CREATE JOB`, an insertion that reads a table is more likely to be the job than one that lists values. */
+function findLastJob(source: string, statements: readonly SqlStatement[]): number {
+  const insertions = statements.filter((each) => matchHead(each, insertPattern));
+  const job =
+    statements.findLast((each) => matchHead(each, createPattern)?.kind === "JOB") ??
+    insertions.findLast(({ tokens }) => tokens.some(({ text }) => /^FROM$/i.test(text))) ??
+    insertions.at(-1);
+  if (job) return statements.indexOf(job);
+  throw new UsageError(
+    `${source} has no CREATE JOB, INSERT INTO or SINK INTO at the start of a statement; ` +
+      "separate statements with semicolons, and run other statements with kubectl jet sql",
+  );
+}
+
+/** In the shell, a job that is dropped and created again starts empty. */
+function describeKeptState(source: string, statements: readonly SqlStatement[], jobs: readonly SqlJob[]): string[] {
+  const withoutSnapshot = jobs.filter(({ spec }) => !spec.startFrom).map(({ name }) => `JOB ${name}`);
+  return statements
+    .filter((each) => withoutSnapshot.includes(matchHead(each, dropPattern)?.object ?? ""))
+    .map(
+      ({ line }) =>
+        `${source}, line ${line}: DROP JOB is skipped, so an existing JetJob keeps its state as in any upgrade; ` +
+        "to discard the state, set its spec.startFrom to {empty: true, token: ANY_NEW_TEXT}",
+    );
 }
 
 function requireSingleStatement(where: string, { tokens, text, line }: SqlStatement): void {
@@ -75,18 +99,6 @@ function requireSingleStatement(where: string, { tokens, text, line }: SqlStatem
   throw new UsageError(`${where}: a semicolon is missing before ${next.text} in line ${nextLine}`);
 }
 
-const passwordWarning =
-  "warning: this statement seems to contain a password, which everyone who can read the JetJob will see; " +
-  "replace it with a variable, and take that from a Secret in spec.pod.env";
-
-function hasPassword({ tokens }: SqlStatement): boolean {
-  const literals = tokens.filter(({ text }) => text.startsWith("'")).map(({ text }) => unquote(text));
-  return literals.some((value, at) => {
-    const isSecret = /(password|secret|secretkey)$/i.test(literals[at - 1] ?? "") || /password\s*=/i.test(value);
-    return isSecret && !value.includes("${");
-  });
-}
-
 /** In the shell, a job is upgraded by dropping it with a snapshot and creating it from that. A JetJob keeps its state by itself. */
 function asUpgrade(job: SqlJob, statements: readonly SqlStatement[]): SqlJob {
   const { startFrom } = job.spec;
@@ -97,12 +109,18 @@ function asUpgrade(job: SqlJob, statements: readonly SqlStatement[]): SqlJob {
   return startFrom && statements.some(exportsSnapshot) ? { ...job, isUpgrade: true } : job;
 }
 
-function unsupported(where: string, { tokens }: SqlStatement): UsageError {
+export function unsupportedStatement(source: string, { tokens, line }: SqlStatement): UsageError {
   const words = tokens.slice(0, 2).map(({ text }) => text.slice(0, 40));
   return new UsageError(
-    `${where}: "${words.join(" ")}" cannot be part of a JetJob. A file may create mappings, views, types, data connections and jobs; ` +
+    `${source}, line ${line}: "${words.join(" ")}" cannot be part of a JetJob. A file may create mappings, views, types, data connections and jobs; ` +
       "run other statements with kubectl jet sql",
   );
+}
+
+/** @param rest the statement from the object's name onward, which may begin with a schema */
+function toDefinition(kind: string | undefined, rest: SqlStatement): Definition {
+  const name = rest.tokens.find(({ text }, at) => text !== "." && rest.tokens[at + 1]?.text !== ".");
+  return { ...rest, name: unquote(name?.text ?? ""), text: `CREATE OR REPLACE ${kind} ${rest.text}` };
 }
 
 function sqlSpec(mappings: readonly string[], { text }: SqlStatement) {
@@ -125,11 +143,6 @@ function withoutTokens({ text, line, tokens }: SqlStatement, count: number): Sql
     text: text.slice(start),
     tokens: tokens.slice(count).map((token) => ({ ...token, offset: token.offset - start })),
   };
-}
-
-function unquote(text: string): string {
-  const quote = text.charAt(0);
-  return quote === "'" || quote === '"' ? text.slice(1, -1).replaceAll(quote + quote, quote) : text;
 }
 
 /** @param job the statement from the job's name onward */
@@ -160,6 +173,8 @@ interface JobOption {
 
 const guarantees = ["ExactlyOnce", "AtLeastOnce", "None"] as const;
 
+export const parseGuarantee = (text: string) => guarantees.find((each) => each.toLowerCase() === text.toLowerCase());
+
 const always = (fixed: string): JobOption => ({
   accepted: `only ${fixed}`,
   convert: (value) => (value.toLowerCase() === fixed ? {} : undefined),
@@ -169,7 +184,7 @@ const jobOptions: Readonly<Record<string, JobOption>> = {
   processingGuarantee: {
     accepted: "exactlyOnce, atLeastOnce or none",
     convert(value) {
-      const processingGuarantee = guarantees.find((each) => each.toLowerCase() === value.toLowerCase());
+      const processingGuarantee = parseGuarantee(value);
       return processingGuarantee && { config: { processingGuarantee } };
     },
   },

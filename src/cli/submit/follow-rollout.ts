@@ -82,7 +82,9 @@ function describeProgress({ status }: JetJob): string | undefined {
   const subject = rollout
     ? `${rollout.kind === "Rollback" ? "Rolling back to revision" : "Revision"} ${rollout.revision}`
     : "Waiting";
-  return blocker && `${subject}: ${blocker.observed}`;
+  const isOnlyWatched = blocker?.check === "Verifying" && status?.jobStatus === "RUNNING";
+  const hint = isOnlyWatched ? ". Waiting to see whether it fails; it keeps running if you press Ctrl-C." : "";
+  return blocker && `${subject}: ${blocker.observed}${hint}`;
 }
 
 function explainFailure(session: Session, terminal: Terminal, job: JetJob, failure: string): Refused {

@@ -6,11 +6,14 @@ import { annotation } from "../../api/jetcluster/labels-annotations-and-names.ts
 import type { JetJobSpec } from "../../api/jetjob/jet-job.ts";
 import { jetJobKind } from "../../api/jetjob/labels-annotations-and-names.ts";
 import { spec as specSchema } from "../../api/jetjob/spec.ts";
+import { shellQuote } from "../../lib/shell-quote.ts";
+import { formatConnectionFlags, type Target } from "../connection/connection-flags.ts";
 import { UsageError } from "../errors.ts";
 import { parseJetJobName } from "../jetjob/fetch-jet-jobs.ts";
 import { readSqlFile } from "../sql/split-sql-statements.ts";
 import type { Terminal } from "../terminal-output-formatting.ts";
-import { convertSqlScript } from "./convert-sql-script.ts";
+import { convertSqlScript, unsupportedStatement } from "./convert-sql-script.ts";
+import { describeDataChanges } from "./describe-data-changes.ts";
 import { type JarFile, manifestMainClass, readJarFile } from "./read-jar-file.ts";
 
 export interface Submission {
@@ -33,6 +36,7 @@ interface Request {
   readonly name: string | undefined;
   readonly mainClass: string | undefined;
   readonly args: readonly string[];
+  readonly target: Target;
 }
 
 interface Submissions {
@@ -100,7 +104,11 @@ async function fromSql(request: Request, terminal: Terminal): Promise<Submission
   if (mainClass !== undefined || args.length > 0)
     throw new UsageError("--class and ARGUMENTS apply only to a JAR, and not to SQL");
   const { source, statements } = await readSqlFile(path, terminal);
-  const { jobs, notes } = convertSqlScript(source, statements);
+  const { jobs, notes, dataChanges } = convertSqlScript(source, statements);
+  if (dataChanges[0]) {
+    terminal.printError(describeDataChanges(dataChanges, jobs.length, sqlCommand(request)));
+    throw unsupportedStatement(source, dataChanges[0].statement);
+  }
   const submissions = jobs.map(({ name, spec, isUpgrade }) => ({
     isUpgrade,
     name: jobName(request, name ?? parse(path).name),
@@ -108,6 +116,12 @@ async function fromSql(request: Request, terminal: Terminal): Promise<Submission
     spec: { cluster, ...spec },
   }));
   return { submissions, notes };
+}
+
+/** A script is read without a kubeconfig, so the command selects its namespace in the same way as the user's own. */
+function sqlCommand({ cluster, target }: Request): string {
+  const namespace = target.namespace === undefined ? "" : ` -n ${shellQuote(target.namespace)}`;
+  return `kubectl jet sql ${cluster}${namespace}${formatConnectionFlags(target)}`;
 }
 
 /** Leaves out the version that Maven and Gradle append, so that a new version upgrades the job instead of running beside it. */

@@ -235,9 +235,9 @@ async function formatResult(
     : "";
   return `${summary} as a snapshot
 If the job's maps lack its output from before this copy, first restore them with --map.
-To replace a JetJob's state with it, add this to its spec:
+To replace a JetJob's state with it, put this into the spec of its manifest, in place of any other startFrom:
   startFrom: {snapshot: ${JSON.stringify(target)}, token: ${startFrom.token}}
-or, if that JetJob exists, run:
+For an existing JetJob you can run this first, but a manifest that keeps its old startFrom may then fail to apply:
   ${session.kubectl(`kubectl patch jetjob ${shellQuote(part.as)} -n ${namespace} --type=merge -p ${patch}`)}
 If its uploaded JAR is gone, also submit that JAR again with the same arguments.
 Without a JetJob, submit the job from that snapshot with the engine's own tools.

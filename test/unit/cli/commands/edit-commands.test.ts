@@ -42,6 +42,12 @@ describe("stop and start", () => {
     expect(writes()).toEqual([]);
   });
 
+  test("start prints the edit that the manifest of a migration needs", async () => {
+    const restoreFrom = { cluster: { address: "hazelcast:5701", clusterName: "shop" } };
+    storeCluster(cluster("orders", {}, { suspend: true, restoreFrom }));
+    expect((await api.plugin("start", "orders")).errors).toMatch(/suspend: false.*manifest/);
+  });
+
   test("start sets the replicas with --replicas", async () => {
     const orders = storeCluster(cluster("orders", {}, { suspend: true }));
     await api.plugin("start", "orders", "--replicas=5");

@@ -11,8 +11,10 @@ import { splitSqlStatements } from "../../../../src/cli/sql/split-sql-statements
 import { convertSqlScript } from "../../../../src/cli/submit/convert-sql-script.ts";
 import { createProgressBar } from "../../../../src/cli/submit/progress-bar.ts";
 import type { Terminal } from "../../../../src/cli/terminal-output-formatting.ts";
+import { patchJobCommand } from "../../../../src/jetjob/core/plan/step/kubectl-commands.ts";
 import { cluster, condition } from "../cluster-fixture.ts";
 import { type ApiServer, apiServer, sendError } from "../fake-api-server.ts";
+import { stalledStatus } from "../jetjob/job-fixture.ts";
 
 const jar = Buffer.from(zipSync({ "shop/Main.class": Buffer.from("code") }));
 const sink = "SINK INTO b SELECT * FROM a";
@@ -161,6 +163,15 @@ SHOW JOBS`;
 
   test.each([
     ["'password' = 'hunter2'", 1],
+    ["'basic.auth.user.info' = 'me:hunter2'", 1],
+    [`'basic.auth.user.info' = '\${USER}:hunter2'`, 1],
+    [`'basic.auth.user.info' = 'me:\${PASSWORD}'`, 0],
+    ["'basic.auth.credentials.source' = 'USER_INFO'", 0],
+    ["'connectionString' = 'mongodb://me:hunter2@db/shop'", 1],
+    [`'connectionString' = 'mongodb://me:\${PASSWORD}@db/shop'`, 0],
+    [`'jdbcUrl' = 'jdbc:mysql://\${HOST}/shop?password=hunter2'`, 1],
+    ["'jdbcUrl' = 'jdbc:oracle:thin:me/hunter2@db'", 1],
+    ["'jdbcUrl' = 'jdbc:sqlserver://db:1433;user=me@example.com'", 0],
     [`'sasl.jaas.config' = 'Login required password="hunter2";'`, 1],
     [`'password' = '\${PASSWORD}'`, 0],
   ])("with the option %s gets %i warnings", (option, count) => {
@@ -321,6 +332,20 @@ describe("the rollout", () => {
       /shop.Orders.*shop.Refunds.*--name=totals/s,
     );
     expect((await submit("totals-1.0-refunds.jar", refunds, "--name=totals")).errors).toEqual(reachesUpload);
+  });
+
+  test("says that a running job does not depend on the remaining wait", async () => {
+    const blockedBy = [{ check: "Verifying", observed: "job 1 is running", needed: "", remedy: "", since }];
+    existing({ jar: { image: "a" } }, ready, { jobStatus: "RUNNING", blockedBy }, ready);
+    expect((await submit("totals.sql", sink)).errors).toMatch(/job 1 is running.*Ctrl-C/);
+  });
+
+  test("prints the edit of the manifest beside a patch of startFrom", async () => {
+    const startFrom = { snapshot: "it's {1}", empty: null, token: "2" };
+    const command = patchJobCommand(existing({}), { startFrom, suspend: false });
+    existing({ jar: { image: "a" } }, ready, stalledStatus("StateLost", command));
+    const edit = /manifest.*(startFrom: .*)/.exec((await submit("totals.sql", sink)).errors)?.[1];
+    expect(parse(`${edit}`)).toEqual({ startFrom: { snapshot: "it's {1}", token: "2" } });
   });
 
   test("reports that no operator reacts", async () => {

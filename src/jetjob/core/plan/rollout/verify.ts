@@ -63,7 +63,10 @@ function proofOfStability({ details }: EngineJob): string {
 }
 
 export function awaitProof(job: EngineJob): JobStep {
-  const observed = `job ${job.id} is ${job.status} and has not completed ${proofOfStability(job)}`;
+  const observed =
+    job.status === "RUNNING" && job.details?.takesSnapshots === false
+      ? `job ${job.id} is running; it has no processing guarantee and takes no snapshots, so it counts as stable only after a minute`
+      : `job ${job.id} is ${job.status} and has not completed ${proofOfStability(job)}`;
   const proof = job.details?.takesSnapshots === false ? "minute of running" : "snapshot";
   return inProgress("Verifying", observed, `the new job's first ${proof}`);
 }

@@ -69,6 +69,7 @@ test("restores a job from the bucket of another cluster, without the volume", as
   expect(printed).toEqual(
     naming(`startFrom: {snapshot: "${target}"`, "patch jetjob trial", "jetjob/trial backup-3-3333333333333333"),
   );
+  expect(printed).toMatch(/manifest, in place of .*\n +startFrom:/);
 });
 
 test.each([

@@ -508,3 +508,10 @@ test("replaces a job only with the lock that was granted for its own request", (
     expect(nextStep(edit(observation, { cluster: { lock } }))).toBe("wait WaitingForLock");
   }
 });
+
+test("says why a running job without a guarantee is not stable yet", () => {
+  const started = edit(runUntil("wait Verifying", created), { details: { takesSnapshots: false } });
+  expect(planJob(started)).toMatchObject({
+    for: { observed: naming("is running", "no processing guarantee", "minute") },
+  });
+});

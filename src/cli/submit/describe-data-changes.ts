@@ -1,0 +1,68 @@
+/** Explains how to run the statements of a script that change data, such as its sample rows, apart from its jobs. */
+
+import { printableLine } from "../../terminal/escape-control-characters.ts";
+import { type SqlStatement, unquote } from "../sql/split-sql-statements.ts";
+import { hasPassword } from "./find-passwords.ts";
+
+/** A mapping, view, type or data connection, whose text can be run repeatedly. */
+export interface Definition extends SqlStatement {
+  readonly name: string;
+}
+
+export interface DataChange {
+  readonly statement: SqlStatement;
+  /** All definitions above the statement. */
+  readonly definitions: readonly Definition[];
+  readonly jobsAbove: number;
+}
+
+const delimiter = "END_OF_SQL";
+const maxPrintedCharacters = 20_000;
+
+/**
+ * Keeps the script's order, because a streaming job may see only the rows that are written after its start.
+ * @param sqlCommand `kubectl jet sql` with its cluster and flags
+ */
+export function describeDataChanges(changes: readonly DataChange[], jobCount: number, sqlCommand: string): string {
+  const before = changes.filter(({ jobsAbove }) => jobsAbove < jobCount);
+  const after = changes.filter(({ jobsAbove }) => jobsAbove === jobCount);
+  const between = before.find(({ jobsAbove }) => jobsAbove > 0)?.statement;
+  const steps = [
+    `Remove the statements that change data (${formatLines(changes.map(({ statement }) => statement))}), and submit the script again.`,
+    before.length > 0 && `Before you submit it, ${describeRun(before, sqlCommand)}`,
+    after.length > 0 && `After you have submitted it, ${describeRun(after, sqlCommand)}`,
+    between &&
+      `If the jobs above line ${between.line} must start before that statement, submit them first from a file of their own.`,
+  ];
+  return steps.map((step) => (step ? `${step}\n` : "")).join("");
+}
+
+function describeRun(changes: readonly DataChange[], sqlCommand: string): string {
+  const statements = [...new Set(changes.flatMap(withNeededDefinitions))];
+  const script = statements.map(({ text }) => `${text};`).join("\n");
+  // Only a JetJob fills in variables.
+  const hasVariables = script.includes("${");
+  const canBePasted =
+    script.length <= maxPrintedCharacters &&
+    script.split("\n").every((line) => line !== delimiter && printableLine(line) === line);
+  if (canBePasted && !hasVariables && !statements.some(hasPassword))
+    return `run:\n\n${sqlCommand} <<'${delimiter}'\n${script}\n${delimiter}\n`;
+  const fillIn = hasVariables ? " fill in their variables," : "";
+  return `copy the statements of ${formatLines(statements)} to a file,${fillIn} and run: ${sqlCommand} -f FILE`;
+}
+
+function withNeededDefinitions({ statement, definitions }: DataChange): SqlStatement[] {
+  const needed = [statement];
+  const words = new Set(statement.tokens.map(({ text }) => unquote(text)));
+  for (const definition of definitions.toReversed()) {
+    if (!words.has(definition.name)) continue;
+    needed.unshift(definition);
+    for (const { text } of definition.tokens) words.add(unquote(text));
+  }
+  return needed;
+}
+
+function formatLines(statements: readonly SqlStatement[]): string {
+  const lines = [...new Set(statements.map(({ line }) => line))];
+  return `${lines.length === 1 ? "line" : "lines"} ${lines.join(", ")}`;
+}
