@@ -82,7 +82,7 @@ Exits with code 1 if the revision is refused or rolled back.`,
     const config = parseJobConfig(optionValues);
     const target = optionValues as Target;
     const { submissions: read, notes } = await readSubmissions(
-      { cluster, path, name, mainClass, args, target },
+      { cluster, path, name, mainClass, args, sqlCommand: () => sqlCommand(call, cluster) },
       terminal,
     );
     const submissions = read.map((each) => ({
@@ -111,6 +111,17 @@ function parseDeletionPolicy(given: string | undefined): Pick<Submission["spec"]
   const deletionPolicy = specSchema.shape.deletionPolicy.safeParse(given).data;
   if (!deletionPolicy) throw new UsageError(`invalid --deletion-policy "${given}": expected Cancel, Retain or Orphan`);
   return { deletionPolicy };
+}
+
+function sqlCommand(call: Invocation<typeof options>, cluster: string): string {
+  try {
+    const session = call.connect();
+    return session.plugin(`sql ${cluster} -n ${session.namespace}`);
+  } catch (error) {
+    // A dry run needs no kubeconfig.
+    if (!(error instanceof UsageError)) throw error;
+    return `kubectl jet sql ${cluster} -n ${(call.optionValues as Target).namespace ?? "NAMESPACE"}`;
+  }
 }
 
 function parseJobConfig(flags: OptionValues<typeof options>): Submission["spec"]["config"] {

@@ -51,13 +51,16 @@ function describeRun(changes: readonly DataChange[], sqlCommand: string): string
   return `copy the statements of ${formatLines(statements)} to a file,${fillIn} and run: ${sqlCommand} -f FILE`;
 }
 
+const namesIn = ({ tokens }: SqlStatement) =>
+  tokens.filter(({ text }) => !text.startsWith("'")).map(({ text }) => unquote(text));
+
 function withNeededDefinitions({ statement, definitions }: DataChange): SqlStatement[] {
   const needed = [statement];
-  const words = new Set(statement.tokens.map(({ text }) => unquote(text)));
+  const words = new Set(namesIn(statement));
   for (const definition of definitions.toReversed()) {
     if (!words.has(definition.name)) continue;
     needed.unshift(definition);
-    for (const { text } of definition.tokens) words.add(unquote(text));
+    for (const name of namesIn(definition)) words.add(name);
   }
   return needed;
 }

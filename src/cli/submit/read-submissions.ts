@@ -6,8 +6,6 @@ import { annotation } from "../../api/jetcluster/labels-annotations-and-names.ts
 import type { JetJobSpec } from "../../api/jetjob/jet-job.ts";
 import { jetJobKind } from "../../api/jetjob/labels-annotations-and-names.ts";
 import { spec as specSchema } from "../../api/jetjob/spec.ts";
-import { shellQuote } from "../../lib/shell-quote.ts";
-import { formatConnectionFlags, type Target } from "../connection/connection-flags.ts";
 import { UsageError } from "../errors.ts";
 import { parseJetJobName } from "../jetjob/fetch-jet-jobs.ts";
 import { readSqlFile } from "../sql/split-sql-statements.ts";
@@ -36,7 +34,8 @@ interface Request {
   readonly name: string | undefined;
   readonly mainClass: string | undefined;
   readonly args: readonly string[];
-  readonly target: Target;
+  /** Returns `kubectl jet sql` for the same cluster. */
+  sqlCommand(): string;
 }
 
 interface Submissions {
@@ -106,7 +105,7 @@ async function fromSql(request: Request, terminal: Terminal): Promise<Submission
   const { source, statements } = await readSqlFile(path, terminal);
   const { jobs, notes, dataChanges } = convertSqlScript(source, statements);
   if (dataChanges[0]) {
-    terminal.printError(describeDataChanges(dataChanges, jobs.length, sqlCommand(request)));
+    terminal.printError(describeDataChanges(dataChanges, jobs.length, request.sqlCommand()));
     throw unsupportedStatement(source, dataChanges[0].statement);
   }
   const submissions = jobs.map(({ name, spec, isUpgrade }) => ({
@@ -116,12 +115,6 @@ async function fromSql(request: Request, terminal: Terminal): Promise<Submission
     spec: { cluster, ...spec },
   }));
   return { submissions, notes };
-}
-
-/** A script is read without a kubeconfig, so the command selects its namespace in the same way as the user's own. */
-function sqlCommand({ cluster, target }: Request): string {
-  const namespace = target.namespace === undefined ? "" : ` -n ${shellQuote(target.namespace)}`;
-  return `kubectl jet sql ${cluster}${namespace}${formatConnectionFlags(target)}`;
 }
 
 /** Leaves out the version that Maven and Gradle append, so that a new version upgrades the job instead of running beside it. */

@@ -84,14 +84,14 @@ describe("a script that changes data", () => {
 
   test("keeps the insertion that reads a table as its job", async () => {
     const { errors } = await submit(`${sink}; INSERT INTO a VALUES (1)`);
-    expect(pasted(errors)).toEqual(["jet sql orders\nINSERT INTO a VALUES (1);\n"]);
+    expect(pasted(errors)).toEqual(["jet sql orders -n shop\nINSERT INTO a VALUES (1);\n"]);
   });
 
   test.each(["'password' = 'hunter2'", `'url' = '\${URL}'`, "'a' = '\u001b[2J'", "'a' = '\nEND_OF_SQL\n'"])(
     "is not printed with the option %j",
     async (option) => {
       const { errors } = await submit(`CREATE MAPPING a OPTIONS (${option}); DELETE FROM a; ${job}`);
-      expect(errors).toContain("kubectl jet sql orders -f FILE");
+      expect(errors).toContain("kubectl jet sql orders -n shop -f FILE");
       expect(errors).not.toContain("OPTIONS");
     },
   );

@@ -91,7 +91,7 @@ const enterprise = "repository: hazelcast/hazelcast-enterprise";
 test.each([
   ["image: {tag: 5.5}", [], { version: "5.5.0" }],
   ["image: {tag: 5.3-slim}", [], { version: "5.3.8", image: { tag: "5.3.8-slim" } }],
-  ["image: {tag: 5.5}", ["--engine-version=5.6.0"], { version: "5.6.0" }],
+  ["image: {repository: hazelcast/hazelcast, tag: 5.5}", ["--engine-version=5.6.0"], { version: "5.6.0" }],
   [`image: {${enterprise}, tag: 5.5.2}`, [], { version: "5.5.0" }],
   [`image: {${enterprise}, tag: 5.3.2}`, [], { version: "5.3.2" }],
   [`image: {${enterprise}, tag: 5.5.2}`, ["--license-secret=license"], { version: "5.5.2" }],
