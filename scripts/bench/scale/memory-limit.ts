@@ -7,11 +7,13 @@ import { until } from "../../../test/cluster/run.ts";
 
 const root = "/sys/fs/cgroup";
 const isVersion2 = existsSync(join(root, "cgroup.controllers"));
+/** Instead of killing a process, the kernel can evict and reread its code for many minutes. This is about 4 GB. */
+const maxRereadPages = 1_000_000;
 
 export interface MemoryLimit {
   /** Returns a command line that runs under the limit, in the same process. */
   wrap(argv: readonly string[]): string[];
-  hasKilled(): boolean;
+  isExceeded(): boolean;
   /** Waits for processes that are still exiting. */
   remove(): Promise<void>;
 }
@@ -25,9 +27,12 @@ export function createMemoryLimit(mebibytes: number): MemoryLimit {
   mkdirSync(group);
   writeFileSync(join(group, limit), `${mebibytes}M`);
   if (existsSync(join(group, swap))) writeFileSync(join(group, swap), "0");
+  const count = (file: string, name: string) =>
+    Number(new RegExp(`^${name} (\\d+)`, "m").exec(readFileSync(join(group, file), "utf8"))?.[1]);
   return {
     wrap: (argv) => ["sh", "-c", 'echo $$ >"$0" && exec "$@"', join(group, "cgroup.procs"), ...argv],
-    hasKilled: () => /^oom_kill [1-9]/m.test(readFileSync(join(group, events), "utf8")),
+    isExceeded: () =>
+      count(events, "oom_kill") > 0 || count("memory.stat", "workingset_refault(?:_file)?") > maxRereadPages,
     async remove() {
       const isEmpty = async () => readFileSync(join(group, "cgroup.procs"), "utf8") === "" || undefined;
       await until(`the processes of ${group} to end`, isEmpty, { timeoutMillis: 30_000 });

@@ -78,8 +78,8 @@ export async function benchScale(argv: readonly string[], signal: AbortSignal): 
 async function measure(task: Omit<ScaleTask, "node">, signal: AbortSignal): Promise<readonly Phase[]> {
   const limit = createMemoryLimit(task.memoryMiB);
   const exceeded = new AbortController();
-  const failure = new StageFailed(`the operator was killed at its memory limit of ${task.memoryMiB} MiB`);
-  const timer = setInterval(() => limit.hasKilled() && exceeded.abort(failure), 500);
+  const failure = new StageFailed(`the operator does not fit into its memory limit of ${task.memoryMiB} MiB`);
+  const timer = setInterval(() => limit.isExceeded() && exceeded.abort(failure), 500);
   // A cached file counts for the cgroup that read it first, so the operator gets an uncached copy of Node, as in a pod.
   const node = join(cacheDirectory, `bench-node-${process.pid}`);
   try {
@@ -94,7 +94,7 @@ async function measure(task: Omit<ScaleTask, "node">, signal: AbortSignal): Prom
         timeoutMillis: 14_400_000,
       },
     );
-    if (limit.hasKilled()) throw failure;
+    if (limit.isExceeded()) throw failure;
     return JSON.parse(readFileSync(task.resultsPath, "utf8")) as Phase[];
   } finally {
     clearInterval(timer);

@@ -8,7 +8,7 @@ test("the benchmark's memory limit also covers memory outside the heap", async (
   onTestFinished(() => limit.remove());
   const allocate = (megabytes: number) => run(limit.wrap([process.execPath, "-e", `Buffer.alloc(${megabytes}e6, 1)`]));
   await allocate(30);
-  expect(limit.hasKilled()).toBe(false);
+  expect(limit.isExceeded()).toBe(false);
   await expect(allocate(200)).rejects.toThrow("SIGKILL");
-  expect(limit.hasKilled()).toBe(true);
+  expect(limit.isExceeded()).toBe(true);
 });
