@@ -45,7 +45,7 @@ export async function benchScale(argv: readonly string[], signal: AbortSignal): 
     restSeconds: parsePositiveInteger("rest", values.rest),
     ...(values.profile !== undefined && { profile: resolve(values.profile) }),
   };
-  if (process.getuid?.() !== 0) throw new StageFailed("this benchmark needs root, to limit the operator's memory");
+  if (process.getuid?.() !== 0) throw new RangeError("this benchmark needs root, to limit the operator's memory");
   await ensureBinaries(["kubernetes", "etcd"], console.error);
   const directory = mkdtempSync(join(tmpdir(), "bench-scale-"));
   const all: Record<string, readonly Phase[]> = {};
@@ -98,6 +98,7 @@ async function measure(task: Omit<ScaleTask, "node">, signal: AbortSignal): Prom
     return JSON.parse(readFileSync(task.resultsPath, "utf8")) as Phase[];
   } finally {
     clearInterval(timer);
+    if (limit.isExceeded()) console.error(failure.message);
     rmSync(node, { force: true });
     await limit.remove();
   }
