@@ -9,6 +9,7 @@ import { benchKafkaLag } from "./bench/kafka-lag.ts";
 import { benchMigration } from "./bench/migration.ts";
 import { benchRestoreMap } from "./bench/restore-map.ts";
 import { benchResults } from "./bench/results.ts";
+import { benchSave } from "./bench/save.ts";
 import { benchScale } from "./bench/scale/scale.ts";
 import { benchStatus } from "./bench/status.ts";
 import { benchSubmit } from "./bench/submit.ts";
@@ -26,6 +27,7 @@ import { abortOnTerminationSignal, StageFailed } from "./stages.ts";
  * - `npm run bench -- restore-map [--rounds=…] [--megabytes=…]`
  * - `npm run bench -- migration [--rounds=…] [--entries=…]`
  * - `npm run bench -- results [--rounds=…]`
+ * - `npm run bench -- save [--against=COMMIT] [--rounds=…] [--entries=…]`
  * - `npm run bench -- scale [--clusters=…] [--jobs=…] [--against=COMMIT] [--memory=MiB] [--rest=SECONDS] [--json=FILE]
  * [--profile=DIRECTORY]`
  * - `npm run bench -- status [--against=COMMIT] [--rounds=…]`
@@ -42,6 +44,7 @@ const benchmarks: Readonly<Record<string, typeof benchArchive>> = {
   "restore-map": benchRestoreMap,
   migration: benchMigration,
   results: benchResults,
+  save: benchSave,
   scale: benchScale,
   status: benchStatus,
   submit: benchSubmit,

@@ -74,9 +74,11 @@ export const fullOnlyFiles = [
   ...paths("integration", [
     "archive/archive-job", // lifecycle/main-story
     "archive/copy-snapshot", // jobs/rollouts
+    "archive/rare-expiry", // archive/structures
     "archive/running-cluster", // backup/automatic-restore
     "archive/settings.property", // archive/run-time-config
     "archive/slow-restore", // archive/lossless
+    "archive/stores-and-locks", // archive/structures
     "archive/user-classes", // archive/structures
     "controller/claim-retention", // desired/claims and lifecycle/create-to-delete
     "controller/operator-lease", // kube/leader-election

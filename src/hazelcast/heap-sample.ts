@@ -52,4 +52,5 @@ export interface AgentReport {
   readonly version: number | undefined;
   readonly snapshotsPatched: boolean;
   readonly jobClassesPatched: boolean;
+  readonly resultsPatched: boolean;
 }

@@ -7,6 +7,8 @@ import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
 import com.hazelcast.map.MapLoader;
+import com.hazelcast.map.MapLoaderLifecycleSupport;
+import com.hazelcast.map.MapStoreAdapter;
 
 import java.time.LocalDate;
 import java.util.*;
@@ -21,6 +23,7 @@ public final class Shop {
     private static final int BATCH = 10_000;
     private static final LocalDate DAY = LocalDate.of(2020, 2, 29);
     private static final AtomicInteger LOADS = new AtomicInteger();
+    private static final AtomicInteger STARTS = new AtomicInteger();
     private static HazelcastInstance hz;
 
     public static void main(String[] args) {
@@ -48,6 +51,23 @@ public final class Shop {
                 Object compact = config.getSerializationConfig().getCompactSerializationConfig();
                 compact.getClass().getMethod("setEnabled", boolean.class).invoke(compact, true);
                 Hazelcast.newHazelcastInstance(config).getMap("coupons").set(1, new Coupon());
+            }
+            case "little-endian-member" -> {
+                Config config = memberConfig(words[1], words[1]);
+                config.getSerializationConfig().setByteOrder(java.nio.ByteOrder.LITTLE_ENDIAN);
+                Hazelcast.newHazelcastInstance(config);
+            }
+            case "write-behind-member" -> {
+                Config config = memberConfig(words[1], words[1]);
+                MapStoreConfig store = new MapStoreConfig().setEnabled(true).setWriteDelaySeconds(3_600).setImplementation(new MapStoreAdapter<>());
+                config.getMapConfig("queued").setMapStoreConfig(store);
+                config.getMapConfig("uncounted").setMapStoreConfig(store).setStatisticsEnabled(false);
+                hz = Hazelcast.newHazelcastInstance(config);
+                hz.getMap("queued").putAll(orders(0, 500));
+                hz.getMap("uncounted").putAll(orders(0, 5));
+            }
+            case "stores" -> {
+                return "started=" + STARTS + " queued=" + hz.getMap("queued").getLocalMapStats().getDirtyEntryCount();
             }
             case "connect" -> {
                 ClientConfig config = new ClientConfig().setClusterName("shop");
@@ -149,7 +169,14 @@ public final class Shop {
     }
 
     /** The engine asks for all keys as soon as anyone reads the map. */
-    private static final class Loader implements MapLoader<Object, Object> {
+    private static final class Loader implements MapLoader<Object, Object>, MapLoaderLifecycleSupport {
+        public void init(HazelcastInstance member, Properties properties, String map) {
+            STARTS.incrementAndGet();
+        }
+
+        public void destroy() {
+        }
+
         public Object load(Object key) {
             return null;
         }

@@ -197,6 +197,7 @@ export class OperatorProcess {
           memory: (this.#parts.usage ?? new Usage()).memorySource({
             version: 1,
             jobClassesPatched: true,
+            resultsPatched: true,
             snapshotsPatched: this.#parts.hasSnapshotPatch,
           }),
           ...(this.#parts.usage && { load: this.#parts.usage.loadSource(now) }),

@@ -8,6 +8,7 @@ import java.util.Set;
 import jetagent.engine.MemberInternals;
 import jetagent.journals.JournalOverflows;
 import jetagent.leaving.SigtermHandler;
+import jetagent.leaving.StopPreparation;
 import jetagent.leaving.Termination;
 import jetagent.metrics.AgentMetrics;
 import jetagent.restarts.PromptRestart;
@@ -65,6 +66,7 @@ public final class Agent {
             HazelcastInstance member = MemberInternals.withoutProxy(proxy);
             AgentMetrics.register(member);
             SplitWatcher.register(member);
+            StopPreparation.register(member);
             JournalOverflows.register(member);
             RescaleDelay.register(member);
             PromptRestart.register(member, instrumentation);

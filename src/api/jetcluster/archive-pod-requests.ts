@@ -16,3 +16,8 @@ export function hurryRequestPath(nonce: string): string {
  * backup CronJob, and earlier images ignore the variable, so a pod waits only for an operator that sends the request.
  */
 export const beginPortVariable = "JET_RESTORE_BEGIN_PORT";
+
+/** Returns the path of the POST request that tells a save that the cluster or its pods are being deleted. */
+export function deadlineRequestPath(nonce: string): string {
+  return `/deadline/${nonce}`;
+}

@@ -25,7 +25,8 @@ export const archiveErrors = {
     advice: "Wait while the operator searches for another copy.",
   },
   DataNotRestorable: {
-    meaning: "The members rejected some data structures, for example because they lack a class.",
+    meaning:
+      "The members rejected some data structures, for example because they lack a class, or the source of a migration is little-endian.",
     advice: "See [RestoreFailed](#restorefailed).",
   },
   EngineVersion: {
@@ -50,7 +51,9 @@ export const archiveErrors = {
   },
   MapStoreAdded: {
     meaning: "An archived map now has a MapStore, and the restore would write all its entries to that store.",
-    advice: "Remove the `map-store`, or list the map in `spec.losslessRestart.archive.maps.include`.",
+    advice:
+      "Remove the `map-store`, or list the map in `spec.losslessRestart.archive.maps.include`. " +
+      "With jobs on hold, as in a [drill](backup-and-recovery.md#a-recovery-drill), also accept `lose-data`.",
   },
   NoMembers: {
     meaning: "A backup started while no member was running, or a member of a migration's source cannot be read.",

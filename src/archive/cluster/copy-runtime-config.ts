@@ -17,10 +17,16 @@ import type { OmittedItem } from "./select-archive-contents.ts";
 export type RunTimeConfig = NonNullable<Manifest["runTime"]>;
 export type AddedIndexes = RunTimeConfig["indexes"];
 
-/** Lists the indexes that no configuration declares. The cluster must not be PASSIVE. */
-export async function addedIndexes(maps: ClusterMaps): Promise<AddedIndexes> {
+/**
+ * Lists the indexes that no configuration declares. The cluster must not be PASSIVE.
+ * @param leftOut the maps among these are skipped, because the request would initialize an unused MapStore
+ */
+export async function addedIndexes(maps: ClusterMaps, leftOut: readonly OmittedItem[] = []): Promise<AddedIndexes> {
   const findConfig = createConfigLookup(await maps.configs());
-  const names = (await maps.objects()).filter(({ service, name }) => service === mapService && !isInternal(name));
+  const skipped = new Set(leftOut.filter(({ kind }) => kind === "map").map(({ name }) => name));
+  const names = (await maps.objects()).filter(
+    ({ service, name }) => service === mapService && !isInternal(name) && !skipped.has(name),
+  );
   const found = await mapInBatches(names, async ({ name: map }) => {
     const declared = findConfig("map", map)?.indexes ?? [];
     const added = (await maps.indexes(map)).filter((index) => !declared.some((other) => isSameIndex(index, other)));

@@ -119,6 +119,7 @@ export interface BackupTask extends ArchivingTask {
 export interface MigrateTask extends Omit<ArchivingTask, "members" | "size" | "keep" | "mapStores" | "snapshots"> {
   readonly kind: "migrate";
   readonly address: MemberService;
+  readonly bytesPerSecond?: number;
 }
 
 export interface RestoreTask extends Common {
@@ -273,7 +274,12 @@ const jobCommands: CommandTable<Task> = {
       },
     }),
     migrate: defineCommand({
-      flags: { ...archivingFlags, member: optionalMembersFlag, address: sourceAddressFlag },
+      flags: {
+        ...archivingFlags,
+        member: optionalMembersFlag,
+        address: sourceAddressFlag,
+        "bytes-per-second": backupLimitFlags["bytes-per-second"],
+      },
       toTask: (values) => ({ kind: "migrate", ...withOwnerAndMembers(values) }),
     }),
     restore: defineCommand({

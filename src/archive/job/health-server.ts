@@ -20,12 +20,12 @@ export interface JobHealthServer extends AsyncDisposable {
 export async function serveHealth(port: number, onProgress?: OnProgress): Promise<JobHealthServer> {
   let isReady = false;
   let last: Progress | undefined;
-  let awaitedPath: string | undefined;
+  const awaitedPaths = new Set<string>();
   const requests = new EventEmitter();
   const server = createServer((request, response) => {
-    if (request.method === "POST" && request.url === awaitedPath) {
+    if (request.method === "POST" && request.url && awaitedPaths.has(request.url)) {
       response.writeHead(200, { "content-type": "text/plain" }).end("accepted");
-      requests.emit("request");
+      requests.emit(request.url);
       return;
     }
     const routes: Record<string, () => [number, string]> = {
@@ -49,8 +49,8 @@ export async function serveHealth(port: number, onProgress?: OnProgress): Promis
       onProgress?.(now);
     },
     async waitForRequest(path, signal) {
-      awaitedPath = path;
-      await once(requests, "request", { signal });
+      awaitedPaths.add(path);
+      await once(requests, path, { signal });
     },
     async [Symbol.asyncDispose]() {
       server.closeAllConnections();

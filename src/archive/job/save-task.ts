@@ -1,4 +1,4 @@
-import { hurryRequestPath } from "../../api/jetcluster/archive-pod-requests.ts";
+import { deadlineRequestPath, hurryRequestPath } from "../../api/jetcluster/archive-pod-requests.ts";
 import { clientFacingName } from "../../engine/metrics/non-map-object-sizes.ts";
 import { type ClusterAccess, openCluster } from "../cluster/connection.ts";
 import { type AddedIndexes, addedIndexes } from "../cluster/copy-runtime-config.ts";
@@ -40,9 +40,9 @@ export async function runSaveTask(given: SaveTask, options: TaskContext): Promis
   const task = { ...given, retained: given.lastGood === undefined ? retained : [...retained, given.lastGood] };
   const older = await prepareVolume(task);
   await using files = startWorkerThread();
-  const { unwritten, ...before } = await prepareAndWaitForStop(task, options);
+  const { hasDeadline, journalMillis } = watchDeadline(task, options);
+  const { unwritten, ...before } = await prepareAndWaitForStop(task, options, hasDeadline);
   const { busy, clients, snapshots } = task;
-  const journalMillis = journalTimeLimit(task, options);
   const dropped = unwritten.map((map) => `unwritten entries/${map}`);
   const saved = await copyAndVerify(task, options, {
     ...{ files, older },
@@ -104,12 +104,17 @@ function withJobsOnHoldRunning(manifest: Manifest, { held = [] }: ArchivingTask)
  * cluster's state.
  * @throws ArchiveRefusedError if a write-behind MapStore cannot write its queue, unless the user has accepted that
  */
-async function prepareAndWaitForStop(task: SaveTask, { access, health, signal }: TaskContext): Promise<StoppedCluster> {
+async function prepareAndWaitForStop(
+  task: SaveTask,
+  { access, health, signal }: TaskContext,
+  hasDeadline: () => boolean,
+): Promise<StoppedCluster> {
   using cluster = await openCluster(access, signal);
   const { maps } = cluster;
   const writeBehindOptions = {
     timeoutMillis: task.storeTimeoutMillis,
     awaitsProgress: task.unwritten === "Fail",
+    hasDeadline,
     signal,
   };
   const checked = (unwritten: Unwritten) => {
@@ -146,16 +151,21 @@ interface StoppedCluster {
   readonly unwritten: readonly string[];
 }
 
-/** The limit can fall during the copy, because pods can be deleted at any time. */
-export function journalTimeLimit(
+/** A deadline can arise during the save, because pods can be deleted at any time. */
+export function watchDeadline(
   task: Pick<SaveTask, "nonce" | "journalsUntil" | "journalMillis">,
   { health, signal }: Pick<TaskContext, "health" | "signal">,
-): (since: number) => number {
-  let isHurried = false;
-  const hurry = () => {
-    isHurried = true;
-  };
+): { hasDeadline(): boolean; journalMillis(since: number): number } {
+  const [deadline, hurry] = [deadlineRequestPath(task.nonce), hurryRequestPath(task.nonce)];
+  const received = new Set<string>();
   // The copy itself reports an abort.
-  health.waitForRequest(hurryRequestPath(task.nonce), signal).then(hurry, () => {});
-  return (since) => timeForJournals({ ...task, isHurried }, since);
+  for (const path of [deadline, hurry])
+    health.waitForRequest(path, signal).then(
+      () => received.add(path),
+      () => {},
+    );
+  return {
+    hasDeadline: () => received.size > 0 || task.journalsUntil !== undefined,
+    journalMillis: (since) => timeForJournals({ ...task, isHurried: received.has(hurry) }, since),
+  };
 }

@@ -62,9 +62,21 @@ export async function findSource(seed: MemberService, search: Search): Promise<S
   const hosts = sorted.length === 1 ? [{ name: first.host, port: first.port }] : sorted.map(advertisedHost);
   const found = await Promise.all(hosts.map(async (host) => (await askAt(host, search, memberRemedy, describe))[0]));
   const { version = peer.serverVersion, config = "" } = found[0]?.value ?? {};
+  requireBigEndian(config);
   const members = found.map(({ address }) => address);
   const liteMembers = sorted.filter(({ lite }) => lite).length;
   return { access: { clusterName, members, addresses, isUnmanaged: true }, version, config, liteMembers };
+}
+
+/** A JetCluster cannot read data in another byte order. The native order is little-endian on x86 and ARM. */
+function requireBigEndian(config: string): void {
+  const [setting] = /(?<=<)(?:use-native-byte-order(?=>true)|byte-order(?=>LITTLE))/.exec(config) ?? [];
+  if (setting === undefined) return;
+  throw new ArchiveRefusedError(
+    "DataNotRestorable",
+    `the source sets serialization.${setting}, but a JetCluster reads only big-endian data`,
+    "remove spec.restoreFrom, and copy the data with a program that has a client for each cluster",
+  );
 }
 
 function advertisedHost({ address }: { readonly address: string }): MemberService {

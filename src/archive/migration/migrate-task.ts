@@ -16,6 +16,7 @@ import type { TaskContext } from "../job/save-task.ts";
 import { maxTerminationMessageLength } from "../job/termination-message.ts";
 import { copyRunningFrom, type LiveBackupRequest } from "../save/live-backup.ts";
 import type { Generation } from "../volume/generation-directories.ts";
+import { countUnwrittenEntries } from "./count-unwritten-entries.ts";
 import { findSource, type Source } from "./find-source.ts";
 import { findOmissions, findWarnings } from "./review-copy.ts";
 import { hasReadableJobs, withoutJet } from "./source-jobs.ts";
@@ -50,7 +51,12 @@ export async function runMigrateTask(task: MigrateTask, context: MigrateContext)
       copyRunningFrom(readable, { ...request, signal }, generation),
     );
     const copied = { maps: cluster.maps, source, manifest, jobs: activity.jobs };
-    const omitted = [...manifest.notArchived, ...(await findOmissions(copied, declared))];
+    // The queues come first, because the report shortens this list.
+    const omitted = [
+      ...(await countUnwrittenEntries(cluster)),
+      ...manifest.notArchived,
+      ...(await findOmissions(copied, declared)),
+    ];
     findings = { ...activity, omitted, warnings: await findWarnings(copied, request.choice.include) };
     return { ...manifest, notArchived: omitted };
   };

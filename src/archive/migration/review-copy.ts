@@ -62,8 +62,7 @@ async function listJetState({ maps, source, jobs }: SourceCopy): Promise<Omitted
 const snapshotBufferBytes = 128 * 1024;
 
 /** The elements of a member's XML that decide how its keys and values are read, if they differ from the defaults. */
-const encodingSettings =
-  /(?<=<)(?:(?:enable-compression|use-native-byte-order)(?=>true)|byte-order(?=>LITTLE)|(?:data-serializable|portable)-factories|serializers)/g;
+const encodingSettings = /(?<=<)(?:enable-compression(?=>true)|(?:data-serializable|portable)-factories|serializers)/g;
 
 /** @param include the patterns of the maps that a start restores even if they have a store */
 export async function findWarnings(copy: SourceCopy, include: readonly string[] = []): Promise<string[]> {
@@ -84,7 +83,7 @@ export async function findWarnings(copy: SourceCopy, include: readonly string[] 
     .filter(({ section, name, settings }) => !isInternal(name) && settings[`${section}-store@enabled`] === "true")
     .map(({ section, name }) => `${section}/${name}`);
   return [
-    ...about(included, "the start overwrites newer rows in the database of any MapStore of these included maps"),
+    ...about(included, "the start asks before it overwrites the rows in any MapStore of these included maps"),
     ...about(stores, "before you start a rehearsal, point these stores at a test database"),
     ...about(await findChangedMaps(copy), "these maps changed their size during the copy"),
     ...about(large, "an unpatched engine can drop entries from large snapshots, so check the results of these jobs"),

@@ -1,7 +1,7 @@
 import { hasMapStore, type MapStores } from "../../api/jetcluster/maps/detect-map-stores.ts";
 import { matchesAnyPattern } from "../../api/jetcluster/maps/match-name-patterns.ts";
 import { jobStampsMap } from "../../engine/deploy/job-stamps.ts";
-import { withPlatformDates } from "../../engine/maps/convert-4x-dates-to-5x.ts";
+import { hasUnconvertibleDate, withPlatformDates } from "../../engine/maps/convert-4x-dates-to-5x.ts";
 import { engineMinorVersion, isPlatform } from "../../engine/server-version.ts";
 import { isCatalogCompatible, sqlCatalog } from "../../hazelcast/sql-catalog-compatibility.ts";
 import { type ClusterAccess, type OpenCluster, openCluster } from "../cluster/connection.ts";
@@ -13,6 +13,7 @@ import { executionRecordsMap, recordsMap } from "../cluster/select-archive-conte
 import {
   type ArchivedMap,
   type ArchivedStructure,
+  archivedCollections,
   expiringKind,
   type Manifest,
   type MapKind,
@@ -109,7 +110,7 @@ export async function restoreInto(
     );
   }
   // The user's data comes first because it is large, and no job needs to be checked while it is written.
-  const { failed, withoutIndexes } = await loadUserData(cluster, data, options);
+  const { failed, withoutIndexes, withOldDates } = await loadUserData(cluster, data, options);
   if (request.unrestorable !== "Skip") requireAllRestored(failed);
   const lostJournals = await loadJournals(cluster.maps, options);
   await loadEngineMaps(cluster, data, options);
@@ -122,6 +123,7 @@ export async function restoreInto(
   const skipped = [
     ...failed.map(({ kind, name }) => `${kind}/${name}`),
     ...withoutIndexes.map((name) => `indexes/${name}`),
+    ...[...withOldDates].map((name) => `dates in keys/${name}`),
     ...lostJournals,
     ...(data.lacksCatalog ? [skippedCatalogName] : []),
   ];
@@ -171,15 +173,18 @@ async function rejectNewStores(
   manifest: Manifest,
   { mapStores, include = [] }: Pick<RestoreRequest, "mapStores" | "include">,
 ): Promise<void> {
-  const stored: { readonly name: string }[] = manifest.maps.filter(
+  const stored: { readonly name: string }[] = archivedCollections(manifest).filter(
     ({ name, kind, entries }) =>
-      kind === "user" && entries > 0 && hasMapStore(mapStores, name) && !matchesAnyPattern(include, name),
+      (kind === "user" || kind === expiringKind) &&
+      entries > 0 &&
+      hasMapStore(mapStores, name) &&
+      !matchesAnyPattern(include, name),
   );
   for (const { kind, name } of manifest.structures ?? []) {
     if (kind !== expiringKind && (await hasExternalStore(structures, { kind, name }))) stored.push({ name });
   }
   if (stored.length === 0) return;
-  const names = stored.map(({ name }) => name).join(", ");
+  const names = [...new Set(stored.map(({ name }) => name))].join(", ");
   const observed = `${names} now has a store, and the restore would write the archived entries to it`;
   const remedy =
     "remove the store from spec.config, or list the map in spec.losslessRestart.archive.maps.include to allow the writes";
@@ -208,12 +213,20 @@ async function loadUserData({ maps }: OpenCluster, data: RestoreData, options: L
     failed.push(await tryToRestore(structure, () => loadStructure(maps, { ...structure, kind }, options)));
   }
   const withoutIndexes: string[] = [];
+  const withOldDates = new Set<string>();
   for (const map of data.maps.filter(({ kind }) => kind === "user")) {
     const { name } = map;
+    const convert = options.renew;
+    const renew =
+      convert &&
+      ((key: Buffer) => {
+        if (hasUnconvertibleDate(key)) withOldDates.add(name);
+        return convert(key);
+      });
     const load = (added: AddedIndexes) =>
       tryToRestore({ kind: "map", name }, async () => {
         await restoreIndexes(maps, name, added);
-        await loadMap(maps, map, options);
+        await loadMap(maps, map, { ...options, renew });
       });
     let rejection = await load(indexes.get(name) ?? []);
     if (rejection && indexes.has(name)) {
@@ -225,7 +238,7 @@ async function loadUserData({ maps }: OpenCluster, data: RestoreData, options: L
     }
     failed.push(rejection);
   }
-  return { failed: failed.filter((each) => each !== undefined), withoutIndexes };
+  return { failed: failed.filter((each) => each !== undefined), withoutIndexes, withOldDates };
 }
 
 const engineMapOrder: readonly MapKind[] = ["resources", "snapshot", "results", "sql"];

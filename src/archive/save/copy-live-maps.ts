@@ -1,12 +1,12 @@
 import type { ClusterMaps } from "../../engine/maps/client.ts";
 import type { SizedMap } from "./copy-maps.ts";
+import { mayExpire, type SampleOptions } from "./expiry/sample-for-expiring-entries.ts";
 import type { Copier, MapCopy } from "./map-and-structure-copier.ts";
-import { mayExpire, type SampleOptions } from "./sample-for-expiring-entries.ts";
 
 /**
  * Copies maps while clients write to them. A client may set a time to live on an entry of a large map after the sample
- * found no expiring entries, and that entry would never expire after a restore. Such maps are therefore sampled again
- * afterwards, and copied again entry by entry if needed.
+ * found no expiring entries, and that entry would never expire after a restore. Unless the agent has named the
+ * expiring keys, such maps are therefore sampled again afterwards, and copied again entry by entry if needed.
  * @throws the same errors as `Copier.maps`
  */
 export async function copyLiveMaps(

@@ -6,8 +6,9 @@ import { prefetchInOrder } from "../async/prefetch.ts";
 import type { SelectedMap } from "../cluster/select-archive-contents.ts";
 import type { ArchivedFile } from "../format/manifest.ts";
 import { type CopyOptions, copyStream } from "./copy-batches-to-file.ts";
-import { copyByExpiry } from "./copy-expiring-entries.ts";
-import { mayExpire } from "./sample-for-expiring-entries.ts";
+import { copyByExpiry } from "./expiry/copy-expiring-entries.ts";
+import { largeEntryBytes, mayExpire } from "./expiry/sample-for-expiring-entries.ts";
+import { separateExpiring } from "./expiry/separate-expiring-entries.ts";
 
 export type SizedMap = SelectedMap & { readonly size: number };
 
@@ -35,7 +36,7 @@ export interface CopiedMap {
   readonly expiring: ArchivedFile[];
   /** The number of entries that were not written because they had already expired. */
   expired: number;
-  /** A sample indicated that no entry expires. */
+  /** Entries were copied as permanent on the evidence of a sample alone. */
   isSampled: boolean;
 }
 
@@ -63,15 +64,22 @@ export async function copyMaps(
   const copied = new Map<string, CopiedMap>();
   const expiringMaps = await maps.expiringMaps();
   const large = createSemaphore(largeBatchesAtOnce);
+  const { isRunning = false } = options;
   const tasks = chosen.flatMap(({ name, kind, size }, index): Task[] => {
     const reader = maps.reader(name);
     const expiresByDefault = isConfigured(expiringMaps, name);
-    const expiry = maps.expiry(name, { expiresByDefault, isRunning: options.isRunning ?? false });
+    const expiry = maps.expiry(name, { expiresByDefault, isRunning });
     const skipsSampling = expiresByDefault || options.isSampled === false;
     const streams = Math.min(options.streams, Math.ceil(size / entriesPerStream));
     const file = String(options.firstFile + index).padStart(4, "0");
     const result: CopiedMap = { files: [], expiring: [], expired: 0, isSampled: false };
     copied.set(name, result);
+    const onUnknown = () => {
+      result.isSampled = true;
+    };
+    const readSingly = (partition: number) => expiry.partition(partition);
+    const readInBulk = (partition: number) =>
+      separateExpiring(reader.partition(partition), { partition, expiry, isRunning, onUnknown });
     let expiring: Promise<boolean> | undefined;
     const copy = async (stream: number, signal: AbortSignal) => {
       const to = (number: number) => ({ name, path: `${file}-${number}.entries` });
@@ -80,21 +88,22 @@ export async function copyMaps(
         (partition) => filled?.has(partition) ?? true,
       );
       const ahead = streams === 1 ? prefetchedPartitions.small : prefetchedPartitions.large;
-      const sample = { ...options, expiresByDefault: skipsSampling, signal };
-      expiring ??= kind === "user" ? mayExpire(maps, { name, size }, sample) : Promise.resolve(false);
-      if (await expiring) {
-        const each = partitions.map((partition) => expiry.partition(partition));
-        const both = { permanent: to(stream), expiring: to(streams + stream) };
-        const files = await copyByExpiry(readBatches(each, expiry, { ahead, large }), both, { ...options, signal });
-        result.files[stream] = files.permanent;
-        if (files.expiring) result.expiring.push(files.expiring);
-        result.expired += files.expired;
+      const limits = { ahead, large };
+      if (kind !== "user") {
+        const each = partitions.map((partition) => reader.partition(partition));
+        result.files[stream] = await copyStream(readBatches(each, reader, limits), to(stream), { ...options, signal });
         return;
       }
-      result.isSampled = kind === "user";
-      const each = partitions.map((partition) => reader.partition(partition));
-      const batches = readBatches(each, reader, { ahead, large });
-      result.files[stream] = await copyStream(batches, to(stream), { ...options, signal });
+      expiring ??= mayExpire(maps, { name, size }, { ...options, expiresByDefault: skipsSampling, signal });
+      const [source, read, minEntryBytes] = (await expiring)
+        ? [expiry, readSingly, largeEntryBytes]
+        : [reader, readInBulk, 0];
+      const batches = readBatches(partitions.map(read), source, limits);
+      const both = { permanent: to(stream), expiring: to(streams + stream) };
+      const files = await copyByExpiry(batches, both, { ...options, signal, minEntryBytes });
+      result.files[stream] = files.permanent;
+      if (files.expiring) result.expiring.push(files.expiring);
+      result.expired += files.expired;
     };
     return Array.from({ length: streams }, (_, stream) => (signal) => copy(stream, signal));
   });

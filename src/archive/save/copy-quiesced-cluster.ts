@@ -24,7 +24,8 @@ import type { SizedMap } from "./copy-maps.ts";
 import { checkStructureSizes, nonEmptyStructures, type SizedStructure } from "./copy-non-map-structures.ts";
 import { disconnectClients, requireNoClients } from "./disconnect-clients.ts";
 import { unsavableDryRuns, withoutRecordsOf } from "./leave-out-dry-runs.ts";
-import { Copier } from "./map-and-structure-copier.ts";
+import { listUnfinishedWork } from "./list-unfinished-work.ts";
+import { Copier, uncheckedExpiry } from "./map-and-structure-copier.ts";
 import {
   type CopiedMaps,
   checkJobRecords,
@@ -137,6 +138,8 @@ export async function copyFrom(cluster: OpenCluster, request: SaveRequest, gener
       ...stuckJobNotes(jobs),
       ...damaged,
       ...(await lightJobs(cluster)),
+      ...(acceptsWrites ? [] : await listUnfinishedWork(maps, request.signal)),
+      ...copied.unchecked,
     ],
     ...held,
   };
@@ -198,6 +201,7 @@ interface Copied extends CopiedMaps {
   readonly maps: readonly ArchivedMap[];
   readonly counted: readonly CountedMap[];
   readonly structures: readonly ArchivedStructure[];
+  readonly unchecked: readonly OmittedItem[];
   readonly journals: CopiedJournals;
   readonly schemas: Manifest["schemas"];
 }
@@ -239,6 +243,7 @@ async function copySelected(
   return {
     maps: archived,
     counted,
+    unchecked: uncheckedExpiry(copied),
     journals,
     structures: [...structures, ...copied.map(({ expiring }) => expiring)].filter(({ entries }) => entries > 0),
     schemas: copier.schemas,

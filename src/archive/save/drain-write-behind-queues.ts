@@ -2,8 +2,10 @@
  * Makes sure that write-behind MapStores have written their queues before the members stop. Such maps are not archived,
  * and Hazelcast discards a queue that it cannot write during shutdown.
  */
+
 import { setTimeout as pause } from "node:timers/promises";
 import { type ClusterMaps, mapService } from "../../engine/maps/client.ts";
+import type { StopReport } from "../../engine/maps/read-stop-report.ts";
 import { createConfigLookup } from "../../hazelcast/data-structure-config.ts";
 import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 
@@ -12,6 +14,9 @@ export const defaultDrainTimeoutMillis = 30_000;
 /** Jobs and clients would be paused for too long if the stop waited for a longer write delay. */
 const maxAwaitedDelayMillis = 60_000;
 const pollMillis = 500;
+/** An agent normally reports within 200 milliseconds of the change to PASSIVE. */
+const firstReportMillis = 3_000;
+const reportPollMillis = 50;
 
 export interface WriteBehindOptions {
   readonly timeoutMillis: number;
@@ -20,6 +25,8 @@ export interface WriteBehindOptions {
    * timeout on a slow store.
    */
   readonly awaitsProgress: boolean;
+  /** Whether the cluster or its pods are being deleted, which can begin at any time. */
+  hasDeadline(): boolean;
   readonly signal: AbortSignal;
 }
 
@@ -32,30 +39,34 @@ export type Unwritten = ReadonlyMap<string, number | "Unknown">;
 interface WriteBehindMap {
   readonly name: string;
   readonly delayMillis: number;
-  /** Whether the stop can wait until the map's statistics show an empty queue. */
-  readonly isAwaited: boolean;
+  readonly hasStatistics: boolean;
 }
 
-async function writeBehindMaps(maps: ClusterMaps): Promise<WriteBehindMap[]> {
+export async function writeBehindMaps(maps: ClusterMaps): Promise<WriteBehindMap[]> {
   const findConfig = createConfigLookup(await maps.configs());
-  const found = (await maps.objects()).flatMap(({ service, name }) => {
+  return (await maps.objects()).flatMap(({ service, name }) => {
     const { settings = {} } = (service === mapService && findConfig("map", name)) || {};
     const delayMillis = 1_000 * Number(settings["map-store/write-delay-seconds"] ?? 0);
-    const isAwaited = delayMillis <= maxAwaitedDelayMillis && settings["statistics-enabled"] === "true";
-    return delayMillis > 0 ? [{ name, delayMillis, isAwaited }] : [];
+    return delayMillis > 0 ? [{ name, delayMillis, hasStatistics: settings["statistics-enabled"] === "true" }] : [];
   });
-  const lacksMetrics = found.length > 0 && (await maps.dirtyEntries()).collectedAt.includes(undefined);
-  return lacksMetrics ? found.map((map) => ({ ...map, isAwaited: false })) : found;
+}
+
+/** Returns the maps for which a stop cannot wait until the engine's statistics show an empty queue. */
+export async function slowMaps(maps: ClusterMaps): Promise<WriteBehindMap[]> {
+  const all = await writeBehindMaps(maps);
+  const lacksMetrics = all.length > 0 && (await maps.dirtyEntries()).collectedAt.includes(undefined);
+  return all.filter(
+    ({ delayMillis, hasStatistics }) => lacksMetrics || !hasStatistics || delayMillis > maxAwaitedDelayMillis,
+  );
 }
 
 /**
  * Flushes the maps whose queues the stop cannot wait for, because their write delay is too long or their queue length
  * is not reported. This must happen early, because a PASSIVE cluster rejects a flush. A successful flush shows that the
- * store works. Hazelcast writes the entries that arrive after the flush when the members shut down.
+ * store works. The agent flushes later entries, or else Hazelcast writes them when the members shut down.
  */
 export async function flushSlowMaps(maps: ClusterMaps, options: WriteBehindOptions): Promise<Unwritten> {
-  const slow = (await writeBehindMaps(maps)).filter(({ isAwaited }) => !isAwaited);
-  return await flush(maps, slow, options);
+  return await flush(maps, await slowMaps(maps), options);
 }
 
 /** Waits for the queues of a quiesced cluster to drain. Returns the maps whose queues stopped getting shorter. */
@@ -63,8 +74,41 @@ export async function drainQueues(maps: ClusterMaps, options: WriteBehindOptions
   const all = await writeBehindMaps(maps);
   if (all.length === 0) return new Map();
   if ((await maps.state()) !== "PASSIVE") return await flush(maps, all, options);
-  const awaited = all.filter(({ isAwaited }) => isAwaited);
-  return awaited.length === 0 ? new Map() : await awaitEmptyQueues(maps, awaited, options);
+  const slow = new Set((await slowMaps(maps)).map(({ name }) => name));
+  const awaited = all.filter(({ name }) => !slow.has(name));
+  const unwritten: Unwritten = awaited.length === 0 ? new Map() : await awaitEmptyQueues(maps, awaited, options);
+  return unwritten.size === 0 && slow.size > 0 ? await awaitFlushByAgents(maps, options) : unwritten;
+}
+
+/** A save with a deadline neither waits nor fails here, because that could cost it all other data. It reports the queues instead. */
+async function awaitFlushByAgents(maps: ClusterMaps, options: WriteBehindOptions): Promise<Unwritten> {
+  let shortest = Number.POSITIVE_INFINITY;
+  let deadline = 0;
+  while (options.awaitsProgress && !options.hasDeadline()) {
+    const report = await awaitStopReport(maps, { ...options, timeoutMillis: firstReportMillis });
+    if (!report || report.queued.size === 0) break;
+    const total = [...report.queued.values()].reduce((sum, count) => sum + count, 0);
+    if (total < shortest) {
+      shortest = total;
+      deadline = performance.now() + options.timeoutMillis;
+    } else if (performance.now() > deadline) return report.queued;
+    await pause(pollMillis, undefined, { signal: options.signal });
+  }
+  return new Map();
+}
+
+/** @returns undefined unless all agents report in time */
+export async function awaitStopReport(
+  maps: ClusterMaps,
+  { timeoutMillis, signal }: Pick<WriteBehindOptions, "timeoutMillis" | "signal">,
+): Promise<StopReport | undefined> {
+  const deadline = performance.now() + timeoutMillis;
+  for (;;) {
+    const report = await maps.stopReport();
+    if (report !== "Pending") return report;
+    if (performance.now() > deadline) return undefined;
+    await pause(reportPollMillis, undefined, { signal });
+  }
 }
 
 async function flush(maps: ClusterMaps, chosen: readonly WriteBehindMap[], options: WriteBehindOptions) {

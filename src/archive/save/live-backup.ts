@@ -31,10 +31,10 @@ import { copyLiveMaps } from "./copy-live-maps.ts";
 import { nonEmptyStructures } from "./copy-non-map-structures.ts";
 import { type CopyRequest, checkClusterUnchanged, manifestHeader, withMapSizes } from "./copy-quiesced-cluster.ts";
 import { type CopiedJob, type CopiedJobs, copyJobs, type SnapshotTimings } from "./copy-running-job-snapshots.ts";
+import type { SampleOptions } from "./expiry/sample-for-expiring-entries.ts";
 import { listDryRuns } from "./leave-out-dry-runs.ts";
-import { Copier } from "./map-and-structure-copier.ts";
+import { Copier, uncheckedExpiry } from "./map-and-structure-copier.ts";
 import { lightJobs } from "./read-jobs-and-verify-copies.ts";
-import type { SampleOptions } from "./sample-for-expiring-entries.ts";
 import { createThrottle } from "./throttle.ts";
 
 export interface LiveBackupRequest extends CopyRequest {
@@ -117,7 +117,7 @@ async function copyAll(
     (entries > 0 || kind === "user") && !mapsOfEndedJobs.has(name);
   const copied = [...records.maps, ...snapshots, ...others.maps];
   await copier.discard([...copied, ...others.structures].filter((each) => !isKept(each)));
-  const added = await saveRunTimeConfig(maps, choice.declared, await addedIndexes(maps));
+  const added = await saveRunTimeConfig(maps, choice.declared, await addedIndexes(maps, others.leftOut));
   const { formatVersion, ...held } = versionedFields(others.structures.filter(isKept), { since }, added.runTime);
   return {
     formatVersion,
@@ -271,7 +271,7 @@ async function copyDataAndResults(
   return {
     maps: [...exported, ...[...copies, ...results].map(({ archived }) => archived)],
     structures: [...structures, ...copies.map(({ expiring }) => expiring)],
-    leftOut: [...contents.leftOut, ...filled.leftOut],
+    leftOut: [...contents.leftOut, ...filled.leftOut, ...uncheckedExpiry(copies)],
     ended,
   };
 }

@@ -1,7 +1,8 @@
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { uncheckedKinds } from "../../api/jetcluster/unchecked-kinds.ts";
 import type { ClusterMaps, OwnedEntries, RawEntries, RawEntry } from "../../engine/maps/client.ts";
-import type { SelectedMap } from "../cluster/select-archive-contents.ts";
+import type { OmittedItem, SelectedMap } from "../cluster/select-archive-contents.ts";
 import { ioError } from "../format/errors.ts";
 import {
   type ArchivedFile,
@@ -32,7 +33,7 @@ export interface MapCopy {
   readonly expiring: ArchivedStructure;
   /** The number of entries that were not written because they had already expired. */
   readonly expired: number;
-  /** Whether all entries were copied as permanent because a sample of the map contained no expiring entries. */
+  /** Whether entries were copied as permanent on the evidence of a sample alone. */
   readonly isSampled: boolean;
 }
 
@@ -135,6 +136,13 @@ export class Copier {
     this.#next += count;
     return first;
   }
+}
+
+export function uncheckedExpiry(copies: readonly MapCopy[]): OmittedItem[] {
+  const reason = "no entry of a sample expires, and no agent named the others, so a few may lose their time to live";
+  return copies
+    .filter(({ isSampled }) => isSampled)
+    .map(({ archived: { name } }) => ({ kind: uncheckedKinds.expiry, name, reason }));
 }
 
 async function* singleBatch(entries: readonly RawEntry[]): AsyncGenerator<OwnedEntries, void, void> {

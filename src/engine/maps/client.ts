@@ -37,6 +37,7 @@ import { type ClusterStructures, clusterStructures } from "./non-map-structures.
 import { parseStructureConfigs } from "./parse-structure-config-xml.ts";
 import { type ClusterView, readClusterView } from "./read-agreed-cluster-view.ts";
 import { type MemberHeap, readMemberHeaps } from "./read-member-heaps.ts";
+import { readStopReport, type StopReport } from "./read-stop-report.ts";
 import { createHeapCheck } from "./read-structures/heap-room.ts";
 import { createMapReader, type MapReader } from "./reader.ts";
 import { createMapWriter, type MapWriter } from "./writer.ts";
@@ -112,6 +113,8 @@ export interface ClusterMaps {
   /** Resolves to false if the map's MapStore has not written its queue in time. The cluster must not be PASSIVE. */
   flush(name: string, withinMillis: number): Promise<boolean>;
   dirtyEntries(): Promise<DirtyEntries>;
+  /** See `readStopReport`. */
+  stopReport(): Promise<StopReport | "Pending" | undefined>;
   /** Returns the heap usage of the members that collect metrics. It can be a few seconds old. */
   heaps(): Promise<readonly MemberHeap[]>;
   /** Creates the map's proxy on every member, so that its configuration applies and its name is listed. */
@@ -201,6 +204,7 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
       ({ time }) => time,
       (error) => (isNotTrusted(error) ? Date.now() : Promise.reject(error)),
     );
+  const withoutAgent = new Set(cluster.isUnmanaged ? channels.all : []);
   let config: Promise<string> | undefined;
   // A PASSIVE cluster rejects a request for a map's configuration, but returns the member's configuration.
   const cachedMemberConfig = () => {
@@ -233,7 +237,7 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
     readJournal: (name) => readJournalApart(cluster, name),
     probeJournal: (name) => channels.of(0).request(journalBounds(name, 0)),
     writeJournal: (owner, part) => channels.of(part.partition).request(writeJournal(owner, part)),
-    expiry: (name, options) => mapExpiry({ ...target(name), now, batchBytes, ...options }),
+    expiry: (name, options) => mapExpiry({ ...target(name), now, batchBytes, withoutAgent, ...options }),
     expiringMaps: async () => findExpiringMapConfigs(parseStructureConfigs(await cachedMemberConfig())),
     configs: async () => parseStructureConfigs(await channels.any.request(memberConfig).catch(ifNotTrusted(""))),
     async addConfig(added) {
@@ -244,6 +248,7 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
     addIndex: (name, index) => channels.any.request(addIndex(name, index)),
     flush: (name, withinMillis) => flush(sessionRequest(cluster, channels.any.address), name, withinMillis),
     dirtyEntries: () => dirtyEntries(channels.all),
+    stopReport: () => readStopReport(channels.all),
     heaps: () => readMemberHeaps(channels.all),
     async createProxy(name) {
       await Promise.all(channels.all.map((channel) => channel.request(createProxy({ service: mapService, name }))));

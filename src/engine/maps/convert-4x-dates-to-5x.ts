@@ -42,6 +42,17 @@ export function withPlatformDates(data: Buffer): Buffer {
   return Buffer.concat([...parts, data.subarray(done)]);
 }
 
+/** Returns whether the data of a user's class has a date in the 4.x encoding, which `withPlatformDates` must leave as it is. */
+export function hasUnconvertibleDate(data: Buffer): boolean {
+  for (let at = data.indexOf(javaTimePrefix); at >= 0; at = data.indexOf(javaTimePrefix, at + 1)) {
+    const kind = data[at + javaTimePrefix.length + 1] ?? 0;
+    if (kind in engineTypeIds) return data.readInt32BE(4) >= minUserTypeId;
+  }
+  return false;
+}
+
+/** `DataSerializable` has this type ID. `Portable` and custom serializers have higher ones. */
+const minUserTypeId = -2;
 const emptyBuffer = Buffer.alloc(0);
 
 function platformDate(java: Buffer): Buffer | undefined {

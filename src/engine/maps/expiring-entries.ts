@@ -1,6 +1,6 @@
 import { releaseMemory } from "../free-buffer-memory.ts";
-import { withLocation } from "../protocol/errors.ts";
-import { partitionForKey } from "../protocol/hazelcast-serialization.ts";
+import { NoAnswerError, withLocation } from "../protocol/errors.ts";
+import { partitionForKey, readByteArray } from "../protocol/hazelcast-serialization.ts";
 import type { Channel } from "../protocol/long-lived-member-connection.ts";
 import type { Message } from "../protocol/message.ts";
 import {
@@ -8,10 +8,11 @@ import {
   type Expiry,
   entryViews,
   fetchKeys,
+  findExpiringKeys,
   putExpiring,
 } from "../protocol/messages/map-entry-expiry.ts";
 import { firstPointers, type IterationPointers } from "../protocol/messages/maps.ts";
-import type { RawEntry } from "../protocol/serialized-entries.ts";
+import type { RawEntries, RawEntry } from "../protocol/serialized-entries.ts";
 import { mapInBatches } from "../send-requests-in-batches.ts";
 import { BatchSizer } from "./batch-sizer.ts";
 
@@ -23,7 +24,7 @@ export type ExpiringEntry = RawEntry & { readonly expiry: Expiry };
  */
 export interface EntriesByExpiry extends Disposable {
   /** Entries that never expire, and would not expire if they were written without a time to live. */
-  readonly permanent: readonly RawEntry[];
+  readonly permanent: RawEntries;
   /**
    * Entries with their remaining time to live. It is 0 for an entry that never expires in a map whose entries expire by
    * default.
@@ -46,6 +47,13 @@ export interface MapExpiry {
    * @param maxEntries the maximum number of entries per batch
    */
   partition(index: number, maxEntries?: number): AsyncGenerator<EntriesByExpiry, void, void>;
+  /** Reads the entries with these keys. Missing ones count as expired. */
+  entries(partition: number, keys: readonly Buffer[]): Promise<EntriesByExpiry>;
+  /**
+   * Returns the CRC-32 of each expiring key of a partition, without the key's header.
+   * @returns undefined if the owner's agent is missing or older, or cannot name the keys
+   */
+  expiringKeys(partition: number): Promise<readonly number[] | undefined>;
   put(entries: readonly ExpiringEntry[]): Promise<void>;
 }
 
@@ -66,6 +74,8 @@ export interface MapExpiryTarget extends ExpiryOptions {
   /** Returns the current time on the cluster's clock. */
   now(): Promise<number>;
   readonly batchBytes: number;
+  /** The members that are not asked for expiring keys. One that rejects the request is added, because it logs each rejection. */
+  readonly withoutAgent: Set<Channel>;
 }
 
 const maxKeysPerBatch = 1_024;
@@ -81,19 +91,23 @@ export function mapExpiry(target: MapExpiryTarget): MapExpiry {
   const sizer = new BatchSizer(batchBytes);
   let referenceTime: Promise<number> | undefined;
 
-  async function batch(partition: number, from: IterationPointers, count: number) {
+  async function readEntries(partition: number, keys: readonly Buffer[]) {
     if (isRunning || !referenceTime) referenceTime = now();
     const at = await referenceTime;
-    const { keys, next } = await ask(partition, fetchKeys(name, partition, from, count));
     const views: (EntryView | undefined)[] = [];
     for (let from = 0; from < keys.length; from += maxViewsInFlight) {
       const requests = keys.slice(from, from + maxViewsInFlight).map((key) => entryViewRequest(partition, key));
       views.push(...(await channelFor(partition).requestAll(requests).catch(rejectWithLocation)));
     }
-    const entries = groupByExpiry(views, at, expiresByDefault);
+    return groupByExpiry(views, at, expiresByDefault);
+  }
+
+  async function batch(partition: number, from: IterationPointers, count: number) {
+    const { keys, next } = await ask(partition, fetchKeys(name, partition, from, count));
+    const entries = await readEntries(partition, keys);
     const sizes = [...entries.permanent, ...entries.expiring].map(({ key, value }) => key.length + value.length);
     const bytes = sizes.reduce((sum, size) => sum + size, 0);
-    sizer.record(views.length, bytes);
+    sizer.record(keys.length, bytes);
     return { entries, next };
   }
 
@@ -113,6 +127,8 @@ export function mapExpiry(target: MapExpiryTarget): MapExpiry {
         pointers = next;
       }
     },
+    entries: readEntries,
+    expiringKeys: (partition) => expiringKeys(target, partition).catch(rejectWithLocation),
     async put(entries) {
       await mapInBatches(entries, async (entry) => {
         const partition = partitionForKey(entry.key, partitionCount);
@@ -120,6 +136,21 @@ export function mapExpiry(target: MapExpiryTarget): MapExpiry {
       });
     },
   };
+}
+
+async function expiringKeys({ name, channelFor, withoutAgent }: MapExpiryTarget, partition: number) {
+  const channel = channelFor(partition);
+  if (withoutAgent.has(channel)) return undefined;
+  try {
+    const result = await channel.request(findExpiringKeys(name, partition));
+    if (result === null) return undefined;
+    const checksums = result ? readByteArray(result) : Buffer.alloc(0);
+    return Array.from({ length: checksums.length / 4 }, (_, index) => checksums.readUInt32BE(4 * index));
+  } catch (error) {
+    if (error instanceof NoAnswerError) throw error;
+    withoutAgent.add(channel);
+    return undefined;
+  }
 }
 
 function groupByExpiry(

@@ -10,7 +10,7 @@ const mapRoles: Readonly<Record<string, "Owner" | "Backup">> = {
 const metricNames = [
   ...["maxMemory", "usedMemory", "majorCount", "memoryCost", "ownedEntryCount", "backupEntryCount"],
   ...["minorCount", "unknownCount", "replicatedBytes", "migrationUnitBytes", "outOfMemoryErrorAge"],
-  ...["agentVersion", "snapshotsPatched", "jobClassesPatched", "uptime", "uncountedBytes"],
+  ...["agentVersion", "snapshotsPatched", "jobClassesPatched", "resultsPatched", "uptime", "uncountedBytes"],
   ...Object.keys(mapRoles),
 ];
 
@@ -66,7 +66,12 @@ function agentReport(measured: Measurements, uptimeMillis: number): HeapSample["
   const version = fromAgent(measured, "agentVersion")[0]?.value;
   if (version === undefined && uptimeMillis < maxStartMillis) return undefined;
   const isSet = (name: string) => fromAgent(measured, name)[0]?.value === 1;
-  return { version, snapshotsPatched: isSet("snapshotsPatched"), jobClassesPatched: isSet("jobClassesPatched") };
+  return {
+    version,
+    snapshotsPatched: isSet("snapshotsPatched"),
+    jobClassesPatched: isSet("jobClassesPatched"),
+    resultsPatched: isSet("resultsPatched"),
+  };
 }
 
 function migrationUnits(measured: Measurements): HeapSample["units"] {

@@ -118,7 +118,7 @@ test("the final copy has every entry", async () => {
     version: plainVersion,
     runningJobs: 0,
     clients: 0,
-    notCopied: [],
+    notCopied: ["unchecked times to live/orders"],
     warnings: [expect.stringContaining("CP data")],
   });
   await follow(start);

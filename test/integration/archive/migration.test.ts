@@ -23,12 +23,14 @@ async function migrate({
   clusterName = "shop",
   addresses = podOrLoopbackAddresses(),
   volume = volumes.next(),
+  flags = [] as string[],
 } = {}) {
   const terminationMessagePath = join(volumes.next(), "termination-log");
   const argv = [
     ...[`--directory=${volume}`, "--namespace=shop", "--name=orders", "--uid=u", `--nonce=${nonce}`],
     ...[`--health-port=${await freePort()}`, `--address=${address}`, `--cluster-name=${clusterName}`],
     '--declared={"map":["days"]}',
+    ...flags,
   ];
   const output = { print() {}, printError() {} };
   await runArchiveJob("migrate", argv, {
@@ -114,6 +116,26 @@ test("refuses a source that hides its configuration, and one with beta Compact v
   await source.run(`distrustful-member ${host}`, "beta-compact-member 127.0.2.2");
   expect((await migrate()).message).toEqual(naming(/^NoMembers/, "trusted-interfaces"));
   expect((await migrate({ address: "127.0.2.2" })).message).toEqual(naming(/^EngineVersion/, "Coupon", "exclude"));
+});
+
+test("refuses a little-endian source", async () => {
+  await using source = await startShop("5.7.0");
+  await source.run(`little-endian-member ${host}`);
+  const { message, volume } = await migrate();
+  expect(message).toEqual(naming(/^DataNotRestorable/, "byte-order"));
+  expect(readdirSync(volume)).toEqual([]);
+});
+
+test("counts unwritten entries, keeps to the rate limit, and neither flushes nor starts a store", async () => {
+  await using source = await startShop("5.7.0");
+  const untouched = "started=0 queued=500";
+  expect(await source.run(`write-behind-member ${host}`, "fill 2000", "extras", "stores")).toBe(untouched);
+  const { result, message } = await migrate({ flags: ["--bytes-per-second=800000"] });
+  const queues = ["unwritten entries/queued (500)", "unconfirmed store writes/uncounted"];
+  expect(result?.migration?.notCopied, message).toEqual(expect.arrayContaining(queues));
+  // Each entry of a small map counts as 4,096 bytes.
+  expect(result?.migration?.seconds).toBeGreaterThanOrEqual(10);
+  expect(await source.run("stores")).toBe(untouched);
 });
 
 test("brings a job's snapshot from Jet 4.5", async () => {

@@ -27,6 +27,7 @@ export interface MemberSettings {
   /** The content of `spec.config.hazelcast`. */
   readonly hazelcast?: Readonly<Record<string, Readonly<Record<string, object | boolean>>>>;
   readonly classPath?: readonly string[];
+  readonly agent?: boolean;
   readonly javaOptions?: readonly string[];
   /** The content of `spec.losslessRestart.archive.maps`. */
   readonly maps?: { readonly include?: string[] };
@@ -57,11 +58,17 @@ export class RestartedMember implements AsyncDisposable {
   /** Replaces the running member with an empty one. */
   async start(settings: MemberSettings): Promise<void> {
     await this.#cluster?.[Symbol.asyncDispose]();
-    const { version, partitions = 7, classPath = [], hazelcast: { map = {}, ...sections } = {} } = settings;
+    const {
+      version,
+      partitions = 7,
+      agent = true,
+      classPath = [],
+      hazelcast: { map = {}, ...sections } = {},
+    } = settings;
     this.#settings = settings;
     const maps = map as Record<string, object>;
     const java = settings.javaOptions && { javaOptions: settings.javaOptions };
-    this.#cluster = await startCluster({ version, size: 1, partitions, classPath, maps, sections, ...java });
+    this.#cluster = await startCluster({ version, size: 1, partitions, classPath, maps, sections, agent, ...java });
   }
 
   /** Sends commands to TestMember.java and returns the response to the last one. */

@@ -28,6 +28,7 @@ test.each(enginesToTest())("a job that reads a replicated map survives a gracefu
     version: 4,
     snapshotsPatched: true,
     jobClassesPatched: version !== "4.5.4",
+    resultsPatched: true,
   });
   await master!.command("replicatedLookup");
   await settledJob();
@@ -56,6 +57,7 @@ test("the options for failed DNS lookups and for the patches take effect", async
     version: 4,
     snapshotsPatched: false,
     jobClassesPatched: false,
+    resultsPatched: true,
   });
 });
 

@@ -31,7 +31,12 @@ test("the agent reports that it has patched nothing, and measures no partitions"
     const answer = await heapClient.sample({ address: members[0].address, clusterName }, signal);
     return answer.known ? answer.value : undefined;
   };
-  const agent = { version: expect.any(Number), snapshotsPatched: false, jobClassesPatched: false };
+  const agent = {
+    version: expect.any(Number),
+    snapshotsPatched: false,
+    jobClassesPatched: false,
+    resultsPatched: false,
+  };
   await expect.poll(sample, patiently).toMatchObject({ agent });
   // The sizes would follow within two collections of metrics.
   await sleep(12_000);

@@ -40,7 +40,14 @@ class PackagesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"OtherMembers$HasSigterm", "RestoreJournal", "SkipBadRecords", "WriteJournalOperation"})
+    @ValueSource(
+            strings = {
+                "FindExpiringKeys",
+                "OtherMembers$HasSigterm",
+                "RestoreJournal",
+                "SkipBadRecords",
+                "WriteJournalOperation"
+            })
     void aClassThatOtherReleasesOrUsersNameCanBeCreatedByThatName(String name) throws ReflectiveOperationException {
         Object created = Class.forName("jetagent." + name).getConstructor().newInstance();
         assertEquals("jetagent." + name, created.getClass().getName());

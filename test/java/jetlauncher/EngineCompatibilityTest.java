@@ -145,6 +145,14 @@ class EngineCompatibilityTest {
     }
 
     @ParameterizedTest
+    @MethodSource("engines")
+    void theExpiringKeysCanBeRead(Engine engine) throws Exception {
+        Class<?> type = engine.load("com.hazelcast.map.impl.recordstore.expiry.ExpirySystem");
+        Class<?> implementation = type.isInterface() ? engine.load(type.getName() + "Impl") : type;
+        assertDoesNotThrow(() -> implementation.getDeclaredField("expireTimeByKey"));
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "core.EventTimeMapper, newWmPolicyFn wmPolicies watermarkThrottlingFrame markIdleAt idleTimeoutNanos",
         "impl.connector.AbstractUpdateMapP, map partitionBuffers currentPartitionId pendingItemCount",

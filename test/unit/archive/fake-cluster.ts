@@ -1,3 +1,4 @@
+import { crc32 } from "node:zlib";
 import type { OpenCluster } from "../../../src/archive/cluster/connection.ts";
 import type { EngineJobs, Job, JobStatus } from "../../../src/engine/jobs/client.ts";
 import { readExecutionRecord } from "../../../src/engine/jobs/job-config-and-record-codec.ts";
@@ -54,6 +55,7 @@ export class FakeCluster {
   meanwhile: (call: number) => void = () => {};
   readonly configs: StructureConfig[] = [];
   forgets = false;
+  namesExpiringKeys = false;
   heaps: MemberHeap[] = [];
   /** The expiry of each expiring entry, by map name and hexadecimal key. */
   readonly expiry = new Map<string, Map<string, Expiry>>();
@@ -193,6 +195,7 @@ export class FakeCluster {
       addConfig: async (config) => void this.configs.push(config),
       indexes: async () => [],
       addIndex: async () => called(),
+      stopReport: async () => undefined,
       flush: async () => true,
       dirtyEntries: async () => ({ entries: new Map(), collectedAt: [] }),
       expiresOrEvicts: async () => this.forgets,
@@ -220,6 +223,15 @@ export class FakeCluster {
           for (let at = 0; at === 0 || at < all.length; at += most) {
             yield groupByExpiry(name, all.slice(at, at + most));
           }
+        },
+        entries: async (_, keys) => {
+          const found = keys.flatMap((key) => this.map(name).get(key.toString("hex")) ?? []);
+          const grouped = groupByExpiry(name, found);
+          return { ...grouped, expired: grouped.expired + keys.length - found.length };
+        },
+        expiringKeys: async () => {
+          if (!this.namesExpiringKeys) return undefined;
+          return Array.from(this.expiry.get(name)?.keys() ?? [], (key) => crc32(Buffer.from(key, "hex").subarray(8)));
         },
         put: async (entries) => {
           called();

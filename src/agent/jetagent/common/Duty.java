@@ -14,6 +14,8 @@ public enum Duty {
     JOURNALS("journals", "4.5"),
     QUIET_PASSIVE("quietPassive", "4.5"),
     EXPIRED_TRANSACTIONS("expiredTransactions", "5.2"),
+    FIND_EXPIRING("findExpiring", "4.5"),
+    PREPARE_STOP("prepareStop", "4.5"),
     HOLD("hold"),
     SPLITS("splits"),
     HEAL_SUSPICIONS("healSuspicions", "4.5"),

@@ -2,6 +2,8 @@ package jetagent.engine;
 
 import com.hazelcast.cluster.Member;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.executor.LocalExecutorStats;
+import com.hazelcast.executor.impl.DistributedExecutorService;
 import com.hazelcast.instance.impl.HazelcastInstanceImpl;
 import com.hazelcast.instance.impl.HazelcastInstanceProxy;
 import com.hazelcast.instance.impl.OutOfMemoryErrorDispatcher;
@@ -13,6 +15,7 @@ import com.hazelcast.spi.impl.NodeEngineImpl;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -91,6 +94,20 @@ public final class MemberInternals {
             }
         }
         return jobs;
+    }
+
+    /** Returns the names of the plain executors whose statistics show waiting or running tasks. */
+    public List<String> busyExecutors() {
+        DistributedExecutorService executors = engineOf(member).getService(DistributedExecutorService.SERVICE_NAME);
+        Map<String, ? extends LocalExecutorStats> statistics = executors.getStats();
+        List<String> names = new ArrayList<>();
+        statistics.forEach((name, tasks) -> {
+            long submitted = tasks.getPendingTaskCount() + tasks.getStartedTaskCount();
+            if (submitted > tasks.getCompletedTaskCount() + tasks.getCancelledTaskCount()) {
+                names.add(name);
+            }
+        });
+        return names;
     }
 
     public boolean hasQuorum(Job job, long dataMembers) {

@@ -5,6 +5,7 @@ import jetagent.common.Duty;
 import jetagent.engine.MemberMetrics;
 import jetagent.engine.MemberMetrics.Unit;
 import jetagent.results.JobClassesPatch;
+import jetagent.results.ProcessorPatches;
 import jetagent.results.SnapshotWriterPatch;
 
 /** Tells the operator about the agent through the engine's own metrics, which need no further port. */
@@ -33,5 +34,6 @@ public final class AgentMetrics {
         own.publish("snapshotsPatched", Unit.BOOLEAN, patched);
         long separated = JobClassesPatch.isInstalled() ? 1 : 0;
         own.publish("jobClassesPatched", Unit.BOOLEAN, separated);
+        own.publish("resultsPatched", Unit.BOOLEAN, ProcessorPatches.isInstalled() ? 1 : 0);
     }
 }

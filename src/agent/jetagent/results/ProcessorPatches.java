@@ -11,6 +11,8 @@ import jetagent.common.Duty;
 
 /** Wraps the engine's processors whose results can be wrong (docs/decisions/0093-wrap-processors.md). */
 public final class ProcessorPatches {
+    private static volatile boolean isInstalled;
+
     private ProcessorPatches() {}
 
     /** Must precede {@link SnapshotWriterPatch#install}, which loads the class that both patch. */
@@ -28,6 +30,11 @@ public final class ProcessorPatches {
                 SnapshotWriterPatch.EXECUTION_PLAN,
                 ProcessorTasklet.class.getName(),
                 PatchingTasklet.class.getName());
+        isInstalled = true;
+    }
+
+    public static boolean isInstalled() {
+        return isInstalled;
     }
 
     /** Returns the processor unchanged if it needs no patch, or lacks a field that its patch needs. */

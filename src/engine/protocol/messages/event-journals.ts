@@ -5,6 +5,7 @@ import { offset } from "../frames.ts";
 import { DataReader, objectReader, readLong } from "../hazelcast-serialization.ts";
 import type { Message } from "../message.ts";
 import { allBytesAt, bytesAt, intField, longField, uuidField } from "../message-field-codec.ts";
+import { int, serializeAgentObject, withLength } from "./agent-objects.ts";
 import type { DistributedObject } from "./maps.ts";
 
 /** Consecutive events of one partition. Each has its type, followed by the key, the new value and the old value. */
@@ -64,13 +65,9 @@ export function convertEvent(event: Buffer, convert: (data: Buffer) => Buffer): 
   return Buffer.concat([reader.take(4), ...field(), ...field(), ...field()]);
 }
 
-/** No partition hash, the type of a `DataSerializable`, and the flag for a class that is given by name. */
-const taskHeader = [int(0), int(-2), Buffer.of(0), ...withLength(Buffer.from("jetagent.RestoreJournal"))];
-
 /** The response is false if the map or cache has no journal. */
 export function writeJournal({ service, name }: DistributedObject, part: JournalPart): Message<boolean> {
-  const task = Buffer.concat([
-    ...taskHeader,
+  const task = serializeAgentObject("RestoreJournal", [
     ...withLength(Buffer.from(service)),
     ...withLength(Buffer.from(name)),
     int(part.partition),
@@ -85,13 +82,4 @@ export function writeJournal({ service, name }: DistributedObject, part: Journal
     fields: [Buffer.from("__jet.operator.journals"), task],
     read: (_, fields) => readLong(bytesAt(fields, 0)) === 1n,
   };
-}
-
-/** Serialized objects are big-endian, unlike the fields of a message. */
-function int(value: number): Buffer {
-  return intField(value).reverse();
-}
-
-function withLength(bytes: Buffer): Buffer[] {
-  return [int(bytes.length), bytes];
 }

@@ -5,7 +5,8 @@ import { flag, headerBytes } from "../frames.ts";
 import type { Message } from "../message.ts";
 import { allBytesAt, bytesAt, intField, longField } from "../message-field-codec.ts";
 import type { RawEntry } from "../serialized-entries.ts";
-import type { IterationPointers } from "./maps.ts";
+import { int, serializeAgentObject, withLength } from "./agent-objects.ts";
+import { firstPointers, type IterationPointers } from "./maps.ts";
 
 /** The lifetime of a map entry, in milliseconds. 0 means unlimited. */
 export interface Expiry {
@@ -126,4 +127,19 @@ export function putExpiring(
 ): Message<undefined> {
   const fixed = [threadId, longField(BigInt(ttlMillis)), longField(BigInt(maxIdleMillis))];
   return { type: 0x014700, partition, fixed, fields: [Buffer.from(name), key, value], read: () => undefined };
+}
+
+/**
+ * Runs src/agent/jetagent/FindExpiringKeys.java as the projection and the predicate of a query for one entry. The response
+ * is its serialized result, which is null if the agent has none, and undefined if the partition is empty.
+ */
+export function findExpiringKeys(name: string, partition: number): Message<Buffer | null | undefined> {
+  const query = serializeAgentObject("FindExpiringKeys", [...withLength(Buffer.from(name)), int(partition)]);
+  return {
+    type: 0x014000,
+    partition,
+    fixed: [intField(1)],
+    fields: [Buffer.from(name), firstPointers, query, query],
+    read: (_, [results]) => (Array.isArray(results) ? results[0] && bytesAt(results, 0) : null),
+  };
 }

@@ -164,6 +164,8 @@ export const ledgerSchema = z.object({
    * It has the IDs of the jobs that would otherwise have been resumed, and that no JetJob manages.
    */
   jobsOnHold: z.array(z.string()).optional(),
+  /** When a restore found that clients may have written during the start. It is kept until a start has finished. */
+  restoreDisturbedAt: z.string().optional(),
   migration: migrationStatus.optional(),
   usesAzure: z.literal(true).optional(),
   /** The last restore that went back in time. A start from the archive of the preceding stop does not count. */

@@ -88,6 +88,8 @@ const operationRecordSchema = z.object({
   dropsUnwritten: z.literal(true).optional(),
   /** Start: the user has accepted a start without the data structures that the members reject. */
   skipsUnrestorable: z.literal(true).optional(),
+  /** Start: the user has accepted that a restore with jobs on hold writes the included maps to their MapStores. */
+  writesStores: z.literal(true).optional(),
   /** What this stop did not save, or what this start did not restore, as `kind/name`. */
   dropped: z.array(z.string()).optional(),
   /**
@@ -182,7 +184,14 @@ export type StopOperation = OperationOfKind<
 
 export type StartOperation = OperationOfKind<
   "Start",
-  "lossless" | "archive" | "mostQuorum" | "asSnapshots" | "skipsUnrestorable" | "dropped" | "askedPassive"
+  | "lossless"
+  | "archive"
+  | "mostQuorum"
+  | "asSnapshots"
+  | "skipsUnrestorable"
+  | "writesStores"
+  | "dropped"
+  | "askedPassive"
 >;
 
 /** An operation whose step must be recorded, because its progress cannot be observed from the cluster. */

@@ -98,6 +98,20 @@ export function skipUnrestorable(ledger: Ledger, accepted: string): Ledger {
   };
 }
 
+/** The user has accepted that the restore overwrites the rows of MapStores. */
+export function allowStoreWrites(ledger: Ledger, accepted: string): Ledger {
+  return {
+    ...withNextEpoch(ledger),
+    accepted,
+    operation: { ...requireOperation(ledger, "Start"), writesStores: true },
+  };
+}
+
+/** Records that a restore has found other content in the members than it has written. */
+export function recordDisturbedRestore(ledger: Ledger, at: string): Ledger {
+  return { ...withNextEpoch(ledger), restoreDisturbedAt: at };
+}
+
 /** Records what the restore skipped, in the same write that finishes the Loading step. */
 export function withSkipped(ledger: Ledger, dropped: readonly string[] | undefined): Ledger {
   const { dropped: _, ...operation } = requireOperation(ledger, "Start");

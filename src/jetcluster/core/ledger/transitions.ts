@@ -107,7 +107,15 @@ export function enterStep(ledger: Ledger, step: LedgerOperation["step"], at: str
  * `quorumBase` does not fall then. A restore may also end without some members, but only if `quorumBase` is its size.
  */
 export function finishOperation(ledger: Ledger, size: number, at: string, message?: string): Ledger {
-  const { operation, changing, submitAgain, rolloutInterrupted, deferredReplicas: _, ...rest } = withNextEpoch(ledger);
+  const {
+    operation,
+    changing,
+    submitAgain,
+    rolloutInterrupted,
+    deferredReplicas: _,
+    restoreDisturbedAt: __,
+    ...rest
+  } = withNextEpoch(ledger);
   const ended = currentOperation(ledger);
   const abandoned = ended?.step === "Withdrawing" || ended?.kind === "Stop" || changing?.loss !== undefined;
   const replacedPods = changing?.rollout || operation?.kind === "Start";

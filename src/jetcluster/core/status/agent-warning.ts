@@ -24,8 +24,8 @@ export function agentWarning(context: ClusterContext): string | undefined {
       `Restart the cluster, which suspends its jobs until all members are replaced: ${restart}`
     );
   }
-  if (jobs.every(({ keepsState }) => keepsState === false)) return undefined;
-  return unpatchedSnapshots(context) ?? unpatchedJobClasses(context);
+  if (jobs.every(({ keepsState }) => keepsState === false)) return unpatchedResults(context);
+  return unpatchedSnapshots(context) ?? unpatchedJobClasses(context) ?? unpatchedResults(context);
 }
 
 function untestedVersion(version: string): string {
@@ -72,4 +72,15 @@ function unpatchedSnapshots(context: ClusterContext): string | undefined {
     : enablePatch("patchSnapshots");
   const names = unpatched.map(({ name }) => name).join(", ");
   return `Job snapshots can lose entries, because these members do not report the operator's snapshot patch: ${names}. ${remedy}`;
+}
+
+function unpatchedResults(context: ClusterContext): string | undefined {
+  const unpatched = context.pods.filter((pod) => agentOf(context, pod)?.resultsPatched === false);
+  if (unpatched.length === 0) return undefined;
+  const names = unpatched.map(({ name }) => name).join(", ");
+  return (
+    `Map sinks, windows and timeouts can give wrong results, because these members do not report the operator's corrections: ${names}. ` +
+    "Remove any option that turns them off, and load the current agent. If a job has a window over an event journal, stop and start the cluster. " +
+    `Otherwise a rolling update is enough: ${restartCommand(context.cluster.metadata)}`
+  );
 }

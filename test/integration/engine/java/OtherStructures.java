@@ -25,6 +25,15 @@ final class OtherStructures {
             case "cardinalityEstimator":
                 instance.getCardinalityEstimator(name).add("one");
                 return "added";
+            case "entryLock":
+                instance.getMap(name).lock("one");
+                return "locked";
+            case "executor":
+                instance.getExecutorService(name).submit((java.util.concurrent.Callable<Void> & java.io.Serializable) () -> {
+                    TimeUnit.HOURS.sleep(1);
+                    return null;
+                });
+                return "submitted";
             case "durableExecutor":
                 return String.valueOf(instance.getDurableExecutorService(name).submit(new Task()).getTaskId());
             case "scheduledExecutor":

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { hurryRequestPath } from "../../../../src/api/jetcluster/archive-pod-requests.ts";
+import { deadlineRequestPath, hurryRequestPath } from "../../../../src/api/jetcluster/archive-pod-requests.ts";
 import { serveHealth } from "../../../../src/archive/job/health-server.ts";
 import { timeForJournals } from "../../../../src/archive/job/journal-limits.ts";
-import { journalTimeLimit } from "../../../../src/archive/job/save-task.ts";
+import { watchDeadline } from "../../../../src/archive/job/save-task.ts";
 
 test.for([
   [undefined, 120_000],
@@ -18,7 +18,18 @@ test.each([
   ["other", 120_000],
 ])("a request to hurry with the %s nonce leaves journals %d ms", async (nonce, millis) => {
   await using health = await serveHealth(0);
-  const limit = journalTimeLimit({ nonce: "own" }, { health, signal: new AbortController().signal });
+  const { journalMillis } = watchDeadline({ nonce: "own" }, { health, signal: new AbortController().signal });
   await fetch(`http://127.0.0.1:${health.port}${hurryRequestPath(nonce)}`, { method: "POST" });
-  expect(limit(0)).toBe(millis);
+  expect(journalMillis(0)).toBe(millis);
+});
+
+test("a save learns of a deadline before its journals have to end", async () => {
+  await using health = await serveHealth(0);
+  const { hasDeadline, journalMillis } = watchDeadline(
+    { nonce: "own" },
+    { health, signal: new AbortController().signal },
+  );
+  expect(hasDeadline()).toBe(false);
+  await fetch(`http://127.0.0.1:${health.port}${deadlineRequestPath("own")}`, { method: "POST" });
+  expect([hasDeadline(), journalMillis(0)]).toEqual([true, 120_000]);
 });

@@ -153,3 +153,17 @@ describe("a restore", () => {
     expect(await quorums(3)).toEqual([protectedRecord, unprotectedRecord]);
   });
 });
+
+test.each([
+  ["a custom serializer", "00000007", ["dates in keys/days"]],
+  ["a byte array", "fffffff4", undefined],
+])("an upgrade from Jet 4 reports the dates that lookups will miss, in the keys of %s", async (_, type, skipped) => {
+  using volume = temporaryVolume();
+  const date = "ffffff9caced00057372000d6a6176612e74696d652e536572955d84ba1b2248b20c00007870770703000007e4021d78";
+  const old = new FakeCluster("old", "PASSIVE");
+  old.view = { ...old.view, engineVersion: "4.5.4" };
+  old.proxies.add("days");
+  old.put("days", [{ key: Buffer.from(`00000000${type}${date}`, "hex"), value: Buffer.from("value") }]);
+  const saved = await archiveCluster(old, volume.path);
+  expect((await restoreCluster(new FakeCluster("new"), saved, { jobs: "AsSnapshots" })).skipped).toEqual(skipped);
+});

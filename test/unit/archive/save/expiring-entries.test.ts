@@ -2,7 +2,8 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { DamagedFileError } from "../../../../src/archive/format/errors.ts";
 import { decodeExpiring, encodeExpiring } from "../../../../src/archive/format/expiring-entry-encoding.ts";
-import { mayExpire } from "../../../../src/archive/save/sample-for-expiring-entries.ts";
+import { mayExpire } from "../../../../src/archive/save/expiry/sample-for-expiring-entries.ts";
+import { separateExpiring } from "../../../../src/archive/save/expiry/separate-expiring-entries.ts";
 import { FakeCluster } from "../fake-cluster.ts";
 import { archiveCluster, restoreCluster, sampleEntries, temporaryVolume } from "../save-restore-fixture.ts";
 
@@ -78,6 +79,33 @@ describe("expiry sampling of a large map", () => {
       mayExpire(cluster.open().maps, { name: "orders", size: entries.length }, { signal });
     expect(await hasExpiringEntries(clusterWith())).toBe(false);
     expect(await hasExpiringEntries(clusterWith(5_000))).toBe(true);
+  });
+
+  test.each([
+    [true, 59_999, []],
+    [false, 60_000, [{ kind: "unchecked times to live", name: "orders" }]],
+  ])("keeps or reports a TTL that the sample misses, with an agent: %s", async (hasAgent, permanent, notArchived) => {
+    using volume = temporaryVolume();
+    const cluster = clusterWith(60_000);
+    cluster.namesExpiringKeys = hasAgent;
+    const { manifest } = await archiveCluster(cluster, volume.path);
+    expect(manifest).toMatchObject({ maps: [{ entries: permanent }], notArchived });
+  });
+
+  test("a backup notices entries that get a TTL or expire while their batch is read", async () => {
+    const cluster = new FakeCluster("old");
+    cluster.namesExpiringKeys = true;
+    const [ending, beginning] = expiringEntries(30_000);
+    cluster.putExpiring("orders", [ending!]);
+    async function* batches() {
+      cluster.contents.clear();
+      cluster.expiry.clear();
+      cluster.putExpiring("orders", [beginning!]);
+      yield Object.assign([ending!, beginning!], { [Symbol.dispose]() {} });
+    }
+    const options = { partition: 0, expiry: cluster.open().maps.expiry("orders"), isRunning: true, onUnknown() {} };
+    const { value } = await separateExpiring(batches(), options).next();
+    expect(value).toMatchObject({ permanent: [], expiring: [beginning], expired: 1 });
   });
 });
 

@@ -13,7 +13,13 @@ test("in a running cluster, the remaining TTL of an entry counts from the time i
       { key, value: key, expiry: { ttlMillis: 60_000, maxIdleMillis: 0 }, updatedAt: clock, endsAt: clock + 60_000 },
     ],
   } as unknown as Channel;
-  const target = { name: "sessions", partitionCount: 2, channelFor: () => member, batchBytes: 1_000 };
+  const target = {
+    name: "sessions",
+    partitionCount: 2,
+    withoutAgent: new Set<Channel>(),
+    channelFor: () => member,
+    batchBytes: 1_000,
+  };
   const expiry = mapExpiry({ ...target, now: async () => clock, isRunning: true });
   for (const partition of [0, 1]) {
     for await (using batch of expiry.partition(partition)) {
@@ -34,7 +40,13 @@ test.each([
     request: async (): Promise<KeyBatch> => ({ keys: [key], next: undefined }),
     requestAll: async () => [view],
   } as unknown as Channel;
-  const target = { name: "sessions", partitionCount: 1, channelFor: () => member, batchBytes: 1_000 };
+  const target = {
+    name: "sessions",
+    partitionCount: 1,
+    withoutAgent: new Set<Channel>(),
+    channelFor: () => member,
+    batchBytes: 1_000,
+  };
   const { value: batch } = await mapExpiry({ ...target, now: async () => now })
     .partition(0)
     .next();

@@ -15,7 +15,14 @@ import type { RestoreRequest } from "../../model/archive/restore-request-annotat
 import type { DesiredContext } from "../desired-state-inputs.ts";
 import { childMetadata } from "../labels-annotations-and-owner.ts";
 import { podAdmission, podAdmissionHash } from "../pod/shared-scheduling-and-security.ts";
-import { type ArchiveStep, archiveDirectory, archivePod, backupDirectory, journalArguments } from "./archive-pod.ts";
+import {
+  type ArchiveStep,
+  archiveDirectory,
+  archivePod,
+  backupDirectory,
+  journalArguments,
+  rateArguments,
+} from "./archive-pod.ts";
 import { imageCheckPod } from "./image-check-pod.ts";
 import { downloadStep, pinArguments } from "./pin-and-download-requested-backup.ts";
 import { storageArguments } from "./storage-arguments-and-mounts.ts";
@@ -75,6 +82,8 @@ export interface ArchiveTask {
   readonly isStandby?: true;
   /** For a restore: skip the data structures that the members reject. */
   readonly skipsUnrestorable?: true;
+  /** For a restore: refuse every map with a MapStore, even an included one. */
+  readonly protectsStores?: true;
   /**
    * For a `select` task: the backup that the user asked to restore. It is verified on the volume or downloaded from the
    * bucket.
@@ -177,6 +186,7 @@ function migrateStep(context: DesiredContext, task: ArchiveTask, source: SourceC
     ...include.map((name) => `--include=${name}`),
     ...exclude.map((name) => `--exclude=${name}`),
     ...journalArguments(context),
+    ...rateArguments(context),
   ];
   return { name: archiveContainerName, args };
 }
@@ -209,7 +219,7 @@ function taskArguments(context: DesiredContext, task: ArchiveTask): string[] {
     `--name=${context.cluster.metadata.name}`,
     `--health-port=${port.archiveHealth}`,
     `--map-stores=${JSON.stringify(task.mapStores)}`,
-    ...(archive.maps.include ?? []).map((name) => `--include=${name}`),
+    ...(task.protectsStores ? [] : (archive.maps.include ?? [])).map((name) => `--include=${name}`),
     ...task.members.map((host) => `--member=${host.includes(":") ? `[${host}]` : host}:${port.member}`),
   ];
   if (task.kind === "backup")

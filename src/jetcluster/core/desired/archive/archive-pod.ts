@@ -1,6 +1,7 @@
 import type { V1Container, V1EnvVar, V1PodSpec, V1PodTemplateSpec } from "@kubernetes/client-node";
 import { childNames, label, managedBy, port } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { ObjectStorage } from "../../../../api/jetcluster/spec/object-storage.ts";
+import { parseQuantity } from "../../../../lib/quantity.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
 import { type PodIdentity, podAdmission } from "../pod/shared-scheduling-and-security.ts";
 import { storageFiles, storageLabels, withStorageEnv } from "./storage-arguments-and-mounts.ts";
@@ -204,4 +205,12 @@ function container(context: PodContext, step: ArchiveStep): V1Container {
 export function journalArguments({ cluster }: PodContext): string[] {
   const millis = cluster.spec.losslessRestart.archive.deadlineSeconds * 250;
   return millis < 120_000 ? [`--journal-millis=${millis}`] : [];
+}
+
+/** The highest rate limit that the archive program accepts. No backup copies this much in a second. */
+const maxBytesPerSecond = 999_999_999;
+
+export function rateArguments({ cluster }: PodContext): string[] {
+  const bytes = parseQuantity(String(cluster.spec.backup?.bytesPerSecond ?? ""));
+  return bytes === undefined ? [] : [`--bytes-per-second=${Math.min(maxBytesPerSecond, Math.round(bytes))}`];
 }

@@ -10,12 +10,18 @@ import {
 import { storageOf } from "../../../../api/jetcluster/spec/object-storage.ts";
 import { kubernetesSchedule } from "../../../../lib/cron.ts";
 import { contentHash } from "../../../../lib/hash.ts";
-import { parseQuantity } from "../../../../lib/quantity.ts";
 import type { BackupSource, DesiredContext } from "../desired-state-inputs.ts";
 import { discoveryDnsName } from "../engine-config/member-discovery-config.ts";
 import { childMetadata } from "../labels-annotations-and-owner.ts";
 import { podAdmission } from "../pod/shared-scheduling-and-security.ts";
-import { type ArchiveStep, archiveDirectory, archivePod, backupDirectory, journalArguments } from "./archive-pod.ts";
+import {
+  type ArchiveStep,
+  archiveDirectory,
+  archivePod,
+  backupDirectory,
+  journalArguments,
+  rateArguments,
+} from "./archive-pod.ts";
 import { pinArguments } from "./pin-and-download-requested-backup.ts";
 import { storageArguments } from "./storage-arguments-and-mounts.ts";
 
@@ -23,9 +29,6 @@ import { storageArguments } from "./storage-arguments-and-mounts.ts";
 const neverSchedule = "0 0 30 2 *";
 /** A backup fails when members join or leave. Kubernetes then retries it after 10 s, 20 s and so on. */
 const retries = 5;
-
-/** The highest rate limit that the archive program accepts. No backup copies this much in a second. */
-const maxBytesPerSecond = 999_999_999;
 
 /**
  * Builds the CronJob that backs up the running cluster. Kubernetes handles the schedule and the retries. Users can
@@ -121,8 +124,6 @@ function retentionArguments(context: DesiredContext, { retainedNonce }: BackupSo
 function backupArguments(context: DesiredContext, source: BackupSource): string[] {
   const { clusterName, mapStores, clusterId } = source;
   const { metadata, spec } = context.cluster;
-  const { bytesPerSecond } = spec.backup ?? {};
-  const bytes = parseQuantity(String(bytesPerSecond ?? ""));
   return [
     "backup",
     `--directory=${archiveDirectory}`,
@@ -137,7 +138,7 @@ function backupArguments(context: DesiredContext, source: BackupSource): string[
     ...retentionArguments(context, source),
     ...(source.doubtful ? ["--doubtful"] : []),
     ...(clusterId === undefined ? [] : [`--cluster-id=${clusterId}`]),
-    ...(bytes === undefined ? [] : [`--bytes-per-second=${Math.min(maxBytesPerSecond, Math.round(bytes))}`]),
+    ...rateArguments(context),
     ...spec.losslessRestart.archive.maps.exclude.map((name) => `--exclude=${name}`),
     ...(spec.losslessRestart.archive.maps.include ?? []).map((name) => `--include=${name}`),
     ...(source.declared ? [`--declared=${JSON.stringify(source.declared)}`] : []),

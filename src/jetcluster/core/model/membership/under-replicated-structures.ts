@@ -18,7 +18,8 @@ export function underReplicatedStructures(contents: ClusterContents, backupCount
       // The ringbuffer of a reliable topic uses the configuration with the topic's name.
       const config = configOf(configSectionForKind(kind), name.replace(/^_hz_rb_/, ""));
       const { "backup-count": sync = defaultBackups, "async-backup-count": async = 0 } = config?.settings ?? {};
-      const backups = Number(sync) + Number(async);
+      // Without a synchronous backup, the failure of one member can undo acknowledged writes.
+      const backups = Number(sync) === 0 ? 0 : Number(sync) + Number(async);
       const configuredBy = `${configSectionForKind(kind)}.${config?.name ?? "default"}`;
       return backups < Math.max(1, backupCount) ? [{ kind, name, backups, configuredBy }] : [];
     })

@@ -42,9 +42,20 @@ export function bootstrapFromCluster(context: ClusterContext, source: SourceClus
 
 const needed = "a complete copy of the source on the archive volume";
 
-function copyInProgress({ archiveProgress }: ClusterContext, { address }: SourceCluster): Blocker {
+function rateLimitNote({ spec: { backup } }: ClusterContext["cluster"]): string {
+  return backup?.bytesPerSecond === undefined
+    ? ""
+    : `. spec.backup.bytesPerSecond limits the copy to ${backup.bytesPerSecond} per second`;
+}
+
+function copyInProgress({ archiveProgress, cluster }: ClusterContext, { address }: SourceCluster): Blocker {
   const observed = [`reading the cluster at ${address}`, formatProgress(archiveProgress) ?? []].flat().join(": ");
-  return { check: "Restoring", observed, needed, remedy: "wait, and keep the source's members unchanged" };
+  return {
+    check: "Restoring",
+    observed,
+    needed,
+    remedy: `wait, and keep the source's members unchanged${rateLimitNote(cluster)}`,
+  };
 }
 
 function copyFailed({ cluster }: ClusterContext, { address }: SourceCluster, problem = "the Job failed"): Blocker {
@@ -54,6 +65,6 @@ function copyFailed({ cluster }: ClusterContext, { address }: SourceCluster, pro
     needed,
     remedy:
       "the operator retries every minute: fix the reported cause. To change restoreFrom or the volume's size, delete this JetCluster " +
-      `and the PVC ${childNames(cluster.metadata.name).archiveClaim}, and create the JetCluster again`,
+      `and the PVC ${childNames(cluster.metadata.name).archiveClaim}, and create the JetCluster again${rateLimitNote(cluster)}`,
   };
 }

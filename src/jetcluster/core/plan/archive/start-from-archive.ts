@@ -10,10 +10,11 @@ import {
   enterLoading,
   finishLoading,
   finishLoadingSnapshots,
+  recordDisturbedRestore,
   withSkipped,
 } from "../../ledger/start-transitions.ts";
 import { finishOperation } from "../../ledger/transitions.ts";
-import { describeDroppedData } from "../../messages/describe-dropped-data.ts";
+import { describeDisturbedRestore, describeDroppedData } from "../../messages/describe-dropped-data.ts";
 import { formatProgress } from "../../model/archive/archive-job-progress.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { archivedJobs } from "../../model/archive/build-archive-record.ts";
@@ -38,6 +39,7 @@ import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown, noJobs } from "../checks/job-status-and-quorum.ts";
 import { needsManualResubmission } from "../checks/upgrade/minor-version-compatible.ts";
 import { resumeNextJob } from "../jobs/suspend-and-resume-for-operation.ts";
+import { askBeforeStoreWrites, protectsStores } from "../loss/ask-before-store-writes.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 import { sizeToStart } from "./defer-scale-up.ts";
@@ -73,19 +75,24 @@ export function startFromArchive(context: LedgerContext, archive: Archive): Step
 const resubmitAcceptance = (context: ClusterContext) =>
   userAccepted(context, "submit-again") ? requiredAcceptValue(context, "submit-again") : undefined;
 
-const restoreTask = (
+function restoreTask(
+  context: LedgerContext,
   { generation, nonce, digest }: Archive,
-  { to, mostQuorum, asSnapshots, skipsUnrestorable }: StartOperation,
-): ArchiveAttempt => ({
-  kind: "restore",
-  size: to,
-  generation,
-  nonce,
-  digest,
-  ...(mostQuorum !== undefined && { mostQuorum }),
-  ...(asSnapshots && { asSnapshots }),
-  ...(skipsUnrestorable && { skipsUnrestorable }),
-});
+  operation: StartOperation,
+): ArchiveAttempt {
+  const { to, mostQuorum, asSnapshots, skipsUnrestorable } = operation;
+  return {
+    kind: "restore",
+    size: to,
+    generation,
+    nonce,
+    digest,
+    ...(mostQuorum !== undefined && { mostQuorum }),
+    ...(asSnapshots && { asSnapshots }),
+    ...(skipsUnrestorable && { skipsUnrestorable }),
+    ...(protectsStores(context, operation) && { protectsStores: true }),
+  };
+}
 
 /**
  * Starts the restore pod while the members are joining, so that it mounts the volume and verifies the archive
@@ -97,7 +104,7 @@ export function startStandbyRestore(context: LedgerContext, operation: StartOper
     return undefined;
   const placed = context.pods.filter(({ address, terminating }) => address !== undefined && !terminating);
   if (placed.length !== operation.to) return undefined;
-  const task = { ...restoreTask(archive, operation), isStandby: true } as const;
+  const task = { ...restoreTask(context, archive, operation), isStandby: true } as const;
   return startArchiveJob(context, task, "starting the restore pod, which verifies the archive while the members join");
 }
 
@@ -193,7 +200,7 @@ function recordLossAfterRestore(context: LedgerContext, archive: Archive): Step 
 function runRestoreJob(context: LedgerContext, operation: StartOperation, archive: Archive): Step {
   if (haveMembersChanged(context))
     return deleteArchiveJob(context, "restoring again: members were replaced") ?? restoreIntoMembers(context);
-  const task = restoreTask(archive, operation);
+  const task = restoreTask(context, archive, operation);
   const work = findArchiveJob(context, task);
   const missing = work?.address === undefined && work?.phase !== "Succeeded" && archiveVolumeExists(context);
   if (missing) return waitOrBlocked(missing);
@@ -202,6 +209,12 @@ function runRestoreJob(context: LedgerContext, operation: StartOperation, archiv
     return planEffect(context, { kind: "BeginRestore", ...request }, "asking the restore pod to begin");
   }
   if (work?.refusal === "DataNotRestorable") return handleRejectedData(context, { operation, work });
+  if (work?.refusal === "NotAllWritten" && context.ledger.restoreDisturbedAt === undefined) {
+    const ledger = recordDisturbedRestore(context.ledger, observationTime(context));
+    return planEffect(context, { kind: "WriteLedger", ledger }, "clients may have written during the start");
+  }
+  const question = task.protectsStores && askBeforeStoreWrites(context, work);
+  if (question) return question;
   return runArchiveJob(context, task, {
     message: "starting the Job that restores the archive",
     progress: restoreInProgress(context),
@@ -332,10 +345,11 @@ function finishRestore(context: LedgerContext, { to, dropped: skipped }: StartOp
   const place = skipped?.some((item) => item.startsWith("event journal/")) ? " from" : ", but still in";
   const notRestored = skipped && `not restored${place} ${archiveName(archive)}: ${skipped.join(", ")}`;
   const notSaved = archive.dropped && describeDroppedData(archive.dropped);
-  const missing = [notRestored, notSaved].filter((text) => text !== undefined).join("; ");
+  const lostNow = [notRestored, describeDisturbedRestore(context.ledger.restoreDisturbedAt)].filter(Boolean).join("; ");
+  const missing = [lostNow, notSaved].filter(Boolean).join("; ");
   const next = finishOperation(context.ledger, to, observationTime(context), missing === "" ? undefined : missing);
   const effect = { kind: "WriteLedger", ledger: next } as const;
-  if (notRestored)
-    return planEffect(context, effect, `started ${formatCount(present, "member")}; ${notRestored}`, "DataDropped");
+  if (lostNow !== "")
+    return planEffect(context, effect, `started ${formatCount(present, "member")}; ${lostNow}`, "DataDropped");
   return planEffect(context, effect, `started: ${present} members, fully restored from ${archiveName(archive)}`);
 }

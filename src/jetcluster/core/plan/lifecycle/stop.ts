@@ -5,7 +5,7 @@ import {
 } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import type { StopOperation, StopReason } from "../../ledger/operation.ts";
 import { beginStop, finishStop } from "../../ledger/stop-transitions.ts";
-import { describeDroppedData } from "../../messages/describe-dropped-data.ts";
+import { describeDisturbedRestore, describeDroppedData } from "../../messages/describe-dropped-data.ts";
 import { findArchiveJob } from "../../model/archive/find-archive-job.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
@@ -118,7 +118,9 @@ function deleteFinishedSaveJob(context: LedgerContext): Step | undefined {
 function awaitTermination(context: LedgerContext, operation: StopOperation): Step {
   const blocker = firstBlocker(context, [allPodsGone]);
   if (blocker) return waitOrBlocked(blocker);
-  const dropped = operation.dropped && describeDroppedData(operation.dropped);
+  const dropped = operation.dropped
+    ? describeDroppedData(operation.dropped)
+    : describeDisturbedRestore(context.ledger.restoreDisturbedAt);
   const message = [describeSkippedJobs(operation.busy), dropped].filter((text) => text !== undefined).join("; ");
   const next = finishStop(context.ledger, observationTime(context), message === "" ? undefined : message);
   const effect = { kind: "WriteLedger", ledger: next } as const;

@@ -88,7 +88,7 @@ function setUp() {
 test("a late report of the agents triggers a reconcile", async () => {
   const { heap, counts, measure, read } = setUp();
   await measure();
-  heap.agent = { version: 2, snapshotsPatched: true, jobClassesPatched: false };
+  heap.agent = { version: 2, snapshotsPatched: true, jobClassesPatched: false, resultsPatched: false };
   await measure();
   expect(counts.changes).toBe(2);
   expect(read()?.agents).toEqual(observe({ size: 3 }).pods.map(({ uid }) => ({ ...heap.agent, podUid: uid })));

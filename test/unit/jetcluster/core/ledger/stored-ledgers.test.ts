@@ -175,3 +175,14 @@ test.each(readStoredLedgers("f94d005e"))("keeps the last good copy of a cluster 
   expect(JSON.parse(writeLedger(reading.ledger))).toEqual(ledger);
   expect(previousRelease.readLedger(JSON.stringify(ledger))).toEqual({ kind: "tooNew", version: 6 });
 });
+
+test("a start that may write to stores and was disturbed by clients stays readable for earlier releases", () => {
+  const { ledger } = readStoredLedgers("f63df2d").find((each) => each.ledger.operation?.step === "Loading")!;
+  const added = {
+    restoreDisturbedAt: "2027-01-03T04:00:00.000Z",
+    operation: { ...ledger.operation, writesStores: true },
+  };
+  const text = JSON.stringify({ ...ledger, ...added });
+  expect(readLedger(text)).toMatchObject({ ledger: added });
+  for (const release of [firstRelease, previousRelease]) expect(release.readLedger(text)).toMatchObject({ ledger });
+});

@@ -8,9 +8,9 @@ import { statusOf } from "../jet-job-fixture.ts";
 import { type Case, formedLedger, now, observe } from "../observation-fixture.ts";
 import { summarizeStep } from "../plan/summarize-step.ts";
 
-const patched = { version: 4, snapshotsPatched: true, jobClassesPatched: true };
-const unpatched = { version: 2, snapshotsPatched: false, jobClassesPatched: false };
-const absent = { version: undefined, snapshotsPatched: false, jobClassesPatched: false };
+const patched = { version: 4, snapshotsPatched: true, jobClassesPatched: true, resultsPatched: true };
+const unpatched = { version: 2, snapshotsPatched: false, jobClassesPatched: false, resultsPatched: false };
+const absent = { version: undefined, snapshotsPatched: false, jobClassesPatched: false, resultsPatched: false };
 
 /** All members but the first have the patch. */
 function withFirstAgent(first: AgentReport | undefined, scenario: Case) {
@@ -25,7 +25,9 @@ function withFirstAgent(first: AgentReport | undefined, scenario: Case) {
 test.each([
   [patched, true, undefined],
   [undefined, true, undefined],
-  [unpatched, false, undefined],
+  [{ ...unpatched, resultsPatched: true }, false, undefined],
+  [unpatched, false, expect.stringMatching(/^Map sinks.*: orders-0\. .*restart-at/)],
+  [{ ...patched, resultsPatched: false }, true, expect.stringMatching(/^Map sinks.*: orders-0\. /)],
   [unpatched, true, expect.stringMatching(/: orders-0\. .*5\.7/)],
   [
     { ...patched, version: 3, jobClassesPatched: false },

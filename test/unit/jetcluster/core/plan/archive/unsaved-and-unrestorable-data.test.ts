@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
-import { beginRestore } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
+import { beginReleasing, beginRestore } from "../../../../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { enterHalting, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { finishOperation } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import {
@@ -68,6 +68,70 @@ describe("a restore that the members reject", () => {
   });
 });
 
+describe("a restore of included maps with jobs on hold", () => {
+  const refused = loadingCase({
+    phase: "Failed",
+    refusal: "MapStoreAdded",
+    problem: "prices has a store",
+    endedAt: now - 3_600_000,
+  });
+  const pendingRestore = { nonce: savedArchive.nonce };
+  const ledger = { ...(refused.ledger as Ledger), jobsOnHold: [], pendingRestore };
+  const spec = { losslessRestart: { archive: { maps: { include: ["prices"] } } } };
+  const drill: Case = { ...refused, spec, ledger };
+  const withoutJob: Case = { ...drill, archive: { claim, work: undefined } };
+  const isProtected = (given: Ledger) => {
+    const step = plan(observe({ ...withoutJob, ledger: given }));
+    if (step.kind !== "effect" || step.effect.kind !== "CreateArchiveJob") throw new Error("no restore");
+    return step.effect.task.protectsStores === true;
+  };
+
+  test("asks before it writes to a store, unlike other starts", () => {
+    expect(isProtected(ledger)).toBe(true);
+    expect(status(drill).acceptances).toContainEqual(
+      expect.objectContaining({ action: "lose-data", explainedBy: "RestoreFailed" }),
+    );
+    expect(isProtected({ ...ledger, jobsOnHold: undefined })).toBe(false);
+    expect(isProtected({ ...ledger, pendingRestore: undefined })).toBe(false);
+    expect(isProtected({ ...ledger, pendingRestore: { ...pendingRestore, automatic: true } })).toBe(false);
+  });
+
+  test("starts over with another store, for which it asks again", () => {
+    const halting = ledgerAfter({ ...drill, specHash: "other" })!;
+    expect(halting.operation?.step).toBe("Halting");
+    expect(beginRestore(finishStop(halting, at), 3, { archive: savedArchive }, at)).toMatchObject({
+      jobsOnHold: [],
+      pendingRestore,
+    });
+  });
+
+  test("writes once the user has accepted that", () => {
+    const metadata = accepting("lose-data");
+    expect(next({ ...drill, metadata })).toBe("DeleteArchiveJob");
+    const accepted = ledgerAfter({ ...withoutJob, metadata })!;
+    expect([accepted.accepted, isProtected(accepted)]).toEqual([`${clusterUid}/1/lose-data`, false]);
+  });
+});
+
+test("the stop and the start after a restore that clients have disturbed both report their writes", () => {
+  const failed = loadingCase({ phase: "Failed", refusal: "NotAllWritten", endedAt: now });
+  const recorded = ledgerAfter(failed)!;
+  expect(next({ ...failed, ledger: recorded })).toBe("blocked RestoreFailed");
+  const spec = { ...archiveMode, suspend: true };
+  const halting: Case = {
+    ...running,
+    spec,
+    size: 0,
+    ledger: ledgerAfter({ ...loadingCase(), spec, ledger: recorded })!,
+  };
+  const started = beginRestore(ledgerAfter(halting)!, 3, { archive: { ...savedArchive, jobs: [] } }, at);
+  const identity = { members: recorded.members!, clusterId: recorded.clusterId };
+  const releasing: Case = { ...running, ledger: beginReleasing(started, identity, at) };
+  const reported = { warning: "DataDropped", effect: { ledger: { lastOperation: { message: naming("clients") } } } };
+  expect([plan(observe(halting)), plan(observe(releasing))]).toMatchObject([reported, reported]);
+  expect(ledgerAfter(releasing)).not.toHaveProperty("restoreDisturbedAt");
+});
+
 describe("a stop that found unwritten entries of a write-behind store", () => {
   const abortedAt = (finishedAt: number): Case => ({
     ...running,
@@ -100,7 +164,7 @@ describe("a stop that found unwritten entries of a write-behind store", () => {
 });
 
 test("reports the data that a stop dropped in its result and in a warning, unless the spec allows the loss", () => {
-  const dropped = ["PN counter/visits", "cache/sessions"];
+  const dropped = ["PN counter/visits", "cache/sessions", "unchecked times to live/large"];
   const work = {
     ...savingCase.archive!.work!,
     phase: "Succeeded",
@@ -111,7 +175,7 @@ test("reports the data that a stop dropped in its result and in a warning, unles
   const halting = ledgerAfter({ ...savingCase, spec, status: known, archive: { claim, work } })!;
   const step = plan(observe({ ...running, spec, size: 0, ledger: halting }));
   const message = expect.stringMatching(
-    /dropped by the stop: CP lock\/leader, PN counter\/visits; .*restart the Java clients/,
+    /dropped by the stop: CP lock\/leader, PN counter\/visits; possibly .*large; .*restart the Java clients/,
   );
   expect(step).toMatchObject({ message, effect: { ledger: { lastOperation: { kind: "Stop", message } } } });
   expect(step.kind === "effect" && eventForEffect(step, halting)).toMatchObject({

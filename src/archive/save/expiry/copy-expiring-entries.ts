@@ -1,9 +1,8 @@
-import type { EntriesByExpiry } from "../../engine/maps/client.ts";
-import { encodeExpiring } from "../format/expiring-entry-encoding.ts";
-import type { ArchivedFile } from "../format/manifest.ts";
-import type { MapFileWriter } from "../format/pack-entries-into-blocks.ts";
-import { type CopyOptions, createGenerationFile, type Destination } from "./copy-batches-to-file.ts";
-import { largeEntryBytes } from "./sample-for-expiring-entries.ts";
+import type { EntriesByExpiry } from "../../../engine/maps/client.ts";
+import { encodeExpiring } from "../../format/expiring-entry-encoding.ts";
+import type { ArchivedFile } from "../../format/manifest.ts";
+import type { MapFileWriter } from "../../format/pack-entries-into-blocks.ts";
+import { type CopyOptions, createGenerationFile, type Destination } from "../copy-batches-to-file.ts";
 
 export interface CopiedByExpiry {
   readonly permanent: ArchivedFile;
@@ -15,12 +14,12 @@ export interface CopiedByExpiry {
 
 /**
  * Copies permanent entries into one file and expiring entries into another, which is created only when needed. Both
- * files are removed after a failure.
+ * files are removed after a failure. The rate limit counts each entry as at least `minEntryBytes`.
  */
 export async function copyByExpiry(
   batches: AsyncIterable<EntriesByExpiry>,
   to: { readonly permanent: Destination; readonly expiring: Destination },
-  options: CopyOptions,
+  options: CopyOptions & { readonly minEntryBytes: number },
 ): Promise<CopiedByExpiry> {
   const permanent = await createGenerationFile(to.permanent, options);
   let expiring: MapFileWriter | undefined;
@@ -40,7 +39,7 @@ export async function copyByExpiry(
       const entries = batch.permanent.length + batch.expiring.length + batch.expired;
       const bytes = bytesWritten() - before;
       options.meter.add({ entries, bytes });
-      await options.throttle?.(Math.max(bytes, largeEntryBytes * entries), options.signal);
+      await options.throttle?.(Math.max(bytes, options.minEntryBytes * entries), options.signal);
     }
     return {
       permanent: { path: to.permanent.path, ...(await permanent.finish()) },

@@ -1,6 +1,6 @@
-import type { ClusterMaps, RawEntry } from "../../engine/maps/client.ts";
-import { inParallel } from "../async/parallel.ts";
-import type { Throttle } from "./throttle.ts";
+import type { ClusterMaps, RawEntries } from "../../../engine/maps/client.ts";
+import { inParallel } from "../../async/parallel.ts";
+import type { Throttle } from "../throttle.ts";
 
 /** The number of entries that are sampled from a map that is larger than this. */
 const sampleSize = 50_000;
@@ -24,7 +24,7 @@ export interface SampleOptions {
  * it is ten times slower for small entries.
  * For a large map of small entries, a sample from all partitions decides. The sample detects expiry if at least one
  * entry in 5,000 expires. It cannot be taken earlier, because clients may set a time to live on any entry until they
- * are blocked.
+ * are blocked. Rarer ones are left to separate-expiring-entries.ts.
  */
 export async function mayExpire(
   maps: ClusterMaps,
@@ -54,6 +54,6 @@ export async function mayExpire(
   return needsEntryReads;
 }
 
-function totalBytes(entries: readonly RawEntry[]): number {
-  return entries.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+function totalBytes(entries: RawEntries): number {
+  return [...entries].reduce((sum, { key, value }) => sum + key.length + value.length, 0);
 }

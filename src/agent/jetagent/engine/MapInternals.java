@@ -1,0 +1,109 @@
+package jetagent.engine;
+
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.internal.locksupport.LockStoreImpl;
+import com.hazelcast.internal.locksupport.LockSupportService;
+import com.hazelcast.internal.locksupport.LockSupportServiceImpl;
+import com.hazelcast.internal.partition.IPartition;
+import com.hazelcast.internal.serialization.Data;
+import com.hazelcast.map.impl.MapService;
+import com.hazelcast.map.impl.MapServiceContext;
+import com.hazelcast.map.impl.mapstore.writebehind.WriteBehindStore;
+import com.hazelcast.map.impl.recordstore.RecordStore;
+import com.hazelcast.spi.impl.NodeEngine;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.zip.CRC32;
+import jetagent.common.Fields;
+
+/** Finds what a client cannot learn about maps. It creates no record store, because that would start a MapLoader. */
+public final class MapInternals {
+    /** This limits the time on the partition's thread. A save finds more frequent expiry by sampling. */
+    private static final int MAX_EXPIRING_KEYS = 10_000;
+
+    private final NodeEngine engine;
+    private final MapServiceContext maps;
+
+    public MapInternals(HazelcastInstance member) {
+        engine = MemberInternals.engineOf(member);
+        maps = engine.<MapService>getService(MapService.SERVICE_NAME).getMapServiceContext();
+    }
+
+    /**
+     * Returns the CRC-32 of each key with a time to live or an idle timeout, and must run on the partition's thread. Returns
+     * null if there are too many, or if a transaction has locked one, because the request for its expiry would wait.
+     */
+    public byte[] expiringKeys(String map, int partition) throws ReflectiveOperationException {
+        RecordStore<?> store = maps.getExistingRecordStore(partition, map);
+        if (!store.isExpirable()) {
+            return new byte[0];
+        }
+        Map<?, ?> expiring = (Map<?, ?>) Fields.field(store.getExpirySystem(), "expireTimeByKey");
+        if (expiring.size() > MAX_EXPIRING_KEYS) {
+            return null;
+        }
+        ByteBuffer checksums = ByteBuffer.allocate(Integer.BYTES * expiring.size());
+        for (Object each : expiring.keySet()) {
+            Data key = (Data) each;
+            if (store.isTransactionallyLocked(key)) {
+                return null;
+            }
+            // The engine compares keys without their headers.
+            CRC32 checksum = new CRC32();
+            checksum.update(key.toByteArray(), key.totalSize() - key.dataSize(), key.dataSize());
+            checksums.putInt((int) checksum.getValue());
+        }
+        return checksums.array();
+    }
+
+    /**
+     * Ends the write delay of all queued entries, and returns their number by map. It does not wait for the stores. The
+     * queues of partition backups stay, because a flush would discard them even if the store is down.
+     */
+    public Map<String, Integer> flushOwnedQueues() {
+        Map<String, Integer> queued = new HashMap<>();
+        for (int partition : ownedPartitions()) {
+            for (String map : maps.getMapContainers().keySet()) {
+                RecordStore<?> store = maps.getExistingRecordStore(partition, map);
+                int count = store == null ? 0 : store.getMapDataStore().notFinishedOperationsCount();
+                if (count > 0) {
+                    queued.merge(map, count, Integer::sum);
+                    flushOnce((WriteBehindStore) store.getMapDataStore());
+                }
+            }
+        }
+        return queued;
+    }
+
+    /** Requests would pile up while the store is down. */
+    private static void flushOnce(WriteBehindStore store) {
+        if (store.getFlushSequences().isEmpty()) {
+            store.softFlush();
+        }
+    }
+
+    /** Returns the names of the maps and multimaps in which this member owns a locked key. */
+    public Set<String> withLockedKeys() {
+        LockSupportServiceImpl locks = engine.getService(LockSupportService.SERVICE_NAME);
+        Set<String> names = new HashSet<>();
+        for (int partition : ownedPartitions()) {
+            for (LockStoreImpl store : locks.getLockContainer(partition).getLockStores()) {
+                if (!store.getLockedKeys().isEmpty()) {
+                    names.add(store.getNamespace().getObjectName());
+                }
+            }
+        }
+        return names;
+    }
+
+    private int[] ownedPartitions() {
+        return Arrays.stream(engine.getPartitionService().getPartitions())
+                .filter(IPartition::isLocal)
+                .mapToInt(IPartition::getPartitionId)
+                .toArray();
+    }
+}

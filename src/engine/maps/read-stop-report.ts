@@ -1,0 +1,35 @@
+/** Reads what would end with the members of a PASSIVE cluster. The other side is src/agent/jetagent/leaving/StopPreparation.java. */
+
+import * as z from "zod";
+import type { Channel } from "../protocol/long-lived-member-connection.ts";
+import { systemProperty } from "../protocol/messages/system-property.ts";
+
+export interface StopReport {
+  /** The number of entries that write-behind MapStores have not written, by map name. */
+  readonly queued: ReadonlyMap<string, number>;
+  /** The maps and multimaps with locked keys. */
+  readonly locked: readonly string[];
+  /** The executors with unfinished tasks. */
+  readonly executing: readonly string[];
+}
+
+const name = z.string().transform((encoded) => Buffer.from(encoded, "base64").toString());
+const memberReport = z
+  .object({ queued: z.array(z.tuple([name, z.int()])), locked: z.array(name), executing: z.array(name) })
+  .nullable();
+
+/**
+ * Never throws, because no save may fail for lack of a report.
+ * @returns `Pending` until every agent has noticed that the cluster is PASSIVE, and undefined if a member does not report
+ */
+export async function readStopReport(channels: readonly Channel[]): Promise<StopReport | "Pending" | undefined> {
+  const read = async (channel: Channel) =>
+    memberReport.parse(JSON.parse((await channel.request(systemProperty("jetoperator.stopReport"))) ?? ""));
+  const reports = await Promise.all(channels.map(read)).catch(() => undefined);
+  if (!reports) return undefined;
+  if (!reports.every((report) => report !== null)) return "Pending";
+  const queued = new Map<string, number>();
+  for (const [map, count] of reports.flatMap((each) => each.queued)) queued.set(map, (queued.get(map) ?? 0) + count);
+  const names = (list: "locked" | "executing") => [...new Set(reports.flatMap((each) => each[list]))];
+  return { queued, locked: names("locked"), executing: names("executing") };
+}
