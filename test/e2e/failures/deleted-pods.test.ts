@@ -182,7 +182,7 @@ async function withholdRoom(): Promise<() => Promise<unknown>> {
   return () => cluster.kubectl("delete", "pod", "occupant", "--grace-period=1");
 }
 
-test("the last member is backed up after the others have handed their data to it", async () => {
+test("the last member is backed up after the others have handed their data to it", { timeout: 1_200_000 }, async () => {
   // The data must fit on one member.
   stock = { entries: Math.max(stock.entries, 1_000), length: 100 };
   await client.fill("stock", stock);

@@ -1,7 +1,6 @@
 import { clusterContext } from "../model/cluster-context.ts";
 import type { Observation } from "../model/observation.ts";
 import { checkRequestedBackup, selectBackup, trackCanceledRestore } from "./archive/apply-restore-request.ts";
-import { finishInterimBackup } from "./archive/back-up-held-minority.ts";
 import {
   discardOverlappingBackup,
   recordBackupTarget,
@@ -24,6 +23,7 @@ import { resumeNextWaitingJob } from "./jobs/resume-jobs-after-member-loss.ts";
 import { leaveJobsOnHoldToJetJobs, resumeJobsOnHold } from "./jobs/resume-jobs-on-hold.ts";
 import { trackJetJobsToResubmit } from "./jobs/track-jet-jobs-to-resubmit.ts";
 import { applySpecChanges } from "./lifecycle/apply-spec-changes.ts";
+import { finishInterimBackup } from "./lifecycle/back-up-held-minority.ts";
 import { bootstrap } from "./lifecycle/bootstrap.ts";
 import { deleteUnwantedImageCheck } from "./lifecycle/check-new-image.ts";
 import { postponeChange } from "./lifecycle/choose-restart-or-rolling-update.ts";

@@ -1,8 +1,8 @@
 /** The type of a planner rule, and the functions that combine rules into the planner's ordered list. */
 
 import { type ClusterContext, hasLedger, type LedgerContext } from "../model/cluster-context.ts";
-import { startInterimBackup } from "./archive/back-up-held-minority.ts";
 import type { Gate } from "./checks/gates.ts";
+import { startInterimBackup } from "./lifecycle/back-up-held-minority.ts";
 import { repair } from "./repair-stuck-pods.ts";
 import { type Step, waitOrBlocked } from "./step/step.ts";
 

@@ -16,14 +16,14 @@ import { isHeldMinority } from "../../model/membership/held-minority.ts";
 import { expectedPodSlots } from "../../model/pods/find-stuck-and-non-member-pods.ts";
 import { heldPods } from "../../model/pods/held-pods.ts";
 import type { PodFacts } from "../../model/pods/pod-facts.ts";
+import { recordBackup } from "../archive/configure-and-record-backups.ts";
+import { attemptNonce, deleteArchiveJob, startArchiveJob } from "../archive/manage-archive-job.ts";
 import { archiveVolumeExists } from "../checks/archive/archive-volume-usable.ts";
 import { remainingMembersHealthy } from "../checks/cluster-health.ts";
 import { passes } from "../checks/gates.ts";
 import { jobsWouldStrand } from "../checks/job-status-and-quorum.ts";
-import { fitsOn, handoverTime } from "../lifecycle/decide-on-deleted-pods.ts";
 import type { Step } from "../step/step.ts";
-import { recordBackup } from "./configure-and-record-backups.ts";
-import { attemptNonce, deleteArchiveJob, startArchiveJob } from "./manage-archive-job.ts";
+import { fitsOn, handoverTime } from "./decide-on-deleted-pods.ts";
 
 /** Clients keep writing, so the backup is repeated. */
 const pauseMillis: Millis = 15_000;
