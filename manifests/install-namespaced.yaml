@@ -660,7 +660,7 @@ spec:
                           format: int32
                     to:
                       type: object
-                      description: Where to upload each verified backup. If unset, backups are only kept on the archive volume.
+                      description: Where to upload each verified backup, and the archive of each stop. If unset, they are only kept on the archive volume.
                       x-kubernetes-validations:
                         - rule: has(self.s3) != has(self.azure)
                           message: set exactly one of s3 and azure
@@ -940,7 +940,7 @@ spec:
                       message: set exactly one of s3 and azure, or set only cluster
                     - rule: "!has(self.cluster) || !(has(self.name) || has(self.ifNoBackup) || has(self.suspendJobs))"
                       message: cluster cannot be combined with name, ifNoBackup or suspendJobs; its jobs always arrive suspended
-                    - rule: "!has(self.suspendJobs) || !self.suspendJobs || has(self.name) && (self.name == 'latest' || self.name.startsWith('backup-'))"
+                    - rule: "!has(self.suspendJobs) || !self.suspendJobs || has(self.name) && (self.name == 'latest' || self.name.matches('^(backup|archive)-'))"
                       message: "suspendJobs needs name: latest, or an ID such as name: backup-7"
                   properties:
                     s3:
@@ -1229,11 +1229,11 @@ spec:
                           maxLength: 253
                     name:
                       type: string
-                      description: The ID, number or directory name of the backup, such as `backup-7`. Unset or `latest` means the newest complete backup.
+                      description: The ID, number or directory name of the backup, such as `backup-7` or `archive-2`. Unset or `latest` means the newest complete copy that no restore has discarded.
                       minLength: 1
                       maxLength: 64
                       x-kubernetes-validations:
-                        - rule: self.matches(r"^(latest|(generation-|backup-)?[1-9][0-9]{0,8}(-[0-9a-f]{16})?)$")
+                        - rule: self.matches(r"^(latest|(generation-|backup-|archive-)?[1-9][0-9]{0,8}(-[0-9a-f]{16})?)$")
                           message: must be a backup number
                           messageExpression: "'must be a backup number such as 7, an ID such as backup-7, latest, or a directory name such as generation-7-0123456789abcdef; it is \"' + self + '\"'"
                     suspendJobs:
@@ -4847,14 +4847,14 @@ spec:
                       format: int64
                 backupInBucket:
                   type: object
-                  description: The newest backup that was uploaded to object storage. It is older than `archive` after a stop or while uploads are failing.
+                  description: The copy that a recovery from object storage would use. It differs from `archive` until that has been uploaded.
                   required:
                     - copiedSince
                     - location
                   properties:
                     copiedSince:
                       type: string
-                      description: When the backup started.
+                      description: When the backup started, or the archive was saved.
                       format: date-time
                       maxLength: 64
                     location:

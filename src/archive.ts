@@ -28,8 +28,9 @@ const storageProgramUrl = new URL(
 async function main(argv: readonly string[]): Promise<number> {
   const [first, ...rest] = argv;
   const isStorageCommand =
-    ["upload", "download", "search", "search-newer", "fetch-jar", "contents", "restore-one"].includes(first ?? "") ||
-    rest.some((each) => /^(s3|azure):\/\//.test(each));
+    ["upload", "catch-up", "download", "search", "search-newer", "fetch-jar", "contents", "restore-one"].includes(
+      first ?? "",
+    ) || rest.some((each) => /^(s3|azure):\/\//.test(each));
   if (!isJobCommand(first) && !isStorageCommand) return runCommand(argv, output);
   const shutdown = new AbortController();
   for (const name of ["SIGTERM", "SIGINT"] as const) {

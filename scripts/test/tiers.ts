@@ -125,6 +125,7 @@ export const fullOnlyFiles = [
     "backup/automatic-restore-lost-node",
     "backup/azure-drill",
     "backup/commands",
+    "backup/current-bucket",
     "backup/lost-volume",
     "backup/exported-objects",
     "backup/lost-copies",

@@ -6,6 +6,7 @@ import { summarizeAutoscaling, wantedMembers } from "../views/autoscaling-summar
 import { findObstacles, findRisks } from "../views/blockers-and-risks.ts";
 import { summarizeHealth, summarizeJobs } from "../views/health-and-job-summaries.ts";
 import { describeMemberHeap } from "../views/member-heaps.ts";
+import { describeBucketBehind } from "./backup/describe-bucket-behind.ts";
 import { jobRow } from "./commands/jobs.ts";
 import { namespacedName } from "./fetch-clusters.ts";
 import { formatObstacleTable, healthCell } from "./format-obstacles.ts";
@@ -102,12 +103,14 @@ function autoscalingRows(cluster: JetCluster, now: number): [string, string | un
   ];
 }
 
-function backupText({ spec, status = {} }: JetCluster, now: number): string {
+function backupText(cluster: JetCluster, now: number): string {
+  const { spec, status = {} } = cluster;
+  const behind = describeBucketBehind(cluster).length > 0 ? " (from before the last stop or restore)" : "";
   const { archive, backupInBucket, lastBackupFailure } = status;
   const age = (since: string | undefined) => (since === undefined ? "none" : `${formatAge(since, now)} old`);
   return [
     `on the volume: ${age(archive?.copiedSince ?? archive?.verifiedAt)}${archive && !archive.copiedSince ? " (the archive of a stop)" : ""}`,
-    ...(spec.backup?.to ? [`in the bucket: ${age(backupInBucket?.copiedSince)}`] : []),
+    ...(spec.backup?.to ? [`in the bucket: ${age(backupInBucket?.copiedSince)}${behind}`] : []),
     ...(lastBackupFailure ? [`failing for ${formatAge(lastBackupFailure.since, now)}`] : []),
   ].join("; ");
 }

@@ -36,6 +36,33 @@ export const backupMutants: readonly Mutant[] = [
     plan: searchWith({ writers: ["another"] }),
     workloads: ["export: a second writer"],
   },
+  ...["a restore and a stop", "a deletion"].map((history) => ({
+    name: `the bucket learns nothing of ${history}`,
+    caughtBy: "recoveryReturnsNewestContent",
+    plan: mutateLedger((ledger) => ({ ...ledger, uploadDue: undefined })),
+    workloads: [`bucket alone: after ${history}`],
+  })),
+  {
+    name: "a restore leaves the copies that it abandons unmarked in the bucket",
+    caughtBy: "bucketIsCurrentOrReported",
+    plan: mutateLedger((ledger) => ({
+      ...ledger,
+      uploadDue: ledger.uploadDue && { ...ledger.uploadDue, abandoned: undefined },
+    })),
+    workloads: ["bucket alone: after a stop and then a restore"],
+  },
+  {
+    name: "the archive that a restore is about to replace is uploaded",
+    caughtBy: "onlyWantedStateIsUploaded",
+    plan: mutateObservation((observation) => {
+      const { cluster } = observation;
+      const { stopped, uploadDue } = observedLedger(observation) ?? {};
+      return stopped && uploadDue
+        ? { ...observation, cluster: { ...cluster, metadata: { ...cluster.metadata, annotations: {} } } }
+        : observation;
+    }),
+    workloads: ["bucket alone: after a restore"],
+  },
   {
     name: "a stop does not cancel a running backup",
     caughtBy: "oneProgramPerVolume",

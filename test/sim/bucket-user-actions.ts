@@ -7,8 +7,10 @@ import {
   restoreValue,
 } from "../../src/jetcluster/core/model/archive/restore-request-annotation.ts";
 import { type Resource, resources } from "../../src/kube/resource-types.ts";
+import { keepOnlyBucket } from "./invariants/recovered-content.ts";
 import type { StoredObject } from "./model/api-server.ts";
 import type { ArchiveVolume } from "./model/archive-volume.ts";
+import { copiedAt } from "./model/bucket.ts";
 import { clusterName } from "./stored-cluster.ts";
 import { edit, isSteady, type UserAction } from "./user-actions.ts";
 import type { World } from "./world.ts";
@@ -89,6 +91,19 @@ export const replaceWithExport = ({ volume, objects }: ImportOptions, when: User
     }
     world.archiveTruth.imported(exported.ledger);
     world.backupTruth.imported(exported.at);
+    world.startOperator();
+  });
+
+export const recoverFromBucket = (when: UserAction["when"]) =>
+  action("loses the namespace, and recovers from the bucket alone", when, (world) => {
+    const { bucket, options } = world;
+    const { latest } = bucket;
+    if (!latest) return;
+    keepOnlyBucket(world);
+    loseNamespace(world);
+    world.createCluster({ ...options.spec, restoreFrom: { s3: { bucket: "backups" } } });
+    world.archiveTruth.beginsWith(latest);
+    world.backupTruth.continuesFrom(copiedAt(latest));
     world.startOperator();
   });
 

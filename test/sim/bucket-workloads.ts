@@ -1,3 +1,4 @@
+import { findCondition } from "../../src/api/common/condition-and-blocker-entries.ts";
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { archiveActions } from "./archive-user-actions.ts";
 import { backupActions } from "./backup-user-actions.ts";
@@ -7,12 +8,13 @@ import {
   exportObjects,
   hasUploadedSinceExport,
   type ImportOptions,
+  recoverFromBucket,
   replaceWithExport,
   restoreByName,
   uploadAsSecondWriter,
 } from "./bucket-user-actions.ts";
 import type { UserAction } from "./user-actions.ts";
-import { edit, isStateLost, isSteady, isStopped, submit } from "./user-actions.ts";
+import { allGone, deleteCluster, edit, isStateLost, isSteady, isStopped, submit } from "./user-actions.ts";
 import type { Workload } from "./workloads.ts";
 import type { World } from "./world.ts";
 
@@ -49,6 +51,11 @@ const repairBucket = action("repairs the bucket", isRestored, ({ bucket }) => {
   bucket.lacksSecret = false;
 });
 
+/** Only the ledger then knows what a restore has discarded. */
+const slowDownUploads = action("has a slow bucket", now, ({ bucket }) => {
+  bucket.uploadMillis = 120_000;
+});
+
 /** An automatic restore must know that the nodes of the old members run new ones. */
 const nameNodes: UserAction = {
   ...action("has named nodes", now, ({ statefulSetController }) => {
@@ -60,6 +67,42 @@ const nameNodes: UserAction = {
 function workload(name: string, acts: Workload["acts"], withSpec = spec): Workload {
   return { name, spec: withSpec, acts: [nameNodes, ...jobs, ...acts] };
 }
+
+const onRequest = { ...spec, backup: { keep: 3, to: backup.to } };
+const isCovered = ({ cluster }: World) =>
+  cluster !== undefined && findCondition(cluster, "BackedUp")?.status === "True";
+const isStoppedAndCovered = (world: World) => isStopped(world) && isCovered(world);
+const hasBackup = (number: number) => (world: World) => backedUp(world) && world.ledger?.archive?.generation === number;
+const setBucket = (state: "up" | "down", when: UserAction["when"]) =>
+  action(`has a bucket that is ${state}`, when, ({ bucket }) => {
+    bucket.refuses = state === "down";
+  });
+
+const { writeStock, startBackup } = backupActions;
+const twoBackups = [writeStock({ when: isSteady }), startBackup(), writeStock({ when: hasBackup(1) }), startBackup()];
+const goBack = restoreByName("volume").map((act, index) => (index === 0 ? { ...act, when: hasBackup(2) } : act));
+const writeAndStop = [writeStock({ when: isRestored }), edit({ suspend: true })];
+const recoverWhenCovered = recoverFromBucket((world) => isRestored(world) && isCovered(world));
+
+/** No schedule brings the bucket up to date in these. */
+export const bucketAloneWorkloads: readonly Workload[] = Object.entries({
+  "a restore": [...goBack, recoverWhenCovered],
+  "a restore and a stop": [...goBack, ...writeAndStop, recoverFromBucket(isStoppedAndCovered)],
+  "a stop and then a restore": [
+    edit({ suspend: true }, { when: hasBackup(2) }),
+    ...goBack.map((act, index) => (index === 0 ? { ...act, when: isStoppedAndCovered } : act)),
+    recoverWhenCovered,
+  ],
+  "a stop and a start during an outage": [
+    setBucket("down", hasBackup(2)),
+    ...goBack,
+    ...writeAndStop,
+    start,
+    setBucket("up", isSteady),
+    recoverWhenCovered,
+  ],
+  "a deletion": [writeStock({ when: hasBackup(2) }), deleteCluster(), recoverFromBucket(allGone)],
+}).map(([name, acts]) => workload(`bucket alone: after ${name}`, [...twoBackups, ...acts], onRequest));
 
 /** Each of these ends with a restore, unless a fault prevents it. */
 export const bucketWorkloads: readonly Workload[] = [
@@ -89,6 +132,7 @@ export const bucketWorkloads: readonly Workload[] = [
   workload("export: a damaged upload", [exportObjects(backedUp), damageNewestUpload, importLater(empty), accept]),
   ...[empty, stamp].map((options) =>
     workload(`export: newer backups were discarded, ${options.objects}`, [
+      slowDownUploads,
       ...restoreByName("volume"),
       exportObjects(isRestored),
       replaceWithExport(options, now),
@@ -116,6 +160,7 @@ export const bucketWorkloads: readonly Workload[] = [
       accept,
     ]),
   ),
+  ...bucketAloneWorkloads,
 ];
 
 /** Edits the spec at this step of a restore's stop, and ends the suspension only after the operator has reported that. */

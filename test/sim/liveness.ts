@@ -146,7 +146,13 @@ function hasUnfinishedPods(world: World): boolean {
   if (world.pods.some(({ metadata }) => metadata.deletionTimestamp !== undefined)) return true;
   // A failing backup is retried for minutes, and its result changes the status.
   const backups = world.api.list(resources.jobs).filter(({ metadata }) => metadata.name.includes("-backup-"));
-  return backups.some((job) => !finishedConditionType(job));
+  return backups.some((job) => !finishedConditionType(job)) || isBucketCatchingUp(world);
+}
+
+/** A cluster that has nothing else to do must bring its bucket up to date. */
+function isBucketCatchingUp({ cluster, lastStep }: World): boolean {
+  const { message = "" } = (cluster && findCondition(cluster, "BackedUp")) ?? {};
+  return lastStep?.kind === "done" && message.includes("until the operator has updated it");
 }
 
 function isSteadyState(world: World): boolean {

@@ -11,7 +11,7 @@ import { naming } from "../naming.ts";
 import { archiveActions } from "./archive-user-actions.ts";
 import { backupActions } from "./backup-user-actions.ts";
 import { partialRestoreWorkloads } from "./backup-workloads.ts";
-import { restoreByName } from "./bucket-user-actions.ts";
+import { recoverFromBucket, restoreByName } from "./bucket-user-actions.ts";
 import { Counters } from "./counters.ts";
 import { noFaults } from "./faults.ts";
 import { invariants } from "./invariants/all.ts";
@@ -273,6 +273,13 @@ describe("a restore whose Job is deleted", () => {
       world.createCluster();
     });
     await repeat();
+  });
+
+  test("is reported by a new cluster that has only the bucket", async () => {
+    const { world, isRetained } = await interruptedBy(deleteJob);
+    recoverFromBucket(isSteady).act(world);
+    await afterBackups(world, 4);
+    expect([isReported(world), isRetained()]).toEqual([true, true]);
   });
 
   test("is reported again if a total loss undoes its repetition", async () => {

@@ -212,7 +212,7 @@ export class World {
   }
 
   /** Creates the JetCluster with the workload's initial spec. This also recreates it after a deletion. */
-  createCluster(): void {
+  createCluster(spec = this.options.spec): void {
     if (this.cluster) return;
     // The status of the previous JetCluster is gone, so the operator cannot know which jobs it listed.
     this.recordedJobs.jobs.clear();
@@ -220,7 +220,7 @@ export class World {
       apiVersion: "jet-operator.io/v1beta1",
       kind: "JetCluster",
       metadata: { name: clusterName },
-      spec: withSpecDefaults(this.options.spec) as unknown as Record<string, unknown>,
+      spec: withSpecDefaults(spec) as unknown as Record<string, unknown>,
     });
   }
 

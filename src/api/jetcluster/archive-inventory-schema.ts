@@ -13,6 +13,8 @@ const item = z.object({
   state: z.string(),
   /** The cluster had an unresolved loss when it was copied. */
   doubtful: z.boolean().optional(),
+  /** What the bucket has noted about the copy. It continues a sentence that begins with the ID. */
+  note: z.string().optional(),
   problem: z.string().optional(),
   /** Absent if the manifest is missing or unreadable. */
   content: z

@@ -324,11 +324,11 @@ export const status = z
       .exactOptional(),
     backupInBucket: z
       .object({
-        copiedSince: time().describe("When the backup started."),
+        copiedSince: time().describe("When the backup started, or the archive was saved."),
         location: longText().describe("URL of the backup, such as `s3://bucket/prefix/generation-…`."),
       })
       .describe(
-        "The newest backup that was uploaded to object storage. It is older than `archive` after a stop or while uploads are failing.",
+        "The copy that a recovery from object storage would use. It differs from `archive` until that has been uploaded.",
       )
       .exactOptional(),
     lastRestore: z

@@ -150,7 +150,7 @@ export const warningReasons = {
   },
   LastBackupFailed: {
     meaning:
-      "A backup failed or could not start, and none has succeeded since. The message gives the time of the newest good one.",
+      "A backup or an upload failed or could not start, and none has succeeded since. The message gives the time of the newest good one.",
     advice: "Fix the cause, then [make a backup now](backup-and-recovery.md#making-a-backup-now).",
   },
   LossUnknown: {
@@ -173,8 +173,9 @@ export const warningReasons = {
       "Add nodes and restart the members. To prevent it, use anti-affinity as in [production.yaml](../../examples/production.yaml).",
   },
   NoBackupYet: {
-    meaning: "Backups are configured, but none has been made.",
-    advice: "Wait for the schedule, or [make a backup now](backup-and-recovery.md#making-a-backup-now).",
+    meaning:
+      "Backups are configured, but none has been made, or the bucket does not know the last stop or restore yet.",
+    advice: "Wait for the upload or the schedule, or [make a backup now](backup-and-recovery.md#making-a-backup-now).",
   },
   NoRangeAdmitted: {
     meaning: "`spec.externalAccess` is set, but the NetworkPolicy admits no external addresses.",

@@ -3,7 +3,11 @@ import { type GenerationContent, type GenerationName, listGenerations } from "..
 import { findBackupDirectories } from "../volume/volume-ownership.ts";
 import { summarizeGeneration } from "./generation-summary.ts";
 
-type Found = GenerationName & { readonly content: GenerationContent };
+type Found = GenerationName & {
+  readonly content: GenerationContent;
+  readonly isStop?: boolean;
+  readonly note?: string | undefined;
+};
 
 /**
  * Lists the archives that stops have saved on a volume, and the backups on it.
@@ -19,7 +23,7 @@ export async function volumeInventory(volume: string): Promise<Inventory> {
 
 /** The contents of a bucket prefix, or of the backup directory of a volume. */
 export function backupInventory(generations: readonly Found[]): Inventory {
-  return { inventory: generations.map((found) => toInventoryItem(found, "backup")) };
+  return { inventory: generations.map((found) => toInventoryItem(found, found.isStop ? "archive" : "backup")) };
 }
 
 /**
@@ -38,5 +42,5 @@ function toInventoryItem(found: Found, presumedKind: InventoryItem["kind"]): Inv
   const { createdAt, engineVersion, jobs, entries, storedBytes } = totals;
   const time = manifest.live?.since ?? createdAt;
   const content = { digest, time, engineVersion, jobs, entries, storedBytes };
-  return { kind: manifest.live ? "backup" : "archive", ...facts, content };
+  return { kind: manifest.live ? "backup" : "archive", ...facts, content, ...(found.note && { note: found.note }) };
 }

@@ -1,4 +1,6 @@
 import * as z from "zod";
+import { parseStoredJson } from "../../api/common/parse-stored-json.ts";
+import { type IncompleteMap, incompleteMapSchema } from "../../api/jetcluster/incomplete-map-schema.ts";
 import {
   type CommandTable,
   defineCommand,
@@ -17,7 +19,7 @@ import {
 } from "../command-line/shared-flag-schemas.ts";
 import { type FetchJarTask, parseJarSource } from "../jar/fetch-jar.ts";
 import type { VolumeOwner } from "../volume/volume-ownership.ts";
-import type { TakeOver } from "./bucket-generations-and-owner.ts";
+import type { TakeOver } from "./latest/take-over-prefix.ts";
 import { parseLocation, type StorageLocation } from "./parse-storage-url.ts";
 import type { Retention } from "./retention.ts";
 import type { StorageAccess } from "./storage-access.ts";
@@ -68,7 +70,23 @@ export interface SearchTask extends SearchPlaces {
   readonly before: number;
 }
 
+export interface CatchUpTask extends Common {
+  readonly kind: "catch-up";
+  /** The mount path of the volume. */
+  readonly directory: string;
+  readonly owner: VolumeOwner;
+  readonly uid: string;
+  /** The copy that a recovery should return. */
+  readonly nonce: string;
+  /** The period whose state a restore has discarded, in milliseconds since the epoch. */
+  readonly abandoned: { readonly after: number; readonly until: number } | undefined;
+  /** Applies only to the archives of stops. */
+  readonly retention: Retention;
+  readonly incompleteMaps: readonly IncompleteMap[];
+}
+
 export type StorageTask =
+  | CatchUpTask
   | SearchTask
   | NewerSearchTask
   | (FetchJarTask & { readonly specField?: undefined })
@@ -78,6 +96,7 @@ export type StorageTask =
       readonly kind: "upload";
       readonly retention: Retention;
       readonly takeOver?: TakeOver;
+      readonly incompleteMaps?: readonly IncompleteMap[];
       readonly bytesPerSecond: number | undefined;
     })
   | (Transfer & {
@@ -90,6 +109,8 @@ export type StorageTask =
 
 export const storageUsage = `Usage: archive upload s3://BUCKET/PREFIX --directory DIRECTORY [--name NAME] [--keep N] [--keep-days N]
        archive download s3://BUCKET/PREFIX --directory DIRECTORY [--name NAME] [--owner NAMESPACE/NAME] [--allow-empty]
+       archive catch-up s3://BUCKET/PREFIX --directory DIRECTORY --owner NAMESPACE/NAME --uid UID --nonce NONCE
+                        [--abandoned TIME/TIME] [--keep N]
        archive search [s3://BUCKET/PREFIX] --directory DIRECTORY --owner NAMESPACE/NAME --noted NONCE --before TIME [--cluster-id ID]
        archive search-newer [s3://BUCKET/PREFIX] --directory DIRECTORY --owner NAMESPACE/NAME [--noted NONCE --newer-than TIME]
                             [--writer UID]... [--after TIME] [--cluster-id ID]
@@ -98,13 +119,15 @@ export const storageUsage = `Usage: archive upload s3://BUCKET/PREFIX --director
        archive fetch-jar s3://BUCKET/KEY|URL --file FILE
 
   --directory DIRECTORY   the archive volume, or its directory of backups
-  --name NAME             select one archive by number or directory name (default: the newest valid one)
+  --name NAME             select one archive by number or directory name (default: the newest valid one);
+                          to download the archive of a stop by its number, use archive-N
   --keep N                keep only the newest N valid archives in the bucket
   --keep-days N           delete archives older than N days, but always keep the newest
   --noted NONCE           also keep this archive, and all archives of an earlier JetCluster of the same name
   --pinned NONCE          also keep this archive, because it is about to be restored; repeatable
   --take-over NONCE/N     take the prefix from a JetCluster of the same name, if this is its newest archive and
                           it has uploaded nothing for N seconds
+  --incomplete-map JSON   note a half-restored map beside the copy; repeatable
   --bytes-per-second N    limit the upload rate to N bytes per second
   --owner NAMESPACE/NAME  the JetCluster that owns the volume, if it differs from the owner of the archives
   --verify NONCE          fail unless all files of this archive match its manifest
@@ -123,6 +146,7 @@ export const storageUsage = `Usage: archive upload s3://BUCKET/PREFIX --director
 For Azure Blob Storage, the URL is azure://ACCOUNT/CONTAINER/PREFIX, and the credential is AZURE_STORAGE_KEY or
 AZURE_STORAGE_SAS_TOKEN.
 
+catch-up uploads one copy, and marks those of the abandoned period so that a download needs their names. It deletes no backup.
 A search puts an intact copy on the volume: the noted one, or else the engine cluster's newest backup before the time.
 search-newer does so with the newest good copy that one of the writers began after both times, and names those that it skips.
 A download is verified on the volume. A generation without manifest.json is an upload that did not finish.
@@ -136,7 +160,7 @@ function parseEndpoint(given: string): string | undefined {
 }
 
 function parseGenerationName(given: string): string | undefined {
-  return /^(?:generation-)?([1-9]\d{0,8}(?:-[0-9a-f]{16})?)$/.exec(given)?.[1];
+  return /^(?:generation-)?((?:archive-)?[1-9]\d{0,8}(?:-[0-9a-f]{16})?)$/.exec(given)?.[1];
 }
 
 function parseOwner(given: string): VolumeOwner | undefined {
@@ -148,6 +172,17 @@ function parseTakeOver(given: string): TakeOver | undefined {
   const [, nonce, seconds] = /^([0-9a-f]{16})\/(\d{1,9})$/.exec(given) ?? [];
   return nonce === undefined ? undefined : { nonce, afterSeconds: Number(seconds) };
 }
+
+function parsePeriod(given: string): CatchUpTask["abandoned"] {
+  const [after, until, ...more] = given.split("/").map((time) => timeFlag.safeParse(time).data);
+  return after === undefined || until === undefined || more.length > 0 ? undefined : { after, until };
+}
+
+const incompleteMapFlag = z
+  .array(
+    parsedFlag((given) => parseStoredJson(incompleteMapSchema, given), "must be JSON with target, source and since"),
+  )
+  .default([]);
 
 const ownerFlag = parsedFlag(parseOwner, "must have the form NAMESPACE/NAME");
 
@@ -229,8 +264,9 @@ const storageCommands: CommandTable<StorageTask> = {
         ...backupLimitFlags,
         "take-over": parsedFlag(parseTakeOver, "must have the form NONCE/SECONDS").exactOptional(),
         keep: integerFlag(1, 99_999).exactOptional(),
+        "incomplete-map": incompleteMapFlag,
       },
-      toTask({ keep, keepDays, noted, pinned, takeOver, bytesPerSecond, ...values }) {
+      toTask({ keep, keepDays, noted, pinned, takeOver, bytesPerSecond, incompleteMap, ...values }) {
         const retention = {
           ...(keep !== undefined && { keep }),
           ...(keepDays !== undefined && { days: keepDays }),
@@ -243,8 +279,29 @@ const storageCommands: CommandTable<StorageTask> = {
           retention,
           bytesPerSecond,
           ...(takeOver && { takeOver }),
+          ...(incompleteMap.length > 0 && { incompleteMaps: incompleteMap }),
         };
       },
+    }),
+    "catch-up": defineCommand({
+      positional: "location",
+      flags: {
+        ...commonFlags,
+        directory: directoryFlag,
+        owner: ownerFlag,
+        uid: textFlag,
+        nonce: nonceFlag,
+        abandoned: parsedFlag(parsePeriod, "must have the form TIME/TIME").exactOptional(),
+        keep: integerFlag(1, 99_999).exactOptional(),
+        pinned: protectedGenerationFlags.pinned,
+        "incomplete-map": incompleteMapFlag,
+      },
+      toTask: ({ directory, owner, uid, nonce, abandoned, keep, pinned, incompleteMap, ...values }) => ({
+        kind: "catch-up",
+        ...toCommon(values),
+        ...{ directory, owner, uid, nonce, abandoned, incompleteMaps: incompleteMap },
+        retention: { pinned, ...(keep !== undefined && { keep }) },
+      }),
     }),
     download: defineCommand({
       positional: "location",

@@ -89,31 +89,6 @@ export async function checkOwner(
   throw new ArchiveError(place, `${problem}: ${remedy}`);
 }
 
-export interface TakeOver {
-  /** The nonce of the backup that the new owner was restored from. */
-  readonly nonce: string;
-  readonly afterSeconds: number;
-}
-
-/**
- * Gives the prefix to a JetCluster that has moved to another namespace. The backup that it was restored from must still
- * be the newest one. A later one, or any recent upload, shows that the previous owner may be running.
- * @throws ArchiveError
- */
-export async function takeOverPrefix(
-  storage: Storage,
-  owner: VolumeOwner,
-  { nonce, afterSeconds }: TakeOver,
-  signal: AbortSignal,
-): Promise<void> {
-  const previous = await storageOwner(storage, signal);
-  if (previous?.name !== owner.name || previous.namespace === owner.namespace) return;
-  const stored = await listStored(storage, signal);
-  const isSilent = stored.every(({ createdAt }) => Date.now() - createdAt.getTime() >= afterSeconds * 1_000);
-  const newest = stored.find(({ content }) => content.kind !== "interrupted");
-  if (isSilent && newest?.nonce === nonce) await writeOwner(storage, owner, signal);
-}
-
 /** @throws StorageError */
 export function writeOwner({ bucket, prefix }: Storage, owner: VolumeOwner, signal: AbortSignal): Promise<void> {
   return bucket.put(`${prefix}${ownerFileName}`, encodeOwnerFile(owner), signal);
@@ -213,7 +188,12 @@ async function readStoredContent(
   return { kind: "unreadable", error: new ArchiveError(storage.bucket.objectUrl(missing), problem) };
 }
 
-async function downloadText(bucket: Bucket, key: string, maxBytes: number, signal: AbortSignal): Promise<string> {
+export async function downloadText(
+  bucket: Bucket,
+  key: string,
+  maxBytes: number,
+  signal: AbortSignal,
+): Promise<string> {
   const all: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of bucket.read(key, signal)) {

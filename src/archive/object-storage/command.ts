@@ -2,6 +2,7 @@
  * Implements `archive upload` and `archive download`, and `archive list` and `archive inventory` for a bucket's URL.
  */
 
+import type { IncompleteMap } from "../../api/jetcluster/incomplete-map-schema.ts";
 import { formatShortSize } from "../../lib/format-numbers.ts";
 import { truncateText } from "../../lib/truncate-text-and-format-time.ts";
 import { printableName } from "../../terminal/escape-control-characters.ts";
@@ -15,29 +16,34 @@ import { UsageError } from "../command-line/parse-command-line.ts";
 import { ArchiveError } from "../format/errors.ts";
 import type { Manifest } from "../format/manifest.ts";
 import { fetchJar } from "../jar/fetch-jar.ts";
-import { type ArchiveJobResult, buildJobResult } from "../job/build-job-result.ts";
+import { type ArchiveJobResult, buildJobResult, truncateToBytes } from "../job/build-job-result.ts";
 import { formatTerminationMessage, writeTerminationMessage } from "../job/termination-message.ts";
 import { isPartialCommand } from "../partial/arguments.ts";
 import { runPartialCommand } from "../partial/command.ts";
 import { createThrottle } from "../save/throttle.ts";
-import { generationDirectory, listGenerations } from "../volume/generation-directories.ts";
+import { listGenerations } from "../volume/generation-directories.ts";
 import type { ArchiveName } from "../volume/verified-generations.ts";
-import { claimDirectory, ownerFileName, volumeOwner } from "../volume/volume-ownership.ts";
+import { claimDirectory, ownerFileName, volumeOwner, volumeRoot } from "../volume/volume-ownership.ts";
 import { parseStorageTask, type StorageTask, storageUsage } from "./arguments.ts";
-import {
-  listStored,
-  type Storage,
-  type StoredGeneration,
-  storageOwner,
-  takeOverPrefix,
-} from "./bucket-generations-and-owner.ts";
-import { describeCopy, describeIncomplete, maxNoteLength, skippedField } from "./describe-copies.ts";
+import { listStored, type Storage, storageOwner } from "./bucket-generations-and-owner.ts";
+import { maxNoteLength, skippedField } from "./describe-copies.ts";
 import { download, verifyInBucket } from "./download.ts";
-import { findSecondWriter, writerOf } from "./find-second-writer.ts";
+import { findSecondWriter } from "./find-second-writer.ts";
+import { catchUp } from "./latest/catch-up.ts";
+import { chooseDownload } from "./latest/choose-download.ts";
+import {
+  describeMarks,
+  incompleteMark,
+  listBucketCopies,
+  locationOf,
+  readIncompleteMaps,
+  removeUnusedMarks,
+} from "./latest/stops-and-marks.ts";
+import { takeOverPrefix } from "./latest/take-over-prefix.ts";
 import { openBucket } from "./open-bucket.ts";
 import { findCopy, type SearchResult } from "./search/find-copy.ts";
 import { withFieldNames } from "./spec-fields-in-errors.ts";
-import { removeSuperseded, tryCleanup, upload } from "./upload.ts";
+import { removeExpiredStops, removeSuperseded, tryCleanup, upload } from "./upload.ts";
 
 /**
  * The result of a transfer. It extends the result of a save, so that the Job's creator can parse both in the same way.
@@ -135,15 +141,16 @@ async function runStorageTask(
     return undefined;
   }
   if (task.kind === "inventory") {
-    const found = await listStored(storage, signal);
-    if (task.verify !== undefined)
-      await verifyInBucket(
-        storage,
-        found.find(({ nonce }) => nonce === task.verify),
-        signal,
-      );
-    output.print(inventoryLine(backupInventory(found)));
+    const found = await listBucketCopies(storage, signal);
+    const named = found.find(({ nonce }) => nonce === task.verify);
+    if (task.verify !== undefined) await verifyInBucket(named?.folder ?? storage, named, signal);
+    output.print(inventoryLine(backupInventory(found.map((copy) => ({ ...copy, note: describeMarks(copy) })))));
     return undefined;
+  }
+  if (task.kind === "catch-up") {
+    const result = await catchUp(storage, task, signal);
+    output.print(jsonText(result));
+    return result;
   }
   const result = await (task.kind === "upload" ? uploadFrom(storage, task, signal) : downloadTo(storage, task, signal));
   output.print(json ? jsonText(result) : formatTransferResult(task.kind, result));
@@ -152,7 +159,7 @@ async function runStorageTask(
 
 async function list(storage: Storage, json: boolean, { print }: Output, signal: AbortSignal): Promise<void> {
   const owner = await storageOwner(storage, signal);
-  const generations = (await listStored(storage, signal)).map(summarizeGeneration);
+  const generations = (await listBucketCopies(storage, signal)).map(summarizeGeneration);
   print(json ? jsonText({ owner, generations }) : formatGenerationList(owner, generations));
 }
 
@@ -168,14 +175,18 @@ async function uploadFrom(storage: Storage, task: StorageTask & { kind: "upload"
       ? (newest ?? newestComplete(directory, found))
       : selectGeneration(directory, found, name, "--name");
   if (task.takeOver) await takeOverPrefix(storage, owner, task.takeOver, signal);
-  const { notAborted, ...uploaded } = await upload(storage, owner, chosen, signal);
+  const { notAborted, ...uploaded } = await upload(storage, owner, chosen, signal, {
+    marks: incompleteMark(task.incompleteMaps),
+  });
   let removed = 0;
   let otherWriter: string | undefined;
   const notRemoved = await tryCleanup(async () => {
     otherWriter = findSecondWriter(await listStored(storage, signal), uploaded.manifest.cluster.uid);
     const removal = await removeSuperseded(storage, retention, signal, chosen.nonce);
     removed = removal.removed.length;
+    await removeExpiredStops(storage, retention, uploaded.manifest.cluster.uid, signal);
     if (removal.problem) throw removal.problem;
+    await removeUnusedMarks(storage, signal);
   });
   const problem = notRemoved ?? notAborted;
   return {
@@ -190,25 +201,24 @@ async function downloadTo(storage: Storage, task: StorageTask & { kind: "downloa
   const startedAt = performance.now();
   const { directory, name } = task;
   const place = storage.bucket.objectUrl(storage.prefix);
-  const found = await listStored(storage, signal);
+  const found = await listBucketCopies(storage, signal);
   if (task.allowEmpty && name === undefined && found.length === 0) return confirmEmpty(storage, signal);
-  const chosen = name === undefined ? newestOfOnlyWriter(place, found) : selectGeneration(place, found, name, "--name");
+  const { chosen, skips } = chooseDownload(place, found, name);
   const owner = task.owner ?? (await storageOwner(storage, signal));
   if (!owner)
     throw new ArchiveError(place, `has no ${ownerFileName}: specify the JetCluster that owns the volume (--owner)`);
   await claimDirectory(directory, owner);
-  const newer = name === undefined ? found.slice(0, found.indexOf(chosen)) : [];
-  const result = transferResult(storage, await download(storage, chosen, directory, signal), startedAt);
-  return { ...result, ...skippedField(newer.map(describeIncomplete)) };
+  const incomplete = await readIncompleteMaps(storage, chosen, signal);
+  // Among the backups, the archive of a stop would take the place of one.
+  const read = await download(chosen.folder, chosen, chosen.isStop ? volumeRoot(directory) : directory, signal);
+  const result = transferResult(chosen.folder, read, startedAt);
+  return { ...result, ...skippedField(skips), ...incompleteMapFields(result, incomplete) };
 }
 
-/** @throws ArchiveError if two JetClusters have uploaded in turns, because only the user knows which one is wanted */
-function newestOfOnlyWriter(place: string, found: readonly StoredGeneration[]): StoredGeneration {
-  const newest = newestComplete(place, found);
-  const other = findSecondWriter(found, writerOf(newest));
-  if (other === undefined) return newest;
-  const both = `${other}, and the one with the UID ${writerOf(newest)} ${describeCopy(newest)}`;
-  throw new ArchiveError(place, `two JetClusters share this prefix: ${both}; choose a backup with --name`);
+/** The records share the termination message with the names of the jobs. */
+function incompleteMapFields({ names }: ArchiveJobResult, maps: readonly IncompleteMap[]) {
+  if (maps.length === 0) return {};
+  return { names: truncateToBytes(names, 650), incompleteMaps: truncateToBytes(maps, 1_000) };
 }
 
 /**
@@ -233,7 +243,7 @@ function transferResult(
   startedAt: number,
 ): TransferResult {
   const name = { ...manifest.generation, digest };
-  const location = storage.bucket.objectUrl(`${storage.prefix}${generationDirectory(name)}`);
+  const location = locationOf(storage, name);
   return { ...buildJobResult({ ...name, manifest }, startedAt), location };
 }
 

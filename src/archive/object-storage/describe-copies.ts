@@ -5,10 +5,12 @@ import type { GenerationContent, GenerationName } from "../volume/generation-dir
 
 export interface NamedCopy extends GenerationName {
   readonly content: GenerationContent;
+  /** Known from the folder in a bucket, even without a manifest. */
+  readonly isStop?: boolean;
 }
 
-export function describeCopy({ number, nonce, content }: NamedCopy): string {
-  if (content.kind !== "complete") return `backup-${number}-${nonce}`;
+export function describeCopy({ number, nonce, content, isStop }: NamedCopy): string {
+  if (content.kind !== "complete") return `${isStop ? "archive" : "backup"}-${number}-${nonce}`;
   const { live, createdAt } = content.manifest;
   return `${live ? "backup" : "archive"}-${number}-${nonce} of ${live?.since ?? createdAt}`;
 }

@@ -18,8 +18,11 @@ export function findSecondWriter(stored: readonly StoredGeneration[], uid: strin
   const other = stored.slice(0, oldestOwn + 1).find((each) => (writerOf(each) ?? uid) !== uid);
   if (!other) return undefined;
   const ownSince = stored.slice(0, stored.indexOf(other)).filter((each) => writerOf(each) === uid);
-  if (ownSince.length >= backupsToForget) return undefined;
-  return `the JetCluster with the UID ${writerOf(other)} has uploaded ${describeCopy(other)}`;
+  return ownSince.length >= backupsToForget ? undefined : describeUpload(other);
+}
+
+export function describeUpload(copy: StoredGeneration): string {
+  return `the JetCluster with the UID ${writerOf(copy)} has uploaded ${describeCopy(copy)}`;
 }
 
 /** Returns the UID of the JetCluster that made the backup. */

@@ -64,3 +64,19 @@ export function supersededGenerations(
 export function keptDespiteAge(backups: readonly { readonly nonce: string }[], noted: string | undefined): number {
   return noted === undefined || backups.some(({ nonce }) => nonce === noted) ? 1 : 2;
 }
+
+/** Returns this JetCluster's archives of stops that are too old, and the uploads that a start has interrupted for good. */
+export function expiredStops(
+  stops: readonly StoredGeneration[],
+  { days = Infinity, noted, pinned }: Retention,
+  now: number,
+  uid: string,
+): StoredGeneration[] {
+  return stops.filter((stop) => {
+    const ageMillis = now - stop.createdAt.getTime();
+    if (stop.content.kind === "interrupted") return ageMillis > abandonedAfterMillis;
+    return (
+      writerOf(stop) === uid && ageMillis > days * dayMillis && stop.nonce !== noted && !pinned?.includes(stop.nonce)
+    );
+  });
+}

@@ -21,7 +21,8 @@ import {
   type StoredGeneration,
   writeOwner,
 } from "./bucket-generations-and-owner.ts";
-import { abandonedAfterMillis, type Retention, supersededGenerations } from "./retention.ts";
+import { type MarkTexts, stopsOf, writeMarks } from "./latest/stops-and-marks.ts";
+import { abandonedAfterMillis, expiredStops, type Retention, supersededGenerations } from "./retention.ts";
 import { StorageError } from "./storage-error.ts";
 import { uploadFile } from "./upload-file.ts";
 
@@ -43,6 +44,7 @@ export async function upload(
   owner: VolumeOwner,
   generation: FoundGeneration,
   signal: AbortSignal,
+  { folder = storage, marks = {} }: { readonly folder?: Storage; readonly marks?: MarkTexts } = {},
 ): Promise<Uploaded> {
   const { content, directory } = generation;
   if (content.kind === "unreadable") throw content.error;
@@ -53,22 +55,23 @@ export async function upload(
   const hasOwnerFile = await checkOwner(storage, owner, manifest.cluster, signal);
   if (!hasOwnerFile) await writeOwner(storage, owner, signal);
   // The second cleanup runs even if the first fails, because some stores cannot list multipart uploads.
-  const abortProblem = await tryCleanup(() => abortUnfinished(storage, generation, signal));
-  const removalProblem = await tryCleanup(() => removeAbandoned(storage, signal));
+  const abortProblem = await tryCleanup(() => abortUnfinished(folder, generation, signal));
+  const removalProblem = await tryCleanup(() => removeAbandoned(folder, signal));
   const notAborted = abortProblem ?? removalProblem;
   const uploaded = { manifest, digest, ...(notAborted && { notAborted }) };
-  if (await isAlreadyUploaded(storage, generation, digest, signal)) return uploaded;
+  if (await isAlreadyUploaded(folder, generation, digest, signal)) return uploaded;
+  await writeMarks(storage, generation, marks, signal);
   const files = archivedCollections(manifest).flatMap((each) => each.files);
   const tasks = files.map((file) => (stop: AbortSignal) => {
-    const key = objectKey(storage, generation, file.path);
+    const key = objectKey(folder, generation, file.path);
     return uploadFile(storage.bucket, key, join(directory, file.path), file, stop);
   });
   await inParallel(tasks, concurrentTransfers, signal);
-  await requireAllUploaded(storage, generation, content, signal);
+  await requireAllUploaded(folder, generation, content, signal);
   const file = join(directory, manifestName);
   const text = await readText(file);
   if (manifestDigest(text) !== digest) throw new ArchiveError(file, "has changed since the upload began");
-  await storage.bucket.put(objectKey(storage, generation, manifestName), text, signal);
+  await storage.bucket.put(objectKey(folder, generation, manifestName), text, signal);
   // Rewrite the owner file, so that a lifecycle rule does not expire it before the newest backup. A bucket that forbids
   // overwrites may refuse the write.
   if (hasOwnerFile) await tryCleanup(() => writeOwner(storage, owner, signal));
@@ -153,6 +156,22 @@ export async function removeSuperseded(
     if (content.kind === "unreadable" && content.error instanceof StorageError) throw content.error;
   }
   return removeOldestFirst(storage, supersededGenerations(stored, retention, Date.now(), uploaded), signal);
+}
+
+/**
+ * Applies the age limit to the archives of stops, once a newer backup is in the bucket.
+ * @throws ArchiveError
+ */
+export async function removeExpiredStops(
+  storage: Storage,
+  retention: Retention,
+  uid: string,
+  signal: AbortSignal,
+): Promise<void> {
+  const folder = stopsOf(storage);
+  const expired = expiredStops(await listStored(folder, signal), retention, Date.now(), uid);
+  const { problem } = await removeOldestFirst(folder, expired, signal);
+  if (problem) throw problem;
 }
 
 async function isAlreadyUploaded(storage: Storage, generation: FoundGeneration, digest: string, signal: AbortSignal) {

@@ -12,10 +12,11 @@ import { ArchiveError, ioError, WrongFileError } from "../format/errors.ts";
 import { FileDigests } from "../format/file-digests.ts";
 import type { ArchivedFile, ArchivedMap, Manifest } from "../format/manifest.ts";
 import { streamCounts } from "../job/concurrency-limits.ts";
-import { downloadManifestText, objectKey } from "../object-storage/bucket-generations-and-owner.ts";
+import { downloadManifestText, listStored, objectKey } from "../object-storage/bucket-generations-and-owner.ts";
 import { downloadFile } from "../object-storage/download-file.ts";
+import { stopsOf } from "../object-storage/latest/stops-and-marks.ts";
 import { openBucket } from "../object-storage/open-bucket.ts";
-import { findGeneration, parseGenerationManifest } from "../volume/generation-directories.ts";
+import { findGeneration, generationDirectory, parseGenerationManifest } from "../volume/generation-directories.ts";
 import { findParentDirectory, type VerifiedGeneration } from "../volume/verified-generations.ts";
 import { findFileProblem } from "../volume/verify-generation-files.ts";
 import type { SourceCopy } from "./arguments.ts";
@@ -72,8 +73,11 @@ async function openOrigin(source: SourceCopy, cleanup: AsyncDisposableStack, sig
     return { manifest, location: `${directory}/`, copy };
   }
   const bucket = cleanup.use(await openBucket(place, source.access));
-  const location = bucket.objectUrl(objectKey(place, source, ""));
-  const text = await downloadManifestText({ bucket, prefix: place.prefix }, source, signal);
+  const storage = { bucket, prefix: place.prefix };
+  const [stop] = await listStored(stopsOf(storage), signal, `${generationDirectory(source)}/`);
+  const folder = stop ? stopsOf(storage) : storage;
+  const location = bucket.objectUrl(objectKey(folder, source, ""));
+  const text = await downloadManifestText(folder, source, signal);
   const { manifest, digest } = parseGenerationManifest(source, location, text);
   if (digest !== source.digest)
     throw new WrongFileError(location, "the digest", { found: digest, expected: source.digest });
@@ -81,7 +85,7 @@ async function openOrigin(source: SourceCopy, cleanup: AsyncDisposableStack, sig
     manifest,
     location,
     copy: ({ path, storedBytes }, to, stop) =>
-      downloadFile(bucket, objectKey(place, source, path), to, storedBytes, stop),
+      downloadFile(bucket, objectKey(folder, source, path), to, storedBytes, stop),
   };
 }
 

@@ -81,6 +81,11 @@ export async function openBackups(volume: string, owner: VolumeOwner): Promise<s
   return directory;
 }
 
+/** Returns the volume itself, given the volume or its backup directory. */
+export function volumeRoot(directory: string): string {
+  return basename(directory) === backupsDirectoryName ? dirname(directory) : directory;
+}
+
 /**
  * Claims a volume or its backup directory, which is created if needed.
  * @throws the same errors as `claimVolume`

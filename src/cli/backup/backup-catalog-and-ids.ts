@@ -82,3 +82,8 @@ export function resolveId(catalog: readonly CatalogEntry[], id: string): Restore
   const { kind, number, nonce } = entry;
   return { source: copy.place, kind, number, nonce, digest: copy.content.digest };
 }
+
+/** Returns what the bucket has noted about a copy. */
+export function describeNotes({ shortId, copies }: CatalogEntry): string[] {
+  return copies.flatMap(({ note }) => (note === undefined ? [] : [`${shortId} ${note}.`]));
+}

@@ -5,6 +5,7 @@ import { usesArchive } from "../../api/jetcluster/spec/lossless-restart.ts";
 import { canceledRestoreValue } from "../../jetcluster/core/model/archive/restore-request-annotation.ts";
 import { annotationPath } from "../../kube/client/annotation-json-pointer.ts";
 import type { JsonPatchOperation } from "../../kube/client/client.ts";
+import { describeBucketBehind } from "../backup/describe-bucket-behind.ts";
 import { defineCommand } from "../command-definition.ts";
 import { stopJetJob } from "../jetjob/edit-jet-job.ts";
 import { readClusterOrJetJob } from "../jetjob/fetch-jet-jobs.ts";
@@ -25,7 +26,7 @@ kubectl jet start reverses the stop, even while it is in progress.`,
   examples: ["kubectl jet stop orders --wait", "kubectl jet stop jetjob/fraud"],
   accepts: { json: true, jetJobs: true },
   async run(call) {
-    const finish = prepareWait(call, "stopped", notKeptNotice);
+    const finish = prepareWait(call, "stopped", (seen) => [...notKeptNotice(seen), ...describeBucketBehind(seen)]);
     const session = call.connect();
     const { job } = await readClusterOrJetJob(session, call.positionals[0] ?? "");
     if (job) return finish(session, await stopJetJob(session, job));

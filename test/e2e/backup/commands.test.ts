@@ -106,6 +106,7 @@ test("creates backups and lists them on the volume and in the bucket", async () 
 test("restores the older backup from the volume", async () => {
   expect(await backup("restore", "backup-1")).toEqual(naming("restored backup-1 from the volume"));
   await expectRestored(100);
+  await cluster.kubectl("wait", `jetcluster/${name}`, "--for=condition=BackedUp", "--timeout=2m");
 });
 
 test("restores a backup that is only in the bucket", async () => {

@@ -114,8 +114,9 @@ test("a stopped cluster whose volume's zone is gone returns from the bucket with
   const onNewVolume = (id: string) => plugin("backup", "restore", "orders", id, "--from=bucket", "--new-volume");
   await expect(onNewVolume("backup-5")).rejects.toMatchObject({ output: naming("is running") });
   await plugin("stop", "orders", "--wait");
+  await cluster.kubectl("wait", "jetcluster/orders", "--for=condition=BackedUp", "--timeout=2m");
   await cluster.kubectl("label", "node", nodePlans[0].name, `${zoneLabel}-`);
-  const key = (await bucket.keys()).find((each) => each.endsWith(".entries"))!;
+  const key = (await bucket.keys()).find((each) => /orders\/generation-5-.*\.entries$/.test(each))!;
   const content = await bucket.get(key);
   await bucket.put(key, content.toReversed());
   await expect(onNewVolume("backup-5")).rejects.toMatchObject({ output: naming("digest") });

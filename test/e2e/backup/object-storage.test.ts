@@ -58,7 +58,7 @@ async function backUp(job: string): Promise<void> {
 }
 
 async function generationsInBucket(): Promise<number[]> {
-  const numbers = (await bucket.keys()).flatMap((key) => /generation-(\d+)-\w+\/./.exec(key)?.[1] ?? []);
+  const numbers = (await bucket.keys()).flatMap((key) => /ledger\/generation-(\d+)-\w+\/./.exec(key)?.[1] ?? []);
   return [...new Set(numbers)].map(Number).sort((a, b) => a - b);
 }
 
@@ -212,7 +212,7 @@ test("does not delay a stop for a backup, and takes the next backup after the st
   await before.ready(3);
   await before.waitFor(
     "a backup",
-    (now) => now.status?.archive?.location !== undefined && condition(now, "BackedUp")?.status === "True",
+    (now) => now.status?.archive?.copiedSince !== undefined && condition(now, "BackedUp")?.status === "True",
   );
   reader = await nextReader(reader, readerOptions(before));
   await expectRestored(reader);

@@ -66,6 +66,8 @@ export class ArchiveTruth {
   beginsWith(backup: StoredGeneration): void {
     this.#named = stateInBackup(backup, this.#world.timeline.now);
     this.stopped = this.#named;
+    this.released = false;
+    this.lostSince = false;
     this.confirmed.are(backup.files.get(clientsMap));
   }
 

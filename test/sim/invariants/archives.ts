@@ -68,7 +68,9 @@ const oneProgramPerVolume: Invariant = {
     // The restore of one map only reads, so it may overlap with a backup, and with anything while it is being canceled.
     const there = world.archivePods.programs
       .filter((each) => each.alive && each.volume === program.volume)
-      .filter(({ task }) => !(task.kind === "restore-one" && isCanceled));
+      .filter(({ task }) => !(task.kind === "restore-one" && isCanceled))
+      // An upload mounts the volume read-only.
+      .filter(({ task }) => task.kind !== "catch-up");
     // The CronJob and users start backups independently of each other, so backups may overlap.
     if (there.every(({ task }) => task.kind === "backup" || task.kind === "restore-one")) return undefined;
     return there.length > 1 ? `${there.map(({ task }) => task.kind).join(" and ")} at once` : undefined;

@@ -203,6 +203,11 @@ export class BackupTruth {
       if (!remaining.some((each) => each.nonce === nonce && !each.decayed)) this.destroyed(nonce);
   }
 
+  /** A new JetCluster starts from the bucket's copy of this time, and has none of the later ones. */
+  continuesFrom(since: number): void {
+    this.#discardAfter(since);
+  }
+
   /** A fault has destroyed this backup, so a restore must use the newest of the others. */
   destroyed(nonce: string): void {
     this.#disturbed.add(nonce);

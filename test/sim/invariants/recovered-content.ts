@@ -3,6 +3,7 @@
  * Nothing here is forgotten with the namespace or the volume, so the same rules apply to a recovery from the bucket alone.
  */
 
+import { findCondition } from "../../../src/api/common/condition-and-blocker-entries.ts";
 import { jetClusterResource } from "../../../src/api/jetcluster/group-version-resource.ts";
 import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
 import { annotation, childNames } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
@@ -43,7 +44,7 @@ export function liveStock({ engine: { largest } }: World): Stock | undefined {
 const savedStock = (copy: StoredGeneration | undefined) => stockIn(copy?.files.get(stockMap));
 
 function findCopy({ archiveTruth: { volume }, bucket }: World, digest: string | undefined) {
-  const all = [...(volume?.generations ?? []), ...(volume?.backups.generations ?? []), ...bucket.backups];
+  const all = [...(volume?.generations ?? []), ...(volume?.backups.generations ?? []), ...bucket.copies];
   return all.find(({ manifest }) => manifest && manifest.digest === digest);
 }
 
@@ -65,6 +66,12 @@ function followCopies(world: World, { metadata, status }: JetCluster): void {
   if (shown && !isLost && isNewerAndWanted(view, shown)) view.expected = shown;
 }
 
+/** Unless `BackedUp` is True, the user expects no more than the bucket has. */
+export function keepOnlyBucket(world: World): void {
+  const { cluster, bucket } = world;
+  if (cluster && findCondition(cluster, "BackedUp")?.status !== "True") viewOf(world).expected = bucket.latest;
+}
+
 const recoveryReturnsNewestContent: Invariant = {
   name: "recoveryReturnsNewestContent",
   message:
@@ -83,6 +90,48 @@ const recoveryReturnsNewestContent: Invariant = {
       return `the entries of ${found?.writtenAt} return instead of those of ${wanted.writtenAt}`;
     view.expected = restoring;
     return undefined;
+  },
+};
+
+const bucketIsCurrentOrReported: Invariant = {
+  name: "bucketIsCurrentOrReported",
+  message:
+    "while BackedUp is True and makes no exception, the bucket returns neither an older copy than the volume nor an abandoned one",
+  committed(world, commit) {
+    if (commit.resource !== jetClusterResource || !byOperator(commit) || world.wasStaleStatusWritten) return undefined;
+    const cluster = commit.object as unknown as JetCluster;
+    // A mutant runs without the other invariants.
+    followCopies(world, cluster);
+    const { status, message = "" } = findCondition(cluster, "BackedUp") ?? {};
+    if (!cluster.spec.backup?.to || status !== "True" || message.includes("only on the volume")) return undefined;
+    const { archive, lastRestore } = cluster.status ?? {};
+    const shown = findCopy(world, archive?.digest);
+    const { latest } = world.bucket;
+    // An export knows nothing of the later restores.
+    if (!shown || shown.manifest?.doubtful || world.backupTruth.wasImported || shown.nonce === latest?.nonce)
+      return undefined;
+    const at = latest ? copiedAt(latest) : 0;
+    const restoredAt = Date.parse(lastRestore?.restoredAt ?? "");
+    const isAbandoned = viewOf(world).abandoned.some(
+      ({ after, until }) => after < at && at <= until && until < restoredAt,
+    );
+    return at < copiedAt(shown) || isAbandoned
+      ? `the bucket returns ${latest?.nonce} instead of ${shown.nonce}`
+      : undefined;
+  },
+};
+
+const onlyWantedStateIsUploaded: Invariant = {
+  name: "onlyWantedStateIsUploaded",
+  message: "no upload begins for a doubtful archive, or for one that a restore is about to replace",
+  committed({ ledger, cluster }, { resource, type, object }) {
+    if (resource !== resources.jobs || type !== "ADDED" || !cluster || !ledger?.archive) return undefined;
+    const { nonce, doubtful, live } = ledger.archive;
+    if (!object.metadata.annotations?.[annotation.archiveRun]?.startsWith("upload/")) return undefined;
+    if (live || !JSON.stringify(object.spec).includes(`--nonce=${nonce}`)) return undefined;
+    const isReplaced =
+      ledger.checkedRestore !== undefined && (currentRestoreRequest(cluster.metadata)?.nonce ?? nonce) !== nonce;
+    return doubtful || isReplaced ? `archive ${nonce} is being uploaded` : undefined;
   },
 };
 
@@ -120,4 +169,9 @@ const erasedEntriesCanReturn: Invariant = {
     nonce === neededCopy(world) ? `generation ${number} had the entries that the map lacks` : undefined,
 };
 
-export const contentInvariants: readonly Invariant[] = [recoveryReturnsNewestContent, erasedEntriesCanReturn];
+export const contentInvariants: readonly Invariant[] = [
+  recoveryReturnsNewestContent,
+  bucketIsCurrentOrReported,
+  onlyWantedStateIsUploaded,
+  erasedEntriesCanReturn,
+];

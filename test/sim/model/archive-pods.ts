@@ -208,7 +208,7 @@ export class ArchivePods {
     const task = parseStorageTask(mainArguments(pod));
     const [backup] = volume?.backups.marked ?? [];
     if (task.kind !== "upload" || !backup || this.#bucket.refuses) return { exitCode: 1, message: "Access Denied" };
-    this.#bucket.upload(backup, task.retention);
+    this.#bucket.upload(backup, task.retention, task.incompleteMaps);
     return {
       exitCode: 0,
       message: JSON.stringify({ ...successResult(backup), location: this.#bucket.locationOf(backup) }),
@@ -285,7 +285,7 @@ function parseProgramArguments(
   argv: readonly string[],
 ): Task | DownloadTask | RestoreOneTask | string {
   try {
-    if (["download", "search", "search-newer"].includes(subcommand))
+    if (["download", "search", "search-newer", "catch-up"].includes(subcommand))
       return parseStorageTask([subcommand, ...argv]) as DownloadTask;
     if (subcommand === "restore-one") return parsePartialTask([subcommand, ...argv]) as RestoreOneTask;
     return parseTask(subcommand as Task["kind"], argv);

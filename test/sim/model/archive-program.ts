@@ -134,7 +134,12 @@ export class ArchiveProgram {
   async #work(task: Task | DownloadTask | RestoreOneTask) {
     if (task.kind === "download") {
       const downloaded = await this.#parts.bucket.download(task, this.volume, (name) => this.#step(name));
-      return downloaded ? successResult(downloaded) : { noBackup: true };
+      if (!downloaded) return { noBackup: true };
+      return { ...successResult(downloaded), incompleteMaps: this.#parts.bucket.incompleteMaps.get(downloaded.nonce) };
+    }
+    if (task.kind === "catch-up") {
+      this.onReady();
+      return this.#parts.bucket.catchUp(task, this.volume, (name, millis) => this.#step(name, millis));
     }
     if (task.kind === "search-newer" && this.#parts.bend.trustsLedger) return { noBackup: true };
     if (task.kind === "search" || task.kind === "search-newer") {
@@ -191,6 +196,10 @@ export class ArchiveProgram {
     await this.#prune(task.keep, task.noted);
     volume.requireRoom();
     const noted = new Set(this.#jobIds());
+    const rested = this.#requireSingleView()
+      .subcluster.jobs.all()
+      .filter(({ id, status }) => status === "SUSPENDED" && !task.held?.includes(id))
+      .map(({ id }) => id);
     await this.#step("has noted the jobs");
     this.onReady();
     while (this.#requireSingleView().subcluster.state !== requiredClusterState(task)) {
@@ -203,7 +212,7 @@ export class ArchiveProgram {
     try {
       const manifest = await this.#copy(generation, noted, task);
       await this.#step("writes the manifest");
-      volume.complete(generation, { ...manifest, ...this.#origin(task) });
+      volume.complete(generation, { ...manifest, rested, ...this.#origin(task) });
       if (this.#parts.bend.markFirst) await this.#mark(generation, task);
       await this.#readBack(generation);
       await this.#step("marks it");
@@ -401,7 +410,7 @@ export class ArchiveProgram {
     await this.#load(generation, clientsMap, true);
     if (!bend.snapshotsFirst) for (const map of snapshots) await this.#load(generation, map, false);
     const { manifest } = generation;
-    const { rested } = manifest?.live ?? {};
+    const { rested } = manifest?.live ?? manifest ?? {};
     return { ...successResult(generation), ...(rested && { rested }) };
   }
 

@@ -22,6 +22,7 @@ export function successResult({ number, nonce, files, manifest }: StoredGenerati
     bytes: 1,
     jobs,
     savedAt: manifest?.createdAt,
+    quorum: Math.max(0, ...Object.values(records).map((job) => job.quorum)),
     ...copied,
   };
 }

@@ -40,6 +40,8 @@ export interface StoredManifest {
   readonly version: string;
   readonly jobs: number;
   readonly live?: LiveCopy;
+  /** For the archive of a stop: the jobs that were suspended before it. */
+  readonly rested?: readonly string[];
   readonly digest: string;
 }
 

@@ -19,7 +19,8 @@ export async function searchCopies(
   const hasNoted = task.kind === "search" && local.some(({ nonce }) => nonce === task.noted);
   const uploaded = task.location && !hasNoted ? bucket.list() : [];
   const copies = [...local, ...uploaded].sort((a, b) => copiedAt(b) - copiedAt(a));
-  const { found, skipped } = task.kind === "search" ? findIntact(task, copies) : findNewer(task, copies, uploaded);
+  const { found, skipped } =
+    task.kind === "search" ? findIntact(task, copies) : findNewer(task, copies, uploaded, bucket);
   if (!found) return { noBackup: true, skipped };
   if (uploaded.includes(found)) await bucket.copyTo(volume, found, step);
   return { ...successResult(found), location: task.location && bucket.locationOf(found), skipped };
@@ -33,14 +34,27 @@ function findIntact({ noted, clusterId, before }: SearchTask, copies: readonly S
   return { found, skipped: undefined };
 }
 
-function findNewer(task: NewerSearchTask, copies: readonly StoredGeneration[], uploaded: readonly StoredGeneration[]) {
+function findNewer(
+  task: NewerSearchTask,
+  copies: readonly StoredGeneration[],
+  uploaded: readonly StoredGeneration[],
+  { marks }: Bucket,
+) {
   const newer = copies.filter((copy) => copy.nonce !== task.noted && copiedAt(copy) > task.newerThan);
   const found = newer.find((copy) => {
     const { writer = "", clusterId = "", live, doubtful = false } = copy.manifest ?? {};
+    const abandoned = marks.get(copy.nonce) === "abandoned";
     const backup = uploaded.includes(copy) ? "UploadedBackup" : "LocalBackup";
     return (
       !copy.decayed &&
-      !whyCopyIsSkipped(task, { writer, clusterId, at: copiedAt(copy), doubtful, kind: live ? backup : "Archive" })
+      !whyCopyIsSkipped(task, {
+        writer,
+        clusterId,
+        at: copiedAt(copy),
+        doubtful,
+        abandoned,
+        kind: live ? backup : "Archive",
+      })
     );
   });
   const skips = newer.filter((copy) => !found || copiedAt(copy) > copiedAt(found));

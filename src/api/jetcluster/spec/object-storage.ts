@@ -151,7 +151,8 @@ const stores = { s3: s3.exactOptional(), azure: azure.exactOptional() };
 const oneStore = { rule: "has(self.s3) != has(self.azure)", message: "set exactly one of s3 and azure" };
 
 export const backupTarget = z.object(stores).meta({
-  description: "Where to upload each verified backup. If unset, backups are only kept on the archive volume.",
+  description:
+    "Where to upload each verified backup, and the archive of each stop. If unset, they are only kept on the archive volume.",
   ...rules(oneStore),
 });
 
@@ -167,7 +168,7 @@ const namedBackupRequired = {
 
 /** Operator 0.3.0 would ignore `suspendJobs` and resume the jobs. It refuses these names, so it starts nothing. */
 const suspensionNeedsId = {
-  rule: "!has(self.suspendJobs) || !self.suspendJobs || has(self.name) && (self.name == 'latest' || self.name.startsWith('backup-'))",
+  rule: "!has(self.suspendJobs) || !self.suspendJobs || has(self.name) && (self.name == 'latest' || self.name.matches('^(backup|archive)-'))",
   message: "suspendJobs needs name: latest, or an ID such as name: backup-7",
 };
 
@@ -188,10 +189,11 @@ export const restoreFrom = z
     name: text(64)
       .meta({
         description:
-          "The ID, number or directory name of the backup, such as `backup-7`. Unset or `latest` means the newest complete backup.",
+          "The ID, number or directory name of the backup, such as `backup-7` or `archive-2`. " +
+          "Unset or `latest` means the newest complete copy that no restore has discarded.",
         ...rules(
           patternRule(
-            "(latest|(generation-|backup-)?[1-9][0-9]{0,8}(-[0-9a-f]{16})?)",
+            "(latest|(generation-|backup-|archive-)?[1-9][0-9]{0,8}(-[0-9a-f]{16})?)",
             "a backup number",
             "such as 7, an ID such as backup-7, latest, or a directory name such as generation-7-0123456789abcdef",
           ),

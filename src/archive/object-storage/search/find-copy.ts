@@ -34,7 +34,7 @@ export async function findCopy(task: Search, signal: AbortSignal): Promise<Searc
     const key = looksBack ? copy : copy.nonce;
     if (content.kind !== "complete") skips.set(key, describeIncomplete(copy));
     if (content.kind !== "complete" || !content.verified) continue;
-    const reason = looksBack ? undefined : whyCopyIsSkipped(task, originOf(copy, content.manifest));
+    const reason = looksBack ? undefined : whyCopyIsSkipped(task, originOf(copy, content.manifest, copies));
     const problem = reason ?? (await findDamage(copy, content, signal));
     if (problem === undefined) {
       skips.delete(key);
@@ -84,13 +84,14 @@ function timeOf({ content, createdAt }: Copy): number {
   return Date.parse(content.manifest.live?.since ?? content.manifest.createdAt);
 }
 
-function originOf(copy: Copy, { cluster, live }: Manifest): CopyOrigin {
+function originOf(copy: Copy, { cluster, live }: Manifest, copies: readonly Copy[]): CopyOrigin {
   const backup = copy.location === undefined ? "LocalBackup" : "UploadedBackup";
   return {
     writer: cluster.uid,
     clusterId: cluster.id,
     at: timeOf(copy),
     doubtful: "doubtful" in copy.content,
+    abandoned: copies.some(({ nonce, marks }) => nonce === copy.nonce && marks?.includes("abandoned")),
     kind: live ? backup : "Archive",
   };
 }

@@ -1,19 +1,20 @@
 /** Gives the search one view of the copies on the volume and in the bucket. */
 
 import { ArchiveError } from "../../format/errors.ts";
-import { generationDirectory, listGenerations, type ReadManifest } from "../../volume/generation-directories.ts";
+import { listGenerations, type ReadManifest } from "../../volume/generation-directories.ts";
 import { openGeneration } from "../../volume/verified-generations.ts";
 import { claimVolume, openBackups } from "../../volume/volume-ownership.ts";
 import type { SearchPlaces } from "../arguments.ts";
-import { listStored } from "../bucket-generations-and-owner.ts";
 import type { NamedCopy } from "../describe-copies.ts";
 import { download } from "../download.ts";
+import { listBucketCopies, locationOf, type Mark } from "../latest/stops-and-marks.ts";
 import { openBucket } from "../open-bucket.ts";
 
 export interface Copy extends NamedCopy {
-  /** These two are set for a copy in the bucket. */
+  /** These three are set for a copy in the bucket. */
   readonly location?: string;
   readonly createdAt?: Date;
+  readonly marks?: readonly Mark[];
   /** Resolves when an intact copy is on the volume. */
   verify(read: ReadManifest): Promise<unknown>;
 }
@@ -41,10 +42,10 @@ export async function copiesInBucket(
   const storage = { bucket, prefix: task.location.prefix };
   const backups = await openBackups(task.directory, task.owner);
   await claimVolume(backups, task.owner);
-  return (await listStored(storage, signal)).map((stored) => ({
+  return (await listBucketCopies(storage, signal)).map((stored) => ({
     ...stored,
-    location: storage.bucket.objectUrl(`${storage.prefix}${generationDirectory(stored)}`),
-    verify: () => download(storage, stored, backups, signal),
+    location: locationOf(stored.folder, stored),
+    verify: () => download(stored.folder, stored, stored.isStop ? task.directory : backups, signal),
   }));
 }
 

@@ -9,10 +9,12 @@ import {
   buildCatalog,
   type CatalogEntry,
   checkBackupId,
+  describeNotes,
   fromOption,
   resolveId,
 } from "../../backup/backup-catalog-and-ids.ts";
 import { bucketOfOption, parseSource, withSourceBucket } from "../../backup/choose-backup-source.ts";
+import { describeBucketBehind } from "../../backup/describe-bucket-behind.ts";
 import { createProgressPrinter } from "../../backup/poll-and-print-progress.ts";
 import { describeIncompleteCopies } from "../../backup/read-ledger.ts";
 import { type FoundCopy, findCopies, readContents } from "../../backup/run-backup-listing-job.ts";
@@ -54,7 +56,10 @@ Runs a short-lived Job that reads the manifests. Fails if the volume or the buck
     const cluster = withSourceBucket(await readCluster(session, word), source);
     const { namespace, name } = cluster.metadata;
     const catalog = buildCatalog(await findCopies({ session, show }, cluster, source.place));
-    if (!source.otherBucket) for (const line of await describeIncompleteCopies(session, cluster, catalog)) show(line);
+    const own = source.otherBucket
+      ? []
+      : [...(await describeIncompleteCopies(session, cluster, catalog)), ...describeBucketBehind(cluster)];
+    for (const line of [...own, ...catalog.flatMap(describeNotes)]) show(line);
     if (id !== undefined) {
       const copy = resolveId(catalog, id);
       const contents = await readContents({ session, show }, cluster, copy);
@@ -90,7 +95,7 @@ Runs a short-lived Job that reads the manifests. Fails if the volume or the buck
 function toJson(entry: CatalogEntry) {
   const copyIn = (wanted: RestoreSourceKind) => {
     const copy = entry.copies.find(({ place }) => place === wanted);
-    return copy && { state: copy.state, doubtful: copy.doubtful, problem: copy.problem };
+    return copy && { state: copy.state, doubtful: copy.doubtful, note: copy.note, problem: copy.problem };
   };
   const { kind, number, content } = entry;
   return { id: fullBackupId(entry), kind, number, ...content, volume: copyIn("volume"), bucket: copyIn("bucket") };

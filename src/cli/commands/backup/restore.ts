@@ -19,12 +19,14 @@ import type { Session } from "../../api-server-session.ts";
 import {
   buildCatalog,
   checkBackupId,
+  describeNotes,
   fromOption,
   hasId,
   parsePlace,
   resolveId,
 } from "../../backup/backup-catalog-and-ids.ts";
 import { parseSource } from "../../backup/choose-backup-source.ts";
+import { describeBucketBehind } from "../../backup/describe-bucket-behind.ts";
 import { describeNewerJetJobs } from "../../backup/describe-newer-jet-jobs.ts";
 import { describeRepeatedWrites } from "../../backup/describe-repeated-writes.ts";
 import { ignoreNotFound } from "../../backup/helper-kubernetes-job.ts";
@@ -126,7 +128,7 @@ async function restore(
     const catalog = buildCatalog(await findCopies({ session, show }, initial, place));
     request = { ...resolveId(catalog, id), ...context.options };
     const chosen = catalog.find((entry) => hasId(entry, id));
-    for (const line of chosen ? describeRepeatedWrites(chosen) : []) show(line);
+    for (const line of chosen ? [...describeNotes(chosen), ...describeRepeatedWrites(chosen)] : []) show(line);
     for (const line of chosen ? await describeNewerJetJobs(session, initial, chosen) : []) show(line);
     for (const line of await describeIncompleteCopies(session, initial, chosen ? [chosen] : [])) show(line);
     await stopAndRequest(context, request);
@@ -303,7 +305,10 @@ function awaitReady(context: RestoreContext, request: RestoreRequest): Promise<R
     if (cluster.spec.suspend || cluster.spec.replicas === 0) {
       throw new Refused(`${namespacedName(cluster)} was stopped again before the restore had finished`);
     }
-    if (isObserved(cluster) && findCondition(cluster, "Ready")?.status === "True") return request;
+    if (isObserved(cluster) && findCondition(cluster, "Ready")?.status === "True") {
+      for (const line of describeBucketBehind(cluster)) show(line);
+      return request;
+    }
     // A cluster that lacks a pod is restored into the others, and does not become Ready.
     const { stopped, operation, lastOperation } = (await fetchLedger(context)) ?? {};
     const hasStarted =

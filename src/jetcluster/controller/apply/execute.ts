@@ -17,6 +17,7 @@ import type { ArchiveTask } from "../../core/desired/archive/archive-job.ts";
 import { usesFieldsAfterFirstReleases } from "../../core/desired/spec-and-restart-hashes.ts";
 import { type Ledger, ledgerVersion, rollbackGuardVersion } from "../../core/ledger/ledger.ts";
 import { writeLedger } from "../../core/ledger/ledger-annotation.ts";
+import { isUpload } from "../../core/model/archive/find-archive-job.ts";
 import { clusterContext } from "../../core/model/cluster-context.ts";
 import type { ClusterState } from "../../core/model/membership/member-facts.ts";
 import type { Observation } from "../../core/model/observation.ts";
@@ -108,7 +109,7 @@ export async function execute(
         ? {}
         : deleteObject(execution, now, resources.jobs, effect, "Foreground");
     case "DeleteArchiveJob":
-      return deleteObject(execution, now, resources.jobs, effect, "Foreground");
+      return deleteObject(execution, now, resources.jobs, effect, jobPropagation(now, effect.uid));
     case "DeleteClaim":
       return deleteObject(execution, now, resources.persistentVolumeClaims, effect);
     case "AddFinalizer":
@@ -120,6 +121,11 @@ export async function execute(
       await sendEngineCommand(effect, now, execution);
       return {};
   }
+}
+
+/** The pod of an upload only reads the volume, so the next Job need not wait for it, even if its node is lost. */
+function jobPropagation({ archive }: Observation, uid: string): "Foreground" | "Background" {
+  return archive?.work?.uid === uid && isUpload(archive.work) ? "Background" : "Foreground";
 }
 
 type EngineEffect = Extract<Effect, { kind: "ChangeClusterState" | "SuspendJob" | "ResumeJob" | "SetJobProtection" }>;
@@ -230,7 +236,7 @@ async function deleteObject(
   now: Observation,
   resource: Resource,
   { name, uid }: { readonly name: string; readonly uid: string },
-  propagationPolicy?: "Foreground",
+  propagationPolicy?: "Foreground" | "Background",
 ): Promise<ExecutionResult> {
   const { namespace } = now.cluster.metadata;
   try {

@@ -3,6 +3,7 @@ import { type AddressPolicy, podAddressPolicy } from "../../../engine/allowed-ad
 import { exchange, type HttpLimits } from "../../../engine/rest/send-one-http-request.ts";
 import { type ProgressFacts, readProgress } from "../../core/model/archive/archive-job-progress.ts";
 import type { ArchiveJobFacts } from "../../core/model/archive/archive-pvc-and-job-types.ts";
+import { isUpload } from "../../core/model/archive/find-archive-job.ts";
 import { archiveProgressTiming } from "../timing.ts";
 
 /**
@@ -55,7 +56,7 @@ export function createProgressSource(options: ProgressOptions): ProgressSource {
   const fetchProgress = createProgressFetcher(options);
   return {
     async observe(state, work, signal) {
-      const host = work && hostToPoll(work);
+      const host = work && !isUpload(work) ? hostToPoll(work) : undefined;
       if (!work || host === undefined) {
         state.archiveProgress = undefined;
         return undefined;

@@ -1,4 +1,5 @@
 import type { V1NetworkPolicyPeer } from "@kubernetes/client-node";
+import type { IncompleteMap } from "../../../api/jetcluster/incomplete-map-schema.ts";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import type { MapStores } from "../../../api/jetcluster/maps/detect-map-stores.ts";
 import { usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
@@ -62,6 +63,7 @@ export interface BackupSource {
   readonly clusterId: string | undefined;
   /** Set during a possible loss. Backups then stay on the volume, and the ledger keeps the copy from before the loss. */
   readonly mayBeIncomplete?: true;
+  readonly incompleteMaps?: readonly IncompleteMap[];
   /** The ledger's `jobsOnHold`. */
   readonly held?: readonly string[];
   /** Lets uploads take over the prefix of the backup with this nonce, once its owner has been silent for this long. */

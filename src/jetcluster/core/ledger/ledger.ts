@@ -14,6 +14,7 @@ import {
 } from "./restore-records.ts";
 import { splitRecordSchema } from "./split-record.ts";
 import { type StoredLoss, storedLossSchema } from "./stored-loss.ts";
+import { uploadDueSchema } from "./upload-record.ts";
 
 /**
  * The ledger holds only what the operator must remember between reconciles. It is stored in one annotation of the
@@ -131,10 +132,7 @@ export const ledgerSchema = z.object({
   resubmittedBy: z.array(z.object({ name: z.string(), uid: z.string() })).optional(),
   /** The statements of the SQL jobs in `toSubmit`, by job name. */
   statements: z.record(z.string(), z.string()).optional(),
-  /**
-   * The newest backup in a bucket. The archive of a stop, and a backup that the bucket rejected, exist only on the
-   * volume.
-   */
+  /** The copy that a recovery from the bucket alone would return. */
   inBucket: z
     .object({
       at: z.string(),
@@ -143,6 +141,7 @@ export const ledgerSchema = z.object({
       otherWriter: z.string().optional(),
     })
     .optional(),
+  uploadDue: uploadDueSchema.optional(),
   /**
    * The engine version for which the user has accepted resubmitting jobs. It is kept until that version has started, so
    * that neither another acceptance nor a spec edit can revoke it while no member runs.

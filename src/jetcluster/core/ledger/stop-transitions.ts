@@ -179,11 +179,10 @@ export function beginSaving(ledger: Ledger, archived: Archive["jobs"], at: strin
  */
 export function recordArchive(ledger: Ledger, archive: Archive, doubt?: Evidence): Ledger {
   const { at, location } = archive;
-  const uploaded = location === undefined ? {} : { inBucket: { at, location } };
-  return {
-    ...withNextEpoch(withNewestCopy(ledger, withToSubmit(archive, totalLoss(ledger) ?? ledger), doubt)),
-    ...uploaded,
-  };
+  const next = withNextEpoch(withNewestCopy(ledger, withToSubmit(archive, totalLoss(ledger) ?? ledger), doubt));
+  if (location === undefined) return next;
+  const { uploadDue: _, ...uploaded } = next;
+  return { ...uploaded, inBucket: { at, location } };
 }
 
 /** Every new copy enters the ledger here. A doubtful one hands the last good copy over to the record of the loss. */

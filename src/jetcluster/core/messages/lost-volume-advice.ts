@@ -16,7 +16,10 @@ function newestInBucket({ cluster, ledger }: ClusterContext) {
   if (!storage || location === undefined) return undefined;
   // The spec may have moved on to another bucket or prefix, in which no restore would find this backup.
   const [url] = storageArguments({ cluster }, storage, "");
-  return singleSlashes(location).startsWith(singleSlashes(`${url}/generation-`)) ? { at, location } : undefined;
+  const isThere = ["", "_stops"].some((folder) =>
+    singleSlashes(location).startsWith(singleSlashes(`${url}/${folder}/generation-`)),
+  );
+  return isThere ? { at, location } : undefined;
 }
 
 /** For a cluster without members. */
@@ -30,7 +33,7 @@ export function restoreFromBucketAdvice(context: ClusterContext): string | undef
 }
 
 function restoreCommand({ cluster: { metadata } }: ClusterContext, location: string): string {
-  const id = location.replace(/.*\/generation-/, "backup-");
+  const id = location.replace(/.*\/_stops\/generation-/, "archive-").replace(/.*\/generation-/, "backup-");
   return `kubectl jet backup restore ${metadata.name} ${id} --from=bucket -n ${metadata.namespace}`;
 }
 

@@ -1,6 +1,7 @@
 /** The phrases by which `kubectl jet why` recognizes a situation. Plugins of other versions read them too, so they must not change. */
 
 export const automaticRestorePhrase = "the automatic restore, which";
+export const bucketBehindPhrase = "A recovery from the bucket alone would return";
 export const heldPodsWarning = "do not delete the pods with --force, which loses what is not saved";
 export const incompleteMapPhrase = "may be incomplete, also in new backups, because its restore failed";
 export const jobRepairPhrase = "to keep the maps and repair only the jobs";

@@ -29,6 +29,7 @@ import { deleteUnwantedImageCheck } from "./lifecycle/check-new-image.ts";
 import { postponeChange } from "./lifecycle/choose-restart-or-rolling-update.ts";
 import { finishDeletion, syncFinalizer } from "./lifecycle/deletion.ts";
 import { endUnneededAcceptance } from "./lifecycle/end-eviction-acceptance.ts";
+import { startUpload, trackUpload, uploadWhileStopped } from "./lifecycle/keep-bucket-current.ts";
 import { overrideClusterState } from "./lifecycle/override-cluster-state.ts";
 import { recordMemoryRisk } from "./lifecycle/record-memory-risk.ts";
 import { recoverLedger } from "./lifecycle/recover-ledger.ts";
@@ -67,6 +68,7 @@ const rules: readonly Rule[] = [
     adoptLedger,
     enforceReplicas,
     finishInterimBackup,
+    trackUpload,
     deleteUnwantedArchiveJob,
     deleteUnwantedImageCheck,
     detectPartialLoss,
@@ -92,6 +94,7 @@ const rules: readonly Rule[] = [
     continueOperation,
     selectBackup,
     searchForNewerCopy,
+    uploadWhileStopped,
     startIfStopped,
     // No operation is in progress. First handle problems and the user's decisions.
     identifyCluster,
@@ -110,6 +113,7 @@ const rules: readonly Rule[] = [
     requires(noSuspicion),
     deleteSurplusClaim,
     requires(lockHolderKnown),
+    startUpload,
     postponeChange,
     endUnneededAcceptance,
   ]),

@@ -32,7 +32,7 @@ const reasonByEffectKind: {
   ResumeJob: () => "ResumeJob",
   SetJobProtection: () => "SetJobProtection",
   CreateArchiveJob: ({ task }) => {
-    if (task.kind === "image") return undefined;
+    if (task.kind === "image" || task.kind === "upload") return undefined;
     return task.kind === "save" || task.kind === "backup" ? "BackupStarted" : "RestoreStarted";
   },
   BeginRestore: () => undefined,

@@ -1,12 +1,9 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import {
-  listStored,
-  storageOwner,
-  takeOverPrefix,
-} from "../../../../src/archive/object-storage/bucket-generations-and-owner.ts";
+import { listStored, storageOwner } from "../../../../src/archive/object-storage/bucket-generations-and-owner.ts";
 import { download } from "../../../../src/archive/object-storage/download.ts";
+import { takeOverPrefix } from "../../../../src/archive/object-storage/latest/take-over-prefix.ts";
 import { removeSuperseded, upload } from "../../../../src/archive/object-storage/upload.ts";
 import { type FoundGeneration, listGenerations } from "../../../../src/archive/volume/generation-directories.ts";
 import { naming } from "../../../naming.ts";

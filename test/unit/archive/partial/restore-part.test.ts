@@ -74,6 +74,8 @@ test("reads only the manifest and the map's own files from a bucket, each once",
   expect(store.requests.map(({ operation, key }) => `${operation} ${basename(key)}`).sort()).toEqual([
     ...own.sort(),
     "get manifest.json",
+    // This finds out whether the copy is the archive of a stop.
+    "list ",
   ]);
   expect(cluster.text()).toEqual({ orders: original.text()["orders"] });
 });

@@ -1,4 +1,5 @@
 import type { V1Job } from "@kubernetes/client-node";
+import type { IncompleteMap } from "../../../../api/jetcluster/incomplete-map-schema.ts";
 import {
   annotation,
   archiveContainerName,
@@ -9,6 +10,7 @@ import type { MapStores } from "../../../../api/jetcluster/maps/detect-map-store
 import type { SourceCluster } from "../../../../api/jetcluster/migration.ts";
 import { storageOf } from "../../../../api/jetcluster/spec/object-storage.ts";
 import type { DeclaredNames } from "../../../../hazelcast/data-structure-config.ts";
+import type { UploadDue } from "../../ledger/upload-record.ts";
 import type { ArchiveJobKind } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { archiveRunId, standbySuffix } from "../../model/archive/build-archive-record.ts";
 import type { RestoreRequest } from "../../model/archive/restore-request-annotation.ts";
@@ -25,7 +27,7 @@ import {
 } from "./archive-pod.ts";
 import { imageCheckPod } from "./image-check-pod.ts";
 import { downloadStep, pinArguments } from "./pin-and-download-requested-backup.ts";
-import { storageArguments } from "./storage-arguments-and-mounts.ts";
+import { incompleteMapArguments, storageArguments } from "./storage-arguments-and-mounts.ts";
 
 export interface ArchiveTask {
   readonly kind: ArchiveJobKind;
@@ -56,7 +58,7 @@ export interface ArchiveTask {
   readonly doubtful?: true;
   /** For a save: the IDs of jobs that do not suspend. They are saved with their last complete snapshot. */
   readonly busy?: readonly string[];
-  /** For a save: the ledger's `jobsOnHold`. */
+  /** For a save: the IDs of the jobs that only the operator keeps suspended. */
   readonly held?: readonly string[];
   /**
    * For a save with busy jobs: proceed even if a client cannot be disconnected, because there is no other chance to
@@ -94,6 +96,12 @@ export interface ArchiveTask {
   /** For a search for a newer copy: see `NewerSearchTask` in src/archive/object-storage/arguments.ts. Times are in ISO 8601. */
   readonly newer?: Readonly<Record<"noted" | "newerThan" | "after" | "clusterId", string | undefined>> & {
     readonly writers: readonly string[];
+  };
+  /** For an upload: see `CatchUpTask` in the same file. That of a restore prunes nothing, so that all other candidates stay. */
+  readonly upload?: Pick<UploadDue, "abandoned"> & {
+    readonly nonce: string;
+    readonly incompleteMaps: readonly IncompleteMap[];
+    readonly prunes: boolean;
   };
 }
 
@@ -137,14 +145,15 @@ export function archiveJob(context: DesiredContext, task: ArchiveTask): V1Job {
 }
 
 function buildStep(context: DesiredContext, task: ArchiveTask): ArchiveStep {
+  if (task.upload) return uploadStep(context, task.upload);
   if (task.search) {
     const { before, clusterId } = task.search;
-    return searchStep(context, "search", { noted: task.nonce, before, "cluster-id": clusterId });
+    return bucketStep(context, "search", { noted: task.nonce, before, "cluster-id": clusterId });
   }
   if (task.newer) {
     const { noted, newerThan, writers, after, clusterId } = task.newer;
     const flags = { noted, "newer-than": newerThan, writer: writers, after, "cluster-id": clusterId };
-    return searchStep(context, "search-newer", flags);
+    return bucketStep(context, "search-newer", flags);
   }
   if (task.requested) {
     const { number: generation, nonce, digest } = task.requested;
@@ -191,7 +200,22 @@ function migrateStep(context: DesiredContext, task: ArchiveTask, source: SourceC
   return { name: archiveContainerName, args };
 }
 
-function searchStep(
+function uploadStep(
+  context: DesiredContext,
+  { nonce, abandoned, incompleteMaps, prunes }: NonNullable<ArchiveTask["upload"]>,
+): ArchiveStep {
+  const { metadata, spec } = context.cluster;
+  const step = bucketStep(context, "catch-up", {
+    uid: metadata.uid,
+    nonce,
+    abandoned: abandoned && `${abandoned.after}/${abandoned.until}`,
+    keep: prunes ? String(spec.losslessRestart.archive.keep) : undefined,
+  });
+  const args = [...step.args, ...pinArguments(context), ...incompleteMapArguments(incompleteMaps)];
+  return { ...step, args, givesWay: true };
+}
+
+function bucketStep(
   context: DesiredContext,
   command: string,
   flags: Readonly<Record<string, string | readonly string[] | undefined>>,

@@ -28,6 +28,8 @@ export interface ArchiveStep {
   readonly env?: readonly V1EnvVar[];
   /** The bucket that the step accesses, if any. */
   readonly storage?: ObjectStorage;
+  /** Nothing waits for its pod to go, so it may only read the volume, and must end at once. */
+  readonly givesWay?: true;
 }
 
 /**
@@ -114,7 +116,7 @@ function podSpec(context: PodContext, steps: readonly ArchiveStep[]): V1PodSpec 
     enableServiceLinks: false,
     // A long grace period gains nothing, because an archive whose writing was interrupted is discarded with all of its
     // entries.
-    terminationGracePeriodSeconds: 10,
+    terminationGracePeriodSeconds: steps.some((step) => step.givesWay) ? 1 : 10,
     ...podAdmission(spec).podSpec,
     ...(serviceAccountName !== undefined && { serviceAccountName }),
     ...(identity.hostUsers !== undefined && { hostUsers: identity.hostUsers }),
@@ -194,7 +196,7 @@ function container(context: PodContext, step: ArchiveStep): V1Container {
       capabilities: { drop: ["ALL"] },
     },
     volumeMounts: [
-      { name: "archive", mountPath: archiveDirectory },
+      { name: "archive", mountPath: archiveDirectory, ...(step.givesWay && { readOnly: true }) },
       { name: "tmp", mountPath: "/tmp" },
       ...(storage ? storageFiles(storage).volumeMounts : []),
     ],

@@ -23,7 +23,7 @@ import {
   rateArguments,
 } from "./archive-pod.ts";
 import { pinArguments } from "./pin-and-download-requested-backup.ts";
-import { storageArguments } from "./storage-arguments-and-mounts.ts";
+import { incompleteMapArguments, storageArguments } from "./storage-arguments-and-mounts.ts";
 
 /** February 30, which never occurs. Kubernetes requires a schedule even for a CronJob that is only started manually. */
 const neverSchedule = "0 0 30 2 *";
@@ -106,6 +106,7 @@ function backupSteps(context: DesiredContext, source: BackupSource): [...Archive
     `--directory=${backupDirectory}`,
     ...(source.takeOver ? [`--take-over=${source.takeOver.nonce}/${source.takeOver.afterSeconds}`] : []),
     ...retentionArguments(context, source),
+    ...incompleteMapArguments(source.incompleteMaps),
   ];
   return [copy, { name: uploadContainerName, args, storage }];
 }

@@ -1,6 +1,7 @@
 /** Builds the arguments, environment variables and volumes with which an archive pod accesses a bucket. */
 
 import type { V1EnvVar, V1Volume, V1VolumeMount } from "@kubernetes/client-node";
+import type { IncompleteMap } from "../../../../api/jetcluster/incomplete-map-schema.ts";
 import type { ObjectStorage } from "../../../../api/jetcluster/spec/object-storage.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
 
@@ -30,6 +31,10 @@ export function storageArguments(
     ...(hasProxy ? ["--env-proxy"] : []),
     `--spec-field=${field}.${s3 ? "s3" : "azure"}`,
   ];
+}
+
+export function incompleteMapArguments(maps: readonly IncompleteMap[] = []): string[] {
+  return maps.map((map) => `--incomplete-map=${JSON.stringify(map)}`);
 }
 
 /** The schema also accepts a bucket's name as a URL, such as `s3://backups`. */

@@ -51,8 +51,18 @@ export interface ArchiveFacts {
  * `search` finds the newest intact copy, on the volume or in the bucket, if the recorded one cannot be read or may be old.
  * `select` verifies or downloads the backup that the user has chosen for a stopped cluster. `image` runs a new engine
  * image before a full restart, in any mode and without the volume. `backup` makes an interim backup of deleted members.
+ * `upload` updates the bucket after a stop or a restore.
  */
-export type ArchiveJobKind = "save" | "backup" | "restore" | "check" | "search" | "fetch" | "select" | "image";
+export type ArchiveJobKind =
+  | "save"
+  | "backup"
+  | "restore"
+  | "check"
+  | "search"
+  | "fetch"
+  | "select"
+  | "image"
+  | "upload";
 
 /** The Kubernetes Job that saves, restores or checks an archive. */
 export interface ArchiveJobFacts {
@@ -89,7 +99,7 @@ export interface ArchiveJobFacts {
   readonly noBackup?: true;
   /** The newer copies that such a search has skipped, and why. */
   readonly skipped?: string | undefined;
-  /** Set for a backup Job while none of its containers has run. `why` is the reason that its pod reports, if any. */
+  /** Set for a backup or an upload while none of its containers has run. `why` is the reason that its pod reports, if any. */
   readonly unstarted?: { readonly since: Millis; readonly why: string | undefined };
   /** Set for a backup Job whose pod has begun, but whose node no longer reports on it. */
   readonly silentSince?: Millis;

@@ -30,6 +30,9 @@ export const isImageCheck = (work: ArchiveJobFacts | undefined): boolean => work
 export const isInterimBackup = (work: ArchiveJobFacts | undefined): boolean =>
   work?.run?.startsWith("backup/") ?? false;
 
+export const isUpload = (work: Pick<ArchiveJobFacts, "run"> | undefined): boolean =>
+  work?.run?.startsWith("upload/") ?? false;
+
 export const saveTask = ({ archive = "", from }: StopOperation): ArchiveAttempt => ({
   kind: "save",
   nonce: archive,

@@ -1,5 +1,6 @@
 import * as z from "zod";
 import { parseStoredJson } from "../../../../api/common/parse-stored-json.ts";
+import { incompleteMapSchema } from "../../../../api/jetcluster/incomplete-map-schema.ts";
 import { migrationStatus } from "../../../../api/jetcluster/migration.ts";
 import { memoizeParser } from "../../../../lib/memoize-parser.ts";
 import { archiveSchema } from "../../ledger/archive-record-schema.ts";
@@ -49,6 +50,10 @@ const archiveResultSchema = z.object({
   notRemoved: z.string().optional(),
   /** After an upload: names another JetCluster that uploads to the same prefix. */
   otherWriter: z.string().optional(),
+  /** After an upload for a stop or a restore: the copy that a recovery from the bucket would return. */
+  latest: z.object({ at: z.string(), location: z.string() }).optional(),
+  /** After a download: the maps that were half restored when the copy was made. */
+  incompleteMaps: z.array(incompleteMapSchema).optional(),
   /** The number of objects in the archive's SQL catalog. */
   sqlObjects: z.int().min(0).optional(),
   migration: migrationStatus.optional(),

@@ -70,6 +70,7 @@ export function archiveJobFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveJobF
         : (failed?.message ?? jobWaitingReason(job, pod)),
     ...(ended && ended.exitCode !== 0 && readRefusal(ended.message, run)),
     ...(ended?.exitCode === 0 && !result && readNoBackup(ended.message)),
+    ...(run?.startsWith("upload/") && pendingStart(job, pod)),
     result,
   };
 }

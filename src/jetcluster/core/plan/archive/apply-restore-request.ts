@@ -7,6 +7,7 @@ import { lastGoodCopy, withoutLoss } from "../../ledger/loss-record.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";
 import { editCommand, patchCommand } from "../../messages/kubectl-commands.ts";
 import { earlierArchiveRecord } from "../../model/archive/build-archive-record.ts";
+import { withUploadAfterRestore } from "../../model/archive/due-upload.ts";
 import type { ArchiveAttempt } from "../../model/archive/find-archive-job.ts";
 import {
   currentRestoreRequest,
@@ -122,7 +123,7 @@ function fulfillRequest(context: LedgerContext, request: RestoreRequest): Step {
       ...(request.suspendJobs && { jobsOnHold: next.jobsOnHold ?? [] }),
     };
     const message = `${describeRequest(request)} is verified, and the next start restores it`;
-    return planEffect(context, { kind: "WriteLedger", ledger }, message);
+    return planEffect(context, { kind: "WriteLedger", ledger: withUploadAfterRestore(context, ledger) }, message);
   });
 }
 

@@ -56,11 +56,14 @@ function createFromBackup(context: ClusterContext, result: ArchiveResult, start:
   const stopped = reopenStopped({ size, quorumBase: size, epoch: 0, version, archive }, true, start);
   const ledger = {
     ...stopped,
+    ...(result.incompleteMaps && {
+      mapRestores: result.incompleteMaps.map((map) => ({ ...map, job: "", owner: "", state: "Interrupted" as const })),
+    }),
     pendingRestore: { nonce: archive.nonce },
     ...(spec.restoreFrom?.suspendJobs && { jobsOnHold: [] }),
     ...(result.skipped !== undefined && { skippedCopies: result.skipped }),
   };
-  const message = `backup ${result.generation} is on the volume: the cluster is being created and will start from it`;
+  const message = `${archiveName(archive)} is on the volume: the cluster is being created and will start from it`;
   const effect = { kind: "CreateStatefulSet", replicas: 0, ledger } as const;
   if (result.skipped === undefined) return planEffect(context, effect, message);
   return planEffect(context, effect, `${message}; skipped: ${result.skipped}`, "BackupFailed");

@@ -7,11 +7,13 @@ import { formatCount } from "../../../../lib/format-numbers.ts";
 import type { BackupSource } from "../../desired/desired-state-inputs.ts";
 import { isLossRecorded, type Ledger, suspendedJobs } from "../../ledger/ledger.ts";
 import { type Evidence, lastGoodCopy, totalLoss } from "../../ledger/loss-record.ts";
+import { isMapIncomplete } from "../../ledger/map-restore-record.ts";
 import { recordArchive } from "../../ledger/stop-transitions.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { toArchiveRecord } from "../../model/archive/build-archive-record.ts";
-import { mapRestoreSources } from "../../model/archive/current-map-restores.ts";
+import { currentMapRestores, mapRestoreSources } from "../../model/archive/current-map-restores.ts";
+import { toIncompleteMap } from "../../model/archive/due-upload.ts";
 import type { ArchiveResult } from "../../model/archive/parse-archive-job-result.ts";
 import { isRestoringPart, partialRestoreSource } from "../../model/archive/partial-restore.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
@@ -41,8 +43,10 @@ export function backupSource(context: ClusterContext): BackupSource | undefined 
     ledger.archive?.repairSource?.nonce,
     ...mapRestoreSources(context),
   ].filter((nonce) => nonce !== undefined);
+  const incompleteMaps = currentMapRestores(context).filter(isMapIncomplete).map(toIncompleteMap);
   return {
     ...prefixTakeOver(context),
+    ...(incompleteMaps.length > 0 && { incompleteMaps }),
     ...(ledger.jobsOnHold && { held: ledger.jobsOnHold }),
     clusterName: runningClusterName(context),
     mapStores: statefulSet?.mapStores ?? mapStoresFromSpec(cluster.spec),

@@ -19,6 +19,7 @@ import {
   isArchiveBeingChecked,
   isImageCheck,
   isInterimBackup,
+  isUpload,
 } from "../../model/archive/find-archive-job.ts";
 import { isRestoreWanted, mayHaveNewerCopy } from "../../model/archive/newer-copy-search.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
@@ -76,11 +77,14 @@ export function startArchiveJob(context: ClusterContext, work: ArchiveAttempt, m
   if (!existing) {
     const members = work.isStandby ? context.pods.flatMap(({ address }) => address ?? []).sort() : memberHosts(context);
     const declared = context.config?.running?.declared;
+    // A Job that replaces another finds the jobs suspended already, and only its manifest reaches the bucket.
+    const { jobsOnHold = [], operation } = context.ledger ?? {};
+    const held = [...jobsOnHold, ...(operation?.jobs ?? []).map(({ id }) => id)];
     const running = {
       clusterName: runningClusterName(context),
       mapStores: context.statefulSet?.mapStores ?? mapStoresFromSpec(context.cluster.spec),
       ...(work.kind === "save" && declared && { declared }),
-      ...(work.kind === "save" && context.ledger?.jobsOnHold && { held: context.ledger.jobsOnHold }),
+      ...(work.kind === "save" && held.length > 0 && { held }),
     };
     return planEffect(context, { kind: "CreateArchiveJob", task: { ...work, ...running, members } }, message);
   }
@@ -143,7 +147,7 @@ export function deleteUnwantedArchiveJob(context: LedgerContext): Step | undefin
   const { operation, stopped } = context.ledger;
   const { run, phase } = context.archive?.work ?? {};
   // The user can start a backup at any time, even after the volume was freed for the archive Job.
-  const late = phase === "Starting" || phase === "Ready" ? freeVolume(context) : undefined;
+  const late = (phase === "Starting" || phase === "Ready") && !isUpload({ run }) ? freeVolume(context) : undefined;
   if (late?.kind === "effect") return late;
   const outdated = deleteOutdatedArchiveJob(context);
   if (outdated) return outdated;

@@ -1,7 +1,9 @@
 import { finalizer } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { keepsStateWhenStopped, usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { archiveName } from "../../ledger/archive-record-schema.ts";
 import { recordUnsaved } from "../../ledger/loss-transitions.ts";
 import { toClaimRecord } from "../../ledger/pvc-recovery-annotation.ts";
+import { dueUpload } from "../../model/archive/due-upload.ts";
 import { type ClusterContext, hasLedger, type LedgerContext } from "../../model/cluster-context.ts";
 import { nameAndId, unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
 import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
@@ -9,6 +11,7 @@ import { observationTime } from "../../model/observation.ts";
 import { claimsReady } from "../checks/pvc-retention-before-deletion.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { done, type Step, waitFor } from "../step/step.ts";
+import { deletionAwaitsUpload } from "./keep-bucket-current.ts";
 
 /**
  * Adds or removes the finalizer. A cluster has the finalizer only if it keeps its state when stopped and
@@ -54,6 +57,7 @@ export function finishDeletion(context: ClusterContext): Step | undefined {
   if (unsaved) return unsaved;
   const claimBlocker = context.namespaceTerminating ? undefined : claimsReady(context, isOverdue);
   if (claimBlocker) return waitFor(claimBlocker);
+  if (!isOverdue && deletionAwaitsUpload(context)) return undefined;
   const unseen = !statefulSet && finalizerRemovalReason(context, false, isOverdue) === undefined;
   return planFinalizerRemoval(context, { message, unseen });
 }
@@ -81,12 +85,14 @@ function planFinalizerRemoval(
 ): Step {
   const loss = findLoss(context, "Unsaved");
   const lost = loss && `; what it held is lost with it${describeLostJobs(loss.jobs)}`;
-  const finalMessage = `${message}: the JetCluster can be deleted${lost ?? ""}`;
+  const due = dueUpload(context);
+  const behind = due && `; the bucket was not updated to ${archiveName(due.copy)}`;
+  const finalMessage = `${message}: the JetCluster can be deleted${lost ?? behind ?? ""}`;
   return planEffect(
     context,
     { kind: "RemoveFinalizer", unseen },
     finalMessage,
-    lost === undefined ? undefined : "StateNotSaved",
+    lost === undefined ? due && "BackupFailed" : "StateNotSaved",
   );
 }
 

@@ -7,7 +7,9 @@ import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts
 import { lastGoodCopy } from "../../ledger/loss-record.ts";
 import { describeCommand, logCommand } from "../../messages/kubectl-commands.ts";
 import { lostZoneAdvice } from "../../messages/lost-volume-advice.ts";
+import { bucketBehindPhrase } from "../../messages/recognized-phrases.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
+import { dueUpload } from "../../model/archive/due-upload.ts";
 import { droppedByBackup } from "../../model/archive/list-state-lost-by-stop.ts";
 import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
@@ -57,11 +59,18 @@ function assessBackups(assessment: Assessment): ConditionResult {
     const message = `${newestBackupText} To back up now: kubectl jet backup create ${name} -n ${namespace}`;
     return { type, status: "False", reason: "ArchiveVolumeMissing", message };
   }
+  const due = dueUpload(assessment.context);
+  if (due?.failure) {
+    const message = `The bucket could not be updated, and the operator will retry: ${due.failure.says}. ${newestBackupText}`;
+    return { type, status: "False", reason: "LastBackupFailed", message };
+  }
   const overdue = overdueBackup(assessment);
   if (overdue) return { type, ...overdue, message: `${newestBackupText} ${overdue.message}` };
   const kept = archive && backupKept(assessment, newestBackupText);
   const unreachable = kept?.status !== "False" && unreachableVolume(assessment.context);
   if (unreachable) return { type, ...unreachable, message: `${newestBackupText} ${unreachable.message}` };
+  if (due && kept?.status !== "False")
+    return { type, status: "Unknown", reason: "NoBackupYet", message: newestBackupText };
   if (kept) return kept;
   const isScheduled = cluster.spec.backup?.schedule !== undefined;
   const message = isScheduled ? "The first backup will run on schedule." : "Backups run only on request.";
@@ -97,10 +106,24 @@ function describeNewestBackup(assessment: Assessment): string {
   const archive = lastGoodCopy(assessment.ledger);
   if (!archive) return "There is no backup to restore.";
   if (archive.unreadable === undefined)
-    return `The latest usable ${describeArchive(archive)}.${bucketText(assessment)}`;
+    return `The latest usable ${describeArchive(archive)}.${describeBucketBehind(assessment) ?? bucketText(assessment)}`;
   const elsewhere =
     inBucket && assessment.cluster.spec.backup?.to ? ` The bucket has the state of ${inBucket.at}.` : "";
   return `The volume has no readable copy of ${archiveName(archive)}: ${archive.unreadable}.${elsewhere}`;
+}
+
+/** Says what the bucket returns while that differs from the last good copy because of a stop, a restore or another JetCluster. */
+function describeBucketBehind({ ledger, cluster, context }: Assessment): string | undefined {
+  const { at, location, otherWriter } = (cluster.spec.backup?.to && ledger?.inBucket) ?? {};
+  const due = dueUpload(context);
+  if (!due) {
+    const isPassedOver = otherWriter && location !== (lastGoodCopy(ledger)?.location ?? location);
+    return isPassedOver ? ` ${bucketBehindPhrase} the state of ${at}, until this cluster makes a backup.` : undefined;
+  }
+  const isAbandoned = Date.parse(at ?? "") > Date.parse(due.abandoned?.after ?? "");
+  const state =
+    at === undefined ? "no copy that the operator knows of" : `the ${isAbandoned ? "discarded " : ""}state of ${at}`;
+  return ` ${bucketBehindPhrase} ${state}, until the operator has updated it.`;
 }
 
 function bucketText({ ledger, cluster }: Assessment): string {
@@ -228,6 +251,8 @@ function pendingLossDecision({ context }: Assessment): ReasonAndMessage | undefi
   return { reason: "StatePartlyLost", message };
 }
 
-function describeArchive({ generation, at, live }: Archive): string {
-  return live ? `backup, ${generation}, has the state of ${at}` : `backup is the archive that a stop saved at ${at}`;
+function describeArchive({ generation, at, live, savedByStop }: Archive): string {
+  return live && !savedByStop
+    ? `backup, ${generation}, has the state of ${at}`
+    : `backup is the archive that a stop saved at ${at}`;
 }

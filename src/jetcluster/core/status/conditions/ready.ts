@@ -2,6 +2,7 @@ import type { ConditionReason } from "../../../../api/reasons/cluster-conditions
 import { isLedgerIdle } from "../../ledger/ledger.ts";
 import { totalLoss } from "../../ledger/loss-record.ts";
 import type { OperationKind } from "../../ledger/operation.ts";
+import { isUpload } from "../../model/archive/find-archive-job.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { heldPods } from "../../model/pods/held-pods.ts";
 import { currentClusterSize, targetReplicas } from "../../model/spec/desired-and-current-replicas.ts";
@@ -99,6 +100,7 @@ function aboutToAct({ message }: Pick<Extract<Step, { kind: "effect" }>, "messag
  */
 function isBookkeepingOnly(assessment: Assessment): boolean {
   if (hasLoss(assessment.context, "Total") || heldPods(assessment.context).length > 0) return false;
+  if (onlyUpdatesBucket(assessment)) return true;
   if (assessment.step.kind !== "effect" || assessment.step.effect.kind !== "WriteLedger" || !hasDesiredSize(assessment))
     return false;
   const { ledger } = assessment.step.effect;
@@ -110,9 +112,22 @@ function isBookkeepingOnly(assessment: Assessment): boolean {
   // The same holds for the autoscaled size, which is also written directly after an edit.
   if (ledger.autoscaledReplicas !== assessment.ledger?.autoscaledReplicas) return false;
   const changesNotices =
-    ledger.splits !== assessment.ledger?.splits || ledger.mapRestores !== assessment.ledger?.mapRestores;
+    ledger.uploadDue !== assessment.ledger?.uploadDue ||
+    ledger.splits !== assessment.ledger?.splits ||
+    ledger.mapRestores !== assessment.ledger?.mapRestores;
   if ((movesLock || changesMarkers || changesNotices) && !wasReady) return false;
   return isLedgerIdle(ledger) && !totalLoss(ledger);
+}
+
+/** An upload starts only when the spec is fulfilled, but its Job may be deleted at any time. */
+function onlyUpdatesBucket(assessment: Assessment): boolean {
+  const { step, context, cluster } = assessment;
+  if (step.kind !== "effect") return false;
+  if (step.effect.kind === "CreateArchiveJob") return step.effect.task.kind === "upload";
+  const wasReady =
+    previousCondition(cluster, type)?.status === "True" &&
+    cluster.status?.observedGeneration === cluster.metadata.generation;
+  return step.effect.kind === "DeleteArchiveJob" && isUpload(context.archive?.work) && wasReady;
 }
 
 /** A paused cluster is ready if its size matches the spec, but not if the size was edited while it was paused. */

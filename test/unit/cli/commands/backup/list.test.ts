@@ -62,6 +62,14 @@ test("merges the volume and the bucket, newest first, and deletes its Job", asyn
   expect(api.objects["jobs"]).toEqual([]);
 });
 
+test("prints what the bucket has noted about a copy", async () => {
+  install(api);
+  const { errors } = await list(() =>
+    finishListing(api, [], [{ ...inventoryItem("backup", 2), note: "was discarded" }]),
+  );
+  expect(errors).toEqual(naming("backup-2 was discarded"));
+});
+
 test("shows full IDs for backups with the same number", async () => {
   install(api);
   const { printed } = await list(() =>

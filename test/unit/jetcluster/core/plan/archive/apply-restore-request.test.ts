@@ -124,6 +124,7 @@ test("keeps what it knows about the jobs if the requested archive is the one of 
   expect(ledgerAfter(withJob(verified, { ledger: same }))).toEqual({
     ...same,
     archive: { ...same.archive, chosenAt: expect.any(String) },
+    uploadDue: expect.any(Object),
     epoch: same.epoch + 1,
     accepted: valueFor(),
   });
@@ -267,7 +268,7 @@ test("does not refuse a copy of another version before the JetJobs are listed", 
 });
 
 test("the annotation can be removed once the request is fulfilled", () => {
-  const selected = ledgerAfter(withJob(verified))!;
+  const { uploadDue: _, ...selected } = ledgerAfter(withJob(verified))!;
   expect(planFor(requested({ ledger: selected, metadata: { annotations: {} } })).kind).toBe("done");
 });
 

@@ -1,17 +1,17 @@
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { listGenerations } from "../../../../src/archive/volume/generation-directories.ts";
-import { backupCronJob } from "../../../../src/jetcluster/core/desired/archive/backup-cron-job.ts";
-import { clusterContext } from "../../../../src/jetcluster/core/model/cluster-context.ts";
-import { backupSource } from "../../../../src/jetcluster/core/plan/archive/configure-and-record-backups.ts";
-import { archiveMode, claim } from "../../jetcluster/core/archive-fixture.ts";
-import { desiredContext } from "../../jetcluster/core/desired/desired-fixture.ts";
-import { formedLedger, observe } from "../../jetcluster/core/observation-fixture.ts";
-import { temporaryDirectory } from "../format/map-file-fixture.ts";
-import { freshVolume, saveGeneration } from "../volume/volume-fixture.ts";
-import { FakeS3 } from "./fake-s3.ts";
-import { runCommand } from "./run-command.ts";
+import { listGenerations } from "../../../../../src/archive/volume/generation-directories.ts";
+import { backupCronJob } from "../../../../../src/jetcluster/core/desired/archive/backup-cron-job.ts";
+import { clusterContext } from "../../../../../src/jetcluster/core/model/cluster-context.ts";
+import { backupSource } from "../../../../../src/jetcluster/core/plan/archive/configure-and-record-backups.ts";
+import { archiveMode, claim } from "../../../jetcluster/core/archive-fixture.ts";
+import { desiredContext } from "../../../jetcluster/core/desired/desired-fixture.ts";
+import { formedLedger, observe } from "../../../jetcluster/core/observation-fixture.ts";
+import { temporaryDirectory } from "../../format/map-file-fixture.ts";
+import { freshVolume, saveGeneration } from "../../volume/volume-fixture.ts";
+import { FakeS3 } from "../fake-s3.ts";
+import { runCommand } from "../run-command.ts";
 
 const parent = temporaryDirectory();
 

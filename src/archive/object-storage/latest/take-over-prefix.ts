@@ -1,0 +1,30 @@
+import type { VolumeOwner } from "../../volume/volume-ownership.ts";
+import { type Storage, storageOwner, writeOwner } from "../bucket-generations-and-owner.ts";
+import { latestCopy, listBucketCopies } from "./stops-and-marks.ts";
+
+export interface TakeOver {
+  /** The nonce of the backup that the new owner was restored from. */
+  readonly nonce: string;
+  readonly afterSeconds: number;
+}
+
+/**
+ * Gives the prefix to a JetCluster that has moved to another namespace. The backup that it was restored from must still
+ * be the newest one, unless a stop or a restore has superseded that. A later one, or any recent upload, shows that the previous owner may be running.
+ * @throws ArchiveError
+ */
+export async function takeOverPrefix(
+  storage: Storage,
+  owner: VolumeOwner,
+  { nonce, afterSeconds }: TakeOver,
+  signal: AbortSignal,
+): Promise<void> {
+  const previous = await storageOwner(storage, signal);
+  if (previous?.name !== owner.name || previous.namespace === owner.namespace) return;
+  const stored = await listBucketCopies(storage, signal);
+  const isSilent = stored.every(({ createdAt }) => Date.now() - createdAt.getTime() >= afterSeconds * 1_000);
+  const newest = stored.find(({ content, isStop }) => content.kind !== "interrupted" && !isStop);
+  const latest = latestCopy(stored);
+  const isLatest = latest?.nonce === nonce && (latest.isStop || newest?.marks.includes("abandoned"));
+  if (isSilent && (newest?.nonce === nonce || isLatest)) await writeOwner(storage, owner, signal);
+}

@@ -1,0 +1,36 @@
+/** Says what the bucket still has to learn after a stop or a restore. */
+
+import type { IncompleteMap } from "../../../../api/jetcluster/incomplete-map-schema.ts";
+import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import type { Archive } from "../../ledger/archive-record-schema.ts";
+import type { Ledger } from "../../ledger/ledger.ts";
+import { lastGoodCopy } from "../../ledger/loss-record.ts";
+import type { MapRestore } from "../../ledger/map-restore-record.ts";
+import type { UploadDue } from "../../ledger/upload-record.ts";
+import type { ClusterContext } from "../cluster-context.ts";
+import { observationTime } from "../observation.ts";
+
+export type DueUpload = UploadDue & { readonly copy: Archive };
+
+export function dueUpload(context: ClusterContext): DueUpload | undefined {
+  const { ledger, cluster } = context;
+  const copy = lastGoodCopy(ledger);
+  if (!ledger?.uploadDue || !cluster.spec.backup?.to || !usesArchive(context) || !copy) return undefined;
+  return copy.doubtful || copy.lacks || copy.unreadable !== undefined ? undefined : { ...ledger.uploadDue, copy };
+}
+
+/** @param next the ledger that records the stop's archive */
+export function withUploadAfterStop(context: ClusterContext, next: Ledger): Ledger {
+  if (!context.cluster.spec.backup?.to || next.archive?.doubtful) return next;
+  const { abandoned } = next.uploadDue ?? {};
+  return { ...next, uploadDue: { since: observationTime(context), ...(abandoned && { abandoned }) } };
+}
+
+/** @param next the ledger that names the chosen copy */
+export function withUploadAfterRestore(context: ClusterContext, next: Ledger): Ledger {
+  if (!context.cluster.spec.backup?.to || !next.archive || next.archive.doubtful) return next;
+  const since = observationTime(context);
+  return { ...next, uploadDue: { since, abandoned: { after: next.archive.at, until: since } } };
+}
+
+export const toIncompleteMap = ({ target, source, since }: MapRestore): IncompleteMap => ({ target, source, since });

@@ -1,0 +1,100 @@
+/** The bucket follows restores and stops, and is all that remains of the namespace. Each test depends on the one before. */
+
+import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
+import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { naming } from "../../naming.ts";
+import { cleanCluster, nextReader, removeWithVolumes } from "../support/archive/archived-clusters.ts";
+import { createSecrets, startBucket, type TestedBucket } from "../support/archive/bucket.ts";
+import { backUp } from "../support/archive/total-loss.ts";
+import type { EngineClient } from "../support/clients/clients.ts";
+import { connectionTarget } from "../support/jobs/job-cluster.ts";
+import { jetJobClusterSpec } from "../support/jobs/versioned-job.ts";
+import { newestEngine } from "../support/members/engines.ts";
+import { condition, type TestedCluster } from "../support/members/jet-clusters.ts";
+import { operatorFor, printState } from "../support/operator/operator-for.ts";
+import type { Release } from "../support/operator/operator-release.ts";
+import { runPlugin } from "../support/operator/plugin-from-source.ts";
+
+const namespace = "jet-e2e-current-bucket";
+const content = { entries: 1_000, length: 100 };
+let operator: Release;
+let bucket: TestedBucket;
+let cluster: TestedCluster;
+let client: EngineClient | undefined;
+
+const plugin = (...args: readonly string[]) => runPlugin(namespace, ...args);
+const isBackedUp = (now: JetCluster) => condition(now, "BackedUp")?.status === "True";
+const uploaded = async () => (await cluster.waitFor("the upload", isBackedUp)).status?.backupInBucket?.location;
+
+async function connect(): Promise<EngineClient> {
+  await cluster.ready(1);
+  client = await nextReader(client, connectionTarget(cluster, newestEngine));
+  return client;
+}
+
+async function applyManifest(): Promise<EngineClient> {
+  const s3 = bucket.s3();
+  await cluster.apply({
+    ...jetJobClusterSpec(newestEngine, 1),
+    deletion: { graceful: true },
+    backup: { keep: 2, to: { s3 } },
+    restoreFrom: { s3, ifNoBackup: "StartEmpty" },
+  });
+  return connect();
+}
+
+beforeAll(async () => {
+  operator = await operatorFor(namespace, { name: "current-bucket", version: newestEngine });
+  bucket = await startBucket();
+  cluster = await cleanCluster(namespace, "orders");
+  await createSecrets(cluster);
+});
+beforeEach(() => onTestFailed(() => printState(cluster, operator)));
+afterAll(async () => {
+  await operator?.end();
+  await bucket?.[Symbol.asyncDispose]();
+});
+
+test("after a restore, the bucket returns the chosen backup and keeps the abandoned one", async () => {
+  const writer = await applyManifest();
+  await writer.fill("stock", content);
+  await backUp(cluster);
+  await writer.fill("stock", { ...content, length: 10 });
+  await backUp(cluster);
+  await plugin("backup", "restore", "orders", "backup-1");
+  expect(await uploaded()).toContain("/orders/generation-1-");
+  expect((await bucket.keys()).filter((key) => key.endsWith("manifest.json"))).toHaveLength(2);
+}, 900_000);
+
+test("a recovery from the bucket alone returns every entry that the stop saved", async () => {
+  await (await connect()).fill("later", content);
+  await plugin("stop", "orders", "--wait");
+  expect(await uploaded()).toContain("/_stops/generation-2-");
+  await removeWithVolumes(cluster);
+  const reader = await applyManifest();
+  for (const map of ["stock", "later"]) expect(await reader.differing(map, content)).toBe(0);
+  expect((await cluster.read()).status?.lastRestore?.from).toBe("archive-2");
+}, 900_000);
+
+test("a stop and a start succeed while the bucket is down, and it catches up afterwards", async () => {
+  await bucket.stopServing();
+  await plugin("stop", "orders", "--wait");
+  await plugin("start", "orders", "--wait");
+  const failed = await cluster.waitFor(
+    "the failure",
+    (now) => condition(now, "BackedUp")?.reason === "LastBackupFailed",
+  );
+  expect(condition(failed, "BackedUp")?.message).toEqual(
+    naming("would return", `${failed.status?.backupInBucket?.copiedSince}`),
+  );
+  await bucket.resumeServing();
+  expect(await uploaded()).toContain("/_stops/generation-3-");
+}, 900_000);
+
+test("a deletion uploads its archive, from which one map can be restored too", async () => {
+  await (await connect()).fill("last", content);
+  await removeWithVolumes(cluster);
+  const reader = await applyManifest();
+  await plugin("backup", "restore", "orders", "archive-4", "--from=bucket", "--map=last", "--as=again");
+  for (const map of ["stock", "later", "last", "again"]) expect(await reader.differing(map, content)).toBe(0);
+}, 900_000);

@@ -1,0 +1,148 @@
+/** The upload after a stop or a restore must hold up nothing but a deletion, whatever happens to it. */
+
+import { describe, expect, test } from "vitest";
+import { findCondition } from "../../src/api/common/condition-and-blocker-entries.ts";
+import { describeBucketBehind } from "../../src/cli/backup/describe-bucket-behind.ts";
+import { resources } from "../../src/kube/resource-types.ts";
+import { naming } from "../naming.ts";
+import { archiveActions } from "./archive-user-actions.ts";
+import { backupActions } from "./backup-user-actions.ts";
+import { bucketAloneWorkloads } from "./bucket-workloads.ts";
+import { Counters } from "./counters.ts";
+import { noFaults } from "./faults.ts";
+import { invariants } from "./invariants/all.ts";
+import { liveStock } from "./invariants/recovered-content.ts";
+import { crashLane } from "./lanes.ts";
+import { planAs050 } from "./released-planners.ts";
+import { expectLaneToPass } from "./report.ts";
+import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
+import { until } from "./until.ts";
+import { allGone, allJobsRun, deleteCluster, deletePods, edit, isSteady, isStopped, submit } from "./user-actions.ts";
+import { World, type WorldOptions } from "./world.ts";
+
+const backedUp = ({ cluster }: World) => findCondition(cluster!, "BackedUp");
+const isUploading = ({ archivePods }: World) =>
+  archivePods.programs.some(({ task, alive }) => alive && task.kind === "catch-up");
+const hourMillis = 3_600_000;
+
+async function backedUpCluster(options: Partial<WorldOptions> = {}): Promise<World> {
+  const spec = { backup: { to: { s3: { bucket: "backups" } } } };
+  const world = new World({ seed: firstSeed, spec, faults: noFaults, invariants, ...options });
+  world.startOperator();
+  await until(world, isSteady);
+  submit("counts", { protected: false }).act(world);
+  archiveActions.writers().act(world);
+  await until(world, allJobsRun);
+  await world.timeline.advance(20_000);
+  backupActions.startBackup().act(world);
+  await until(world, backupActions.backedUp);
+  backupActions.writeStock().act(world);
+  return world;
+}
+
+async function duringUpload(options: Partial<WorldOptions> = {}) {
+  const world = await backedUpCluster(options);
+  const stock = liveStock(world);
+  world.bucket.uploadMillis = hourMillis;
+  edit({ suspend: true }).act(world);
+  await until(world, isUploading);
+  return { world, stock };
+}
+
+async function start(world: World): Promise<void> {
+  edit({ suspend: false }).act(world);
+  await until(world, (now) => !now.ledger?.stopped && isSteady(now) && allJobsRun(now));
+}
+
+test("the status and the plugin say what the bucket would return meanwhile", async () => {
+  const { world } = await duringUpload();
+  expect(backedUp(world)?.status).toBe("Unknown");
+  expect(describeBucketBehind(world.cluster!)).toEqual([naming(world.bucket.latest!.manifest!.live!.since)]);
+});
+
+test("neither a start nor the save of deleted pods waits for an upload on a lost node", async () => {
+  const { world, stock } = await duringUpload();
+  world.archivePods.loseNode();
+  await start(world);
+  await until(world, isUploading);
+  world.archivePods.loseNode();
+  deletePods(world, world.pods);
+  await until(world, (now) => now.ledger?.archive?.generation === 2 && isUploading(now));
+  expect(liveStock(world)).toEqual(stock);
+});
+
+test("an upload gives way to a backup, which makes it unnecessary", async () => {
+  const { world } = await duringUpload();
+  await start(world);
+  await until(world, isUploading);
+  backupActions.startBackup().act(world);
+  await until(world, (now) => backedUp(now)?.status === "True" && !isUploading(now));
+  expect(world.bucket.backups).toHaveLength(2);
+});
+
+test("a rollback to 0.5.0 in mid-upload loses nothing", async () => {
+  let isRolledBack = false;
+  const { world, stock } = await duringUpload({
+    plan: (plan) => (seen) => (isRolledBack ? planAs050 : plan)(seen),
+  });
+  isRolledBack = true;
+  await start(world);
+  expect([liveStock(world), world.bucket.backups.length]).toEqual([stock, 1]);
+});
+
+test.each(["refuses", "lacksSecret"] as const)(
+  "a bucket that %s is retried less and less often, while the cluster stays Ready",
+  async (fault) => {
+    const world = await backedUpCluster();
+    world.bucket[fault] = true;
+    edit({ suspend: true }).act(world);
+    await until(world, (now) => isStopped(now) && backedUp(now)?.reason === "LastBackupFailed");
+    await start(world);
+    await world.timeline.advance(30_000);
+    const readiness = new Set<string | undefined>();
+    let attempts = 0;
+    world.api.listen(({ resource, type }) => {
+      readiness.add(findCondition(world.cluster!, "Ready")?.status);
+      if (resource === resources.jobs && type === "ADDED") attempts++;
+    });
+    await world.timeline.advance(hourMillis / 3);
+    expect(attempts).toBeLessThan(9);
+    world.bucket[fault] = false;
+    await until(world, (now) => backedUp(now)?.status === "True");
+    expect([[...readiness], world.bucket.stops.length]).toEqual([["True"], 1]);
+  },
+);
+
+describe("a deletion", () => {
+  test.each([
+    [{ refuses: true }, 120],
+    [{ lacksSecret: true }, 120],
+    [{ uploadMillis: hourMillis }, 720],
+  ])("gives up a bucket with %j within %i s, and warns", async (fault, seconds) => {
+    const world = await backedUpCluster();
+    Object.assign(world.bucket, fault);
+    deleteCluster().act(world);
+    await world.timeline.advance(seconds * 500);
+    world.crashed(world.operators.at(-1)!);
+    await world.timeline.advance(seconds * 500);
+    expect([world.cluster, world.violation]).toEqual([undefined, undefined]);
+    expect(world.events).toContainEqual(
+      expect.objectContaining({ type: "Warning", message: naming("bucket was not updated") }),
+    );
+  });
+
+  test("does not upload what remains after a loss", async () => {
+    const world = await backedUpCluster();
+    archiveActions.crashTwo().act(world);
+    await until(world, ({ ledger }) => ledger?.partLost !== undefined);
+    deleteCluster().act(world);
+    await until(world, allGone);
+    expect([world.counters.of("doubtful archive"), world.bucket.stops]).toEqual([1, []]);
+  });
+});
+
+test("tolerates an operator crash at any write", { timeout: testTimeoutMillis }, async () => {
+  await expectLaneToPass(new Counters(), "crashes around uploads", () =>
+    crashLane(firstSeed, bucketAloneWorkloads.slice(1, isFullRun ? undefined : 2), 1, isFullRun ? 3 : 61),
+  );
+});

@@ -1,0 +1,189 @@
+/** What a bucket returns after stops and restores. */
+
+import { join } from "node:path";
+import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { findForeignGenerations } from "../../../../../src/archive/volume/foreign-generations.ts";
+import { type Generation, listGenerations } from "../../../../../src/archive/volume/generation-directories.ts";
+import { claimDirectory } from "../../../../../src/archive/volume/volume-ownership.ts";
+import { naming } from "../../../../naming.ts";
+import { sampleManifest } from "../../format/manifest-fixture.ts";
+import { temporaryDirectory } from "../../format/map-file-fixture.ts";
+import { freshVolume, owner } from "../../volume/volume-fixture.ts";
+import { FakeS3 } from "../fake-s3.ts";
+import { saveRandom } from "../random-archive.ts";
+import { runCommand } from "../run-command.ts";
+
+const parent = temporaryDirectory();
+const asOwner = "--owner=demo/orders";
+let store: FakeS3;
+let clock: number;
+let orders: Awaited<ReturnType<typeof newCluster>>;
+
+const run = (command: string, ...flags: string[]) => runCommand(store.endpoint, command, ...flags);
+const nextTime = () => new Date(++clock).toISOString();
+
+async function newCluster(uid = "new") {
+  const volume = await freshVolume(parent);
+  const backups = join(volume, "backups");
+  await claimDirectory(backups, owner);
+  const cluster = { ...sampleManifest().cluster, uid };
+  const catchUp = ({ nonce }: Generation, ...flags: string[]) =>
+    run("catch-up", `--directory=${volume}`, asOwner, `--uid=${uid}`, `--nonce=${nonce}`, ...flags);
+  return {
+    ...{ volume, backups, catchUp },
+    download: (...flags: string[]) => run("download", `--directory=${backups}`, asOwner, ...flags),
+    restore: (copy: Generation & { at: string }) => catchUp(copy, `--abandoned=${copy.at}/${nextTime()}`),
+    async backUp(...flags: string[]) {
+      const at = nextTime();
+      const copy = await saveRandom(backups, 0, { cluster, createdAt: at, formatVersion: 3, live: { since: at } });
+      return { ...copy, at, ...(await run("upload", `--directory=${backups}`, ...flags)) };
+    },
+    async stop(...flags: string[]) {
+      const at = nextTime();
+      const copy = await saveRandom(volume, 0, { cluster, createdAt: at });
+      return { ...copy, at, ...(await catchUp(copy, ...flags)) };
+    },
+  };
+}
+
+const recover = async (...flags: string[]) => (await (await newCluster()).download(...flags)).result;
+const storedIds = async () =>
+  (await run("inventory")).result.inventory.map(({ kind, number }: Record<string, string>) => `${kind}-${number}`);
+
+beforeEach(async () => {
+  store = await FakeS3.start();
+  onTestFinished(() => store[Symbol.asyncDispose]());
+  clock = Date.now() - 10 * 86_400_000;
+  orders = await newCluster("original");
+});
+
+describe("the archive of a stop", () => {
+  test("is recovered, and takes no backup's place on the new volume", async () => {
+    await orders.backUp();
+    const { nonce, at, result } = await orders.stop();
+    expect(result.latest).toEqual({ at, location: `s3://backups/demo/orders/_stops/generation-1-${nonce}` });
+    const next = await newCluster();
+    await next.download();
+    expect([await listGenerations(next.volume), await listGenerations(next.backups)]).toMatchObject([[{ nonce }], []]);
+    expect(await run("inventory", `--verify=${nonce}`)).toMatchObject({ code: 0 });
+  });
+
+  test("is not mistaken for the backup with its number", async () => {
+    const [backup, stop] = [await orders.backUp(), await orders.stop()];
+    expect((await recover("--name=1")).nonce).toBe(backup.nonce);
+    for (const name of ["archive-1", `1-${stop.nonce}`])
+      expect((await recover(`--name=${name}`)).nonce).toBe(stop.nonce);
+  });
+
+  test("displaces only archives, and expires with a later backup unless it is still needed", async () => {
+    await orders.backUp();
+    for (const _ of [1, 2]) await orders.stop("--keep=2");
+    const { nonce } = await orders.stop("--keep=2");
+    await orders.backUp("--keep=2");
+    expect(await storedIds()).toEqual(["backup-2", "archive-3", "archive-2", "backup-1"]);
+    await orders.backUp("--keep-days=1", `--noted=${nonce}`);
+    expect(await storedIds()).toEqual(["backup-3", "backup-2", "archive-3"]);
+  });
+
+  test("is named but not chosen while its upload is unfinished", async () => {
+    const { nonce } = await orders.backUp();
+    store.fault = ({ operation, key }) =>
+      operation === "put" && key.endsWith("manifest.json") ? { status: 403, code: "AccessDenied" } : undefined;
+    const stop = await orders.stop();
+    expect(await recover()).toMatchObject({ nonce, skipped: naming("archive-1-") });
+    store.fault = () => undefined;
+    await orders.catchUp(stop);
+    expect((await recover()).nonce).toBe(stop.nonce);
+  });
+});
+
+describe("a restore", () => {
+  test("can be tried with every copy and undone, and deletes none", async () => {
+    const copies = [await orders.backUp(), await orders.backUp(), await orders.stop()];
+    for (const copy of [...copies.toReversed(), ...copies]) {
+      await orders.restore(copy);
+      expect((await recover()).nonce).toBe(copy.nonce);
+    }
+    expect(await storedIds()).toHaveLength(3);
+  });
+
+  test("keeps a recovery and a search from the abandoned copy, even if no other is left", async () => {
+    const [good, bad] = [await orders.backUp(), await orders.backUp()];
+    await orders.restore(good);
+    const skipped = naming(bad.nonce, "discarded");
+    expect(await recover()).toMatchObject({ nonce: good.nonce, skipped });
+    const exported = [
+      "--writer=original",
+      "--after=2000-01-01T00:00:00Z",
+      `--cluster-id=${sampleManifest().cluster.id}`,
+    ];
+    const search = await run("search-newer", `--directory=${orders.volume}`, asOwner, ...exported);
+    expect(search.result).toMatchObject({ nonce: good.nonce, skipped });
+    for (const key of store.keys()) if (key.includes(good.nonce)) store.objects.delete(key);
+    expect(await orders.download("--allow-empty")).toMatchObject({ code: 1, error: skipped });
+    expect((await recover("--name=2")).nonce).toBe(bad.nonce);
+  });
+
+  test("leaves a later backup alone if the bucket learns of it late", async () => {
+    const good = await orders.backUp();
+    const period = `--abandoned=${good.at}/${nextTime()}`;
+    const { at } = await orders.backUp();
+    expect((await orders.catchUp(good, period)).result.latest.at).toBe(at);
+  });
+
+  test("leaves marks only for as long as their copies exist", async () => {
+    const [good] = [await orders.backUp(), await orders.backUp(), await orders.backUp()];
+    await orders.restore(good);
+    for (const [key, object] of store.objects) store.objects.set(key, { ...object, changedAt: new Date(0) });
+    await orders.backUp("--keep=2");
+    expect(store.keys().filter((key) => key.includes("_marks"))).toEqual([naming("generation-3-")]);
+  });
+});
+
+test("stops and restores add nothing that releases up to 0.5.0 list, count or delete", async () => {
+  const [good] = [await orders.backUp(), await orders.backUp()];
+  const visible = () => [...store.objects].filter(([key]) => key.startsWith("demo/orders/generation-"));
+  const before = visible();
+  await orders.stop("--keep=1");
+  await orders.restore(good);
+  expect(visible()).toEqual(before);
+});
+
+describe("another JetCluster with the same prefix", () => {
+  test.each(["backUp", "stop"] as const)("that began empty does not supersede the original's %s", async (action) => {
+    const { nonce } = await orders[action]();
+    const empty = await newCluster();
+    for (const _ of [1, 2]) expect((await empty.stop("--keep=1")).result.otherWriter).toEqual(naming("original"));
+    expect(await recover()).toMatchObject({ nonce, skipped: naming("archive-2-") });
+  });
+
+  test("that is a drill changes nothing for the original", async () => {
+    const [older, newer] = [await orders.backUp(), await orders.backUp()];
+    const drill = await newCluster();
+    for (const name of [1, 2]) await drill.download(`--name=${name}`);
+    await drill.restore(older);
+    await drill.stop();
+    expect((await recover()).nonce).toBe(newer.nonce);
+    expect((await orders.backUp()).result).not.toHaveProperty("otherWriter");
+  });
+
+  test("takes over if it continues from the original's stop", async () => {
+    const { nonce: noted } = await orders.stop();
+    const next = await newCluster();
+    await next.download();
+    // Each save records its lineage in this way.
+    await findForeignGenerations({ directory: next.volume, uid: "new", noted });
+    const { nonce } = await next.stop("--keep=1");
+    expect([(await recover()).nonce, await storedIds()]).toEqual([nonce, ["archive-2", "archive-1"]]);
+  });
+});
+
+test.each(["backUp", "stop"] as const)(
+  "a recovery learns of a map that was half restored at the %s",
+  async (action) => {
+    const map = { target: "stock", source: { id: "backup-7", name: "stock" }, since: nextTime() };
+    await orders[action](`--incomplete-map=${JSON.stringify(map)}`);
+    expect((await recover()).incompleteMaps).toEqual([map]);
+    expect((await run("inventory")).result.inventory).toMatchObject([{ note: naming("half restored") }]);
+  },
+);
