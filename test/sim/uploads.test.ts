@@ -143,6 +143,6 @@ describe("a deletion", () => {
 
 test("tolerates an operator crash at any write", { timeout: testTimeoutMillis }, async () => {
   await expectLaneToPass(new Counters(), "crashes around uploads", () =>
-    crashLane(firstSeed, bucketAloneWorkloads.slice(1, isFullRun ? undefined : 2), 1, isFullRun ? 3 : 61),
+    crashLane(firstSeed, bucketAloneWorkloads.slice(1, isFullRun ? undefined : 2), 1, isFullRun ? 4 : 61),
   );
 });
