@@ -42,6 +42,7 @@ export const fullOnlyFiles = [
     "engine/partition-groups",
     "engine/surviving-clients",
     "archive/own-serializer",
+    "restarts/entry-processors",
   ]),
   ...paths("integration", ["engine/partition-markers", "engine/compression", "engine/joining", "engine/passive-crash"]),
   ...paths("integration", ["engine/refused-passive", "engine/serialization-change", "desired/slow-join"]),

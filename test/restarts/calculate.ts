@@ -105,10 +105,10 @@ function sessions(gap: number, events: readonly Event[]): Map<number, Event[]> {
 
 const total = (aggregate: Aggregate, items: readonly { value: number }[]) => running(aggregate, items).at(-1) ?? 0;
 
-/** Returns the result after each item. Values are never negative. */
+/** Returns the result after each item. */
 function running(aggregate: Aggregate | "checksum", items: readonly { value: number }[]): number[] {
   const seen = new Set<number>();
-  let [sum, checksum, max, second] = [0, 0, 0, 0];
+  let [sum, checksum, max, second] = [0, 0, Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY];
   return items.map(({ value }, index) => {
     sum += value;
     checksum = (checksum * 31 + value) % 1_000_003;
@@ -118,10 +118,11 @@ function running(aggregate: Aggregate | "checksum", items: readonly { value: num
     return {
       count,
       sum,
+      sumOfTenths: sum,
       max,
       checksum,
       distinct: seen.add(value).size,
-      topTwo: max + second,
+      topTwo: max + (count > 1 ? second : 0),
       countTimesSum: count * sum,
     }[aggregate];
   });

@@ -16,7 +16,7 @@ export const steps = [
 ] as const;
 export type Step = (typeof steps)[number];
 
-export const aggregates = ["count", "sum", "max", "distinct", "topTwo", "countTimesSum"] as const;
+export const aggregates = ["count", "sum", "sumOfTenths", "max", "distinct", "topTwo", "countTimesSum"] as const;
 export type Aggregate = (typeof aggregates)[number];
 
 export type Source =

@@ -18,6 +18,7 @@ import {
 } from "./cases.ts";
 
 const between = (min: number, max: number) => fc.integer({ min, max });
+const oneIn = (count: number) => between(1, count).map((draw) => draw === count);
 
 function weighted<T extends string>(weights: Record<T, number>): fc.Arbitrary<T> {
   return fc.constantFrom(
@@ -35,13 +36,16 @@ export function cases(version: string): fc.Arbitrary<Case> {
     .record({
       job,
       keys: fc.constantFrom(2, 7, 40),
+      isFlood: oneIn(3),
+      allowsNamedTimeout: oneIn(6),
       drafts: fc.array(eventDraft, { minLength: 1, maxLength: 200, size: "max" }),
       restarts: fc.array(restart, { minLength: 1, maxLength: 3 }),
       predecessor: fc.oneof({ arbitrary: fc.constant(undefined), weight: 4 }, { arbitrary: predecessor, weight: 1 }),
     })
-    .map(({ keys, drafts, ...rest }) => ({
+    .filter(({ job, allowsNamedTimeout }) => allowsNamedTimeout || !hasNamedTimeout(job))
+    .map(({ keys, drafts, isFlood, ...rest }) => ({
       job: rest.job,
-      events: timeline(drafts, keys, rest.job.lag),
+      events: withFlood(isFlood && takesFlood(rest.job) ? 12_000 : 0, timeline(drafts, keys, rest.job.lag)),
       restarts: rest.restarts.map((each) => ({ ...each, after: each.after % (drafts.length + 1) })),
       predecessor: rest.job.language === "java" ? rest.predecessor : undefined,
     }))
@@ -62,8 +66,9 @@ interface EventDraft {
   readonly value: number;
 }
 
-/** Values are positive, because a sliding window may or may not emit a key whose sum is zero. */
-const eventDraft = fc.record({ key: fc.nat(39), advance: fc.nat(3), delay: fc.nat(20), value: between(1, 50) });
+/** Small values of both signs let sums return to zero. */
+const value = fc.oneof(between(-2, 2), between(1, 50));
+const eventDraft = fc.record({ key: fc.nat(39), advance: fc.nat(3), delay: fc.nat(20), value });
 
 /** Events are out of order by at most the lag, and a quiet period follows the first quarter. */
 export function timeline(drafts: readonly EventDraft[], keys: number, lag: number): Event[] {
@@ -74,6 +79,23 @@ export function timeline(drafts: readonly EventDraft[], keys: number, lag: numbe
     return { id, key: key % keys, time: start + clock - (delay % (lag + 1)), value };
   });
 }
+
+/** Appends a burst of short-lived keys. A sink that reorders writes shows it only in a key's last value, and only under load. */
+function withFlood(length: number, events: readonly Event[]): Event[] {
+  const flood = Array.from({ length }, (_, index) => ({
+    ...events[index % events.length]!,
+    id: events.length + index,
+    key: 100 + (index % 200) + 200 * Math.floor(index / 2_000),
+  }));
+  return [...events, ...flood];
+}
+
+/** Other jobs would take too long. */
+const takesFlood = ({ source, steps, stage, sink }: Job) =>
+  (stage.kind === "rolling" || stage.kind === "checksum") &&
+  (sink === "map" || sink === "merging") &&
+  !/kafka|journal/i.test(source) &&
+  !steps.some((step) => /burst|Calls|lookup/.test(step));
 
 function pipelines(compactWeight: number): fc.Arbitrary<Job> {
   const key = weighted<KeyClass>({
@@ -125,7 +147,7 @@ function pipelines(compactWeight: number): fc.Arbitrary<Job> {
     preserveOrder: fc.boolean(),
     steps: fc.shuffledSubarray([...steps], { maxLength: 2 }),
     stage,
-    sink: weighted<Sink>({ map: 26, files: 10, custom: 14, list: 1, merging: 1, entryProcessor: 1 }),
+    sink: weighted<Sink>({ map: 44, files: 16, custom: 22, list: 1, merging: 1, entryProcessor: 1 }),
   });
 }
 
@@ -153,13 +175,20 @@ const sqlJobs: fc.Arbitrary<Job> = fc.record({
       arbitrary: fc.record({
         kind: fc.constant("join"),
         type: fc.constantFrom("INNER", "LEFT"),
-        on: fc.constantFrom("key", "time"),
+        on: weighted({ key: 3, time: 1 }),
         within: between(1, 10),
       }),
     },
   ),
   sink: fc.constant("map"),
 });
+
+/** Most timeouts get a warning. They are made rarer, because a case with a warning proves less. */
+function hasNamedTimeout({ source, preserveOrder, steps, stage }: Job): boolean {
+  if (stage.kind !== "timeout") return false;
+  const isParallel = !preserveOrder && (steps.length > 0 || stage.timeout !== longTimeout.timeout);
+  return isParallel || /kafka|journal|merged/i.test(source);
+}
 
 function isDetermined({ job, restarts }: Case): boolean {
   // Only the author of a custom sink knows whether it may receive a result twice.
@@ -179,9 +208,6 @@ function isDetermined({ job, restarts }: Case): boolean {
         job.stage.aggregate === "count" ||
         (keepsKeyOrder && (hasOneReader || job.stage.key !== "none"))
       );
-    case "timeout":
-      // State expires in the order of arrival, so a key that stays holds back those that arrive after it.
-      return job.stage.timeout !== longTimeout.timeout || (keepsOrder && hasOneReader);
     default:
       return true;
   }

@@ -71,6 +71,20 @@ export const knownDefects: readonly (Case & { readonly defect: string; readonly 
     restarts: [pause(11, 1), pause(0)],
   },
   {
+    defect: "a sliding window omits a sum of zero",
+    duty: "patchWindows",
+    job: { ...plainJob, lag: 0, stage: { ...sliding, aggregate: "sum" } },
+    events: eventsAt([1, 2, 3, 4, 5, 6, 7, 8]).map((event) => ({ ...event, value: (event.id % 3) - 1 })),
+    restarts: [pause(5)],
+  },
+  {
+    defect: "a rounding error keeps a key in a sliding window",
+    duty: "patchWindows",
+    job: { ...plainJob, lag: 0, stage: { ...sliding, aggregate: "sumOfTenths" } },
+    events: eventsAt([1, 2, 3]).map((event) => ({ ...event, value: event.id + 1 })),
+    restarts: [],
+  },
+  {
     defect: "a window drops the sessions before it",
     duty: "patchWindows",
     job: { ...plainJob, lag: 0, stage: { ...session, variant: "cascade" } },

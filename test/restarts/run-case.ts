@@ -4,7 +4,7 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { calculate } from "./calculate.ts";
-import { type Case, type Event, endOfTime, type Restart, usesEventTime } from "./cases.ts";
+import { type Case, type Event, endOfTime, longTimeout, type Restart, usesEventTime } from "./cases.ts";
 import type { Rig } from "./rig.ts";
 import { sqlJob } from "./sql-jobs.ts";
 
@@ -44,6 +44,8 @@ export function wasNamed({ job, restarts, predecessor }: Case, warnings: readonl
     UnkeyedWindow: has("upgrade"),
     UnorderedCalls: isRestarted && usesEventTime(job) && /kafka|journal/i.test(job.source),
     UnkeyedJoin: isRestarted,
+    // The input comes in bursts, which are backlogs too. With the short timeout, all state has expired at the end.
+    TimeoutInBacklog: job.stage.kind === "timeout" && job.stage.timeout === longTimeout.timeout,
     DistinctInWindow: true,
   };
   return warnings.some((kind) => applies[kind]);

@@ -61,6 +61,12 @@ describe.each([...versions])("on %s", (version) => {
     expect(outcome(remedy)).toEqual({ result: exact, kinds: [] });
   });
 
+  test("a timeout in a backlog is named and goes wrong, unless the function compares times", () => {
+    const kinds = ["TimeoutInBacklog"];
+    expect(outcome("a timeout in a backlog")).toEqual({ result: tooLow, kinds });
+    expect(outcome("a timeout that also compares times")).toEqual({ result: exact, kinds });
+  });
+
   test.each([
     ["INSERT INTO", ["StreamingInsert"], expect.stringContaining("Duplicate key")],
     ["SINK INTO", [], exact],

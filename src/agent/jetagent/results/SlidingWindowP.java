@@ -26,6 +26,7 @@ final class SlidingWindowP extends NewStagePatch {
         super(original, "minRestoredNextWinToEmit");
         nextWindow = new PrivateField<>(original, "nextWinToEmit");
         frameOfItem = new PrivateField<List<ToLongFunction<Object>>>(original, "frameTimestampFns").get();
+        CountedWindow.installIfDeducting(original);
     }
 
     @Override

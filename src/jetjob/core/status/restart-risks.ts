@@ -45,6 +45,9 @@ export const riskTexts: Readonly<Record<string, (subject: string) => string>> = 
   IdleKafkaPartitionInSql: () =>
     "stops waiting for a Kafka partition that a backlog keeps it from reading for a minute, so those rows are dropped as late; " +
     "set 'max.partition.fetch.bytes' in its mapping so low that the job reads that much from every partition in this time",
+  TimeoutInBacklog: () =>
+    "expires state by a watermark that the backlog of a restart holds back, so timeouts can come late and an event can meet expired state; " +
+    "keep the time of the last event in the state, and end that state yourself when an event is later by more than the timeout",
   UnorderedCalls: () =>
     "makes its unfinished calls again after each restart, " +
     "and a window or timeout behind it can drop events as late; " +

@@ -22,6 +22,7 @@ import java.util.function.Predicate;
  */
 public final class RestartRisks {
     private static final String KAFKA_SOURCE = "KafkaProcessors|StreamKafkaP";
+    private static final String UNORDERED_CALLS = "AsyncTransformUsingServiceUnorderedP";
     private static final String UPDATING_SINK = "updateMapSupplier|updateMapProcessorFn|updateWithEntryProcessorFn";
 
     private final List<Risk> risks = new CopyOnWriteArrayList<>();
@@ -51,7 +52,7 @@ public final class RestartRisks {
                 search.checkOutput(stage, pipelineOrDag);
             }
             // These come last, because they wait for the program's code and for the cluster.
-            for (Stage stage : stages) search.checkState(stage, new ClassFields(config, program));
+            for (Stage stage : stages) search.checkState(stage, pipelineOrDag, new ClassFields(config, program));
             for (Stage stage : stages)
                 search.addSubject(stage, "JournalOfAnotherJob", () -> journal(stage, isOutputOfAnotherJob));
             return null;
@@ -60,8 +61,7 @@ public final class RestartRisks {
     }
 
     private void checkInput(Stage stage) {
-        // The engine's test sources invent their items, so there is no input to miss or to catch up with.
-        boolean readsInput = stage.is("StreamSource") && !stage.uses("TestSources");
+        boolean readsInput = readsInput(stage);
         // The builder's constructor makes the default snapshot functions.
         add(stage, "SourceWithoutSnapshot", () -> readsInput && stage.uses("SourceBuilder\\.new"));
         add(
@@ -96,10 +96,10 @@ public final class RestartRisks {
                 () -> stage.uses("WriteMapP")
                         && stage.follows(state -> isSpreadBetween(state, stage))
                         && !((Pipeline) pipeline).isPreserveOrder());
-        add(stage, "UnorderedCalls", () -> stage.uses("AsyncTransformUsingServiceUnorderedP"));
+        add(stage, "UnorderedCalls", () -> stage.uses(UNORDERED_CALLS));
     }
 
-    private void checkState(Stage stage, ClassFields classes) {
+    private void checkState(Stage stage, Object pipeline, ClassFields classes) {
         Object transform = stage.definition;
         if (!StateShape.isStateful(transform)) return;
         add(
@@ -107,6 +107,7 @@ public final class RestartRisks {
                 "PartitionAwareKey",
                 () -> StateShape.field(transform, "wDef") instanceof SlidingWindowDefinition
                         && PartitionAware.class.isAssignableFrom(StateShape.keyClass(transform)));
+        add(stage, "TimeoutInBacklog", () -> hasTimeout(stage) && hasSeveralInputPaths(stage, (Pipeline) pipeline));
         addSubject(stage, "CollectionInKey", () -> classes.hashedCollection(StateShape.keyClass(transform)));
         addSubject(stage, "UnsupportedField", () -> classes.unsupportedField(StateShape.keyClass(transform)));
         addSubject(
@@ -115,6 +116,11 @@ public final class RestartRisks {
                 () -> classes.unsupportedField(StateShape.newState(transform).getClass()));
         addSubject(stage, "TransientField", () -> classes.transientValue(StateShape.newState(transform)));
         addSubject(stage, "OrderedCollectionInState", () -> classes.orderedCollection(StateShape.newState(transform)));
+    }
+
+    /** The engine's test sources invent their items, so there is no input to miss or to catch up with. */
+    private static boolean readsInput(Stage stage) {
+        return stage.is("StreamSource") && !stage.uses("TestSources");
     }
 
     private static boolean isInStream(Stage stage) {
@@ -133,12 +139,26 @@ public final class RestartRisks {
     }
 
     private static boolean dropsLateEvents(Stage stage) {
+        return hasTimeout(stage) || stage.is("Window.*");
+    }
+
+    private static boolean hasTimeout(Stage stage) {
         try {
             long timeout = (Long) StateShape.field(stage.definition, "ttl");
             return timeout > 0 && timeout < Long.MAX_VALUE;
         } catch (ReflectiveOperationException noTimeout) {
-            return stage.is("Window.*");
+            return false;
         }
+    }
+
+    /** In a backlog, the events of one path run ahead of the watermark, which waits for the slowest path. */
+    private static boolean hasSeveralInputPaths(Stage stage, Pipeline pipeline) {
+        return stage.follows(RestartRisks::readsInput)
+                && stage.follows(earlier -> isPartitioned(earlier)
+                        || earlier.is("Merge")
+                        || earlier.uses(UNORDERED_CALLS)
+                        || StateShape.isStateful(earlier.definition)
+                        || (isRoundRobin(earlier) && !pipeline.isPreserveOrder()));
     }
 
     /** Whether this is the sink's last stateful stage, and its results for one key reach the sink by several ways. */

@@ -73,6 +73,7 @@ public class Risks {
             sources();
             filesAndSockets();
             timestamps();
+            timeouts();
             calls();
             order();
             statements();
@@ -222,6 +223,28 @@ public class Risks {
         await(() -> SEEN.get() == 400);
         suspend(job);
         print(name, total());
+    }
+
+    /** Every event of the backlog comes long after the previous one of its key, and should begin a visit. */
+    static void timeouts() throws Exception {
+        for (boolean comparesTimes : List.of(false, true)) {
+            StreamStage<Map.Entry<Long, Long>> visits = journal().withTimestamps(Map.Entry::getValue, 0)
+                    .groupingKey(Map.Entry::getKey)
+                    .mapStateful(10, () -> new long[1], (last, key, event) -> {
+                        boolean isNew = last[0] == 0 || comparesTimes && event.getValue() - last[0] > 10;
+                        last[0] = event.getValue();
+                        SEEN.incrementAndGet();
+                        return isNew ? entry(event.getValue(), 1L) : null;
+                    }, (last, key, watermark) -> null);
+            visits.writeTo(Sinks.map("out"));
+            Job job = start();
+            suspend(job);
+            for (long number = 1; number <= 200; number++) events().set(number % 20, number);
+            job.resume();
+            await(() -> SEEN.get() == 200);
+            suspend(job);
+            print(comparesTimes ? "a timeout that also compares times" : "a timeout in a backlog", total());
+        }
     }
 
     static void calls() throws Exception {

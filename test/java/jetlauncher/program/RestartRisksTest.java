@@ -96,8 +96,36 @@ class RestartRisksTest {
         stamped.groupingKey(event -> 0).rollingAggregate(counting());
         assertRisks();
         ingested.window(tumbling(1)).aggregate(counting());
-        stamped.groupingKey(event -> 0).filterStateful(10, () -> 0, (state, event) -> true);
-        assertRisks("ingested IngestionTime", "add-timestamps TimestampsAfterSource");
+        expire(stamped, "seen");
+        assertRisks("ingested IngestionTime", "add-timestamps TimestampsAfterSource", "seen TimeoutInBacklog");
+    }
+
+    @Test
+    void findsATimeoutOnlyIfItsInputTakesSeveralPaths() {
+        StreamStage<Long> single = pipeline.readFrom(SourceBuilder.timestampedStream("own", context -> 0)
+                        .<Long>fillBufferFn((state, buffer) -> {})
+                        .createSnapshotFn(state -> state)
+                        .restoreSnapshotFn((state, saved) -> {})
+                        .build())
+                .withNativeTimestamps(0);
+        expire(single, "direct");
+        expire(
+                pipeline.readFrom(TestSources.itemStream(1))
+                        .withNativeTimestamps(0)
+                        .map(item -> item),
+                "invented");
+        expire(events(), "journal");
+        expire(single.merge(single), "merged");
+        expire(single.filter(item -> true), "parallel");
+        assertRisks("journal TimeoutInBacklog", "merged TimeoutInBacklog", "parallel TimeoutInBacklog");
+        pipeline.setPreserveOrder(true);
+        assertRisks("journal TimeoutInBacklog", "merged TimeoutInBacklog");
+    }
+
+    private static void expire(StreamStage<?> items, String name) {
+        items.groupingKey(item -> 0)
+                .filterStateful(10, () -> 0, (state, item) -> true)
+                .setName(name);
     }
 
     @Test

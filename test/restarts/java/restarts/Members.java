@@ -37,7 +37,7 @@ final class Members {
             } else {
                 members.remove(members.size() - 1).shutdown();
             }
-            for (long key = 0; key < 3; key++) {
+            for (long key = -2; key < 3; key++) {
                 first().getMap("factors").set(key, key + 2);
             }
             while (!isBalanced() || !first().getPartitionService().isClusterSafe()) {

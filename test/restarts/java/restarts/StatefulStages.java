@@ -5,6 +5,7 @@ import static com.hazelcast.jet.aggregate.AggregateOperations.allOf;
 import static com.hazelcast.jet.aggregate.AggregateOperations.counting;
 import static com.hazelcast.jet.aggregate.AggregateOperations.mapping;
 import static com.hazelcast.jet.aggregate.AggregateOperations.maxBy;
+import static com.hazelcast.jet.aggregate.AggregateOperations.summingDouble;
 import static com.hazelcast.jet.aggregate.AggregateOperations.summingLong;
 import static com.hazelcast.jet.aggregate.AggregateOperations.toSet;
 import static com.hazelcast.jet.aggregate.AggregateOperations.topN;
@@ -99,6 +100,8 @@ final class StatefulStages {
                 return counting();
             case "sum":
                 return summingLong(event -> event.value);
+            case "sumOfTenths":
+                return summingDouble((Event event) -> event.value / 10.0).andThen(sum -> Math.round(sum * 10));
             case "max":
                 return mapping(value, maxBy(ComparatorEx.<Long>naturalOrder()));
             case "distinct":

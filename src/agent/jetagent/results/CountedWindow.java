@@ -1,0 +1,84 @@
+package jetagent.results;
+
+import com.hazelcast.function.BiConsumerEx;
+import com.hazelcast.function.FunctionEx;
+import com.hazelcast.function.SupplierEx;
+import com.hazelcast.jet.aggregate.AggregateOperation;
+import com.hazelcast.jet.core.Processor;
+import com.hazelcast.jet.core.SlidingWindowPolicy;
+import com.hazelcast.jet.impl.aggregate.AggregateOperationImpl;
+import java.util.Arrays;
+import java.util.function.BiConsumer;
+
+/**
+ * Keeps a key in a sliding window for exactly as long as one of its frames is. The engine instead removes a key whose
+ * accumulator equals a new one. It therefore omits a sum of zero and keeps a rounding error for good, except that a restart
+ * computes the window again from its frames.
+ *
+ * <p>Only the running total of a window gets this type. The frames, which are all that a snapshot has, stay as they are.
+ */
+final class CountedWindow {
+    private final Object accumulator;
+    private int frames;
+
+    private CountedWindow(Object accumulator) {
+        this.accumulator = accumulator;
+    }
+
+    /** Other windows need no patch, because the engine computes each of their results from the frames. */
+    static void installIfDeducting(Processor window) throws NoSuchFieldException {
+        PrivateField<AggregateOperation<Object, Object>> operation = new PrivateField<>(window, "aggrOp");
+        PrivateField<BiConsumer<Object, Object>> combine = new PrivateField<>(window, "combineFn");
+        PrivateField<Object> empty = new PrivateField<>(window, "emptyAcc");
+        SlidingWindowPolicy policy = new PrivateField<SlidingWindowPolicy>(window, "winPolicy").get();
+        if (policy.isTumbling() || operation.get().deductFn() == null) {
+            return;
+        }
+        operation.set(counting(operation.get()));
+        combine.set(operation.get().combineFn());
+        empty.set(new CountedWindow(null));
+    }
+
+    /** The engine creates the accumulators of frames with the original operation, which its constructor has captured. */
+    @SuppressWarnings("unchecked")
+    private static AggregateOperation<Object, Object> counting(AggregateOperation<Object, Object> original) {
+        BiConsumerEx<Object, ?>[] accumulate = (BiConsumerEx<Object, ?>[]) new BiConsumerEx<?, ?>[original.arity()];
+        Arrays.setAll(accumulate, original::accumulateFn);
+        SupplierEx<Object> create = original.createFn();
+        return new AggregateOperationImpl<>(
+                () -> new CountedWindow(create.get()),
+                accumulate,
+                changingFrames(original.combineFn(), 1),
+                changingFrames(original.deductFn(), -1),
+                unwrapping(original.exportFn()),
+                unwrapping(original.finishFn()));
+    }
+
+    private static BiConsumerEx<Object, Object> changingFrames(BiConsumer<Object, Object> apply, int change) {
+        return (target, frame) -> {
+            if (target instanceof CountedWindow) {
+                CountedWindow window = (CountedWindow) target;
+                window.frames += change;
+                apply.accept(window.accumulator, frame);
+            } else {
+                // A restore joins frames after an upgrade has changed the step.
+                apply.accept(target, frame);
+            }
+        };
+    }
+
+    private static FunctionEx<Object, Object> unwrapping(FunctionEx<Object, ?> result) {
+        return window -> result.apply(((CountedWindow) window).accumulator);
+    }
+
+    /** The engine only asks whether a window equals the empty one. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof CountedWindow && frames == ((CountedWindow) other).frames;
+    }
+
+    @Override
+    public int hashCode() {
+        return frames;
+    }
+}
