@@ -1,4 +1,4 @@
-import type { V1Container, V1CronJob, V1Job, V1Pod, V1PodSpec } from "@kubernetes/client-node";
+import type { V1Affinity, V1Container, V1CronJob, V1Job, V1Pod, V1PodSpec } from "@kubernetes/client-node";
 import { parseStoredJson } from "../../api/common/parse-stored-json.ts";
 import { type InventoryItem, readInventory } from "../../api/jetcluster/archive-inventory-schema.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
@@ -189,10 +189,18 @@ function inventoryPod(
   return {
     ...pod,
     ...(account !== undefined && { serviceAccountName: account }),
+    ...(places.includes("volume") && { affinity: { ...pod.affinity, ...besideArchivePods(cluster) } }),
     initContainers: steps.slice(0, -1),
     containers: steps.slice(-1),
     volumes: [...others, ...bucketVolumes],
   };
+}
+
+/** The volume is attached to one node at a time, and an upload or a backup may use it for longer than a listing waits. */
+function besideArchivePods({ metadata }: JetCluster): V1Affinity {
+  const labelSelector = { matchLabels: { [label.archiveOf]: metadata.name } };
+  const podAffinityTerm = { labelSelector, topologyKey: "kubernetes.io/hostname" };
+  return { podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] } };
 }
 
 function volumeContainer(base: V1Container): V1Container {

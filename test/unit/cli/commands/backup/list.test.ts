@@ -1,5 +1,6 @@
 import type { V1Job } from "@kubernetes/client-node";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { label } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { parseStorageTask } from "../../../../../src/archive/object-storage/arguments.ts";
 import { naming } from "../../../../naming.ts";
 import { type ApiServer, apiServer } from "../../fake-api-server.ts";
@@ -96,6 +97,20 @@ test("creates a Job that the operator does not watch and that cannot write to th
     name: "archive",
     mountPath: "/archive",
     readOnly: true,
+  });
+});
+
+test("prefers the node to which an upload has attached the volume, and keeps the cluster's node affinity", async () => {
+  const nodeAffinity = { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, preference: {} }] };
+  install(api, { ...withBucket, scheduling: { affinity: { nodeAffinity } } });
+  const { pod } = await list(() => finishListing(api, []));
+  const podAffinityTerm = {
+    labelSelector: { matchLabels: { [label.archiveOf]: "orders" } },
+    topologyKey: "kubernetes.io/hostname",
+  };
+  expect(pod?.affinity).toMatchObject({
+    nodeAffinity,
+    podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ podAffinityTerm }] },
   });
 });
 
