@@ -7,6 +7,7 @@ import { resources } from "../../src/kube/resource-types.ts";
 import { naming } from "../naming.ts";
 import { archiveActions } from "./archive-user-actions.ts";
 import { backupActions } from "./backup-user-actions.ts";
+import { restoreByName } from "./bucket-user-actions.ts";
 import { bucketAloneWorkloads } from "./bucket-workloads.ts";
 import { Counters } from "./counters.ts";
 import { noFaults } from "./faults.ts";
@@ -17,7 +18,17 @@ import { planAs050 } from "./released-planners.ts";
 import { expectLaneToPass } from "./report.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 import { until } from "./until.ts";
-import { allGone, allJobsRun, deleteCluster, deletePods, edit, isSteady, isStopped, submit } from "./user-actions.ts";
+import {
+  allGone,
+  allJobsRun,
+  deleteCluster,
+  deletePods,
+  edit,
+  isStateLost,
+  isSteady,
+  isStopped,
+  submit,
+} from "./user-actions.ts";
 import { World, type WorldOptions } from "./world.ts";
 
 const backedUp = ({ cluster }: World) => findCondition(cluster!, "BackedUp");
@@ -80,6 +91,24 @@ test("an upload gives way to a backup, which makes it unnecessary", async () => 
   expect(world.bucket.backups).toHaveLength(2);
 });
 
+test("a restore cancels the upload, and the bucket then returns the chosen backup", async () => {
+  const world = await backedUpCluster();
+  backupActions.startBackup().act(world);
+  await until(world, ({ ledger }) => ledger?.archive?.generation === 2);
+  world.bucket.uploadMillis = hourMillis;
+  edit({ suspend: true }).act(world);
+  await until(world, isUploading);
+  await start(world);
+  await until(world, isUploading);
+  world.bucket.uploadMillis = 4_000;
+  for (const { when, act } of restoreByName("volume")) {
+    await until(world, when!);
+    act(world);
+  }
+  await until(world, (now) => isSteady(now) && backedUp(now)?.status === "True");
+  expect([world.bucket.latest?.number, world.bucket.stops]).toEqual([1, []]);
+});
+
 test("a rollback to 0.5.0 in mid-upload loses nothing", async () => {
   let isRolledBack = false;
   const { world, stock } = await duringUpload({
@@ -129,6 +158,15 @@ describe("a deletion", () => {
     expect(world.events).toContainEqual(
       expect.objectContaining({ type: "Warning", message: naming("bucket was not updated") }),
     );
+  });
+
+  test("does not upload the empty cluster that has replaced a lost one", async () => {
+    const world = await backedUpCluster();
+    backupActions.crashAll().act(world);
+    await until(world, isStateLost);
+    deleteCluster().act(world);
+    await until(world, allGone);
+    expect(world.bucket.stops).toEqual([]);
   });
 
   test("does not upload what remains after a loss", async () => {

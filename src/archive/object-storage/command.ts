@@ -25,7 +25,7 @@ import { listGenerations } from "../volume/generation-directories.ts";
 import type { ArchiveName } from "../volume/verified-generations.ts";
 import { claimDirectory, ownerFileName, volumeOwner, volumeRoot } from "../volume/volume-ownership.ts";
 import { parseStorageTask, type StorageTask, storageUsage } from "./arguments.ts";
-import { listStored, type Storage, storageOwner } from "./bucket-generations-and-owner.ts";
+import { type Storage, storageOwner } from "./bucket-generations-and-owner.ts";
 import { maxNoteLength, skippedField } from "./describe-copies.ts";
 import { download, verifyInBucket } from "./download.ts";
 import { findSecondWriter } from "./find-second-writer.ts";
@@ -181,8 +181,10 @@ async function uploadFrom(storage: Storage, task: StorageTask & { kind: "upload"
   let removed = 0;
   let otherWriter: string | undefined;
   const notRemoved = await tryCleanup(async () => {
-    otherWriter = findSecondWriter(await listStored(storage, signal), uploaded.manifest.cluster.uid);
-    const removal = await removeSuperseded(storage, retention, signal, chosen.nonce);
+    const backups = (await listBucketCopies(storage, signal)).filter(({ isStop }) => !isStop);
+    otherWriter = findSecondWriter(backups, uploaded.manifest.cluster.uid);
+    const uncounted = backups.filter(({ marks }) => marks.includes("extra")).map(({ nonce }) => nonce);
+    const removal = await removeSuperseded(storage, { ...retention, uncounted }, signal, chosen.nonce);
     removed = removal.removed.length;
     await removeExpiredStops(storage, retention, uploaded.manifest.cluster.uid, signal);
     if (removal.problem) throw removal.problem;

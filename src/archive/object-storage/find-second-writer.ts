@@ -22,7 +22,10 @@ export function findSecondWriter(stored: readonly StoredGeneration[], uid: strin
 }
 
 export function describeUpload(copy: StoredGeneration): string {
-  return `the JetCluster with the UID ${writerOf(copy)} has uploaded ${describeCopy(copy)}`;
+  const uid = writerOf(copy);
+  return uid === undefined
+    ? `another JetCluster may have uploaded ${describeCopy(copy)}, which cannot be read`
+    : `the JetCluster with the UID ${uid} has uploaded ${describeCopy(copy)}`;
 }
 
 /** Returns the UID of the JetCluster that made the backup. */

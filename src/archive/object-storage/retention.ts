@@ -13,6 +13,8 @@ export interface Retention {
   readonly noted?: string;
   /** The nonces of the backups that a user has asked to restore, which are never deleted. */
   readonly pinned?: readonly string[];
+  /** The nonces of the backups that displace no other. They stay as long as an older one does. */
+  readonly uncounted?: readonly string[];
 }
 
 const dayMillis = 24 * 60 * 60 * 1_000;
@@ -33,7 +35,7 @@ export const abandonedAfterMillis = dayMillis;
  */
 export function supersededGenerations(
   all: readonly StoredGeneration[],
-  { keep, days, noted, pinned }: Retention,
+  { keep, days, noted, pinned, uncounted }: Retention,
   now: number,
   uploaded?: string,
 ): StoredGeneration[] {
@@ -41,10 +43,11 @@ export function supersededGenerations(
   const generations = all.filter((each) => currentUid === undefined || (writerOf(each) ?? currentUid) === currentUid);
   const isBounded = keep !== undefined || days !== undefined;
   const ageMillis = ({ createdAt }: StoredGeneration) => now - createdAt.getTime();
-  const ageless = keptDespiteAge(generations, noted);
+  const counted = generations.filter(({ nonce }) => !uncounted?.includes(nonce));
+  const ageless = keptDespiteAge(counted, noted);
   const isRetained = (generation: StoredGeneration, index: number) =>
     index < (keep ?? Infinity) && (index < ageless || ageMillis(generation) <= (days ?? Infinity) * dayMillis);
-  const oldest = generations
+  const oldest = counted
     .filter(({ content }) => content.kind === "complete")
     .filter(isRetained)
     .at(-1);

@@ -20,6 +20,7 @@ import {
   locationOf,
   markKey,
   stopsOf,
+  whyPassedOver,
   writeMarks,
 } from "./stops-and-marks.ts";
 
@@ -33,11 +34,12 @@ export async function catchUp(storage: Storage, task: CatchUpTask, signal: Abort
   const before = (await listBucketCopies(storage, signal)).map(withFacts);
   const { rival, abandoned, clearsMarks } = planCatchUp(task, before, inherited);
   const folder = isStop ? stopsOf(storage) : storage;
-  const marks = { ...incompleteMark(task.incompleteMaps), ...(rival && isStop && { foreign: "" }) };
+  const marks = { ...incompleteMark(task.incompleteMaps), ...(isStop ? rival && { foreign: "" } : { extra: "" }) };
   const uploaded = await upload(storage, task.owner, copy, signal, { folder, marks });
   // The other copies are marked last, so that a recovery always has one to choose.
   for (const mark of before.find(({ nonce }) => nonce === copy.nonce)?.marks ?? [])
-    if (clearsMarks && mark !== "incomplete") await storage.bucket.remove(markKey(storage, copy, mark), signal);
+    if (clearsMarks && whyPassedOver({ marks: [mark] }))
+      await storage.bucket.remove(markKey(storage, copy, mark), signal);
   for (const each of abandoned.toReversed()) await writeMarks(storage, each, { abandoned: "" }, signal);
   const notRemoved = await tryCleanup(async () => {
     const removal = isStop ? await removeSuperseded(folder, task.retention, signal, copy.nonce) : undefined;
@@ -71,5 +73,6 @@ async function readVolume({ directory, owner, uid, nonce: noted }: CatchUpTask) 
 
 function withFacts(copy: BucketCopy) {
   const since = copy.content.kind === "complete" ? copy.content.manifest.live?.since : undefined;
-  return { ...copy, writer: writerOf(copy), at: new Date(since ?? copy.createdAt).getTime() };
+  const isUnreadable = copy.content.kind === "unreadable";
+  return { ...copy, isUnreadable, writer: writerOf(copy), at: new Date(since ?? copy.createdAt).getTime() };
 }

@@ -10,6 +10,8 @@ export interface CopyFacts {
   readonly nonce: string;
   /** The UID of the JetCluster that made it. Undefined if the copy is incomplete. */
   readonly writer: string | undefined;
+  /** Its upload may be complete, as with a copy in cold storage. */
+  readonly isUnreadable?: boolean;
   /** When the copy began, in milliseconds since the epoch. */
   readonly at: number;
   readonly isStop: boolean;
@@ -35,6 +37,9 @@ export function planCatchUp<Copy extends CopyFacts>(
 ): CatchUpPlan<Copy> {
   const complete = copies.filter(({ writer, marks }) => writer !== undefined && !marks.includes("foreign"));
   const [newest] = complete;
+  const unreadable = copies.filter((copy) => copy.isUnreadable && !copy.marks.includes("foreign"));
+  if (!newest && unreadable[0] && !unreadable.some((copy) => inherited.includes(copy.nonce)))
+    return { rival: unreadable[0], abandoned: [], clearsMarks: false };
   const newestBackup = complete.find(({ isStop }) => !isStop);
   if (!newest || newest.writer === uid || newestBackup?.writer === uid) {
     const abandoned = copies

@@ -12,10 +12,11 @@ import { abandonedAfterMillis } from "../retention.ts";
 
 /**
  * - `abandoned`: a restore has gone back to an earlier copy.
+ * - `extra`: a backup that was only on the volume until a stop or a restore uploaded it. It does not count toward `keep`.
  * - `foreign`: a JetCluster saved it while the prefix had the newest state of another one.
- * - `incomplete`: it has half-restored maps, which the mark lists. The other two marks are empty.
+ * - `incomplete`: it has half-restored maps, which the mark lists. The other marks are empty.
  */
-const markNames = ["abandoned", "foreign", "incomplete"] as const;
+const markNames = ["abandoned", "extra", "foreign", "incomplete"] as const;
 export type Mark = (typeof markNames)[number];
 export type MarkTexts = Partial<Record<Mark, string>>;
 

@@ -29,14 +29,17 @@ async function newCluster(uid = "new") {
   const cluster = { ...sampleManifest().cluster, uid };
   const catchUp = ({ nonce }: Generation, ...flags: string[]) =>
     run("catch-up", `--directory=${volume}`, asOwner, `--uid=${uid}`, `--nonce=${nonce}`, ...flags);
+  async function backUpLocally() {
+    const at = nextTime();
+    return { ...(await saveRandom(backups, 0, { cluster, createdAt: at, formatVersion: 3, live: { since: at } })), at };
+  }
   return {
     ...{ volume, backups, catchUp },
     download: (...flags: string[]) => run("download", `--directory=${backups}`, asOwner, ...flags),
     restore: (copy: Generation & { at: string }) => catchUp(copy, `--abandoned=${copy.at}/${nextTime()}`),
+    backUpLocally,
     async backUp(...flags: string[]) {
-      const at = nextTime();
-      const copy = await saveRandom(backups, 0, { cluster, createdAt: at, formatVersion: 3, live: { since: at } });
-      return { ...copy, at, ...(await run("upload", `--directory=${backups}`, ...flags)) };
+      return { ...(await backUpLocally()), ...(await run("upload", `--directory=${backups}`, ...flags)) };
     },
     async stop(...flags: string[]) {
       const at = nextTime();
@@ -107,6 +110,16 @@ describe("a restore", () => {
     expect(await storedIds()).toHaveLength(3);
   });
 
+  test("of backups that were only on the volume displaces no scheduled one", async () => {
+    const [, good] = [await orders.backUp(), await orders.backUp()];
+    const [third, fourth] = [await orders.backUpLocally(), await orders.backUpLocally()];
+    for (const copy of [fourth, third, fourth, good]) await orders.restore(copy);
+    await orders.backUp("--keep=3");
+    expect(await storedIds()).toEqual(["backup-5", "backup-4", "backup-3", "backup-2", "backup-1"]);
+    for (const _ of [6, 7]) await orders.backUp("--keep=3");
+    expect(await storedIds()).toEqual(["backup-7", "backup-6", "backup-5"]);
+  });
+
   test("keeps a recovery and a search from the abandoned copy, even if no other is left", async () => {
     const [good, bad] = [await orders.backUp(), await orders.backUp()];
     await orders.restore(good);
@@ -155,6 +168,23 @@ describe("another JetCluster with the same prefix", () => {
     const empty = await newCluster();
     for (const _ of [1, 2]) expect((await empty.stop("--keep=1")).result.otherWriter).toEqual(naming("original"));
     expect(await recover()).toMatchObject({ nonce, skipped: naming("archive-2-") });
+  });
+
+  test("that began empty does not supersede copies that are in cold storage", async () => {
+    const { nonce } = await orders.backUp();
+    store.fault = ({ operation, key }) =>
+      operation === "get" && key.includes(nonce) ? { status: 403, code: "InvalidObjectState" } : undefined;
+    const { result } = await (await newCluster()).stop();
+    store.fault = () => undefined;
+    expect([(await recover()).nonce, result.otherWriter]).toEqual([nonce, naming("another JetCluster", nonce)]);
+  });
+
+  test("is not suspected if the copies in cold storage are the cluster's own", async () => {
+    const { nonce: cold } = await orders.backUp();
+    store.fault = ({ operation, key }) =>
+      operation === "get" && key.includes(cold) ? { status: 403, code: "InvalidObjectState" } : undefined;
+    const { nonce } = await orders.stop();
+    expect((await recover()).nonce).toBe(nonce);
   });
 
   test("that is a drill changes nothing for the original", async () => {
