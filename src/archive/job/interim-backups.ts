@@ -22,6 +22,17 @@ export async function retainOrdinaryBackups<Task extends Retention>(task: Task):
 }
 
 /**
+ * Returns the nonce of the newest verified interim backup, if there is one.
+ * @throws ArchiveIoError
+ */
+export async function newestInterimBackup(directory: string): Promise<string[]> {
+  return (await listGenerations(directory))
+    .filter(({ content }) => content.kind === "complete" && content.verified && content.interim)
+    .slice(0, 1)
+    .map(({ nonce }) => nonce);
+}
+
+/**
  * Removes the interim backups that are older than the copy that the ledger names. A newer one may have been recorded since
  * this Job was created.
  * @throws ArchiveIoError

@@ -7,7 +7,7 @@ import { listGenerations, removeInterrupted, removeUnverified } from "../volume/
 import { tryPrune } from "../volume/verified-generations.ts";
 import { claimVolume, findBackupDirectories, requireWritable } from "../volume/volume-ownership.ts";
 import type { ArchivingTask, BackupTask } from "./arguments.ts";
-import { removeSupersededInterimBackups } from "./interim-backups.ts";
+import { newestInterimBackup, removeSupersededInterimBackups } from "./interim-backups.ts";
 
 /**
  * Checks, before anything is stopped, that the volume belongs to this cluster, is writable and has space for another
@@ -60,13 +60,15 @@ type Retention = Pick<ArchivingTask, "directory" | "keep" | "doubtful" | "retain
 
 /**
  * A doubtful backup displaces only other doubtful ones. They share the places that the good backups leave free, and
- * have at least one, so that a long doubt cannot fill the volume.
+ * have at least one, so that a long doubt cannot fill the volume. The newest interim backup stays too, because the ledger
+ * may have recorded it since this Job was created.
  * @throws ArchiveIoError
  */
 export async function countDoubtfulApart<Task extends Retention>(task: Task): Promise<Task> {
   if (!task.doubtful) return task;
   const good = await newestGoodCopies(task);
-  return { ...task, keep: Math.max(1, task.keep - good.length), retained: [...(task.retained ?? []), ...good] };
+  const retained = [...(task.retained ?? []), ...good, ...(await newestInterimBackup(task.directory))];
+  return { ...task, keep: Math.max(1, task.keep - good.length), retained };
 }
 
 /**

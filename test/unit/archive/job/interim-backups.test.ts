@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
 import { type BackupTask, parseTask } from "../../../../src/archive/job/arguments.ts";
 import { retainOrdinaryBackups } from "../../../../src/archive/job/interim-backups.ts";
-import { prepareVolume } from "../../../../src/archive/job/prune-and-check-free-space.ts";
+import { countDoubtfulApart, prepareVolume } from "../../../../src/archive/job/prune-and-check-free-space.ts";
 import {
   isInterim,
   listGenerations,
@@ -68,6 +68,15 @@ test("they take no place from later backups, which remove them", async () => {
   await backUp("o", 3);
   expect(await remaining()).toBe("o2 o5 o6");
   expect(readdirSync(directory).filter((name) => name.endsWith(".interim"))).toEqual([]);
+});
+
+test("a doubtful backup keeps the newest of them, which the ledger may have recorded since its Job was created", async () => {
+  await backUp("ooii", 2);
+  const task = await countDoubtfulApart({ ...base, directory, doubtful: true, noted: nonces[2]! });
+  await prepareVolume(task);
+  await markDoubtful(await addCopy(directory));
+  await prune(directory, task.keep, [task.noted, ...(task.retained ?? [])]);
+  expect(await remaining()).toBe("o1 o2 i3 i4 o5");
 });
 
 test("a save removes those that are older than the recorded copy, unless they are needed", async () => {
