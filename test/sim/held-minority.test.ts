@@ -1,6 +1,7 @@
 /** The last members have all the data, their pods are deleted, and the replacements of the others have no room. */
 
 import { describe, expect, test } from "vitest";
+import { findCondition } from "../../src/api/common/condition-and-blocker-entries.ts";
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { resources } from "../../src/kube/resource-types.ts";
 import { isArchivePod } from "./model/archive-pods.ts";
@@ -107,6 +108,21 @@ describe("if no replacement joins", () => {
     expect(await outcomeWithRestore(world)).toBe("restored");
     await until(world, isSteady);
     expect(world.ledger?.restored?.nonce).toBe(interim.nonce);
+  });
+
+  test("doubtful scheduled backups displace no earlier one", async () => {
+    const world = await clusterWithWriters({ backup: { schedule: "* * * * *", keep: 2 } });
+    await until(world, ({ ledger }) => ledger?.archive !== undefined);
+    withholdRoom(world, 800_000);
+    await deleteInTwoWaves(world);
+    expect(await outcomeWithRestore(world)).toBe("restored");
+  });
+
+  test("the status says that the bucket lacks the restored backup", async () => {
+    const world = await heldMinority({ backup: { to: { s3: { bucket: "backups" } } } });
+    expect(await outcomeWithRestore(world)).toBe("restored");
+    await until(world, isSteady);
+    expect(findCondition(world.cluster!, "BackedUp")?.message).toContain("only on the volume");
   });
 });
 

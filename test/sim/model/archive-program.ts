@@ -360,6 +360,12 @@ export class ArchiveProgram {
 
   #retainedAfterLoss(): (string | undefined)[] {
     const { task, volume } = this;
+    // The real program always keeps the good backups. The model otherwise relies on `noted`, so that mutants of it show.
+    const interim = volume.backups.marked.find(({ manifest }) => manifest?.interim);
+    if (task.kind === "backup" && task.doubtful && interim) {
+      const ordinary = volume.backups.marked.filter(({ manifest }) => !manifest?.doubtful && !manifest?.interim);
+      return [interim, ...ordinary.slice(0, task.keep)].map(({ nonce }) => nonce);
+    }
     if (task.kind !== "save") return [];
     const good = task.doubtful && !volume.disk.full ? volume.marked.filter(({ manifest }) => !manifest?.doubtful) : [];
     return [task.lastGood, ...good.slice(0, task.keep).map(({ nonce }) => nonce)];

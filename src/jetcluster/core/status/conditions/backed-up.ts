@@ -127,11 +127,11 @@ function describeBucketBehind({ ledger, cluster, context }: Assessment): string 
 }
 
 function bucketText({ ledger, cluster }: Assessment): string {
-  const { location, chosenAt, live, savedByStop } = lastGoodCopy(ledger) ?? {};
-  // A backup that was restored from the volume may be in the bucket as well.
-  const mayBeUploaded = chosenAt !== undefined && live && !savedByStop;
-  if (!cluster.spec.backup?.to || location !== undefined || mayBeUploaded) return "";
+  const { location, chosenAt, live, savedByStop, at: copiedAt = "" } = lastGoodCopy(ledger) ?? {};
   const { at } = ledger?.inBucket ?? {};
+  // A backup that was restored from the volume may be in the bucket as well, unless it is newer than the last upload.
+  const mayBeUploaded = chosenAt !== undefined && live && !savedByStop && Date.parse(at ?? "") >= Date.parse(copiedAt);
+  if (!cluster.spec.backup?.to || location !== undefined || mayBeUploaded) return "";
   return ` It is only on the volume; ${at === undefined ? "none is known to be in the bucket" : `the bucket has the state of ${at}`}.`;
 }
 
