@@ -44,11 +44,13 @@ export interface UnsavedItem {
   readonly amount?: number;
 }
 
-/** A data structure that has fewer partition backups than job state has. */
+/** A data structure that has fewer partition backups than job state has, or no synchronous one. */
 export interface UnderReplicatedStructure {
   readonly kind: string;
   readonly name: string;
   readonly backups: number;
+  /** All its backups are asynchronous. The failure of one member can undo the last writes, but loses no partition. */
+  readonly isAsynchronous?: boolean;
   /** The configuration that applies to it, such as `map.default`. */
   readonly configuredBy: string;
 }

@@ -18,9 +18,9 @@ export function underReplicatedStructures(contents: ClusterContents, backupCount
       // The ringbuffer of a reliable topic uses the configuration with the topic's name.
       const config = configOf(configSectionForKind(kind), name.replace(/^_hz_rb_/, ""));
       const { "backup-count": sync = defaultBackups, "async-backup-count": async = 0 } = config?.settings ?? {};
-      // Without a synchronous backup, the failure of one member can undo acknowledged writes.
-      const backups = Number(sync) === 0 ? 0 : Number(sync) + Number(async);
+      const backups = Number(sync) + Number(async);
       const configuredBy = `${configSectionForKind(kind)}.${config?.name ?? "default"}`;
+      if (backups > 0 && Number(sync) === 0) return [{ kind, name, backups, configuredBy, isAsynchronous: true }];
       return backups < Math.max(1, backupCount) ? [{ kind, name, backups, configuredBy }] : [];
     })
     .sort((a, b) => (`${a.kind}/${a.name}` < `${b.kind}/${b.name}` ? -1 : 1));

@@ -70,10 +70,17 @@ function dataWithFewerBackups({ context: { stateSize }, cluster }: Assessment): 
   // After an operator restart, the previous finding applies until the members have been queried.
   if (!stateSize?.known) return cluster.status?.conditions?.find(({ reason }) => reason === dataReason)?.message;
   const { backupCount } = cluster.spec;
-  const few = (stateSize.fewBackups ?? []).filter(({ backups }) => backups < backupCount);
+  const few = (stateSize.fewBackups ?? []).filter(
+    ({ backups, isAsynchronous }) => (isAsynchronous ? 0 : backups) < backupCount,
+  );
   if (few.length === 0) return undefined;
   const shown = few.slice(0, maxListedNames);
-  const names = shown.map(({ kind, name, backups }) => `${kind} ${name} (${backups})`).join(", ");
+  const names = shown
+    .map(
+      ({ kind, name, backups, isAsynchronous }) =>
+        `${kind} ${name} (${isAsynchronous ? "only asynchronous" : backups})`,
+    )
+    .join(", ");
   const more = few.length > shown.length ? ` and ${few.length - shown.length} more` : "";
   const settings = [...new Set(shown.map(({ configuredBy }) => `spec.config.hazelcast.${configuredBy}.backup-count`))];
   return (

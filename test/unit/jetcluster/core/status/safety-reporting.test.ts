@@ -54,6 +54,15 @@ test("MinorityLossSafe names data structures with fewer partition backups, also 
   expect(condition(status({ ...cluster, status: named }), "MinorityLossSafe")).toMatchObject(expected);
 });
 
+test("MinorityLossSafe names data structures whose backups are all asynchronous", () => {
+  const fewBackups = [{ kind: "map", name: "carts", backups: 2, isAsynchronous: true, configuredBy: "map.carts" }];
+  const stateSize = { known: true, bytes: 0, lacking: [], users: true, fewBackups } as const;
+  expect(condition(status({ size: 5, spec: { backupCount: 2 }, stateSize }), "MinorityLossSafe")).toMatchObject({
+    status: "False",
+    message: naming("map carts (only asynchronous)"),
+  });
+});
+
 describe("a possible loss", () => {
   const partLost = { at, says: "2 of 5 members were missing at once", certain: false };
   const lost: Case = { size: 5, ledger: formedLedger(5, { loss: { kind: "Partial", ...partLost } }) };

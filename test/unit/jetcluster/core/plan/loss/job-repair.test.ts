@@ -98,11 +98,21 @@ const queue = { objects: [{ service: "hz:impl:queueService", name: "mails", amou
 const configs = [{ section: "queue", name: "mails", settings: { "backup-count": "0" }, indexes: [] }];
 const fewBackups = underReplicatedStructures({ ...queue, configs, lightJobs: [], stores: {} }, 0);
 const stateSize = { known: true, bytes: 0, lacking: [], users: false, fewBackups } as const;
+const asynchronous = configs.map((each) => ({ ...each, settings: { ...each.settings, "async-backup-count": "1" } }));
+const backedUpLater = {
+  ...stateSize,
+  fewBackups: underReplicatedStructures({ ...queue, configs: asynchronous, lightJobs: [], stores: {} }, 0),
+};
 
 test.each<[string, string, Case]>([
   ["restore-archive", "jobs and a map", { spec: { ...spec, backupCount: 0, config } }],
   ["restore-archive", "jobs and a queue", { spec: { ...spec, backupCount: 0 }, stateSize }],
   ["acknowledge-loss", "only jobs", { spec: { ...spec, backupCount: 0 } }],
+  [
+    "acknowledge-loss",
+    "jobs but no asynchronous queue",
+    { spec: { ...spec, backupCount: 0 }, stateSize: backedUpLater },
+  ],
   ["acknowledge-loss", "only merged maps", { spec: { ...spec, config } }],
 ])("offers %s first if %s have no partition backups", (expected, _, cluster) => {
   const count = { kind: "Counted", partitions: 271, missingInMap: 90, missingInMultiMap: 0 } as const;
