@@ -5,7 +5,14 @@ import { apiError, ForbiddenError } from "../../src/kube/errors.ts";
 import type { KubeObject } from "../../src/kube/resource-types.ts";
 import { type Mutant, mutateEffect, mutateObservation, observedLedger, withoutLastCheck } from "./mutants.ts";
 import type { Planner } from "./operator.ts";
-import { edit, isSteady } from "./user-actions.ts";
+import { edit, isSteady, type UserAction } from "./user-actions.ts";
+
+const shutDownNodeDuringLeave: UserAction = {
+  message: "shuts down the node of pod 1",
+  when: ({ engine }) => engine.joined.some(({ phase }) => phase === "leaving"),
+  pause: [0, 0],
+  act: ({ kubelet, pods }) => kubelet.shutDownNodeOf(pods[1]!),
+};
 
 /**
  * Mutants that mishandle interference: a command from another client, a network split, a manual edit or a rejected
@@ -22,6 +29,20 @@ export const faultMutants: readonly Mutant[] = [
         spec: { replicas: 5, losslessRestart: { mode: "Disabled" } },
         acts: [edit({ replicas: 3 }, { when: isSteady })],
         without: { holdsMembers: "The agent would keep the members until the operator notices its mistake." },
+      },
+    ],
+  },
+  {
+    name: "a rolling update kills a member while another one hands its data over by itself",
+    caughtBy: "noLossCausedByOperator",
+    client: killLastPod,
+    faults: [],
+    workloads: [
+      {
+        name: "a node shuts down during a rolling update without backups",
+        spec: { replicas: 5, backupCount: 0 },
+        acts: [edit({ jvm: { heapPercent: 50 } }, { when: isSteady }), shutDownNodeDuringLeave],
+        without: { holdsMembers: "The members must leave at once, so that their handovers overlap." },
       },
     ],
   },
@@ -116,5 +137,14 @@ function rejectionAsOutage(client: KubeClient): KubeClient {
     create: (...call) => outage(client.create(...call)),
     jsonPatch: (...call) => outage(client.jsonPatch(...call)),
     delete: (...call) => outage(client.delete(...call)),
+  };
+}
+
+/** Gives the first pod that a rolling update of five members replaces no time for its handover. */
+function killLastPod(client: KubeClient): KubeClient {
+  const hurried = { graceMillis: 600 };
+  return {
+    ...client,
+    delete: (ref, how, ...rest) => client.delete(ref, ref.name.endsWith("-4") ? { ...how, ...hurried } : how, ...rest),
   };
 }

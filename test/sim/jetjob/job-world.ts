@@ -26,7 +26,7 @@ export interface JobWorldOptions
   /** Wraps the JetJob planner with a mutation. */
   readonly planJob?: (plan: JobPlanner) => JobPlanner;
   /** Turns off all other invariants. */
-  readonly only?: JobInvariantName | "converges";
+  readonly only?: JobInvariantName | "converges" | "upgradeAccepted";
 }
 
 /** Adds JetJobs, their controller, their helpers and their committed output to a simulated world. */

@@ -1,21 +1,24 @@
 /** Each mutant disables one safety gate, mostly by hiding from the planner the fact that the gate reads. */
 
+import type { Observation } from "../../../src/jetcluster/core/model/observation.ts";
 import { type JobLedger, nextLedger } from "../../../src/jetjob/core/ledger/ledger.ts";
 import type { EngineJob, JobObservation, KnownEngine } from "../../../src/jetjob/core/model/observation.ts";
 import { act } from "../../../src/jetjob/core/plan/step/step.ts";
 import type { KubeClient } from "../../../src/kube/client/client.ts";
 import type { FaultKind } from "../faults.ts";
 import type { Planner } from "../operator.ts";
+import { edit } from "../user-actions.ts";
 import type { JobPlanner } from "./controller.ts";
 import type { JobInvariantName } from "./invariants.ts";
-import type { JobWorkload } from "./workloads.ts";
+import { after, cancelByHand, onCluster, removeJetJob } from "./user-actions.ts";
+import { type JobWorkload, jobWorkloadNamed, story } from "./workloads.ts";
 
 export interface JobMutant {
   readonly name: string;
   readonly workload: string | JobWorkload;
   readonly faults?: readonly FaultKind[];
   readonly client?: (client: KubeClient) => KubeClient;
-  readonly caughtBy: JobInvariantName | "converges";
+  readonly caughtBy: JobInvariantName | "converges" | "upgradeAccepted";
   readonly planJob?: (plan: JobPlanner) => JobPlanner;
   /** Wraps the cluster's planner. */
   readonly plan?: (plan: Planner) => Planner;
@@ -233,5 +236,26 @@ export const jetJobMutants: readonly JobMutant[] = [
       const job = engine.jobs.find(({ status }) => status === "RUNNING");
       return job && jetJob.metadata.deletionTimestamp ? act({ kind: "Cancel", jobId: job.id }, "canceling") : undefined;
     }),
+  },
+  {
+    name: "a job that has outlived its JetJob counts as managed in an engine upgrade",
+    workload: story(
+      "engine upgrade after the JetJob was removed",
+      "gone",
+      [
+        removeJetJob("a"),
+        ...["5.7.0", "5.5.0"].map((version) => after(90, onCluster(edit({ version })))),
+        cancelByHand("a"),
+      ],
+      jobWorkloadNamed("engine upgrade").spec,
+    ),
+    caughtBy: "upgradeAccepted",
+    plan: (plan) => {
+      let last: Observation["jetJobs"];
+      return (observation) => {
+        if (observation.jetJobs?.known && observation.jetJobs.jobs.length > 0) last = observation.jetJobs;
+        return plan(last ? { ...observation, jetJobs: last } : observation);
+      };
+    },
   },
 ];

@@ -99,13 +99,21 @@ export const deleteJetJob = (name: string): JobAction => ({
   act: (world) => world.jetJob(name) && world.base.api.delete("person", jetJobResource, name),
 });
 
+export const removeJetJob = (name: string): JobAction => ({
+  message: `deletes the JetJob ${name} without canceling its job`,
+  act({ base: { api } }) {
+    api.change("person", jetJobResource, name, (old) => ({ ...old, metadata: { ...old.metadata, finalizers: [] } }));
+    api.delete("person", jetJobResource, name);
+  },
+});
+
 /** Leaves what applying the manifest to a restored cluster does: a JetJob with a new UID, no status and no ledger. */
 export const recreateJetJob = (name: string): JobAction => ({
   message: `creates the JetJob ${name} again, without canceling its job`,
-  act({ base: { api } }) {
+  act(world) {
+    const { api } = world.base;
     const spec = api.get(jetJobResource, name)?.spec;
-    api.change("person", jetJobResource, name, (old) => ({ ...old, metadata: { ...old.metadata, finalizers: [] } }));
-    api.delete("person", jetJobResource, name);
+    removeJetJob(name).act(world);
     api.create("person", jetJobResource, { metadata: { name }, spec } as StoredObject);
   },
 });
