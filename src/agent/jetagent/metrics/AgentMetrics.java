@@ -34,6 +34,6 @@ public final class AgentMetrics {
         own.publish("snapshotsPatched", Unit.BOOLEAN, patched);
         long separated = JobClassesPatch.isInstalled() ? 1 : 0;
         own.publish("jobClassesPatched", Unit.BOOLEAN, separated);
-        own.publish("resultsPatched", Unit.BOOLEAN, ProcessorPatches.isInstalled() ? 1 : 0);
+        own.publish("resultsPatched", Unit.BOOLEAN, ProcessorPatches.isComplete() ? 1 : 0);
     }
 }

@@ -9,6 +9,8 @@ import com.hazelcast.jet.core.SlidingWindowPolicy;
 import com.hazelcast.jet.impl.aggregate.AggregateOperationImpl;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
 /**
  * Keeps a key in a sliding window for exactly as long as one of its frames is. The engine instead removes a key whose
@@ -45,20 +47,36 @@ final class CountedWindow {
         BiConsumerEx<Object, ?>[] accumulate = (BiConsumerEx<Object, ?>[]) new BiConsumerEx<?, ?>[original.arity()];
         Arrays.setAll(accumulate, original::accumulateFn);
         SupplierEx<Object> create = original.createFn();
+        Predicate<Object> isCounted = countedFrames(original);
         return new AggregateOperationImpl<>(
                 () -> new CountedWindow(create.get()),
                 accumulate,
-                changingFrames(original.combineFn(), 1),
-                changingFrames(original.deductFn(), -1),
+                changingFrames(original.combineFn(), frame -> isCounted.test(frame) ? 1 : 0),
+                changingFrames(original.deductFn(), frame -> isCounted.test(frame) ? -1 : 0),
                 unwrapping(original.exportFn()),
                 unwrapping(original.finishFn()));
     }
 
-    private static BiConsumerEx<Object, Object> changingFrames(BiConsumer<Object, Object> apply, int change) {
+    /** An aggregate that filters its input can leave a frame empty. It must not be asked for a result that it does not have. */
+    private static Predicate<Object> countedFrames(AggregateOperation<Object, Object> original) {
+        try {
+            Object ofNothing = original.finishFn().apply(original.createFn().get());
+            if (ofNothing != null && !ofNothing.equals(Double.NaN)) {
+                return frame -> true;
+            }
+        } catch (RuntimeException | AssertionError undefined) {
+            // An average, for example, can divide by zero.
+        }
+        Object empty = original.createFn().get();
+        return frame -> !frame.equals(empty);
+    }
+
+    private static BiConsumerEx<Object, Object> changingFrames(
+            BiConsumer<Object, Object> apply, ToIntFunction<Object> change) {
         return (target, frame) -> {
             if (target instanceof CountedWindow) {
                 CountedWindow window = (CountedWindow) target;
-                window.frames += change;
+                window.frames += change.applyAsInt(frame);
                 apply.accept(window.accumulator, frame);
             } else {
                 // A restore joins frames after an upgrade has changed the step.

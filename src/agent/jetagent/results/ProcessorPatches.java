@@ -17,8 +17,7 @@ public final class ProcessorPatches {
 
     /** Must precede {@link SnapshotWriterPatch#install}, which loads the class that both patch. */
     public static void install(Instrumentation instrumentation) throws ReflectiveOperationException {
-        if (Stream.of(Duty.ORDER_MAP_WRITES, Duty.ORDER_TIMEOUTS, Duty.JOURNAL_WATERMARKS, Duty.PATCH_WINDOWS)
-                .noneMatch(Duty::isEnabledOrThrow)) {
+        if (duties().noneMatch(Duty::isEnabledOrThrow)) {
             return;
         }
         for (Constructor<?> original : ProcessorTasklet.class.getConstructors()) {
@@ -33,8 +32,13 @@ public final class ProcessorPatches {
         isInstalled = true;
     }
 
-    public static boolean isInstalled() {
-        return isInstalled;
+    /** Whether the member has every correction. */
+    public static boolean isComplete() {
+        return isInstalled && duties().allMatch(Duty::isEnabled);
+    }
+
+    private static Stream<Duty> duties() {
+        return Stream.of(Duty.ORDER_MAP_WRITES, Duty.ORDER_TIMEOUTS, Duty.JOURNAL_WATERMARKS, Duty.PATCH_WINDOWS);
     }
 
     /** Returns the processor unchanged if it needs no patch, or lacks a field that its patch needs. */

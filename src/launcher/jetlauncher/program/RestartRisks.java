@@ -155,7 +155,8 @@ public final class RestartRisks {
     private static boolean hasSeveralInputPaths(Stage stage, Pipeline pipeline) {
         return stage.follows(RestartRisks::readsInput)
                 && stage.follows(earlier -> isPartitioned(earlier)
-                        || earlier.is("Merge")
+                        || earlier.is("Merge|PartitionedProcessor")
+                        || isRebalanced(earlier)
                         || earlier.uses(UNORDERED_CALLS)
                         || StateShape.isStateful(earlier.definition)
                         || (isRoundRobin(earlier) && !pipeline.isPreserveOrder()));
@@ -167,6 +168,11 @@ public final class RestartRisks {
         return state.is(".*Stateful")
                 && !state.feeds(isOnTheWay.and(stage -> StateShape.isStateful(stage.definition)))
                 && state.feeds(isOnTheWay.and(RestartRisks::isRoundRobin));
+    }
+
+    private static boolean isRebalanced(Stage stage) {
+        Transform transform = (Transform) stage.definition;
+        return !transform.upstream().isEmpty() && transform.shouldRebalanceInput(0);
     }
 
     private static boolean isRoundRobin(Stage stage) {

@@ -231,7 +231,7 @@ public class Risks {
             StreamStage<Map.Entry<Long, Long>> visits = journal().withTimestamps(Map.Entry::getValue, 0)
                     .groupingKey(Map.Entry::getKey)
                     .mapStateful(10, () -> new long[1], (last, key, event) -> {
-                        boolean isNew = last[0] == 0 || comparesTimes && event.getValue() - last[0] > 10;
+                        boolean isNew = last[0] == 0 || (comparesTimes && event.getValue() - last[0] > 10);
                         last[0] = event.getValue();
                         SEEN.incrementAndGet();
                         return isNew ? entry(event.getValue(), 1L) : null;

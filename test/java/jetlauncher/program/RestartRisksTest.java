@@ -116,10 +116,15 @@ class RestartRisksTest {
                 "invented");
         expire(events(), "journal");
         expire(single.merge(single), "merged");
+        expire(single.rebalance(item -> item).map(item -> item), "keyed");
         expire(single.filter(item -> true), "parallel");
-        assertRisks("journal TimeoutInBacklog", "merged TimeoutInBacklog", "parallel TimeoutInBacklog");
+        assertRisks(
+                "journal TimeoutInBacklog",
+                "merged TimeoutInBacklog",
+                "keyed TimeoutInBacklog",
+                "parallel TimeoutInBacklog");
         pipeline.setPreserveOrder(true);
-        assertRisks("journal TimeoutInBacklog", "merged TimeoutInBacklog");
+        assertRisks("journal TimeoutInBacklog", "merged TimeoutInBacklog", "keyed TimeoutInBacklog");
     }
 
     private static void expire(StreamStage<?> items, String name) {
