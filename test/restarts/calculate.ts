@@ -129,7 +129,7 @@ function running(aggregate: Aggregate | "checksum", items: readonly { value: num
 }
 
 function store(sink: Sink, results: readonly Result[]): string[] {
-  if (sink === "merging" || sink === "entryProcessor") {
+  if (sink === "merging" || sink === "entryProcessor" || sink === "slowEntryProcessor") {
     return [...Map.groupBy(results, ([key]) => key)].map(
       ([key, own]) => `${key}=${own.map(([, value]) => value).join("+")}`,
     );

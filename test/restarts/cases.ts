@@ -29,7 +29,7 @@ export type Source =
   | "quietJournal"
   | "sharedJournal"
   | "kafka";
-export type Sink = "map" | "merging" | "entryProcessor" | "list" | "files" | "custom";
+export type Sink = "map" | "merging" | "entryProcessor" | "slowEntryProcessor" | "list" | "files" | "custom";
 export type KeyClass = "none" | "integer" | "string" | "serializable" | "plain" | "withSet" | "partitionAware";
 export type StateClass = "serializable" | "plain";
 

@@ -147,7 +147,15 @@ function pipelines(compactWeight: number): fc.Arbitrary<Job> {
     preserveOrder: fc.boolean(),
     steps: fc.shuffledSubarray([...steps], { maxLength: 2 }),
     stage,
-    sink: weighted<Sink>({ map: 44, files: 16, custom: 22, list: 1, merging: 1, entryProcessor: 1 }),
+    sink: weighted<Sink>({
+      map: 44,
+      files: 16,
+      custom: 22,
+      list: 1,
+      merging: 1,
+      entryProcessor: 1,
+      slowEntryProcessor: 0,
+    }),
   });
 }
 

@@ -40,7 +40,7 @@ export function wasNamed({ job, restarts, predecessor }: Case, warnings: readonl
     PartitionAwareKey: isRestarted,
     SourceWithoutSnapshot: isRestarted,
     RepeatedItems: has("crash"),
-    RepeatedUpdates: has("crash") || (job.sink === "entryProcessor" && has("scale")),
+    RepeatedUpdates: has("crash") || (/entryProcessor/i.test(job.sink) && has("scale")),
     UnkeyedWindow: has("upgrade"),
     UnorderedCalls: isRestarted && usesEventTime(job) && /kafka|journal/i.test(job.source),
     UnkeyedJoin: isRestarted,

@@ -7,31 +7,32 @@ import { startRig } from "../../restarts/rig.ts";
 import { runCase } from "../../restarts/run-case.ts";
 import { enginesToTest } from "../engine/members.ts";
 
-/** The job is still busy with its input when a member joins or leaves. */
+/** Each key is counted from 1 to 8. A slow sink is still busy with that when a member joins. */
 const countWhileScaling = (sink: Sink): Case => ({
-  job: { ...plainJob, steps: ["burst"], stage: { kind: "rolling", key: "integer", aggregate: "count" }, sink },
-  events: orderedEvents(3_000, 3_000),
-  restarts: [{ kind: "scale", after: 3_000, isCaughtUp: false, backlog: 0 }],
+  job: {
+    ...plainJob,
+    steps: ["flatMap", "flatMap", "flatMap"],
+    stage: { kind: "rolling", key: "integer", aggregate: "count" },
+    sink,
+  },
+  events: orderedEvents(2_000, 2_000),
+  restarts: [{ kind: "scale", after: 2_000, isCaughtUp: false, backlog: 0 }],
 });
 
-test.each(enginesToTest())(
-  "on %s, a migration reorders an entry processor's updates, unlike a map's",
-  async (version) => {
-    await using rig = await startRig(version);
-    await rig.send({ do: "resize", members: 2 });
-    const outcome = () => runCase(rig, countWhileScaling("entryProcessor"));
-    await expect.poll(outcome, { timeout: 300_000 }).toEqual({
-      warnings: ["RepeatedUpdates"],
-      differences: expect.arrayContaining([expect.toSatisfy(isReordered)]),
-    });
-    expect(await runCase(rig, countWhileScaling("map"))).toEqual({ warnings: [], differences: [] });
-  },
-);
+test.each(enginesToTest())("on %s, a migration reorders the updates of an entry processor", async (version) => {
+  await using rig = await startRig(version);
+  async function countInto(sink: Sink) {
+    await rig.send({ do: "resize", members: 1 });
+    return runCase(rig, countWhileScaling(sink));
+  }
+  await expect
+    .poll(() => countInto("slowEntryProcessor"), { timeout: 300_000 })
+    .toEqual({ warnings: ["RepeatedUpdates"], differences: expect.arrayContaining([expect.toSatisfy(isReordered)]) });
+  expect(await countInto("map")).toEqual({ warnings: [], differences: [] });
+});
 
 /** The entry processor appends each count to the value. */
 function isReordered(difference: string): boolean {
-  const counts = /^unexpected \d+=(.*)\+/.exec(difference)?.[1]?.split("+").map(Number) ?? [];
-  return counts.some(
-    (count, index) => count > (counts[index + 1] ?? count) && !counts.slice(0, index).includes(counts[index + 1]!),
-  );
+  const counts = /^unexpected \d+=(.*)/.exec(difference)?.[1]?.split("+");
+  return counts?.sort().join("+") === "1+2+3+4+5+6+7+8";
 }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
 
 /** The sink of one run. It returns each result as "KEY=VALUE". */
 final class Output {
@@ -50,6 +51,8 @@ final class Output {
                 return Sinks.mapWithMerging(name, Output::key, Output::value, (old, added) -> old + "+" + added);
             case "entryProcessor":
                 return Sinks.mapWithEntryProcessor(name, Output::key, result -> append(value(result)));
+            case "slowEntryProcessor":
+                return Sinks.mapWithEntryProcessor(name, Output::key, result -> slowly(append(value(result))));
             case "files":
                 return Sinks.filesBuilder(directory.getPath())
                         .toStringFn(Output::line)
@@ -63,6 +66,13 @@ final class Output {
 
     private static EntryProcessor<String, String, String> append(String added) {
         return entry -> entry.setValue(entry.getValue() == null ? added : entry.getValue() + "+" + added);
+    }
+
+    private static EntryProcessor<String, String, String> slowly(EntryProcessor<String, String, String> processor) {
+        return entry -> {
+            LockSupport.parkNanos(2_000_000);
+            return processor.process(entry);
+        };
     }
 
     private static String line(Object result) {
