@@ -28,7 +28,8 @@ export type Source =
   | "journal"
   | "quietJournal"
   | "sharedJournal"
-  | "kafka";
+  | "kafka"
+  | "slowKafka";
 export type Sink = "map" | "merging" | "entryProcessor" | "slowEntryProcessor" | "list" | "files" | "custom";
 export type KeyClass = "none" | "integer" | "string" | "serializable" | "plain" | "withSet" | "partitionAware";
 export type StateClass = "serializable" | "plain";

@@ -141,6 +141,7 @@ function pipelines(compactWeight: number): fc.Arbitrary<Job> {
       quietJournal: 7,
       sharedJournal: 0,
       kafka: 2,
+      slowKafka: 0,
       unsaved: 1,
     }),
     lag: between(0, 20),

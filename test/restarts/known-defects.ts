@@ -64,6 +64,13 @@ export const knownDefects: readonly (Case & { readonly defect: string; readonly 
     restarts: [pause(0, 400)],
   },
   {
+    defect: "a slow broker makes the first records late",
+    duty: "kafkaWatermarks",
+    job: { ...plainJob, source: "slowKafka", stage: sliding },
+    events: orderedEvents(30, 3),
+    restarts: [],
+  },
+  {
     defect: "a closed window comes again",
     duty: "patchWindows",
     job: { ...plainJob, stage: sliding, sink: "custom" },

@@ -10,6 +10,7 @@ public enum Duty {
     ORDER_MAP_WRITES("orderMapWrites", "4.5"),
     ORDER_TIMEOUTS("orderTimeouts", "4.5"),
     JOURNAL_WATERMARKS("journalWatermarks", "4.5"),
+    KAFKA_WATERMARKS("kafkaWatermarks", "4.5"),
     PATCH_WINDOWS("patchWindows", "4.5"),
     JOURNALS("journals", "4.5"),
     QUIET_PASSIVE("quietPassive", "4.5"),

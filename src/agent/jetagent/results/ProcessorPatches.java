@@ -38,7 +38,12 @@ public final class ProcessorPatches {
     }
 
     private static Stream<Duty> duties() {
-        return Stream.of(Duty.ORDER_MAP_WRITES, Duty.ORDER_TIMEOUTS, Duty.JOURNAL_WATERMARKS, Duty.PATCH_WINDOWS);
+        return Stream.of(
+                Duty.ORDER_MAP_WRITES,
+                Duty.ORDER_TIMEOUTS,
+                Duty.JOURNAL_WATERMARKS,
+                Duty.KAFKA_WATERMARKS,
+                Duty.PATCH_WINDOWS);
     }
 
     /** Returns the processor unchanged if it needs no patch, or lacks a field that its patch needs. */
@@ -70,6 +75,8 @@ public final class ProcessorPatches {
                 return mayOrder(original, context) ? UpdateMapP.wrap(original) : original;
             case "com.hazelcast.jet.impl.connector.StreamEventJournalP":
                 return Duty.JOURNAL_WATERMARKS.isEnabled() ? StreamEventJournalP.wrap(original) : original;
+            case "com.hazelcast.jet.kafka.impl.StreamKafkaP":
+                return Duty.KAFKA_WATERMARKS.isEnabled() ? new StreamKafkaP(original) : original;
             case "com.hazelcast.jet.impl.processor.TransformStatefulP":
                 return Duty.ORDER_TIMEOUTS.isEnabled() ? TransformStatefulP.wrap(original) : original;
             case "com.hazelcast.jet.impl.processor.SlidingWindowP":

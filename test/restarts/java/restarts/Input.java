@@ -38,7 +38,9 @@ final class Input {
         this.member = member;
         this.kind = kind;
         journal = kind.endsWith("ournal") ? member.getMap(name + "_journal") : null;
-        topic = kind.equals("kafka") ? new Topic(name) : null;
+        topic = kind.endsWith("afka")
+                ? new Topic(name, kind.equals("slowKafka") ? Topic.slowBootstrapServer() : Topic.BROKER)
+                : null;
         if (kind.equals("sharedJournal")) {
             addFilteringReader();
         }
@@ -110,6 +112,7 @@ final class Input {
                 stage.filter(event -> READ.add(event.id)).setName("observe").writeTo(Sinks.noop());
                 return stage;
             case "kafka":
+            case "slowKafka":
                 return from(pipeline, topic.source().setPartitionIdleTimeout(600_000), lag);
             case "timestamped":
                 return from(pipeline, timestamped(), lag);

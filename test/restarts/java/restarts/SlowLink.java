@@ -17,21 +17,27 @@ final class SlowLink {
     private SlowLink() {}
 
     static void open(int port, int targetPort) throws Exception {
+        open(port, targetPort, 0);
+    }
+
+    /** Every second connection is silent for the given time at its beginning. */
+    static void open(int port, int targetPort, long silentMillis) throws Exception {
         ServerSocket server = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
         Object unused = THREADS.submit(() -> {
-            while (true) {
+            for (int connection = 0; ; connection++) {
                 Socket caller = server.accept();
                 Socket target = new Socket(InetAddress.getLoopbackAddress(), targetPort);
-                forward(caller, target);
-                forward(target, caller);
+                forward(caller, target, connection % 2 * silentMillis);
+                forward(target, caller, 0);
             }
         });
     }
 
-    private static void forward(Socket from, Socket to) throws Exception {
+    private static void forward(Socket from, Socket to, long silentMillis) throws Exception {
         to.setTcpNoDelay(true);
         ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
         Object unused = THREADS.submit(() -> {
+            Thread.sleep(silentMillis);
             byte[] buffer = new byte[1 << 18];
             for (int length; (length = from.getInputStream().read(buffer)) > 0; ) {
                 byte[] bytes = Arrays.copyOf(buffer, length);

@@ -21,14 +21,19 @@ import org.apache.kafka.common.TopicPartition;
 /** A Kafka topic with events as JSON, which pipelines and SQL can both read. */
 public final class Topic {
     static final int PARTITIONS = 3;
+    static final String BROKER = "localhost:9092";
 
     private static final AdminClient ADMIN = AdminClient.create(settings());
     private static final KafkaProducer<Long, byte[]> PRODUCER = new KafkaProducer<>(settings());
 
-    private final String name;
+    private static boolean hasProxy;
 
-    Topic(String name) throws Exception {
+    private final String name;
+    private final String bootstrapServer;
+
+    Topic(String name, String bootstrapServer) throws Exception {
         this.name = name;
+        this.bootstrapServer = bootstrapServer;
         ADMIN.createTopics(singleton(new NewTopic(name, PARTITIONS, (short) 1)))
                 .all()
                 .get();
@@ -38,7 +43,7 @@ public final class Topic {
     private static Properties settings() {
         String serialization = "org.apache.kafka.common.serialization.";
         Properties settings = new Properties();
-        settings.put("bootstrap.servers", "localhost:9092");
+        settings.put("bootstrap.servers", BROKER);
         settings.put("auto.offset.reset", "earliest");
         settings.put("fetch.max.wait.ms", "50");
         settings.put("max.in.flight.requests.per.connection", "1");
@@ -60,8 +65,18 @@ public final class Topic {
                 new ProducerRecord<>(name, Math.floorMod(event.key, PARTITIONS), event.id, json.getBytes(UTF_8)));
     }
 
+    /** Returns the address of a proxy, through which some consumers need seconds to learn the topic's partitions. */
+    static String slowBootstrapServer() throws Exception {
+        if (!hasProxy) {
+            SlowLink.open(9192, 9092, 2_500);
+            hasProxy = true;
+        }
+        return "127.0.0.1:9192";
+    }
+
     StreamSource<Event> source() {
         Properties settings = settings();
+        settings.put("bootstrap.servers", bootstrapServer);
         settings.put("interceptor.classes", Observer.class.getName());
         return KafkaSources.<Long, String, Event>kafka(
                 settings,
