@@ -88,6 +88,8 @@ const operationRecordSchema = z.object({
   dropsUnwritten: z.literal(true).optional(),
   /** Start: the user has accepted a start without the data structures that the members reject. */
   skipsUnrestorable: z.literal(true).optional(),
+  /** Start: a restore with jobs on hold has found MapStores. Only a later acceptance allows writing to them. */
+  askedAboutStores: z.literal(true).optional(),
   /** Start: the user has accepted that a restore with jobs on hold writes the included maps to their MapStores. */
   writesStores: z.literal(true).optional(),
   /** What this stop did not save, or what this start did not restore, as `kind/name`. */
@@ -189,6 +191,7 @@ export type StartOperation = OperationOfKind<
   | "mostQuorum"
   | "asSnapshots"
   | "skipsUnrestorable"
+  | "askedAboutStores"
   | "writesStores"
   | "dropped"
   | "askedPassive"

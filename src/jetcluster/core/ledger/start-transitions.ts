@@ -98,6 +98,15 @@ export function skipUnrestorable(ledger: Ledger, accepted: string): Ledger {
   };
 }
 
+/** @param accepted an acceptance from before the question, which is marked as used */
+export function recordStoreQuestion(ledger: Ledger, accepted: string | undefined): Ledger {
+  return {
+    ...withNextEpoch(ledger),
+    ...usedAcceptance(accepted),
+    operation: { ...requireOperation(ledger, "Start"), askedAboutStores: true },
+  };
+}
+
 /** The user has accepted that the restore overwrites the rows of MapStores. */
 export function allowStoreWrites(ledger: Ledger, accepted: string): Ledger {
   return {

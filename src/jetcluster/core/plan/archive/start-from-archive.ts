@@ -213,7 +213,7 @@ function runRestoreJob(context: LedgerContext, operation: StartOperation, archiv
     const ledger = recordDisturbedRestore(context.ledger, observationTime(context));
     return planEffect(context, { kind: "WriteLedger", ledger }, "clients may have written during the start");
   }
-  const question = task.protectsStores && askBeforeStoreWrites(context, work);
+  const question = task.protectsStores && askBeforeStoreWrites(context, operation, work);
   if (question) return question;
   return runArchiveJob(context, task, {
     message: "starting the Job that restores the archive",

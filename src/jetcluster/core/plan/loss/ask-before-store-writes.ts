@@ -4,7 +4,7 @@
  */
 
 import type { StartOperation } from "../../ledger/operation.ts";
-import { allowStoreWrites } from "../../ledger/start-transitions.ts";
+import { allowStoreWrites, recordStoreQuestion } from "../../ledger/start-transitions.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { acceptCommand, requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
@@ -19,14 +19,20 @@ export function protectsStores({ ledger, cluster }: LedgerContext, { writesStore
   return Boolean(jobsOnHold && pendingRestore && !pendingRestore.automatic && !writesStores && include.length > 0);
 }
 
-export function askBeforeStoreWrites(context: LedgerContext, work: ArchiveJobFacts | undefined): Step | undefined {
+export function askBeforeStoreWrites(
+  context: LedgerContext,
+  { askedAboutStores }: StartOperation,
+  work: ArchiveJobFacts | undefined,
+): Step | undefined {
+  const isRefused = work?.refusal === "MapStoreAdded";
+  if (!askedAboutStores) return isRefused ? beginAsking(context) : undefined;
   const isAccepted = userAccepted(context, "lose-data");
   // The refused Job is deleted first, because it looks like one that fails despite the acceptance.
   if (isAccepted && !work) {
     const ledger = allowStoreWrites(context.ledger, requiredAcceptValue(context, "lose-data"));
     return planEffect(context, { kind: "WriteLedger", ledger }, "accepted: the restore writes to the MapStores");
   }
-  if (work?.refusal !== "MapStoreAdded") return undefined;
+  if (!isRefused) return undefined;
   if (isAccepted) return deleteArchiveJob(context, "restoring again with the included maps");
   return blocked({
     check: "RestoreFailed",
@@ -39,4 +45,11 @@ export function askBeforeStoreWrites(context: LedgerContext, work: ArchiveJobFac
       `or a read-only MapLoader, allow the writes of all included maps: ${acceptCommand(context, "lose-data")}`,
     accepts: ["lose-data"],
   });
+}
+
+/** An acceptance that exists before the question was given for something else. */
+function beginAsking(context: LedgerContext): Step {
+  const earlier = userAccepted(context, "lose-data") ? requiredAcceptValue(context, "lose-data") : undefined;
+  const ledger = recordStoreQuestion(context.ledger, earlier);
+  return planEffect(context, { kind: "WriteLedger", ledger }, "the restore would write to a MapStore");
 }

@@ -180,7 +180,7 @@ test("a start that may write to stores and was disturbed by clients stays readab
   const { ledger } = readStoredLedgers("f63df2d").find((each) => each.ledger.operation?.step === "Loading")!;
   const added = {
     restoreDisturbedAt: "2027-01-03T04:00:00.000Z",
-    operation: { ...ledger.operation, writesStores: true },
+    operation: { ...ledger.operation, askedAboutStores: true, writesStores: true },
   };
   const text = JSON.stringify({ ...ledger, ...added });
   expect(readLedger(text)).toMatchObject({ ledger: added });

@@ -80,6 +80,7 @@ describe("a restore of included maps with jobs on hold", () => {
   const spec = { losslessRestart: { archive: { maps: { include: ["prices"] } } } };
   const drill: Case = { ...refused, spec, ledger };
   const withoutJob: Case = { ...drill, archive: { claim, work: undefined } };
+  const askedIn = (scenario: Case): Case => ({ ...scenario, ledger: ledgerAfter(scenario)! });
   const isProtected = (given: Ledger) => {
     const step = plan(observe({ ...withoutJob, ledger: given }));
     if (step.kind !== "effect" || step.effect.kind !== "CreateArchiveJob") throw new Error("no restore");
@@ -88,7 +89,7 @@ describe("a restore of included maps with jobs on hold", () => {
 
   test("asks before it writes to a store, unlike other starts", () => {
     expect(isProtected(ledger)).toBe(true);
-    expect(status(drill).acceptances).toContainEqual(
+    expect(status(askedIn(drill)).acceptances).toContainEqual(
       expect.objectContaining({ action: "lose-data", explainedBy: "RestoreFailed" }),
     );
     expect(isProtected({ ...ledger, jobsOnHold: undefined })).toBe(false);
@@ -105,10 +106,19 @@ describe("a restore of included maps with jobs on hold", () => {
     });
   });
 
+  test("does not use an acceptance from before its question", () => {
+    const metadata = accepting("lose-data");
+    expect(next({ ...withoutJob, metadata })).toMatch(/^CreateArchiveJob/);
+    const asked = askedIn({ ...drill, metadata });
+    expect(next(asked)).toBe("blocked RestoreFailed");
+    expect(status(asked).acceptances).toContainEqual(expect.objectContaining({ value: `${clusterUid}/1/lose-data/2` }));
+  });
+
   test("writes once the user has accepted that", () => {
     const metadata = accepting("lose-data");
-    expect(next({ ...drill, metadata })).toBe("DeleteArchiveJob");
-    const accepted = ledgerAfter({ ...withoutJob, metadata })!;
+    const answered = { ...askedIn(drill), metadata };
+    expect(next(answered)).toBe("DeleteArchiveJob");
+    const accepted = ledgerAfter({ ...answered, archive: { claim, work: undefined } })!;
     expect([accepted.accepted, isProtected(accepted)]).toEqual([`${clusterUid}/1/lose-data`, false]);
   });
 });
