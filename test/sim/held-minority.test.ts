@@ -118,11 +118,13 @@ describe("if no replacement joins", () => {
     expect(await outcomeWithRestore(world)).toBe("restored");
   });
 
-  test("the status says that the bucket lacks the restored backup", async () => {
+  test("the restored backup is uploaded", async () => {
     const world = await heldMinority({ backup: { to: { s3: { bucket: "backups" } } } });
     expect(await outcomeWithRestore(world)).toBe("restored");
     await until(world, isSteady);
-    expect(findCondition(world.cluster!, "BackedUp")?.message).toContain("only on the volume");
+    await world.timeline.advance(60_000);
+    expect(world.bucket.latest?.nonce).toBe(world.ledger!.restored!.nonce);
+    expect(findCondition(world.cluster!, "BackedUp")?.status).toBe("True");
   });
 });
 

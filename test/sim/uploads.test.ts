@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from "vitest";
 import { findCondition } from "../../src/api/common/condition-and-blocker-entries.ts";
+import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { describeBucketBehind } from "../../src/cli/backup/describe-bucket-behind.ts";
 import { resources } from "../../src/kube/resource-types.ts";
 import { naming } from "../naming.ts";
@@ -17,10 +18,12 @@ import { crashLane } from "./lanes.ts";
 import { planAs050 } from "./released-planners.ts";
 import { expectLaneToPass } from "./report.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
+import { clusterName } from "./stored-cluster.ts";
 import { until } from "./until.ts";
 import {
   allGone,
   allJobsRun,
+  createAgain,
   deleteCluster,
   deletePods,
   edit,
@@ -176,6 +179,40 @@ describe("a deletion", () => {
     deleteCluster().act(world);
     await until(world, allGone);
     expect([world.counters.of("doubtful archive"), world.bucket.stops]).toEqual([1, []]);
+  });
+});
+
+describe("a pending upload outlasts the ledger", () => {
+  test("of a JetCluster that is recreated on its PVC", async () => {
+    const world = await backedUpCluster();
+    world.bucket.refuses = true;
+    deleteCluster().act(world);
+    await until(world, allGone);
+    createAgain().act(world);
+    await until(world, (now) => isSteady(now) && allJobsRun(now));
+    expect(backedUp(world)?.status).not.toBe("True");
+    world.bucket.refuses = false;
+    await until(world, (now) => backedUp(now)?.status === "True");
+    expect(world.bucket.latest?.nonce).toBe(world.ledger!.archive!.nonce);
+  });
+
+  test("that is removed after a restore", async () => {
+    const world = await backedUpCluster();
+    backupActions.startBackup().act(world);
+    await until(world, ({ ledger }) => ledger?.archive?.generation === 2);
+    world.bucket.refuses = true;
+    for (const { when, act } of restoreByName("volume")) {
+      await until(world, when!);
+      act(world);
+    }
+    await until(world, (now) => isSteady(now) && backedUp(now)?.reason === "LastBackupFailed");
+    world.api.change("person", resources.statefulSets, clusterName, ({ metadata, ...object }) => {
+      const { [annotation.ledger]: _, ...annotations } = metadata.annotations ?? {};
+      return { ...object, metadata: { ...metadata, annotations } };
+    });
+    world.bucket.refuses = false;
+    await until(world, (now) => isSteady(now) && backedUp(now)?.status === "True");
+    expect(world.bucket.latest?.number).toBe(1);
   });
 });
 

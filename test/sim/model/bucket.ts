@@ -77,11 +77,13 @@ export class Bucket {
     }));
     const { rival, abandoned, clearsMarks } = planCatchUp(
       task,
+      { writer: copy.manifest?.writer, at: copiedAt(copy) },
       facts,
       local.map(({ nonce }) => nonce),
     );
     for (let left = this.uploadMillis; left > 0; left -= 1_000) await step("uploads", 1_000);
-    if (rival && !copy.manifest?.live && !this.locationOf(copy)) this.marks.set(copy.nonce, "foreign");
+    if (rival && (!copy.manifest?.live || copy.manifest.interim) && !this.locationOf(copy))
+      this.marks.set(copy.nonce, "foreign");
     this.upload(copy, copy.manifest?.live ? {} : task.retention, task.incompleteMaps);
     if (clearsMarks) this.marks.delete(copy.nonce);
     for (const { nonce } of abandoned.toReversed()) {

@@ -30,11 +30,17 @@ import {
  */
 export async function catchUp(storage: Storage, task: CatchUpTask, signal: AbortSignal) {
   const startedAt = performance.now();
-  const { copy, isStop, inherited } = await readVolume(task);
+  const { copy, source, isStop, isInterim, inherited } = await readVolume(task);
   const before = (await listBucketCopies(storage, signal)).map(withFacts);
-  const { rival, abandoned, clearsMarks } = planCatchUp(task, before, inherited);
+  const { rival, abandoned, clearsMarks } = planCatchUp(task, source, before, inherited);
   const folder = isStop ? stopsOf(storage) : storage;
-  const marks = { ...incompleteMark(task.incompleteMaps), ...(isStop ? rival && { foreign: "" } : { extra: "" }) };
+  // Only a backup that the user has requested or scheduled takes a prefix over.
+  const isForeign = rival && (isStop || isInterim);
+  const marks = {
+    ...incompleteMark(task.incompleteMaps),
+    ...(isForeign && { foreign: "" }),
+    ...(!isStop && { extra: "" }),
+  };
   const uploaded = await upload(storage, task.owner, copy, signal, { folder, marks });
   // The other copies are marked last, so that a recovery always has one to choose.
   for (const mark of before.find(({ nonce }) => nonce === copy.nonce)?.marks ?? [])
@@ -68,7 +74,9 @@ async function readVolume({ directory, owner, uid, nonce: noted }: CatchUpTask) 
     throw new ArchiveError(directory, `has no complete copy with the nonce ${noted}`);
   const foreign = await findForeignGenerations({ directory, uid, noted });
   const inherited = all.map(({ nonce }) => nonce).filter((nonce) => !foreign.includes(nonce));
-  return { copy, isStop: !copy.content.manifest.live, inherited };
+  const { cluster, live, createdAt } = copy.content.manifest;
+  const source = { writer: cluster.uid, at: Date.parse(live?.since ?? createdAt) };
+  return { copy, source, isStop: !live, isInterim: copy.content.interim, inherited };
 }
 
 function withFacts(copy: BucketCopy) {

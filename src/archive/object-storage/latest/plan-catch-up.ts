@@ -27,11 +27,13 @@ interface CatchUpPlan<Copy> {
 }
 
 /**
+ * @param source the copy to upload, which an earlier JetCluster may have left on the volume
  * @param copies sorted newest first
  * @param inherited the nonces of the copies on the volume that this JetCluster has made or continues from
  */
 export function planCatchUp<Copy extends CopyFacts>(
   { uid, nonce, abandoned: period }: Pick<CatchUpTask, "uid" | "nonce" | "abandoned">,
+  source: Pick<CopyFacts, "writer" | "at">,
   copies: readonly Copy[],
   inherited: readonly string[],
 ): CatchUpPlan<Copy> {
@@ -47,6 +49,8 @@ export function planCatchUp<Copy extends CopyFacts>(
       .filter(({ at }) => period && period.after < at && at <= period.until);
     return { rival: undefined, abandoned, clearsMarks: period !== undefined };
   }
+  const finishesUpload = !period && source.writer === newest.writer && source.at > newest.at;
+  if (finishesUpload) return { rival: undefined, abandoned: [], clearsMarks: false };
   // After a backup, its cluster may still be running. After a stop, this one is its successor.
   const isSuccessor = newest.isStop && inherited.includes(newest.nonce);
   const isGoingBack = copies.some((copy) => copy.nonce === nonce && copy.at < newest.at);

@@ -10,6 +10,7 @@ import { suspendedJobSchema, waitingJobSchema } from "./job-record-schemas.ts";
 import { type Ledger, ledgerSchema, suspendedJobs, unsavedSchema } from "./ledger.ts";
 import { totalLoss, withLossInherited } from "./loss-record.ts";
 import { storedLossSchema, toStoredLoss } from "./stored-loss.ts";
+import { type UploadDue, uploadDueSchema } from "./upload-record.ts";
 
 const claimRecordSchema = z.object({
   uid: z.string(),
@@ -30,6 +31,8 @@ const claimRecordSchema = z.object({
   splits: ledgerSchema.shape.splits,
   mapRestores: ledgerSchema.shape.mapRestores,
   jobsOnHold: ledgerSchema.shape.jobsOnHold,
+  /** `archive` shows neither whether the user has discarded the newer copies, nor whether the bucket has marked them. */
+  uploadDue: uploadDueSchema.omit({ failure: true }).optional(),
   /** Only later copies in the bucket may replace `archive`. Without it, as in the stamps of 0.4.0, none may. */
   passedOverUntil: z.string().optional(),
   /** True if the archive holds all the cluster's state, because the cluster is stopping, stopped or being restored. */
@@ -67,10 +70,13 @@ export function toClaimRecord(ledger: Ledger, clusterName: string): ClaimRecord 
     ...(ledger.splits && { splits: ledger.splits }),
     ...(ledger.mapRestores && { mapRestores: ledger.mapRestores }),
     ...(ledger.jobsOnHold && { jobsOnHold: ledger.jobsOnHold }),
+    ...(ledger.uploadDue && { uploadDue: withoutFailure(ledger.uploadDue) }),
     ...(suspended.length > 0 && { suspended: [...suspended] }),
     ...(waiting.length > 0 && { waiting }),
   });
 }
+
+const withoutFailure = ({ failure: _, ...due }: UploadDue) => due;
 
 /** True from the write that scales the cluster to zero until the first job resumes from the restored state. */
 function isOnlyInArchive({ stopped, operation }: Ledger): boolean {

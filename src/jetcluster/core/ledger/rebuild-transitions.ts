@@ -19,6 +19,7 @@ interface RecoveredFields {
   readonly splits?: Ledger["splits"];
   readonly mapRestores?: Ledger["mapRestores"];
   readonly jobsOnHold?: Ledger["jobsOnHold"];
+  readonly uploadDue?: Ledger["uploadDue"];
   readonly inherited?: Ledger["inherited"];
   readonly suspended?: readonly SuspendedJob[];
   readonly waiting?: readonly WaitingJob[];
@@ -54,6 +55,7 @@ export function reopenLedger(recovered: RecoveredFields, start: ReopenOptions): 
     ...(recovered.splits && { splits: recovered.splits }),
     ...(recovered.mapRestores && { mapRestores: recovered.mapRestores }),
     ...(recovered.jobsOnHold && { jobsOnHold: recovered.jobsOnHold }),
+    ...(recovered.uploadDue && { uploadDue: recovered.uploadDue }),
     ...(recovered.inherited && { inherited: recovered.inherited }),
     // If the members turn out to be a new cluster, the user can restore this archive.
     ...(recovered.archive && { archive: recovered.archive }),

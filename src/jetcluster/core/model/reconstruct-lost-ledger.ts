@@ -37,6 +37,7 @@ export interface RecoveredState {
   readonly splits?: ClaimRecord["splits"];
   readonly mapRestores?: ClaimRecord["mapRestores"];
   readonly jobsOnHold?: ClaimRecord["jobsOnHold"];
+  readonly uploadDue?: ClaimRecord["uploadDue"];
   readonly inherited?: Ledger["inherited"];
   /** The newest verified archive. */
   readonly archive: Archive | undefined;
@@ -82,6 +83,7 @@ export function recoverState(observation: Observation): RecoveredState | undefin
     splits: newest?.splits,
     mapRestores: newest?.mapRestores,
     jobsOnHold: newest?.jobsOnHold,
+    uploadDue: newest?.uploadDue,
     inherited: inheritedFrom(newest, observation),
     archive: newest?.archive,
     stopped: newest?.stopped ?? false,

@@ -2,7 +2,7 @@
 
 import type { IncompleteMap } from "../../../../api/jetcluster/incomplete-map-schema.ts";
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import type { Archive } from "../../ledger/archive-record-schema.ts";
+import { type Archive, archiveKind } from "../../ledger/archive-record-schema.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { lastGoodCopy } from "../../ledger/loss-record.ts";
 import type { MapRestore } from "../../ledger/map-restore-record.ts";
@@ -31,6 +31,18 @@ export function withUploadAfterRestore(context: ClusterContext, next: Ledger): L
   if (!context.cluster.spec.backup?.to || !next.archive || next.archive.doubtful) return next;
   const since = observationTime(context);
   return { ...next, uploadDue: { since, abandoned: { after: next.archive.at, until: since } } };
+}
+
+/**
+ * Uploads a backup that is only on the volume, such as an interim one. No copy is marked as discarded, because the user has
+ * given up none of those that the search could not use or reach.
+ * @param next the ledger that names the copy to restore
+ */
+export function withUploadAfterTotalLoss(context: ClusterContext, next: Ledger): Ledger {
+  const copy = lastGoodCopy(next);
+  const isLocalBackup = copy && archiveKind(copy) === "backup" && copy.location === undefined;
+  if (!context.cluster.spec.backup?.to || !isLocalBackup) return next;
+  return { ...next, uploadDue: next.uploadDue ?? { since: observationTime(context) } };
 }
 
 export const toIncompleteMap = ({ target, source, since }: MapRestore): IncompleteMap => ({ target, source, since });

@@ -3,7 +3,7 @@ import type { Archive } from "../../ledger/archive-record-schema.ts";
 import { archiveName } from "../../ledger/archive-record-schema.ts";
 import { returnToArchive } from "../../ledger/stop-transitions.ts";
 import { editCommand } from "../../messages/kubectl-commands.ts";
-import { withUploadAfterRestore } from "../../model/archive/due-upload.ts";
+import { withUploadAfterRestore, withUploadAfterTotalLoss } from "../../model/archive/due-upload.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { observationTime } from "../../model/observation.ts";
@@ -42,8 +42,9 @@ export function stopForRestore(
   if (lastBlocker) return waitOrBlocked(lastBlocker);
   const size = context.replicas;
   const returned = returnToArchive(context.ledger, { size, ...decision }, observationTime(context));
-  // After a total loss, the user has given up none of the copies that the search could not use or reach.
-  const next = hasLoss(context, "Total") ? returned : withUploadAfterRestore(context, returned);
+  const next = hasLoss(context, "Total")
+    ? withUploadAfterTotalLoss(context, returned)
+    : withUploadAfterRestore(context, returned);
   const authority = decision.automatic ? "as spec.backup.autoRestore allows" : "as accepted";
   const action = hasLoss(context, "Total") ? "restore" : "roll back to";
   const message = `stopping ${formatAllMembers(size)}, to ${action} ${archiveName(archive)}, ${authority}`;

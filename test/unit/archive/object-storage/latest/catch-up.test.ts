@@ -3,7 +3,11 @@
 import { join } from "node:path";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { findForeignGenerations } from "../../../../../src/archive/volume/foreign-generations.ts";
-import { type Generation, listGenerations } from "../../../../../src/archive/volume/generation-directories.ts";
+import {
+  type Generation,
+  listGenerations,
+  markInterim,
+} from "../../../../../src/archive/volume/generation-directories.ts";
 import { claimDirectory } from "../../../../../src/archive/volume/volume-ownership.ts";
 import { naming } from "../../../../naming.ts";
 import { sampleManifest } from "../../format/manifest-fixture.ts";
@@ -163,6 +167,28 @@ test("stops and restores add nothing that releases up to 0.5.0 list, count or de
 });
 
 describe("another JetCluster with the same prefix", () => {
+  test("that has the original's volume finishes its upload, but does not supersede it by a restore", async () => {
+    await orders.backUp();
+    store.fault = () => ({ status: 403, code: "AccessDenied" });
+    const [chosen, pending] = [await orders.stop(), await orders.stop()];
+    store.fault = () => undefined;
+    const catchUp = ({ nonce }: Generation, ...flags: string[]) =>
+      run("catch-up", `--directory=${orders.volume}`, asOwner, "--uid=new", `--nonce=${nonce}`, ...flags);
+    await catchUp(chosen, `--abandoned=${chosen.at}/${nextTime()}`);
+    expect((await recover()).nonce).not.toBe(chosen.nonce);
+    await catchUp(pending);
+    expect((await recover()).nonce).toBe(pending.nonce);
+  });
+
+  test("does not supersede the original with an interim backup", async () => {
+    const { nonce } = await orders.backUp();
+    const empty = await newCluster();
+    const interim = await empty.backUpLocally();
+    await markInterim(interim);
+    expect((await empty.catchUp(interim)).result.otherWriter).toEqual(naming("original"));
+    expect((await recover()).nonce).toBe(nonce);
+  });
+
   test.each(["backUp", "stop"] as const)("that began empty does not supersede the original's %s", async (action) => {
     const { nonce } = await orders[action]();
     const empty = await newCluster();
