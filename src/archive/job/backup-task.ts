@@ -1,12 +1,14 @@
+import { uncheckedKinds } from "../../api/jetcluster/unchecked-kinds.ts";
+import { formatCount } from "../../lib/format-numbers.ts";
 import { journalKind } from "../format/journal-encoding.ts";
-import { totalStoredBytes } from "../format/manifest.ts";
+import { type Manifest, totalStoredBytes } from "../format/manifest.ts";
 import { copyRunningCluster } from "../save/live-backup.ts";
 import { findForeignGenerations } from "../volume/foreign-generations.ts";
 import { openBackups } from "../volume/volume-ownership.ts";
 import { startWorkerThread } from "../worker/worker-thread.ts";
 import type { BackupTask } from "./arguments.ts";
 import { acquireLock } from "./backup-lock.ts";
-import { type ArchiveJobResult, shortList } from "./build-job-result.ts";
+import { type ArchiveJobResult, shortList, truncateToBytes } from "./build-job-result.ts";
 import { retainOrdinaryBackups } from "./interim-backups.ts";
 import { dropOversizedJournals, timeForJournals } from "./journal-limits.ts";
 import { makeRoomForPins } from "./make-room-for-pins.ts";
@@ -20,6 +22,8 @@ import { copyAndVerify, type TaskContext } from "./save-task.ts";
 
 /** The sizes of up to 99 older backups share the termination message with this list. */
 const droppedListBytes = 200;
+/** The room for the item that counts the unchecked maps whose names do not fit. */
+const unnamedMapsBytes = 50;
 
 /**
  * Backs up a running cluster and verifies the copy. Backups are stored in their own directory, apart from stop
@@ -49,12 +53,26 @@ export async function runBackupTask(
       const manifest = await dropOversizedJournals(copied, generation.directory, task.keep);
       await makeRoomForPins(backupTask, volume, totalStoredBytes(manifest));
       await requireSpaceForStop(volume, totalStoredBytes(manifest));
-      dropped = manifest.notArchived
-        .filter(({ kind }) => kind === journalKind)
-        .map(({ kind, name }) => `${kind}/${name}`);
+      dropped = listDropped(manifest);
       return manifest;
     },
   });
   await removeExpiredBackups(backupTask, Date.now());
-  return dropped.length > 0 ? { ...saved, dropped: shortList(dropped, droppedListBytes) } : saved;
+  return dropped.length > 0 ? { ...saved, dropped } : saved;
+}
+
+/**
+ * Lists the missing journals, and then the maps with unchecked times to live. Every item about such a map has its kind,
+ * because the operator takes all other items for journals.
+ */
+function listDropped({ notArchived }: Manifest): string[] {
+  const itemsOf = (wanted: string) =>
+    notArchived.filter(({ kind }) => kind === wanted).map(({ kind, name }) => `${kind}/${name}`);
+  const unchecked = itemsOf(uncheckedKinds.expiry);
+  const bytes = droppedListBytes - (unchecked.length > 0 ? unnamedMapsBytes : 0);
+  const journals = shortList(itemsOf(journalKind), bytes);
+  const named = truncateToBytes(unchecked, bytes - Buffer.byteLength(JSON.stringify(journals)));
+  const unnamed = unchecked.length - named.length;
+  const count = unnamed > 0 ? [`${uncheckedKinds.expiry}/${formatCount(unnamed, "unnamed map")}`] : [];
+  return [...journals, ...named, ...count];
 }

@@ -46,7 +46,7 @@ export interface ArchiveJobResult {
   readonly withoutState?: readonly string[];
   /** The number of objects in the SQL catalog. Absent if there are none. */
   readonly sqlObjects?: number;
-  /** What a stop did not save, the journals that a backup lacks, or what a restore skipped, as `kind/name`. See `shortList`. */
+  /** What a stop did not save, what a backup lacks or could not check, or what a restore skipped, as `kind/name`. See `shortList`. */
   readonly dropped?: readonly string[];
   /** The size of the files on the volume. */
   readonly storedBytes: number;

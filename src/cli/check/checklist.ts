@@ -4,6 +4,7 @@ import { findCondition } from "../../api/common/condition-and-blocker-entries.ts
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import type { ConditionType } from "../../api/reasons/cluster-conditions.ts";
+import { at } from "../../hazelcast/config-tree.ts";
 import { parseQuantity } from "../../lib/quantity.ts";
 import { discardingMergeProblems } from "./check-discarding-merges.ts";
 
@@ -17,6 +18,8 @@ interface Item {
   readonly passed: string;
   /** Returns a message for each wrong setting, and false for each right one. */
   readonly problems?: (cluster: JetCluster) => readonly (string | false)[];
+  /** Returns messages about settings that may be intended, and therefore fail nothing. */
+  readonly warnings?: (cluster: JetCluster) => readonly string[];
   /** These must be True once the settings are right. */
   readonly conditions: readonly ConditionType[];
 }
@@ -26,6 +29,7 @@ export const clusterItems = {
   members: {
     passed: "The cluster survives the loss of a node, or of any minority of its members.",
     problems: (cluster) => [...tooFewMembers(cluster), ...discardingMergeProblems(cluster)],
+    warnings: asyncFillupWarnings,
     conditions: ["MinorityLossSafe"],
   },
   zones: {
@@ -81,6 +85,19 @@ function tooFewMembers({ spec, status }: JetCluster): (string | false)[] {
   ];
 }
 
+/** The status does not list replicated maps, so only those that the spec configures are known. */
+function asyncFillupWarnings({ spec }: JetCluster): string[] {
+  const configs = at(spec.config?.hazelcast, ["replicatedmap"]) ?? {};
+  const names = Object.keys(configs).filter((name) =>
+    /^(true|yes|on)$/i.test(String(at(configs, [name, "async-fillup"]) ?? true)),
+  );
+  if (names.length === 0) return [];
+  return [
+    "Warning: a member that has just joined serves a ReplicatedMap before it has all entries. " +
+      `Set async-fillup to false in spec.config.hazelcast.replicatedmap for ${names.join(", ")}.`,
+  ];
+}
+
 function isBelow(request: string | number | undefined, limit: string | number | undefined): boolean {
   return (
     request !== undefined &&
@@ -90,6 +107,11 @@ function isBelow(request: string | number | undefined, limit: string | number | 
 }
 
 export function checkClusterItem(cluster: JetCluster, item: Item): Finding {
+  const { result, message } = assessClusterItem(cluster, item);
+  return { result, message: [message, ...(item.warnings?.(cluster) ?? [])].join(" ") };
+}
+
+function assessClusterItem(cluster: JetCluster, item: Item): Finding {
   const problems = (item.problems?.(cluster) ?? []).filter((problem) => problem !== false);
   if (problems.length > 0) return { result: "Failed", message: problems.join(" ") };
   if (cluster.status?.observedGeneration !== cluster.metadata.generation) {

@@ -1,3 +1,4 @@
+import { constants, gunzipSync } from "node:zlib";
 import { DataReader } from "../protocol/hazelcast-serialization.ts";
 
 /**
@@ -42,14 +43,51 @@ export function withPlatformDates(data: Buffer): Buffer {
   return Buffer.concat([...parts, data.subarray(done)]);
 }
 
-/** Returns whether the data of a user's class has a date in the 4.x encoding, which `withPlatformDates` must leave as it is. */
+/**
+ * Returns whether the data has a date in the 4.x encoding that `withPlatformDates` leaves as it is, because the date is
+ * compressed or is part of a user's class.
+ */
 export function hasUnconvertibleDate(data: Buffer): boolean {
+  return hasDateInUserClass(data) || hasCompressedDate(data);
+}
+
+function hasDateInUserClass(data: Buffer): boolean {
   for (let at = data.indexOf(javaTimePrefix); at >= 0; at = data.indexOf(javaTimePrefix, at + 1)) {
     const kind = data[at + javaTimePrefix.length + 1] ?? 0;
     if (kind in engineTypeIds) return data.readInt32BE(4) >= minUserTypeId;
   }
   return false;
 }
+
+function hasCompressedDate(data: Buffer): boolean {
+  for (let at = data.indexOf(compressedPrefix); at >= 0; at = data.indexOf(compressedPrefix, at + 1)) {
+    const type = data.readInt32BE(4);
+    if (type > maxContainerTypeId && type < minUserTypeId) return false;
+    if (isCompressedDate(data.subarray(at + typeIdBytes))) return true;
+  }
+  return false;
+}
+
+function isCompressedDate(gzip: Buffer): boolean {
+  // Most compressed keys are no dates, and decompressing each of them would slow the restore down.
+  if (!gzip.subarray(gzipHeaderBytes, gzipHeaderBytes + deflatedJavaTime.length).equals(deflatedJavaTime)) return false;
+  try {
+    const start = gzip.subarray(0, bytesUpToKind);
+    const java = gunzipSync(start, { finishFlush: constants.Z_SYNC_FLUSH, chunkSize: 128 });
+    return (java[javaTimePrefix.length - typeIdBytes + 1] ?? 0) in engineTypeIds;
+  } catch {
+    return false;
+  }
+}
+
+/** With `enable-compression`, the type ID of each Java-serialized object is followed by a gzip stream. */
+const compressedPrefix = Buffer.from("ffffff9c1f8b08", "hex");
+/** What Java's compression makes of the class descriptor in `javaTimePrefix`. */
+const deflatedJavaTime = Buffer.from("5bf39681b5b88881372bb12c51af243337552f38b5686a6ccb2e69258f4d3c0c0c15", "hex");
+const typeIdBytes = 4;
+const gzipHeaderBytes = 10;
+/** This much of the gzip stream includes the kind of the value, and ends before any data that follows the stream. */
+const bytesUpToKind = gzipHeaderBytes + deflatedJavaTime.length + 8;
 
 /** `DataSerializable` has this type ID. `Portable` and custom serializers have higher ones. */
 const minUserTypeId = -2;

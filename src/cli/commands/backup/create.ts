@@ -2,7 +2,9 @@ import type { V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
 import { findCondition } from "../../../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { archiveContainerName, uploadContainerName } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { isUncheckedExpiry } from "../../../api/jetcluster/unchecked-kinds.ts";
 import { isSplitNotice } from "../../../api/reasons/split-phrase.ts";
+import { describeUncheckedExpiry } from "../../../jetcluster/core/messages/describe-dropped-data.ts";
 import type { ArchiveJobFacts } from "../../../jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import type { ArchiveResult } from "../../../jetcluster/core/model/archive/parse-archive-job-result.ts";
 import { backupFacts } from "../../../jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
@@ -43,7 +45,10 @@ export const backupCreate = defineCommand({
     const job = await createJob(session, jobFromCronJob(cronJob));
     show(`Started the Job ${job.name}.`);
     const result = await followBackup(session, job, show);
-    if (result.dropped) show(`The backup had to leave out ${result.dropped.join(", ")}.`);
+    const journals = result.dropped?.filter((item) => !isUncheckedExpiry(item)) ?? [];
+    const unchecked = result.dropped?.filter(isUncheckedExpiry) ?? [];
+    if (journals.length > 0) show(`The backup had to leave out ${journals.join(", ")}.`);
+    if (unchecked.length > 0) show(describeUncheckedExpiry(unchecked));
     const { generation: number, nonce, entries, jobs, storedBytes, location, since: time } = result;
     if (json) {
       const { namespace, name } = cluster.metadata;

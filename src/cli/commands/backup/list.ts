@@ -15,6 +15,7 @@ import {
 } from "../../backup/backup-catalog-and-ids.ts";
 import { bucketOfOption, parseSource, withSourceBucket } from "../../backup/choose-backup-source.ts";
 import { describeBucketBehind } from "../../backup/describe-bucket-behind.ts";
+import { describeMissingCopy } from "../../backup/describe-missing-copy.ts";
 import { createProgressPrinter } from "../../backup/poll-and-print-progress.ts";
 import { describeIncompleteCopies } from "../../backup/read-ledger.ts";
 import { type FoundCopy, findCopies, readContents } from "../../backup/run-backup-listing-job.ts";
@@ -55,10 +56,15 @@ Runs a short-lived Job that reads the manifests. Fails if the volume or the buck
     const show = createProgressPrinter(terminal);
     const cluster = withSourceBucket(await readCluster(session, word), source);
     const { namespace, name } = cluster.metadata;
-    const catalog = buildCatalog(await findCopies({ session, show }, cluster, source.place));
+    const found = await findCopies({ session, show }, cluster, source.place);
+    const catalog = buildCatalog(found);
     const own = source.otherBucket
       ? []
-      : [...(await describeIncompleteCopies(session, cluster, catalog)), ...describeBucketBehind(cluster)];
+      : [
+          ...(await describeIncompleteCopies(session, cluster, catalog)),
+          ...describeBucketBehind(cluster),
+          ...(source.place === "volume" ? [] : describeMissingCopy(cluster, found)),
+        ];
     for (const line of [...own, ...catalog.flatMap(describeNotes)]) show(line);
     if (id !== undefined) {
       const copy = resolveId(catalog, id);

@@ -33,7 +33,7 @@ export const archiveSchema = z.object({
       quorum: z.int().min(0),
       /** The names of as many jobs as fit into the termination message of the backup Job. */
       names: z.array(z.string()).optional(),
-      /** The event journals that the backup had to leave out, as `kind/name`. */
+      /** The event journals that the backup had to leave out, and the maps with unchecked times to live, as `kind/name`. */
       dropped: z.array(z.string()).optional(),
       /** The jobs that were known to be suspended without their users' request when the backup was recorded. */
       waiting: z.array(waitingJobSchema).optional(),

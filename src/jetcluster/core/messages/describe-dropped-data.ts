@@ -23,3 +23,8 @@ export function describeDisturbedRestore(at: string | undefined): string | undef
     `writes that clients made during the failed start may be lost, because the restore found unexpected content at ${at}`
   );
 }
+
+/** @param unchecked The maps as `kind/name`. */
+export function describeUncheckedExpiry(unchecked: readonly string[]): string {
+  return `After a restore of this backup, a few entries may never expire: ${unchecked.join(", ")}.`;
+}

@@ -11,15 +11,18 @@ import { listBackupsCommand } from "./kubectl-commands.ts";
 const singleSlashes = (url: string) => url.replaceAll(/\/+/g, "/");
 
 function newestInBucket({ cluster, ledger }: ClusterContext) {
-  const storage = storageOf(cluster.spec.backup?.to);
   const { at, location } = (ledger?.archive?.location === undefined ? ledger?.inBucket : ledger.archive) ?? {};
-  if (!storage || location === undefined) return undefined;
-  // The spec may have moved on to another bucket or prefix, in which no restore would find this backup.
+  return location !== undefined && isInCurrentBucket(cluster, location) ? { at, location } : undefined;
+}
+
+/** The spec may have moved on to another bucket or prefix, in which no restore would find a recorded copy. */
+export function isInCurrentBucket(cluster: ClusterContext["cluster"], location: string): boolean {
+  const storage = storageOf(cluster.spec.backup?.to);
+  if (!storage) return false;
   const [url] = storageArguments({ cluster }, storage, "");
-  const isThere = ["", "_stops"].some((folder) =>
+  return ["", "_stops"].some((folder) =>
     singleSlashes(location).startsWith(singleSlashes(`${url}/${folder}/generation-`)),
   );
-  return isThere ? { at, location } : undefined;
 }
 
 /** For a cluster without members. */

@@ -4,7 +4,7 @@ import type { V1Pod } from "@kubernetes/client-node";
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { assessPings, pingScript } from "../../../../src/cli/check/check-pings.ts";
-import { clusterItems, type Finding } from "../../../../src/cli/check/checklist.ts";
+import { checkClusterItem, clusterItems, type Finding } from "../../../../src/cli/check/checklist.ts";
 import { probeScript } from "../../../../src/cli/check/probe-pod.ts";
 import { run } from "../../../cluster/run.ts";
 import { read } from "../../docs/pages.ts";
@@ -194,4 +194,18 @@ test("the script tells an answer from a proxy's refusal and from a closed port",
     return run(["bash", "-c", probeScript, String(port), "127.0.0.1"]);
   });
   expect(await Promise.all(outcomes)).toEqual(["0 answered\n", "0 connected\n", "0 blocked\n"]);
+});
+
+test("warns of replicated maps that are filled in the background, and still passes", () => {
+  const members = (replicatedmap: object) =>
+    checkClusterItem(
+      cluster("payments", { conditions: healthy }, { ...clusterSpec, config: { hazelcast: { replicatedmap } } }),
+      clusterItems.members,
+    );
+  const safe = { rates: { "async-fillup": false }, fees: { "async-fillup": "false" } };
+  expect(members(safe)).toEqual({ result: "Passed", message: clusterItems.members.passed });
+  expect(members({ ...safe, prices: {}, stock: { "async-fillup": true } })).toEqual({
+    result: "Passed",
+    message: expect.stringMatching(/Warning.*async-fillup.* for prices, stock\.$/),
+  });
 });

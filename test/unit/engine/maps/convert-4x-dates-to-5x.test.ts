@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { withPlatformDates } from "../../../../src/engine/maps/convert-4x-dates-to-5x.ts";
+import { hasUnconvertibleDate, withPlatformDates } from "../../../../src/engine/maps/convert-4x-dates-to-5x.ts";
 
 /** The bytes in this file were produced by the serialization services of 4.5.4 and 5.7.0. */
 const java = (content: string) =>
@@ -29,4 +29,23 @@ test.each([
   ["bytes that look like one", `fffffff400000040${date.of4}`, `fffffff400000040${date.of4}`],
 ])("converts a 4.x key to its 5.x encoding: %s", (_, of4, of5) => {
   expect(withPlatformDates(Buffer.from(`00000000${of4}`, "hex")).toString("hex")).toBe(`00000000${of5}`);
+});
+
+const gzipped = (rest: string) =>
+  `ffffff9c1f8b08000000000000ff5bf39681b5b88881372bb12c51af243337552f38b5686a6ccb2e69258f4d3c0c0c1505e5${rest}`;
+const compressed = {
+  date: gzipped("eccc0c0cec4f78e42b00293ffc372c000000"),
+  time: gzipped("cc2c8c7f2b00042466c228000000"),
+  duration: gzipped("bc8c0c10c00c222a004c44b58a32000000"),
+};
+
+test.each([
+  ["a date", compressed.date, true],
+  ["a list of a duration and a time", `ffffffe300000002${compressed.duration}${compressed.time}`, true],
+  ["a date in a user's class", `00000007${compressed.date}`, true],
+  ["a duration, which 5.x writes in the same way", compressed.duration, false],
+  ["bytes that look like a date", `fffffff400000044${compressed.date}`, false],
+  ["a damaged stream", gzipped("ffffffffffffffff"), false],
+])("finds the dates that lookups will miss in a compressed key: %s", (_, key, expected) => {
+  expect(hasUnconvertibleDate(Buffer.from(`00000000${key}`, "hex"))).toBe(expected);
 });

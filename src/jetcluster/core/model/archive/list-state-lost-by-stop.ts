@@ -6,6 +6,7 @@ import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import { hasMapStore, type MapStores, mapStoresFromSpec } from "../../../../api/jetcluster/maps/detect-map-stores.ts";
 import { matchesAnyPattern } from "../../../../api/jetcluster/maps/match-name-patterns.ts";
 import { isObject, userMapConfigs } from "../../../../api/jetcluster/maps/read-map-configs.ts";
+import { isUncheckedExpiry } from "../../../../api/jetcluster/unchecked-kinds.ts";
 import {
   addedAtRunTime,
   configSectionForKind,
@@ -164,10 +165,16 @@ export function unsavedJournals({ cluster: { spec }, engine, config }: ClusterCo
 
 /** Lists the event journals that the last good backup lacks, unless the user accepts their loss. Only a copy reveals their size. */
 export function droppedByBackup({ cluster: { spec }, ledger }: ClusterContext): string[] {
-  const dropped = (spec.backup && lastGoodCopy(ledger)?.live?.dropped) ?? [];
+  const dropped =
+    (spec.backup && lastGoodCopy(ledger)?.live?.dropped?.filter((item) => !isUncheckedExpiry(item))) ?? [];
   // The last item can stand for further journals, whose names are unknown.
   const asJournal = (item: string) => (item.includes("/") ? item : `event journal/${item}`);
   return dropped.filter((item) => !matchesAnyPattern(spec.losslessRestart.mayLose ?? [], asJournal(item)));
+}
+
+/** Lists the maps in which the last good backup may lack rare times to live. */
+export function uncheckedByBackup({ ledger }: ClusterContext): string[] {
+  return lastGoodCopy(ledger)?.live?.dropped?.filter(isUncheckedExpiry) ?? [];
 }
 
 /** A stop does not lose items of these kinds, but they can make a later restore incomplete. */

@@ -42,7 +42,7 @@ const archiveResultSchema = z.object({
   rested: z.array(z.string()).optional(),
   /** After a restore into another minor version of the engine: the jobs that have no state to resume from. */
   withoutState: z.array(z.string()).optional(),
-  /** What a stop did not save, the journals that a backup lacks, or what a restore skipped, as `kind/name`. */
+  /** What a stop did not save, what a backup lacks or could not check, or what a restore skipped, as `kind/name`. */
   dropped: z.array(z.string()).optional(),
   /** After a search or a download: the copies that were skipped, and why. */
   skipped: z.string().optional(),

@@ -5,12 +5,13 @@ import type { RefusalReason } from "../../../../api/reasons/archive-errors.ts";
 import { toApiTimestamp, truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
 import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import { lastGoodCopy } from "../../ledger/loss-record.ts";
+import { describeUncheckedExpiry } from "../../messages/describe-dropped-data.ts";
 import { describeCommand, logCommand } from "../../messages/kubectl-commands.ts";
 import { lostZoneAdvice } from "../../messages/lost-volume-advice.ts";
 import { bucketBehindPhrase } from "../../messages/recognized-phrases.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { dueUpload } from "../../model/archive/due-upload.ts";
-import { droppedByBackup } from "../../model/archive/list-state-lost-by-stop.ts";
+import { droppedByBackup, uncheckedByBackup } from "../../model/archive/list-state-lost-by-stop.ts";
 import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
 import { backupBlocker } from "../../plan/checks/archive/archive-volume-usable.ts";
@@ -80,7 +81,12 @@ function assessBackups(assessment: Assessment): ConditionResult {
 /** Surplus backups endanger nothing, and are normal in a bucket that locks its objects. */
 function backupKept({ ledger, cluster, context }: Assessment, newest: string): ConditionResult {
   const { otherWriter, notRemoved } = (cluster.spec.backup?.to && ledger?.inBucket) ?? {};
-  const message = notRemoved ? `${newest} The cleanup of the bucket is incomplete: ${notRemoved}.` : newest;
+  const unchecked = uncheckedByBackup(context);
+  const message = [
+    newest,
+    ...(unchecked.length > 0 ? [describeUncheckedExpiry(unchecked)] : []),
+    ...(notRemoved ? [`The cleanup of the bucket is incomplete: ${notRemoved}.`] : []),
+  ].join(" ");
   if (!otherWriter) return lackingJournals(context, message) ?? { type, status: "True", reason: "BackupKept", message };
   const shared = `The bucket's prefix has a second writer: ${otherWriter}. Give each JetCluster its own prefix in spec.backup.to.`;
   return { type, status: "False", reason: "PrefixShared", message: `${shared} ${message}` };

@@ -130,3 +130,11 @@ test("names the event journals that the backup lacks", async () => {
   const archive = terminatedState(0, JSON.stringify({ ...result, dropped: ["event journal/in"] }));
   expect(await create([() => setPod(api, { archive })])).toMatchObject({ code: 0, errors: naming("event journal/in") });
 });
+
+test("does not describe a map with unchecked times to live as left out", async () => {
+  install(api, { backup: {} });
+  const archive = terminatedState(0, JSON.stringify({ ...result, dropped: ["unchecked times to live/large"] }));
+  const { code, errors } = await create([() => setPod(api, { archive })]);
+  expect({ code, errors }).toEqual({ code: 0, errors: naming("never expire", "unchecked times to live/large") });
+  expect(errors).not.toContain("leave out");
+});

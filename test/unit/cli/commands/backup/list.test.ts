@@ -3,6 +3,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { label } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { parseStorageTask } from "../../../../../src/archive/object-storage/arguments.ts";
 import { naming } from "../../../../naming.ts";
+import { cluster } from "../../cluster-fixture.ts";
 import { type ApiServer, apiServer } from "../../fake-api-server.ts";
 import {
   currentJob,
@@ -69,6 +70,24 @@ test("prints what the bucket has noted about a copy", async () => {
     finishListing(api, [], [{ ...inventoryItem("backup", 2), note: "was discarded" }]),
   );
   expect(errors).toEqual(naming("backup-2 was discarded"));
+});
+
+test.each([
+  { situation: "is empty", numbers: [], warns: true },
+  { situation: "has only an older copy", numbers: [1], warns: true },
+  { situation: "has the recorded copy", numbers: [2], warns: false },
+  { situation: "has a newer copy", numbers: [3], warns: false },
+  { situation: "is not read", numbers: [], options: ["--from=volume"], warns: false },
+  { situation: "has replaced the recorded one", numbers: [], bucket: "former", warns: false },
+])("warns of a missing copy if the bucket $situation: $warns", async ({ numbers, options, bucket, warns }) => {
+  install(api);
+  const recorded = inventoryItem("backup", 2);
+  const location = `s3://${bucket ?? "backups"}/shop/orders/generation-2-${recorded.nonce}`;
+  const backupInBucket = { copiedSince: "2026-01-02T02:00:00Z", location };
+  api.objects["jetclusters"] = [cluster("orders", { backupInBucket }, withBucket)];
+  const inBucket = numbers.map((number) => inventoryItem("backup", number));
+  const { code, errors } = await list(() => finishListing(api, [recorded], inBucket), ...(options ?? []));
+  expect([code, errors.includes(`no longer has ${location}`)]).toEqual([0, warns]);
 });
 
 test("shows full IDs for backups with the same number", async () => {

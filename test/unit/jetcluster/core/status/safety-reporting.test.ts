@@ -157,3 +157,13 @@ test("a backup without its event journal is reported, unless that loss is accept
   ]);
   expect(conditionsWith(["event journal/*"])).toMatchObject([{ status: "True" }, { status: "True" }]);
 });
+
+test("BackedUp stays True and names the maps with unchecked times to live", () => {
+  const item = "unchecked times to live/large";
+  const scenario = backedUpCase({ archive: succeededBackups({ dropped: [item] }) });
+  const observation = observe({ ...scenario, spec: { ...scenario.spec, backup: {} }, ledger: ledgerAfter(scenario)! });
+  const stateSize = { known: true, bytes: 0, users: true, lacking: [], notKept: [] } as const;
+  const result = buildStatus(assess({ ...observation, stateSize }, plan(observation)));
+  expect(condition(result, "BackedUp")).toMatchObject({ status: "True", message: naming(item) });
+  expect(condition(result, "AllStateKept")).toMatchObject({ status: "True" });
+});
