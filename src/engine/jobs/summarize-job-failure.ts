@@ -4,7 +4,7 @@ import { excerptInAnyScript } from "../known-or-unknown.ts";
 
 const firstStackFrame = /\n\t(?:at |\.\.\. \d)/;
 const stackFrame = /^\tat (?:[^\s/(]{0,200}\/){0,2}([^\s/(]{1,500})\(([^\s():]{1,100}:\d{1,9})\)/gm;
-const platformClass = /^(?:javax?|jdk|sun|com\.sun|com\.hazelcast(?!\.(?:jet\.)?(?:examples|samples)))\./;
+const platformClass = /^(?:javax?|jdk|sun|com\.sun|jetagent|com\.hazelcast(?!\.(?:jet\.)?(?:examples|samples)))\./;
 /** The engine's wrapper names the job, the vertex and the processor. */
 const taskletWrapper = /^.{0,300}?Exception in ProcessorTasklet\{[^/\n]{0,300}\/(.{1,500}?)#\d+\}: /;
 const maxWrappers = 2;

@@ -36,18 +36,25 @@ final class CountedWindow {
         if (policy.isTumbling() || operation.get().deductFn() == null) {
             return;
         }
-        operation.set(counting(operation.get()));
+        Object ofNothing = resultOfNothing(operation.get());
+        // The job may rely on the engine's rule, for example to divide by its sum.
+        if (ofNothing == null) {
+            return;
+        }
+        // A filter can leave a frame empty, and the average of such frames is no result.
+        Object emptyFrame = empty.get();
+        operation.set(counting(operation.get(), frame -> !(ofNothing.equals(Double.NaN) && frame.equals(emptyFrame))));
         combine.set(operation.get().combineFn());
         empty.set(new CountedWindow(null));
     }
 
     /** The engine creates the accumulators of frames with the original operation, which its constructor has captured. */
     @SuppressWarnings("unchecked")
-    private static AggregateOperation<Object, Object> counting(AggregateOperation<Object, Object> original) {
+    private static AggregateOperation<Object, Object> counting(
+            AggregateOperation<Object, Object> original, Predicate<Object> isCounted) {
         BiConsumerEx<Object, ?>[] accumulate = (BiConsumerEx<Object, ?>[]) new BiConsumerEx<?, ?>[original.arity()];
         Arrays.setAll(accumulate, original::accumulateFn);
         SupplierEx<Object> create = original.createFn();
-        Predicate<Object> isCounted = countedFrames(original);
         return new AggregateOperationImpl<>(
                 () -> new CountedWindow(create.get()),
                 accumulate,
@@ -57,18 +64,13 @@ final class CountedWindow {
                 unwrapping(original.finishFn()));
     }
 
-    /** An aggregate that filters its input can leave a frame empty. It must not be asked for a result that it does not have. */
-    private static Predicate<Object> countedFrames(AggregateOperation<Object, Object> original) {
+    /** Returns null if the aggregate has no such result. */
+    private static Object resultOfNothing(AggregateOperation<Object, Object> operation) {
         try {
-            Object ofNothing = original.finishFn().apply(original.createFn().get());
-            if (ofNothing != null && !ofNothing.equals(Double.NaN)) {
-                return frame -> true;
-            }
-        } catch (RuntimeException | AssertionError undefined) {
-            // An average, for example, can divide by zero.
+            return operation.finishFn().apply(operation.createFn().get());
+        } catch (Exception | AssertionError undefined) {
+            return null;
         }
-        Object empty = original.createFn().get();
-        return frame -> !frame.equals(empty);
     }
 
     private static BiConsumerEx<Object, Object> changingFrames(

@@ -51,6 +51,9 @@ final class StreamKafkaP extends ProcessorPatch {
             assignPartitions.invoke(getWrapped());
         } catch (InvocationTargetException failure) {
             Throwable cause = failure.getCause();
+            if (cause instanceof Error) {
+                throw (Error) cause;
+            }
             throw cause instanceof RuntimeException ? (RuntimeException) cause : new IllegalStateException(cause);
         } catch (IllegalAccessException impossible) {
             throw new IllegalStateException(impossible);

@@ -44,6 +44,18 @@ class CountedWindowTest {
                 results(averageOfPositive.andThen(BigDecimal::valueOf), event(0, 5), event(10, -1)));
     }
 
+    @Test
+    void leavesAnAggregateAloneThatFailsForZero() throws Exception {
+        AggregateOperation1<long[], ?, Long> share = summingLong((long[] event) -> event[1])
+                .andThen(sum -> {
+                    if (sum == 0) {
+                        throw new Exception("The sum is zero.");
+                    }
+                    return 100 / sum;
+                });
+        assertEquals(asList("1=20", "3=-20"), results(share, event(0, 5), event(1, -5)));
+    }
+
     private static long[] event(long time, long value) {
         return new long[] {time, value};
     }

@@ -25,6 +25,13 @@ test("does not repeat a cause that the first line already has", () => {
   expect(shown.match(/disk full/g)).toHaveLength(1);
 });
 
+test("does not take a line of the agent for the job's code", () => {
+  const wrapper = "\tat jetagent.results.StreamKafkaP.complete(StreamKafkaP.java:41)\n";
+  expect(summarizeJobFailure(`java.io.IOException: no broker\n${wrapper}${frames}`)).toBe(
+    "java.io.IOException: no broker",
+  );
+});
+
 test("masks a secret in the innermost cause", () => {
   expect(summarizeJobFailure(`JetException\n${frames}Caused by: login with password=hunter2`)).not.toContain("hunter2");
 });
