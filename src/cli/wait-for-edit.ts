@@ -88,7 +88,9 @@ function describeWait(session: Session, object: JetCluster | JetJob, goal: Goal)
   if (goal === "restarted" && ready?.status === "True") {
     return (isJetJob(object) ? undefined : object.status?.pendingTemplate?.reason) ?? waitingForOperator;
   }
-  const [obstacle] = isJetJob(object) ? findJetJobObstacles(object) : findObstacles(object);
+  const obstacles = isJetJob(object) ? findJetJobObstacles(object) : findObstacles(object);
+  // No goal waits for the backups.
+  const obstacle = obstacles.find(({ observed }) => observed !== findCondition(object, "BackedUp")?.message);
   const observed = obstacle?.observed ?? ready?.message ?? waitingForOperator;
   const needsUser = findCondition(object, "Stalled")?.status === "True";
   return needsUser ? `${observed}; for the remedy: ${commandAbout(session, "why", object)}` : observed;

@@ -6,7 +6,11 @@ import { annotation } from "../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../api/jetjob/jet-job.ts";
 import { type BlockReason, blockReasons } from "../api/reasons/cluster-block-reasons.ts";
 import { isSplitNotice } from "../api/reasons/split-phrase.ts";
-import { automaticRestorePhrase, heldPodsWarning } from "../jetcluster/core/messages/recognized-phrases.ts";
+import {
+  automaticRestorePhrase,
+  failedUploadPhrase,
+  heldPodsWarning,
+} from "../jetcluster/core/messages/recognized-phrases.ts";
 import { findIncompleteMap, findObstacles, findRisks, type Obstacle } from "./blockers-and-risks.ts";
 import { currentJobError, findJetJobObstacles } from "./jet-job-summaries.ts";
 import { withJobRepair } from "./job-repair.ts";
@@ -187,10 +191,17 @@ function nextStep(object: JetCluster | JetJob, { observed, needed, remedy, other
   if (remedy !== undefined) return remedy;
   if (observed === findCondition(object, "StateLost")?.message)
     return "wait until the operator has checked the members";
-  if (observed === findCondition(object, "BackedUp")?.message) return "remove the cause, and then make a backup";
+  if (observed === findCondition(object, "BackedUp")?.message) return nextStepForBackups(object, observed);
   return firstSentence(observed) === observed
     ? "if this lasts, look for the cause in the logs"
     : "follow the details below";
+}
+
+function nextStepForBackups({ spec }: JetCluster | JetJob, message: string): string {
+  if (message.startsWith(failedUploadPhrase))
+    return "remove the cause; the operator retries the upload within an hour, or at once after an edit of the spec";
+  const isStopped = spec.suspend || ("replicas" in spec && spec.replicas === 0);
+  return `remove the cause, ${isStopped ? "start the cluster, " : ""}and then make a backup`;
 }
 
 const unknownWithoutOperator = "unknown until an operator works again; members and jobs do not depend on it";

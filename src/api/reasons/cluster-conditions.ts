@@ -187,8 +187,10 @@ export const warningReasons = {
   },
   PrefixShared: {
     meaning:
-      "Another JetCluster of the same namespace and name uploads to this prefix, so `restoreFrom` needs the name of a backup.",
-    advice: "Give it its own prefix, delete its backups from this one, and make a backup.",
+      "Another JetCluster of the same namespace and name uploads to this prefix or has its newest copy, so `restoreFrom` needs the name of a backup.",
+    advice:
+      "If this cluster was restored from it and it no longer exists, make a backup. " +
+      "Otherwise give it its own prefix in `backup.to` and `restoreFrom`, delete its backups from this one, and make a backup.",
   },
   QuorumLost: {
     meaning: "Too few members are connected for a protected job or data structure.",

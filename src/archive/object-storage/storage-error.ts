@@ -97,6 +97,15 @@ interface Failure {
   readonly $metadata?: { readonly httpStatusCode?: number; readonly attempts?: number };
 }
 
+/** A shorter value also occurs in ordinary words, where masking it would garble the message and reveal the value. */
+const minDistinctLength = 5;
+
+function redact(text: string, secret: string): string {
+  if (secret.length >= minDistinctLength) return text.replaceAll(secret, "…");
+  const isInWord = (index: number) => /[a-z]/i.test(text.charAt(index - 1) + text.charAt(index + secret.length));
+  return text.replaceAll(secret, (found, index: number) => (isInWord(index) ? found : "…"));
+}
+
 /**
  * @param place the object's URL
  * @param secrets values to redact from the message, because some servers echo the request
@@ -109,7 +118,7 @@ export function storageError(place: string, error: unknown, secrets: readonly st
     $metadata: { httpStatusCode: status, attempts = 1 } = {},
   } = error as Failure;
   const code = typeof given === "string" && status === undefined ? given : name;
-  const redactedMessage = secrets.reduce((text, secret) => text.replaceAll(secret, "…"), message).slice(0, 300);
+  const redactedMessage = secrets.reduce(redact, message).slice(0, 300);
   const codeAndStatus = status === undefined ? code : `${code}, HTTP ${status}`;
   const attemptsNote = attempts > 1 ? `, ${attempts} attempts` : "";
   const remedy = remedies[code];

@@ -5,6 +5,7 @@ import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import type { ConditionType } from "../../api/reasons/cluster-conditions.ts";
 import { at } from "../../hazelcast/config-tree.ts";
+import { describeOtherRestoreSource } from "../../jetcluster/core/messages/describe-other-restore-source.ts";
 import { parseQuantity } from "../../lib/quantity.ts";
 import { discardingMergeProblems } from "./check-discarding-merges.ts";
 
@@ -67,6 +68,7 @@ export const clusterItems = {
           `No backup has reached the bucket. To make one: kubectl jet backup create ${metadata.name} -n ${metadata.namespace}`
         : "Set spec.backup.to, so that backups outlast the volume.",
     ],
+    warnings: describeOtherRestoreSource,
     conditions: ["BackedUp"],
   },
   jobs: {
@@ -108,7 +110,8 @@ function isBelow(request: string | number | undefined, limit: string | number | 
 
 export function checkClusterItem(cluster: JetCluster, item: Item): Finding {
   const { result, message } = assessClusterItem(cluster, item);
-  return { result, message: [message, ...(item.warnings?.(cluster) ?? [])].join(" ") };
+  const warnings = (item.warnings?.(cluster) ?? []).filter((warning) => !message.includes(warning));
+  return { result, message: [message, ...warnings].join(" ") };
 }
 
 function assessClusterItem(cluster: JetCluster, item: Item): Finding {

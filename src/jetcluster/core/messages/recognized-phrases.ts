@@ -2,6 +2,7 @@
 
 export const automaticRestorePhrase = "the automatic restore, which";
 export const bucketBehindPhrase = "A recovery from the bucket alone would return";
+export const failedUploadPhrase = "The bucket could not be updated, and the operator will retry";
 export const heldPodsWarning = "do not delete the pods with --force, which loses what is not saved";
 export const incompleteMapPhrase = "may be incomplete, also in new backups, because its restore failed";
 export const jobRepairPhrase = "to keep the maps and repair only the jobs";

@@ -209,3 +209,18 @@ test("warns of replicated maps that are filled in the background, and still pass
     message: expect.stringMatching(/Warning.*async-fillup.* for prices, stock\.$/),
   });
 });
+
+test("warns if restoreFrom reads another prefix than the backups go to, and still passes", () => {
+  const status = { conditions: healthy, backupInBucket: { copiedSince: since, location: "s3://backups" } };
+  const backup = { schedule: "@daily", to: { s3: { bucket: "backups", prefix: "new" } } };
+  const backups = (prefix: string) =>
+    checkClusterItem(
+      cluster("payments", status, { ...clusterSpec, backup, restoreFrom: { s3: { bucket: "backups", prefix } } }),
+      clusterItems.backups,
+    );
+  expect(backups("new")).toEqual({ result: "Passed", message: clusterItems.backups.passed });
+  expect(backups("old")).toEqual({
+    result: "Passed",
+    message: expect.stringMatching(/Warning.*backups\/old.*backups\/new/),
+  });
+});

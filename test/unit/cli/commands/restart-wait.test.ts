@@ -111,3 +111,12 @@ test("fails when the new revision fails, or the job has lost its state", async (
   setJob(stalledStatus("StateLost"));
   expect(await restart("jj/fraud")).toMatchObject(failure("(StateLost)"));
 });
+
+test("a stop does not print a problem of the backups as its progress", async () => {
+  const shared = { ...condition("BackedUp", "False", "PrefixShared"), message: "The prefix has a second writer." };
+  const stopping = { ...condition("Ready", "False", "Stopping"), message: "The cluster is stopping." };
+  api.whileWaiting = () => setCluster({ observedGeneration: 4, conditions: [stopping, shared] });
+  const { errors } = await api.plugin("stop", "orders", "--wait", "--timeout=5s");
+  expect(errors).toContain(stopping.message);
+  expect(errors).not.toContain(shared.message);
+});

@@ -2,6 +2,7 @@
 
 import type { V1EnvVar, V1Volume, V1VolumeMount } from "@kubernetes/client-node";
 import type { IncompleteMap } from "../../../../api/jetcluster/incomplete-map-schema.ts";
+import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
 import type { ObjectStorage } from "../../../../api/jetcluster/spec/object-storage.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
 
@@ -41,6 +42,11 @@ export function incompleteMapArguments(maps: readonly IncompleteMap[] = []): str
 export function bucketUrl(storage: ObjectStorage): string {
   if ("account" in storage) return `azure://${storage.account}/${storage.container}`;
   return `s3://${storage.bucket.replace(/^s3:\/\//, "").replace(/\/$/, "")}`;
+}
+
+/** Returns the URL of the prefix, without the slashes that the schema accepts around it. */
+export function prefixUrl(storage: ObjectStorage, { namespace, name }: JetCluster["metadata"]): string {
+  return `${bucketUrl(storage)}/${storage.prefix?.replace(/^\/|\/$/g, "") ?? `${namespace}/${name}`}`;
 }
 
 /** Azure's webhook gives the token of a workload identity only to pods with this label. */

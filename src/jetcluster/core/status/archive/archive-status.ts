@@ -1,6 +1,7 @@
 import { statusLimit } from "../../../../api/common/validation-limits.ts";
 import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts";
 import { truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
+import { archiveKind } from "../../ledger/archive-record-schema.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { lastGoodCopy } from "../../ledger/loss-record.ts";
 import type { Assessment } from "../condition-inputs.ts";
@@ -25,7 +26,7 @@ export function archiveStatus({ ledger }: Assessment): Pick<JetClusterStatus, "a
       entries,
       bytes,
       jobs: live?.jobs ?? jobs.length,
-      ...(live && { copiedSince: at }),
+      ...(archiveKind(copy) === "backup" && { copiedSince: at }),
       ...(location !== undefined && { location }),
       ...(storedBytes !== undefined && { storedBytes }),
       ...(millis !== undefined && { seconds: Math.ceil(millis / 1_000) }),

@@ -6,9 +6,10 @@ import { toApiTimestamp, truncateText } from "../../../../lib/truncate-text-and-
 import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import { lastGoodCopy } from "../../ledger/loss-record.ts";
 import { describeUncheckedExpiry } from "../../messages/describe-dropped-data.ts";
+import { describeOtherRestoreSource } from "../../messages/describe-other-restore-source.ts";
 import { describeCommand, logCommand } from "../../messages/kubectl-commands.ts";
 import { lostZoneAdvice } from "../../messages/lost-volume-advice.ts";
-import { bucketBehindPhrase } from "../../messages/recognized-phrases.ts";
+import { bucketBehindPhrase, failedUploadPhrase } from "../../messages/recognized-phrases.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { dueUpload } from "../../model/archive/due-upload.ts";
 import { droppedByBackup, uncheckedByBackup } from "../../model/archive/list-state-lost-by-stop.ts";
@@ -18,6 +19,7 @@ import { backupBlocker } from "../../plan/checks/archive/archive-volume-usable.t
 import { backupNameFree } from "../../plan/checks/preconditions.ts";
 import { describeIncompleteMap } from "../archive/incomplete-map.ts";
 import { overdueBackup } from "../archive/overdue-backup.ts";
+import { sharedPrefixAdvice, uploadMayNeedBackup } from "../archive/shared-prefix.ts";
 import { unreachableVolume } from "../archive/unreachable-volume.ts";
 import type { Assessment } from "../condition-inputs.ts";
 import { capitalizeSentence } from "../condition-inputs.ts";
@@ -62,7 +64,7 @@ function assessBackups(assessment: Assessment): ConditionResult {
   }
   const due = dueUpload(assessment.context);
   if (due?.failure) {
-    const message = `The bucket could not be updated, and the operator will retry: ${due.failure.says}. ${newestBackupText}`;
+    const message = `${failedUploadPhrase}: ${due.failure.says}. ${newestBackupText}`;
     return { type, status: "False", reason: "LastBackupFailed", message };
   }
   const overdue = overdueBackup(assessment);
@@ -86,10 +88,16 @@ function backupKept({ ledger, cluster, context }: Assessment, newest: string): C
     newest,
     ...(unchecked.length > 0 ? [describeUncheckedExpiry(unchecked)] : []),
     ...(notRemoved ? [`The cleanup of the bucket is incomplete: ${notRemoved}.`] : []),
+    ...describeOtherRestoreSource(cluster),
   ].join(" ");
   if (!otherWriter) return lackingJournals(context, message) ?? { type, status: "True", reason: "BackupKept", message };
-  const shared = `The bucket's prefix has a second writer: ${otherWriter}. Give each JetCluster its own prefix in spec.backup.to.`;
-  return { type, status: "False", reason: "PrefixShared", message: `${shared} ${message}` };
+  const shared = `The bucket's prefix has a second writer: ${otherWriter}.`;
+  return {
+    type,
+    status: "False",
+    reason: "PrefixShared",
+    message: `${shared} ${message} ${sharedPrefixAdvice(context)}`,
+  };
 }
 
 function lackingJournals(context: Assessment["context"], newest: string): ConditionResult | undefined {
@@ -129,7 +137,10 @@ function describeBucketBehind({ ledger, cluster, context }: Assessment): string 
   const isAbandoned = Date.parse(at ?? "") > Date.parse(due.abandoned?.after ?? "");
   const state =
     at === undefined ? "no copy that the operator knows of" : `the ${isAbandoned ? "discarded " : ""}state of ${at}`;
-  return ` ${bucketBehindPhrase} ${state}, until the operator has updated it.`;
+  const proviso = uploadMayNeedBackup(context, due)
+    ? ", which needs a backup from this cluster if it has made none yet"
+    : "";
+  return ` ${bucketBehindPhrase} ${state}, until the operator has updated it${proviso}.`;
 }
 
 function bucketText({ ledger, cluster }: Assessment): string {

@@ -1,14 +1,15 @@
 import type { V1Job, V1Pod } from "@kubernetes/client-node";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { backupFacts } from "../../../../../../src/jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { eventsForStatusChange } from "../../../../../../src/jetcluster/core/status/events-for-status-changes.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
 import { naming } from "../../../../../naming.ts";
-import { archiveMode } from "../../archive-fixture.ts";
+import { archiveMode, savedArchive } from "../../archive-fixture.ts";
 import { at, backedUpCase, ledgerAfter, succeededBackups } from "../../backup-fixture.ts";
-import { type Case, now, observe } from "../../observation-fixture.ts";
+import { type Case, formedLedger, now, observe } from "../../observation-fixture.ts";
 
 function statusIn(scenario: Case) {
   const seen = observe(backedUpCase(scenario));
@@ -78,4 +79,74 @@ test.each([
   expect(backedUpIn({ spec, ledger: ledgerAfter(backedUpCase({ spec, ledger, archive }))! })?.message).not.toContain(
     "the note",
   );
+});
+
+describe("a cluster that was recovered from the bucket", () => {
+  const s3 = { bucket: "backups", prefix: "shop/orders" };
+  const stop = "s3://backups/shop/orders/_stops/generation-4";
+  const backup = "s3://backups/shop/orders/generation-2";
+  const [earlier, created, later] = ["10:00", "11:10", "11:30"].map((time) => `2026-01-01T${time}:00.000Z`) as [
+    string,
+    string,
+    string,
+  ];
+  const recovered = (ledger: Partial<Ledger>, spec: object = { restoreFrom: { s3 } }): Case => ({
+    spec: { ...archiveMode, replicas: 3, backup: { to: { s3 } }, ...spec },
+    metadata: { finalizers: ["jet-operator.io/graceful-stop"], creationTimestamp: created },
+    archive: succeededBackups(),
+    ledger: formedLedger(3, { archive: { ...savedArchive, at: later }, ...ledger }),
+  });
+
+  test.each([
+    ["its predecessor", at, { restoreFrom: { s3 } }, true],
+    ["a JetCluster that has uploaded since", later, { restoreFrom: { s3 } }, false],
+    ["the original of a cluster that was recreated empty", at, {}, false],
+  ])("is told what to do about %s", (_, copiedAt, spec, advisesBackup) => {
+    const inBucket = { at: copiedAt, location: stop, otherWriter: "the note" };
+    const { reason, message = "" } = backedUpIn(recovered({ inBucket }, spec)) ?? {};
+    expect([reason, message]).toEqual(["PrefixShared", naming("own prefix", "spec.restoreFrom")]);
+    const advice = /If that JetCluster no longer exists.*kubectl jet backup create orders.*own prefix/;
+    expect(advice.test(message)).toBe(advisesBackup);
+  });
+
+  const restore = {
+    archive: { ...savedArchive, at: earlier },
+    uploadDue: { since: later, abandoned: { after: earlier, until: later } },
+  };
+  const stopped = { uploadDue: { since: later } };
+  test.each([
+    ["a restore", restore, { at, location: stop }, true],
+    ["a stop after that restore", stopped, { at, location: stop, otherWriter: "the note" }, true],
+    ["a stop that follows a backup of the predecessor", stopped, { at, location: backup }, true],
+    ["a stop that follows a stop of the predecessor", stopped, { at, location: stop }, false],
+    ["a restore after its own backup", restore, { at: later, location: backup }, false],
+    [
+      "a restore on another prefix than the source's",
+      restore,
+      { at, location: "s3://backups/old/generation-2" },
+      false,
+    ],
+  ])("says whether the upload after %s needs a backup", (_, ledger, inBucket, needsBackup) => {
+    const { message = "" } = backedUpIn(recovered({ ...ledger, inBucket })) ?? {};
+    expect(message).toContain("until the operator has updated it");
+    expect(message.includes("needs a backup")).toBe(needsBackup);
+  });
+
+  test.each([
+    [{ s3: { ...s3, prefix: "old" } }, true],
+    [{ s3: { ...s3, prefix: "old" }, name: "latest" }, true],
+    [{ s3: { ...s3, endpoint: "https://old.example.com" } }, true],
+    [{ s3: { ...s3, prefix: "old" }, name: "backup-2" }, false],
+    [{ s3: { bucket: "s3://backups/", prefix: "/shop/orders/" } }, false],
+    [{ s3: { bucket: "backups" } }, false],
+  ])("stays backed up with restoreFrom %j, and says if that reads elsewhere: %s", (restoreFrom, warns) => {
+    const { status, message = "" } = backedUpIn(recovered({}, { restoreFrom })) ?? {};
+    expect([status, message.includes("spec.restoreFrom")]).toEqual(["True", warns]);
+  });
+
+  test("does not report the archive of a stop as a backup", () => {
+    const archive = { ...savedArchive, at, live: { jobs: 1, quorum: 2 }, savedByStop: true } as const;
+    const status = statusIn(recovered({ archive }));
+    expect([status.archive?.verifiedAt, status.archive?.copiedSince]).toEqual([expect.any(String), undefined]);
+  });
 });

@@ -1,0 +1,18 @@
+import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
+import { type ObjectStorage, storageOf } from "../../../api/jetcluster/spec/object-storage.ts";
+import { prefixUrl } from "../desired/archive/storage-arguments-and-mounts.ts";
+
+/** Warns if the same manifest would not recover this cluster's backups. That is intended in a drill or a move. */
+export function describeOtherRestoreSource({ metadata, spec }: Pick<JetCluster, "metadata" | "spec">): string[] {
+  const source = storageOf(spec.restoreFrom);
+  const target = storageOf(spec.backup?.to);
+  if (!source || !target || (spec.restoreFrom?.name ?? "latest") !== "latest") return [];
+  const describePlace = (storage: ObjectStorage) =>
+    `${prefixUrl(storage, metadata)}${storage.endpoint ? ` at ${storage.endpoint.replace(/\/$/, "")}` : ""}`;
+  const [from, to] = [source, target].map(describePlace);
+  if (from === to) return [];
+  return [
+    `Warning: spec.restoreFrom reads ${from}, but backups go to ${to}, so a JetCluster that is created again from this manifest would not get them. ` +
+      "Correct spec.restoreFrom before a recovery.",
+  ];
+}

@@ -1,0 +1,17 @@
+import { expect, test } from "vitest";
+import { explainCluster } from "../../../src/views/incident.ts";
+import { cluster, condition } from "../cli/cluster-fixture.ts";
+
+const failedBackup = "The last backup failed: AccessDenied.";
+const failedUpload = "The bucket could not be updated, and the operator will retry: AccessDenied.";
+
+test.each([
+  [failedBackup, {}, "remove the cause, and then make a backup"],
+  [failedBackup, { suspend: true }, "remove the cause, start the cluster, and then make a backup"],
+  [failedBackup, { replicas: 0 }, "remove the cause, start the cluster, and then make a backup"],
+  [failedUpload, {}, "the operator retries the upload"],
+  [failedUpload, { suspend: true }, "the operator retries the upload"],
+])("the advice for %j can be followed with the spec %j", (message, spec, advice) => {
+  const conditions = [{ ...condition("BackedUp", "False", "LastBackupFailed"), message }];
+  expect(explainCluster(cluster("orders", { conditions }, spec), [])?.summary.next).toContain(advice);
+});
