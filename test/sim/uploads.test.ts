@@ -8,7 +8,7 @@ import { resources } from "../../src/kube/resource-types.ts";
 import { naming } from "../naming.ts";
 import { archiveActions } from "./archive-user-actions.ts";
 import { backupActions } from "./backup-user-actions.ts";
-import { restoreByName } from "./bucket-user-actions.ts";
+import { recoverFromBucket, restoreByName } from "./bucket-user-actions.ts";
 import { bucketAloneWorkloads } from "./bucket-workloads.ts";
 import { Counters } from "./counters.ts";
 import { noFaults } from "./faults.ts";
@@ -110,6 +110,26 @@ test("a restore cancels the upload, and the bucket then returns the chosen backu
   }
   await until(world, (now) => isSteady(now) && backedUp(now)?.status === "True");
   expect([world.bucket.latest?.number, world.bucket.stops]).toEqual([1, []]);
+});
+
+test("a restore after a recovery asks for a backup, which ends the report of a shared prefix", async () => {
+  const world = await backedUpCluster();
+  backupActions.startBackup().act(world);
+  await until(world, ({ ledger }) => ledger?.archive?.generation === 2);
+  edit({ suspend: true }).act(world);
+  await until(world, (now) => now.bucket.stops.length === 1 && backedUp(now)?.status === "True");
+  recoverFromBucket(isStopped).act(world);
+  await until(world, (now) => isSteady(now) && allJobsRun(now));
+  for (const { when, act } of restoreByName("bucket")) {
+    await until(world, when!);
+    act(world);
+  }
+  await until(world, isUploading);
+  expect(describeBucketBehind(world.cluster!)).toEqual([naming("needs a backup")]);
+  await until(world, (now) => isSteady(now) && backedUp(now)?.reason === "PrefixShared");
+  expect(backedUp(world)?.message).toContain("If that JetCluster no longer exists, make a backup");
+  backupActions.startBackup().act(world);
+  await until(world, (now) => backedUp(now)?.status === "True");
 });
 
 test("a rollback to 0.5.0 in mid-upload loses nothing", async () => {

@@ -135,7 +135,11 @@ export class ArchiveProgram {
     if (task.kind === "download") {
       const downloaded = await this.#parts.bucket.download(task, this.volume, (name) => this.#step(name));
       if (!downloaded) return { noBackup: true };
-      return { ...successResult(downloaded), incompleteMaps: this.#parts.bucket.incompleteMaps.get(downloaded.nonce) };
+      return {
+        ...successResult(downloaded),
+        location: this.#parts.bucket.locationOf(downloaded),
+        incompleteMaps: this.#parts.bucket.incompleteMaps.get(downloaded.nonce),
+      };
     }
     if (task.kind === "catch-up") {
       this.onReady();
