@@ -43,6 +43,7 @@ export const fullOnlyFiles = [
     "engine/surviving-clients",
     "archive/own-serializer",
     "restarts/entry-processors",
+    "restarts/finds-defects",
   ]),
   ...paths("integration", ["engine/partition-markers", "engine/compression", "engine/joining", "engine/passive-crash"]),
   ...paths("integration", ["engine/refused-passive", "engine/serialization-change", "desired/slow-join"]),

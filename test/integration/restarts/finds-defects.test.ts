@@ -1,0 +1,61 @@
+/** Shows that the generator is strong enough: with one duty off, its first 2,000 cases find each of the engine's main defects. */
+
+import fc from "fast-check";
+import { afterAll, expect, onTestFinished, test } from "vitest";
+import type { Case } from "../../restarts/cases.ts";
+import { cases } from "../../restarts/generate.ts";
+import { startRig } from "../../restarts/rig.ts";
+import { runCase } from "../../restarts/run-case.ts";
+
+const version = "5.7.0";
+const rig = await startRig(version);
+afterAll(() => rig[Symbol.asyncDispose]());
+await rig.send({ do: "resize", members: 2 });
+
+const generated = fc.sample(cases(version), { numRuns: 2_000, seed: 1, unbiased: true });
+
+/** Each filter saves time, and leaves out the cases that another defect of the same duty would fail. */
+const defects: readonly { defect: string; duty: string; isCandidate: (testCase: Case) => boolean }[] = [
+  {
+    defect: "a map that keeps an older total",
+    duty: "orderMapWrites",
+    isCandidate: ({ job, events }) => job.sink === "map" && events.length > 1_000,
+  },
+  { defect: "late timeouts", duty: "orderTimeouts", isCandidate: ({ job }) => job.stage.kind === "timeout" },
+  {
+    defect: "a journal's dropped backlog",
+    duty: "journalWatermarks",
+    isCandidate: ({ job }) => /journal/i.test(job.source) && job.stage.kind === "sliding",
+  },
+  {
+    defect: "a closed window that comes again",
+    duty: "patchWindows",
+    isCandidate: ({ job: { source, stage }, predecessor }) =>
+      source === "timestamped" && !predecessor && stage.kind === "sliding" && !stage.aggregate.startsWith("sum"),
+  },
+  {
+    defect: "added timestamps that close no window",
+    duty: "patchWindows",
+    isCandidate: ({ job, predecessor }) => job.source === "addTimestamps" && predecessor?.hasTimestamps === false,
+  },
+];
+
+test.each(defects)("generated jobs find $defect", async ({ duty, isCandidate }) => {
+  const setDuty = async (isOn: boolean) => void (await rig.send({ do: "setDuty", duty, isOn }));
+  onTestFinished(() => setDuty(true));
+  await setDuty(false);
+  const found = await firstInexact(generated.filter((each) => each.job.source !== "kafka" && isCandidate(each)));
+  expect(found).toBeDefined();
+  console.log(`Case ${generated.indexOf(found!) + 1} fails without ${duty}.`);
+  await setDuty(true);
+  expect(await runCase(rig, found!)).toEqual({ warnings: [], differences: [] });
+});
+
+/** The wait for results is long, so that a busy machine cannot pass for a defect. */
+async function firstInexact(candidates: readonly Case[]): Promise<Case | undefined> {
+  for (const testCase of candidates) {
+    const { warnings, differences } = await runCase(rig, testCase, 15_000);
+    if (warnings.length === 0 && /^(missing|unexpected)/.test(differences[0] ?? "")) return testCase;
+  }
+  return undefined;
+}
