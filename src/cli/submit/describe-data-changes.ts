@@ -18,6 +18,7 @@ export interface DataChange {
 
 const delimiter = "END_OF_SQL";
 const maxPrintedCharacters = 20_000;
+const publicOption = /^((key|value)?(Format|JavaClass|CompactTypeName)|bootstrap\.servers|auto\.offset\.reset)$/i;
 
 /**
  * Keeps the script's order, because a streaming job may see only the rows that are written after its start.
@@ -45,10 +46,17 @@ function describeRun(changes: readonly DataChange[], sqlCommand: string): string
   const canBePasted =
     script.length <= maxPrintedCharacters &&
     script.split("\n").every((line) => line !== delimiter && printableLine(line) === line);
-  if (canBePasted && !hasVariables && !statements.some(hasPassword))
+  if (canBePasted && !hasVariables && !statements.some(mayHaveSecret))
     return `run:\n\n${sqlCommand} <<'${delimiter}'\n${script}\n${delimiter}\n`;
   const fillIn = hasVariables ? " fill in their variables," : "";
   return `copy the statements of ${formatLines(statements)} to a file,${fillIn} and run: ${sqlCommand} -f FILE`;
+}
+
+/** The output may reach the log of a pipeline, and connectors have more secret options than we know. */
+function mayHaveSecret(statement: SqlStatement): boolean {
+  const { tokens } = statement;
+  const options = tokens.filter(({ text }, at) => text.startsWith("'") && tokens[at + 1]?.text === "=");
+  return hasPassword(statement) || options.some(({ text }) => !publicOption.test(unquote(text)));
 }
 
 const namesIn = ({ tokens }: SqlStatement) =>

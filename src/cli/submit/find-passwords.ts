@@ -7,7 +7,8 @@ const secretOption = /(password|pwd|secret|secret[._-]?(access[._-]?)?key|keysto
 const userInfoOption = /\buser\.info$/i;
 /** A parameter of a URL or a JAAS entry, the user information of a URL, and Oracle's `user/password@`. */
 const embeddedSecrets = [
-  /(?:password|pwd|secret)\s*=\s*["']?([^\s"';&]*)/gi,
+  /(?:password|pwd|secret)\s*=\s*([^\s"';&]*)/gi,
+  /(?:password|pwd|secret)\s*=\s*["']([^"']*)/gi,
   /:\/\/[^\s/:;?]{0,200}:([^\s/;]{1,200})@/g,
   /jdbc:oracle:\w+:[^\s/@]{1,200}\/([^\s@]{1,200})@/gi,
 ];

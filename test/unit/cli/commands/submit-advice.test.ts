@@ -87,14 +87,22 @@ describe("a script that changes data", () => {
     expect(pasted(errors)).toEqual(["jet sql orders -n shop\nINSERT INTO a VALUES (1);\n"]);
   });
 
-  test.each(["'password' = 'hunter2'", `'url' = '\${URL}'`, "'a' = '\u001b[2J'", "'a' = '\nEND_OF_SQL\n'"])(
-    "is not printed with the option %j",
-    async (option) => {
-      const { errors } = await submit(`CREATE MAPPING a OPTIONS (${option}); DELETE FROM a; ${job}`);
-      expect(errors).toContain("kubectl jet sql orders -n shop -f FILE");
-      expect(errors).not.toContain("OPTIONS");
-    },
-  );
+  test.each([
+    "'password' = 'hunter2'",
+    "'fs.azure.account.key.a' = 'hunter2'",
+    `'format' = '\${FORMAT}'`,
+    "'format' = '\u001b[2J'",
+    "'format' = '\nEND_OF_SQL\n'",
+  ])("is not printed with the option %j", async (option) => {
+    const { errors } = await submit(`CREATE MAPPING a OPTIONS (${option}); DELETE FROM a; ${job}`);
+    expect(errors).toContain("kubectl jet sql orders -n shop -f FILE");
+    expect(errors).not.toContain("OPTIONS");
+  });
+
+  test("is printed with the options of a map", async () => {
+    const { errors } = await submit(`CREATE MAPPING a TYPE IMap OPTIONS ('keyFormat' = 'int'); DELETE FROM a; ${job}`);
+    expect(pasted(errors)).toEqual([naming("keyFormat")]);
+  });
 
   test("gets no command that would cancel a job", async () => {
     const { code, errors } = await submit(`DELETE FROM a; ${job}; DROP JOB j`);

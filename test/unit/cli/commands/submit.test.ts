@@ -173,6 +173,8 @@ SHOW JOBS`;
     ["'jdbcUrl' = 'jdbc:oracle:thin:me/hunter2@db'", 1],
     ["'jdbcUrl' = 'jdbc:sqlserver://db:1433;user=me@example.com'", 0],
     [`'sasl.jaas.config' = 'Login required password="hunter2";'`, 1],
+    [`'sasl.jaas.config' = 'Login required password="&hunter2";'`, 1],
+    [`'sasl.jaas.config' = 'Login required password="\${PASSWORD}";'`, 0],
     [`'password' = '\${PASSWORD}'`, 0],
   ])("with the option %s gets %i warnings", (option, count) => {
     const { notes } = convert(`CREATE MAPPING a TYPE Kafka OPTIONS (${option}); ${sink}`);
