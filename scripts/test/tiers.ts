@@ -64,6 +64,7 @@ export const fullOnlyFiles = [
     "install/upgrade-with-pings-and-bucket", // install/upgrade-and-rollback
     "failures/dead-node", // failures/absent-pod
     "hot-restart/volumes", // hot-restart/stop-and-start
+    "install/install-and-scrape", // lifecycle/main-story, install/upgrade-and-rollback and chart/alerts
     "install/publish-release", // install/dockerfile
     "jobs/exact-results", // restarts/generated-jobs
     "jobs/kafka-records", // kafka/records
