@@ -8,7 +8,7 @@ import { resources } from "../../src/kube/resource-types.ts";
 import { naming } from "../naming.ts";
 import { archiveActions } from "./archive-user-actions.ts";
 import { backupActions } from "./backup-user-actions.ts";
-import { recoverFromBucket, restoreByName } from "./bucket-user-actions.ts";
+import { exportObjects, recoverFromBucket, replaceWithExport, restoreByName } from "./bucket-user-actions.ts";
 import { bucketAloneWorkloads } from "./bucket-workloads.ts";
 import { Counters } from "./counters.ts";
 import { noFaults } from "./faults.ts";
@@ -210,6 +210,22 @@ describe("a pending upload outlasts the ledger", () => {
     await until(world, allGone);
     createAgain().act(world);
     await until(world, (now) => isSteady(now) && allJobsRun(now));
+    expect(backedUp(world)?.status).not.toBe("True");
+    world.bucket.refuses = false;
+    await until(world, (now) => backedUp(now)?.status === "True");
+    expect(world.bucket.latest?.nonce).toBe(world.ledger!.archive!.nonce);
+  });
+
+  test("of a JetCluster whose objects are exported and imported", async () => {
+    const world = await backedUpCluster();
+    world.bucket.refuses = true;
+    edit({ suspend: true }).act(world);
+    await until(world, (now) => isStopped(now) && backedUp(now)?.reason === "LastBackupFailed");
+    const { uid } = world.cluster!.metadata;
+    exportObjects(isStopped).act(world);
+    replaceWithExport({ objects: "all objects", volume: "the retained volume" }, isStopped).act(world);
+    await until(world, (now) => isStopped(now) && now.ledger?.uid !== uid);
+    await world.timeline.advance(120_000);
     expect(backedUp(world)?.status).not.toBe("True");
     world.bucket.refuses = false;
     await until(world, (now) => backedUp(now)?.status === "True");

@@ -45,7 +45,7 @@ import { archiveJobWarning, runArchiveJob } from "./manage-archive-job.ts";
 export function adoptLedger(context: LedgerContext): Step | undefined {
   const { uid } = context.cluster.metadata;
   if (context.ledger.uid === uid || !usesArchive(context)) return undefined;
-  const { search: _, skippedCopies: __, uploadDue: ___, ...old } = withNextEpoch(context.ledger);
+  const { search: _, skippedCopies: __, ...old } = withNextEpoch(context.ledger);
   const inherited = {
     passedOverUntil: searchCutoff(old),
     uids: [old.uid, ...(old.inherited?.uids ?? [])],
