@@ -7,7 +7,7 @@ import { awaitStopReport, slowMaps } from "./drain-write-behind-queues.ts";
 /** A save may have a deadline, and the agents have had the time of the whole copy. */
 const reportTimeoutMillis = 1_000;
 
-/** Lists the locks, tasks and queued writes of a PASSIVE cluster. Call it after the copy, during which they can finish. */
+/** Lists the locks, interceptors, tasks and queued writes of a PASSIVE cluster. Call it after the copy, during which they can finish. */
 export async function listUnfinishedWork(maps: ClusterMaps, signal: AbortSignal): Promise<OmittedItem[]> {
   const report = await awaitStopReport(maps, { timeoutMillis: reportTimeoutMillis, signal });
   const queued = report ? [...report.queued.keys()] : (await slowMaps(maps)).map(({ name }) => name);
@@ -16,6 +16,7 @@ export async function listUnfinishedWork(maps: ClusterMaps, signal: AbortSignal)
   return [
     ...items(uncheckedKinds.writes, queued, "its write-behind queue is left to the shutdown of the members"),
     ...items("locks", report?.locked ?? [], "locks end with the members"),
+    ...items("interceptors", report?.intercepted ?? [], "interceptors end with the members, so add them again"),
     ...items("executor tasks", report?.executing ?? [], "unfinished tasks end with the members"),
   ];
 }

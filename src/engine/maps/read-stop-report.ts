@@ -9,13 +9,21 @@ export interface StopReport {
   readonly queued: ReadonlyMap<string, number>;
   /** The maps and multimaps with locked keys. */
   readonly locked: readonly string[];
+  /** The maps with interceptors. */
+  readonly intercepted: readonly string[];
   /** The executors with unfinished tasks. */
   readonly executing: readonly string[];
 }
 
 const name = z.string().transform((encoded) => Buffer.from(encoded, "base64").toString());
 const memberReport = z
-  .object({ queued: z.array(z.tuple([name, z.int()])), locked: z.array(name), executing: z.array(name) })
+  .object({
+    queued: z.array(z.tuple([name, z.int()])),
+    locked: z.array(name),
+    // Earlier agents do not report these.
+    intercepted: z.array(name).default([]),
+    executing: z.array(name),
+  })
   .nullable();
 
 /**
@@ -30,6 +38,6 @@ export async function readStopReport(channels: readonly Channel[]): Promise<Stop
   if (!reports.every((report) => report !== null)) return "Pending";
   const queued = new Map<string, number>();
   for (const [map, count] of reports.flatMap((each) => each.queued)) queued.set(map, (queued.get(map) ?? 0) + count);
-  const names = (list: "locked" | "executing") => [...new Set(reports.flatMap((each) => each[list]))];
-  return { queued, locked: names("locked"), executing: names("executing") };
+  const names = (list: Exclude<keyof StopReport, "queued">) => [...new Set(reports.flatMap((each) => each[list]))];
+  return { queued, locked: names("locked"), intercepted: names("intercepted"), executing: names("executing") };
 }

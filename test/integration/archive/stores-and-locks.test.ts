@@ -53,11 +53,13 @@ describe.each(enginesToTest())("a stop with writes that have missed the flush of
     },
   );
 
-  test("writes them once the store works, and reports locks and tasks", async () => {
+  test("writes them once the store works, and reports locks, interceptors and tasks", async () => {
     mkdirSync(database);
     await member.reactivate();
     await member.run("fill slow 20 10", "fill large 51000 1", "other entryLock carts", "other executor mail");
-    expect(await saveWithoutFlush()).toMatchObject({ dropped: ["map/slow", "locks/carts", "executor tasks/mail"] });
+    await member.run("other interceptor large");
+    const dropped = ["map/slow", "locks/carts", "interceptors/large", "executor tasks/mail"];
+    expect(await saveWithoutFlush()).toMatchObject({ dropped });
     expect(readdirSync(database)).toHaveLength(20);
   });
 });

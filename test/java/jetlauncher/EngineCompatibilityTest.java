@@ -153,6 +153,14 @@ class EngineCompatibilityTest {
     }
 
     @ParameterizedTest
+    @MethodSource("engines")
+    void theInterceptorsCanBeRead(Engine engine) throws Exception {
+        Class<?> type = engine.load("com.hazelcast.map.impl.MapContainer");
+        Class<?> implementation = type.isInterface() ? engine.load(type.getName() + "Impl") : type;
+        assertDoesNotThrow(() -> implementation.getDeclaredField("interceptorRegistry"));
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "core.EventTimeMapper, newWmPolicyFn wmPolicies watermarkThrottlingFrame markIdleAt idleTimeoutNanos",
         "impl.connector.AbstractUpdateMapP, map partitionBuffers currentPartitionId pendingItemCount",

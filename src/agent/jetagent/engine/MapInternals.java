@@ -6,6 +6,7 @@ import com.hazelcast.internal.locksupport.LockSupportService;
 import com.hazelcast.internal.locksupport.LockSupportServiceImpl;
 import com.hazelcast.internal.partition.IPartition;
 import com.hazelcast.internal.serialization.Data;
+import com.hazelcast.map.impl.InterceptorRegistry;
 import com.hazelcast.map.impl.MapService;
 import com.hazelcast.map.impl.MapServiceContext;
 import com.hazelcast.map.impl.mapstore.writebehind.WriteBehindStore;
@@ -95,6 +96,18 @@ public final class MapInternals {
                 if (!store.getLockedKeys().isEmpty()) {
                     names.add(store.getNamespace().getObjectName());
                 }
+            }
+        }
+        return names;
+    }
+
+    /** Returns the names of the maps with an interceptor. MapContainer is a class in some versions, and an interface in others. */
+    public Set<String> withInterceptors() throws ReflectiveOperationException {
+        Set<String> names = new HashSet<>();
+        for (Map.Entry<String, ?> map : maps.getMapContainers().entrySet()) {
+            InterceptorRegistry registry = (InterceptorRegistry) Fields.field(map.getValue(), "interceptorRegistry");
+            if (!registry.getInterceptors().isEmpty()) {
+                names.add(map.getKey());
             }
         }
         return names;

@@ -44,10 +44,14 @@ public final class StopPreparation {
         try {
             while (true) {
                 boolean isPassive = member.getCluster().getClusterState() == ClusterState.PASSIVE;
-                System.setProperty(PROPERTY, isPassive ? flushAndReport() : PENDING);
+                if (isPassive) {
+                    publishReport();
+                } else {
+                    System.setProperty(PROPERTY, PENDING);
+                }
                 Thread.sleep(isPassive ? REFRESH_MILLIS : POLL_MILLIS);
             }
-        } catch (InterruptedException | RuntimeException | LinkageError failure) {
+        } catch (InterruptedException | ReflectiveOperationException | RuntimeException | LinkageError failure) {
             if (member.getLifecycleService().isRunning()) {
                 System.out.println("The agent no longer prepares stops, because of " + failure);
             }
@@ -56,16 +60,28 @@ public final class StopPreparation {
         }
     }
 
-    private String flushAndReport() throws InterruptedException {
+    /** The engine's threads change what this reads, so the next attempt may succeed. Until then, there is no report. */
+    private void publishReport() throws InterruptedException, ReflectiveOperationException {
+        try {
+            System.setProperty(PROPERTY, flushAndReport());
+        } catch (RuntimeException failure) {
+            if (System.clearProperty(PROPERTY) != null) {
+                System.out.println("The agent could not prepare the stop and will try again, because of " + failure);
+            }
+        }
+    }
+
+    private String flushAndReport() throws InterruptedException, ReflectiveOperationException {
         MapInternals maps = new MapInternals(member);
         Map<String, Integer> queued = new HashMap<>(maps.flushOwnedQueues());
         // After a failed write, the engine empties the queue for a moment before it puts the entries back.
         Thread.sleep(POLL_MILLIS);
         maps.flushOwnedQueues().forEach((map, count) -> queued.merge(map, count, Math::max));
         return String.format(
-                "{\"queued\":%s,\"locked\":%s,\"executing\":%s}",
+                "{\"queued\":%s,\"locked\":%s,\"intercepted\":%s,\"executing\":%s}",
                 array(queued.keySet().stream().map(map -> "[" + encode(map) + "," + queued.get(map) + "]")),
                 array(maps.withLockedKeys().stream().map(StopPreparation::encode)),
+                array(maps.withInterceptors().stream().map(StopPreparation::encode)),
                 array(new MemberInternals(member).busyExecutors().stream().map(StopPreparation::encode)));
     }
 

@@ -4,6 +4,7 @@ import com.hazelcast.jet.JetInstance;
 import com.hazelcast.jet.pipeline.Pipeline;
 import com.hazelcast.jet.pipeline.Sinks;
 import com.hazelcast.jet.pipeline.test.TestSources;
+import com.hazelcast.map.MapInterceptor;
 import com.hazelcast.replicatedmap.impl.ReplicatedMapService;
 import com.hazelcast.spi.impl.servicemanager.ServiceInfo;
 import com.hazelcast.internal.services.RemoteService;
@@ -18,6 +19,35 @@ final class OtherStructures {
     private OtherStructures() {
     }
 
+    private static final class Interceptor implements MapInterceptor {
+        @Override
+        public Object interceptGet(Object value) {
+            return null;
+        }
+
+        @Override
+        public void afterGet(Object value) {
+        }
+
+        @Override
+        public Object interceptPut(Object oldValue, Object newValue) {
+            return null;
+        }
+
+        @Override
+        public void afterPut(Object value) {
+        }
+
+        @Override
+        public Object interceptRemove(Object removedValue) {
+            return null;
+        }
+
+        @Override
+        public void afterRemove(Object value) {
+        }
+    }
+
     static String hold(HazelcastInstance instance, String kind, String name) {
         switch (kind) {
             case "PNCounter":
@@ -28,6 +58,8 @@ final class OtherStructures {
             case "entryLock":
                 instance.getMap(name).lock("one");
                 return "locked";
+            case "interceptor":
+                return instance.getMap(name).addInterceptor(new Interceptor());
             case "executor":
                 instance.getExecutorService(name).submit((java.util.concurrent.Callable<Void> & java.io.Serializable) () -> {
                     TimeUnit.HOURS.sleep(1);
