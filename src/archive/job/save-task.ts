@@ -7,6 +7,7 @@ import { excludedByUser } from "../cluster/select-archive-contents.ts";
 import type { Manifest } from "../format/manifest.ts";
 import { type CopyRequest, copyCluster } from "../save/copy-quiesced-cluster.ts";
 import { drainQueues, flushSlowMaps, requireAllWritten, type Unwritten } from "../save/drain-write-behind-queues.ts";
+import { interceptorsKind } from "../save/list-unfinished-work.ts";
 import type { RecordedJob } from "../save/read-jobs-and-verify-copies.ts";
 import { findForeignGenerations } from "../volume/foreign-generations.ts";
 import { type Generation, markDoubtful, markInterim } from "../volume/generation-directories.ts";
@@ -50,6 +51,8 @@ export async function runSaveTask(given: SaveTask, options: TaskContext): Promis
       const copied = await copyCluster({ ...request, ...before, busy, clients, snapshots, journalMillis }, generation);
       const manifest = await dropOversizedJournals(copied, generation.directory, task.keep);
       const lost = manifest.notArchived.filter(({ reason }) => reason !== excludedByUser);
+      // The list may be cut short, and interceptors hold no data.
+      lost.sort((a, b) => Number(a.kind === interceptorsKind) - Number(b.kind === interceptorsKind));
       dropped.push(...lost.map(({ kind, name }) => `${kind}/${clientFacingName(name)}`));
       return manifest;
     },

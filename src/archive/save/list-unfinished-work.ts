@@ -4,6 +4,8 @@ import { isInternal } from "../../hazelcast/data-structure-config.ts";
 import type { OmittedItem } from "../cluster/select-archive-contents.ts";
 import { awaitStopReport, slowMaps } from "./drain-write-behind-queues.ts";
 
+export const interceptorsKind = "interceptors";
+
 /** A save may have a deadline, and the agents have had the time of the whole copy. */
 const reportTimeoutMillis = 1_000;
 
@@ -16,7 +18,7 @@ export async function listUnfinishedWork(maps: ClusterMaps, signal: AbortSignal)
   return [
     ...items(uncheckedKinds.writes, queued, "its write-behind queue is left to the shutdown of the members"),
     ...items("locks", report?.locked ?? [], "locks end with the members"),
-    ...items("interceptors", report?.intercepted ?? [], "interceptors end with the members, so add them again"),
+    ...items(interceptorsKind, report?.intercepted ?? [], "interceptors end with the members, so add them again"),
     ...items("executor tasks", report?.executing ?? [], "unfinished tasks end with the members"),
   ];
 }

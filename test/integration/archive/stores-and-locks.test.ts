@@ -58,7 +58,7 @@ describe.each(enginesToTest())("a stop with writes that have missed the flush of
     await member.reactivate();
     await member.run("fill slow 20 10", "fill large 51000 1", "other entryLock carts", "other executor mail");
     await member.run("other interceptor large");
-    const dropped = ["map/slow", "locks/carts", "interceptors/large", "executor tasks/mail"];
+    const dropped = ["map/slow", "locks/carts", "executor tasks/mail", "interceptors/large"];
     expect(await saveWithoutFlush()).toMatchObject({ dropped });
     expect(readdirSync(database)).toHaveLength(20);
   });
