@@ -216,7 +216,7 @@ describe("a pending upload outlasts the ledger", () => {
     expect(world.bucket.latest?.nonce).toBe(world.ledger!.archive!.nonce);
   });
 
-  test("of a JetCluster whose objects are exported and imported", async () => {
+  test("of an export, but is only reported, because the original may have discarded that archive", async () => {
     const world = await backedUpCluster();
     world.bucket.refuses = true;
     edit({ suspend: true }).act(world);
@@ -224,12 +224,14 @@ describe("a pending upload outlasts the ledger", () => {
     const { uid } = world.cluster!.metadata;
     exportObjects(isStopped).act(world);
     replaceWithExport({ objects: "all objects", volume: "the retained volume" }, isStopped).act(world);
-    await until(world, (now) => isStopped(now) && now.ledger?.uid !== uid);
-    await world.timeline.advance(120_000);
-    expect(backedUp(world)?.status).not.toBe("True");
     world.bucket.refuses = false;
+    await until(world, (now) => isStopped(now) && now.ledger?.uid !== uid);
+    await start(world);
+    await world.timeline.advance(120_000);
+    expect(backedUp(world)).toMatchObject({ status: "Unknown", message: naming("Make a backup") });
+    expect(world.bucket.stops).toEqual([]);
+    backupActions.startBackup().act(world);
     await until(world, (now) => backedUp(now)?.status === "True");
-    expect(world.bucket.latest?.nonce).toBe(world.ledger!.archive!.nonce);
   });
 
   test("that is removed after a restore", async () => {

@@ -8,6 +8,11 @@ export const uploadDueSchema = z.object({
   since: z.string(),
   /** The period whose state the last restore has discarded. */
   abandoned: z.object({ after: z.string(), until: z.string() }).optional(),
+  /**
+   * Taken over from an earlier JetCluster's ledger, which may be an old export. That cluster may have discarded the copy
+   * since, so the upload is only reported.
+   */
+  adopted: z.literal(true).optional(),
   /** The last attempt, and the generation of the spec for which it failed. */
   failure: z.object({ at: z.string(), says: z.string(), generation: z.int().optional() }).optional(),
 });

@@ -42,7 +42,8 @@ export function withUploadAfterTotalLoss(context: ClusterContext, next: Ledger):
   const copy = lastGoodCopy(next);
   const isLocalBackup = copy && archiveKind(copy) === "backup" && copy.location === undefined;
   if (!context.cluster.spec.backup?.to || !isLocalBackup) return next;
-  return { ...next, uploadDue: next.uploadDue ?? { since: observationTime(context) } };
+  if (next.uploadDue && !next.uploadDue.adopted) return next;
+  return { ...next, uploadDue: { since: observationTime(context) } };
 }
 
 export const toIncompleteMap = ({ target, source, since }: MapRestore): IncompleteMap => ({ target, source, since });

@@ -45,12 +45,17 @@ import { archiveJobWarning, runArchiveJob } from "./manage-archive-job.ts";
 export function adoptLedger(context: LedgerContext): Step | undefined {
   const { uid } = context.cluster.metadata;
   if (context.ledger.uid === uid || !usesArchive(context)) return undefined;
-  const { search: _, skippedCopies: __, ...old } = withNextEpoch(context.ledger);
+  const { search: _, skippedCopies: __, uploadDue, ...old } = withNextEpoch(context.ledger);
   const inherited = {
     passedOverUntil: searchCutoff(old),
     uids: [old.uid, ...(old.inherited?.uids ?? [])],
   };
-  const ledger = { ...old, uid, inherited };
+  const ledger = {
+    ...old,
+    uid,
+    inherited,
+    ...(uploadDue && { uploadDue: { since: uploadDue.since, adopted: true as const } }),
+  };
   return planEffect(context, { kind: "WriteLedger", ledger }, "taking over the record of an earlier JetCluster");
 }
 
@@ -226,10 +231,9 @@ function recordNewerCopy(context: LedgerContext, found: ArchiveResult): Step {
     ...(waiting && copy.live && { live: { ...copy.live, waiting } }),
     ...(toSubmit && { toSubmit }),
   };
-  const ledger = {
-    ...withLastGoodCopy(context.ledger, archive),
-    ...(location !== undefined && { inBucket: { at: copy.at, location } }),
-  };
+  const recorded = withLastGoodCopy(context.ledger, archive);
+  const { uploadDue: _due, ...uploaded } = recorded;
+  const ledger: Ledger = location === undefined ? recorded : { ...uploaded, inBucket: { at: copy.at, location } };
   if (!ledger.stopped) return endSearch(context, ledger, "Done", found.skipped);
   // These describe the jobs of the earlier copy.
   const { jobs: _, withoutState: __, ...stopped } = ledger;

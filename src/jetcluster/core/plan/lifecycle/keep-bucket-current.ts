@@ -96,6 +96,7 @@ const longestPauseMillis: Millis = 3_600_000;
 function mayStart(context: ClusterContext, due: DueUpload): boolean {
   const { now, cluster, deleting } = context;
   const { since, failure } = due;
+  if (due.adopted) return false;
   if (context.namespaceTerminating || !mayUpload(context, due) || !passes(context, archiveVolumeExists)) return false;
   if (!failure) return deleting || !isCopyChosen(cluster) || Math.abs(now - Date.parse(since)) > startAfterChoiceMillis;
   const failedAt = Date.parse(failure.at);

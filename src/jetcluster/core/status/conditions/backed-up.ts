@@ -137,6 +137,8 @@ function describeBucketBehind({ ledger, cluster, context }: Assessment): string 
   const isAbandoned = Date.parse(at ?? "") > Date.parse(due.abandoned?.after ?? "");
   const state =
     at === undefined ? "no copy that the operator knows of" : `the ${isAbandoned ? "discarded " : ""}state of ${at}`;
+  if (due.adopted)
+    return ` ${bucketBehindPhrase} ${state}, unless the earlier JetCluster has finished its upload. Make a backup to be sure.`;
   const proviso = uploadMayNeedBackup(context, due)
     ? ", which needs a backup from this cluster if it has made none yet"
     : "";

@@ -53,7 +53,7 @@ test.each<[string, Partial<Ledger>]>([
 test("exported objects do not repeat the upload of their JetCluster", () => {
   const effect = effectFor({ uid: "earlier" });
   expect(effect).toHaveProperty("ledger.inherited");
-  expect(effect).not.toHaveProperty("ledger.uploadDue");
+  expect(effect).toHaveProperty("ledger.uploadDue.adopted", true);
 });
 
 test("a rejected Job counts as a failed attempt, so that it does not block the cluster", () => {
