@@ -1,7 +1,7 @@
 /** The transitions that rebuild a lost ledger from the status and the PVC stamps. */
 
 import type { Archive } from "./archive-record-schema.ts";
-import type { SuspendedJob, WaitingJob } from "./job-record-schemas.ts";
+import type { LedgerJobRecords, SuspendedJob, WaitingJob } from "./job-record-schemas.ts";
 import { type Ledger, ledgerVersion } from "./ledger.ts";
 import { lastGoodCopy, withCopyPinned, withLoss } from "./loss-record.ts";
 import { joiningOperation, usedAcceptance } from "./transition-helpers.ts";
@@ -23,6 +23,7 @@ interface RecoveredFields {
   readonly inherited?: Ledger["inherited"];
   readonly suspended?: readonly SuspendedJob[];
   readonly waiting?: readonly WaitingJob[];
+  readonly vanished?: LedgerJobRecords["vanished"];
 }
 
 export interface ReopenOptions {
@@ -39,6 +40,7 @@ export interface ReopenOptions {
  */
 export function reopenLedger(recovered: RecoveredFields, start: ReopenOptions): Ledger {
   const uploaded = lastGoodCopy(recovered);
+  const { waiting = [], vanished = [] } = recovered;
   return {
     v: ledgerVersion,
     epoch: recovered.epoch + 1,
@@ -60,7 +62,7 @@ export function reopenLedger(recovered: RecoveredFields, start: ReopenOptions): 
     // If the members turn out to be a new cluster, the user can restore this archive.
     ...(recovered.archive && { archive: recovered.archive }),
     ...(uploaded?.location !== undefined && { inBucket: { at: uploaded.at, location: uploaded.location } }),
-    ...(recovered.waiting?.length && { jobs: { waiting: [...recovered.waiting], vanished: [] } }),
+    ...(waiting.length + vanished.length > 0 && { jobs: { waiting: [...waiting], vanished } }),
     operation: joiningOperation("Form", recovered.size, start.at),
   };
 }

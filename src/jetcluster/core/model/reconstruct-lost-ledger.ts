@@ -5,12 +5,13 @@
 
 import { keepsStateOnMemberVolumes, usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
 import type { Archive } from "../ledger/archive-record-schema.ts";
-import type { SuspendedJob, WaitingJob } from "../ledger/job-record-schemas.ts";
+import type { LedgerJobRecords, SuspendedJob, WaitingJob } from "../ledger/job-record-schemas.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import type { LossRecord } from "../ledger/loss-record.ts";
 import type { ClaimRecord } from "../ledger/pvc-recovery-annotation.ts";
 import { fromStoredLoss } from "../ledger/stored-loss.ts";
-import type { Observation } from "./observation.ts";
+import { vanishedStatus } from "./loss/detect-vanished-jobs.ts";
+import { type Observation, observationTime } from "./observation.ts";
 import { desiredReplicas, sizeToKeepPods } from "./spec/desired-and-current-replicas.ts";
 
 /** What can be recovered about a cluster whose ledger is lost. */
@@ -49,6 +50,8 @@ export interface RecoveredState {
   readonly suspended: readonly SuspendedJob[];
   /** The jobs that were stopped with the cluster and that the engine does not restart automatically. */
   readonly waiting: readonly WaitingJob[];
+  /** The lost jobs that the user has not acknowledged. */
+  readonly vanished?: LedgerJobRecords["vanished"];
 }
 
 /**
@@ -89,7 +92,15 @@ export function recoverState(observation: Observation): RecoveredState | undefin
     stopped: newest?.stopped ?? false,
     suspended: newest?.suspended ?? [],
     waiting: newest?.waiting ?? [],
+    vanished: vanishedJobsInStatus(observation),
   };
+}
+
+/** The ledger can be rebuilt before the status has turned these into jobs that are yet to be checked. */
+function vanishedJobsInStatus(observation: Observation): LedgerJobRecords["vanished"] {
+  return (observation.cluster.status?.jobs ?? [])
+    .filter(({ status }) => status === vanishedStatus)
+    .map(({ id, name }) => ({ id, ...(name !== undefined && { name }), at: observationTime(observation) }));
 }
 
 /** A stamp is as old as the content of its volume, so only a bucket can have newer copies. */

@@ -295,3 +295,9 @@ test("passes the ledger's archive to the save Job, so that it is retained until 
     effect: { kind: "CreateArchiveJob", task: { kind: "save", retainedNonce: savedArchive.nonce } },
   });
 });
+
+test("a rebuilt ledger keeps the lost jobs that only the status still names", () => {
+  const jobs = [{ id: "v", name: "payments", status: "VANISHED" }];
+  const step = plan(observe({ ...archiveCluster, size: 3, ledger: { kind: "absent" }, status: { ...status, jobs } }));
+  expect(step).toHaveProperty("effect.ledger.jobs.vanished", [expect.objectContaining({ id: "v", name: "payments" })]);
+});
