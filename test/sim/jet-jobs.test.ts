@@ -13,8 +13,9 @@ import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
  * Storms that reach rare cases. In 528, a job that applied `startFrom` takes a snapshot after its rollback was dropped.
  * In 562, the engine is upgraded while a job that was never verified has a damaged snapshot. In 286, the copy for the
  * rollback of a `FromScratch` upgrade fails once. In 433, a loss is accepted while a stop waits for the job lock.
+ * In 583, members are lost before a revision that could not start is rolled back.
  */
-const rareSeeds = [286, 433, 528, 562];
+const rareSeeds = [286, 433, 528, 562, 583];
 const consecutiveSeeds = Array.from({ length: isFullRun ? 1_000 : 15 }, (_, index) => firstSeed + index);
 const stormSeeds = [...new Set([...consecutiveSeeds, ...rareSeeds])];
 /** A crash before a write leaves nearly the same state as one after the previous write, so the short run omits it. */

@@ -36,7 +36,7 @@ export function handleMissingJob(context: JobContext): JobStep | undefined {
       normal("Completed"),
     );
   }
-  const restart = rollout?.step === "Verifying" && owned && recoverFromFailedStart({ ...context, rollout }, owned);
+  const restart = planAfterFailedStart(context);
   if (restart) return restart;
   const loss = findLoss(context);
   if (!loss) return undefined;
@@ -45,6 +45,14 @@ export function handleMissingJob(context: JobContext): JobStep | undefined {
   const change = { job: undefined, saved, stable: undefined, rollout: undefined, sent: undefined };
   const message = `${loss.observed}, so spec.startFrom applies`;
   return record(context, { ...change, copies: withoutUnfinishedCopy(context) }, message, warning("StateReplaced"));
+}
+
+/** A new revision that could not start has lost nothing, because the state is still in the snapshot that it was given. */
+export function planAfterFailedStart(context: JobContext): JobStep | undefined {
+  const { active, owned } = context;
+  const { rollout } = context.ledger;
+  if (active || !owned || rollout?.step !== "Verifying") return undefined;
+  return recoverFromFailedStart({ ...context, rollout }, owned);
 }
 
 /** A `startFrom` that the lost job has applied, or that was rolled back, is not a decision about the loss. */

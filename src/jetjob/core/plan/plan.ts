@@ -9,7 +9,7 @@ import { suspendedSnapshotComplete } from "./checks/snapshots-complete.ts";
 import { recordStartFromDecision } from "./checks/start-from-is-new.ts";
 import { clearRejection, deleteUnusedCopy, deleteUnusedHelper } from "./clean-up.ts";
 import { planDeletion } from "./deletion.ts";
-import { findLoss, handleMissingJob, hasNewStartFrom } from "./handle-missing-job.ts";
+import { findLoss, handleMissingJob, hasNewStartFrom, planAfterFailedStart } from "./handle-missing-job.ts";
 import { identifyOtherJob, recordSubmittedJob } from "./identify-job.ts";
 import { handleSnapshotRequest } from "./named-snapshots.ts";
 import { recognizeStampedJob } from "./recognize-job.ts";
@@ -131,8 +131,8 @@ function finishBeforeOrphaning(observation: JobObservation): JobStep | undefined
 function reportWithoutCluster(context: JobContext): JobStep | undefined {
   const { cluster, engine, ledger, jetJob, active, owned } = context;
   const kind = cluster.unavailable?.kind;
-  const loss =
-    kind === "StateLost" && engine.problem === undefined ? (findLoss(context) ?? failedInLoss(context)) : undefined;
+  const mayBeLost = kind === "StateLost" && engine.problem === undefined && !planAfterFailedStart(context);
+  const loss = mayBeLost ? (findLoss(context) ?? failedInLoss(context)) : undefined;
   // Once the user has decided about the job, the cluster's own loss is what remains to be resolved.
   if (loss && !hasNewStartFrom(context)) return waitFor(loss);
   // Without protection, a copy of the job may still run on the members that are missing.
