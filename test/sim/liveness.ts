@@ -81,8 +81,8 @@ function isJustifiablyBlocked(world: World): boolean {
 }
 
 /**
- * True if a job was submitted, or was found to lose snapshot entries, after the operation began. The operation then
- * needs the user to continue.
+ * True if a job was submitted, or was found to lose snapshot entries, after the operation began, or if a restore after
+ * a loss needs more members than the operation leaves. The operation then needs the user to continue.
  */
 function isBlockedMidOperation(world: World): boolean {
   const { lastStep, ledger } = world;
@@ -90,7 +90,7 @@ function isBlockedMidOperation(world: World): boolean {
   return (
     ledger?.operation !== undefined &&
     isJustifiablyBlocked(world) &&
-    checks.every((check) => check.startsWith("Snapshot"))
+    checks.every((check) => check.startsWith("Snapshot") || check === "TooFewForJobs")
   );
 }
 
@@ -127,9 +127,9 @@ function isKeptInactiveByUser({ engine, stateIsPersons }: World): boolean {
  * True if the operator is blocked and a pod is unschedulable, in which case the cluster never settles. A scale-up then
  * cannot finish, and it cannot be reverted if a job has already seen the additional members.
  */
-function isBlockedAndUnschedulable({ kubelet, ledger }: World, isBlocked: boolean): boolean {
-  const { kind = "Grow" } = ledger?.operation ?? {};
-  return isBlocked && kind === "Grow" && kubelet.noRoomFor !== undefined;
+function isBlockedAndUnschedulable(world: World, isBlocked: boolean): boolean {
+  const { kind = "Grow" } = world.ledger?.operation ?? {};
+  return isBlocked && (kind === "Grow" || isBlockedMidOperation(world)) && world.kubelet.noRoomFor !== undefined;
 }
 
 function membersCannotRejoin(world: World): boolean {

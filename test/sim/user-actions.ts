@@ -388,6 +388,8 @@ export const loseRecord = (id: string, timing?: Partial<Pick<UserAction, "when" 
   act(
     `makes the record of ${id} vanish`,
     (world) => {
+      // A start would notice the loss of members for which this action stands.
+      if (world.ledger?.operation?.kind === "Start") return;
       for (const subcluster of world.engine.subclusters) subcluster.jobs.forget(id);
     },
     timing,

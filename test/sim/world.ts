@@ -483,12 +483,15 @@ export class World {
     return byOperator(commit) && justNow(this.engine.members.findLast(({ podUid }) => podUid === uid)?.joinedAt);
   }
 
-  /** True if this write lets a member leave and was already decided when a random fault removed another member. */
+  /** True if this write lets a member leave and was already decided when a random fault removed or cut off another member. */
   #crossed({ author, resource, object }: Commit): boolean {
     if (resource !== resources.statefulSets || !isRemovingMembers(this, storedLedger(object))) return false;
     // A delayed write was decided before its author's latest observation.
     const decidedAt = Math.min(this.#lookedAt.get(author) ?? this.timeline.now, this.timeline.now - this.lateness);
-    return decidedAt < this.struckAt;
+    return (
+      decidedAt < this.struckAt ||
+      (this.engine.subclusters.length > 1 && this.truth.recently(this.truth.membersChangedAt))
+    );
   }
 
   #check(): void {

@@ -1,4 +1,5 @@
 import { annotation } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { jobStampsMap } from "../../../src/engine/deploy/job-stamps.ts";
 import type { Archive } from "../../../src/jetcluster/core/ledger/archive-record-schema.ts";
 import { resources } from "../../../src/kube/resource-types.ts";
 import type { Commit } from "../model/api-server.ts";
@@ -244,11 +245,9 @@ export class ArchiveTruth {
       ? { jobs: [], maps: asExportedSnapshots(this.stopped.maps).files }
       : this.stopped;
     const gone = jobs.filter((job) => !subcluster.jobs.get(job.id)).map((job) => `job ${job.id}`);
-    const missing = [...maps].flatMap(([map, entries]) =>
-      JSON.stringify(comparable(copyMap(subcluster, map))) === JSON.stringify(comparable(entries))
-        ? []
-        : [`map ${map}`],
-    );
+    const missing = [...maps]
+      .filter(([map, entries]) => !isRestored(subcluster, map, entries))
+      .map(([map]) => `map ${map}`);
     return [...gone, ...missing];
   }
 }
@@ -306,6 +305,12 @@ function copyMapAsSuspended(subcluster: Subcluster, map: string): Entries {
 
 function copyMap(subcluster: Subcluster, map: string): Entries {
   return structuredClone(subcluster.maps.read(map, subcluster.jobs));
+}
+
+/** The JetJob controller may renew a stamp as soon as the start has ended, which is before clients are admitted. */
+function isRestored(subcluster: Subcluster, map: string, entries: Entries): boolean {
+  if (map === jobStampsMap) return Object.keys(entries.value ?? {}).every((name) => name in subcluster.maps.stamps);
+  return JSON.stringify(comparable(copyMap(subcluster, map))) === JSON.stringify(comparable(entries));
 }
 
 /**
