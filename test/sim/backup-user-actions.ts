@@ -61,7 +61,9 @@ export const backupActions = {
   startBackup: (timing?: Timing) =>
     act(
       "asks for a backup",
-      ({ api }) => {
+      ({ api, ledger }) => {
+        // The plugin waits for a save or a restore, and the operator cannot keep a Job from starting beside one.
+        if (ledger?.operation && api.get(resources.jobs, `${clusterName}-archive`)) return;
         const cronJob = api.get(resources.cronJobs, `${clusterName}-backup`);
         if (cronJob) startJob(api, "person", cronJob);
       },

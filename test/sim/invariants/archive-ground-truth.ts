@@ -126,7 +126,10 @@ export class ArchiveTruth {
     this.stopped = this.standing;
     this.released = false;
     // Data that was lost before this stop is not attributed to the stop. A merge into an empty side drops no partition.
-    if (this.#world.engine.losses.length > 0 || this.lostSince) this.confirmed.are(this.stopped?.maps.get(clientsMap));
+    // Clients can also have written to both sides of a split, which the status must have reported.
+    const wasLost =
+      this.#world.engine.losses.length > 0 || this.lostSince || storedLedger(commit.object)?.splits?.notice;
+    if (wasLost) this.confirmed.are(this.stopped?.maps.get(clientsMap));
     this.lostSince = false;
   }
 
