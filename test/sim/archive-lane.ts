@@ -48,7 +48,8 @@ export async function killLane(seed: number, names: readonly string[], every: nu
   )) {
     const options = { seed, faults: noFaults, invariants };
     const baseline = await runSchedule(workload, { ...options, onMoment: () => {} });
-    for (let moment = 0; moment < baseline.moments && !tally.full; moment += 1) {
+    tally.add(baseline, workload, seed, noFaults);
+    for (let moment = 0; moment < baseline.momentsBeforeRest && !tally.full; moment += 1) {
       for (const [what, inject] of Object.entries(killFaults)) {
         if (!what.includes(nameFilter) || turn++ % every > 0) continue;
         const onMoment = (world: World, now: number) => {

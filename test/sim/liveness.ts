@@ -37,6 +37,7 @@ export async function checkLiveness(world: World): Promise<void> {
     );
   const wrong = endStateProblem(world);
   if (wrong) return world.violated("endStateIsCorrect", wrong);
+  world.momentsBeforeRest = world.moments;
   const writes: string[] = [];
   // The model makes no backups after the storm, which the operator reports once with each of these values.
   const overdueReports = new Set(["Unknown", "False"]);

@@ -118,6 +118,8 @@ export class World {
   writesBeforeRest = 0;
   /** The number of moments so far; see `onMoment`. */
   moments = 0;
+  /** The number of moments until the cluster had converged. A later fault would disturb the check for idle writes. */
+  momentsBeforeRest = 0;
   lastStep: Step | undefined;
   /** How long the write that is being committed was delayed, in milliseconds. */
   lateness = 0;
