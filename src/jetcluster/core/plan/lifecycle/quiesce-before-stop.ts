@@ -11,9 +11,11 @@ import type { LedgerContext } from "../../model/cluster-context.ts";
 import { quiescedState } from "../../model/jobs/detect-stuck-jobs.ts";
 import { observationTime } from "../../model/observation.ts";
 import { heldPods } from "../../model/pods/held-pods.ts";
+import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { isStopWithdrawn } from "../../model/spec/stop-or-restart-needed.ts";
 import { abortOnSnapshotLoss } from "../archive/abort-save.ts";
 import { awaitArchive, startSaving } from "../archive/await-and-record-archive.ts";
+import { archiveVolumeExists } from "../checks/archive/archive-volume-usable.ts";
 import {
   checkJobsQuiesced,
   checkSaveDeadline,
@@ -48,7 +50,7 @@ export function quiesce(context: LedgerContext, operation: StopOperation): Step 
   const unwanted = isStopWithdrawn(context);
   const saves = operation.archive !== undefined;
   const kept = [noMemberJoined, noMemberLost(operation), noPassiveSplit, memberVolumesExist(size), graceSuffices];
-  const broken = firstBlocker(context, kept);
+  const broken = firstBlocker(context, saves ? [...kept, archiveVolumeKept] : kept);
   if (unwanted || broken) return abortQuiescedStop(context, broken);
   const unsaved = saves ? checkSaveJobAlive(context, operation) : undefined;
   if (unsaved) return abortQuiescedStop(context, unsaved);
@@ -82,6 +84,10 @@ export function quiesce(context: LedgerContext, operation: StopOperation): Step 
     `every member is PASSIVE: stopping ${formatAllMembers(size)}`,
   );
 }
+
+/** A deleted PVC stays until the save's pod is gone, so the save succeeds, and its archive would end with the members. */
+const archiveVolumeKept: Gate = (context) =>
+  stopPolicy(context).insistsOnSaving ? archiveVolumeExists(context) : undefined;
 
 const graceSuffices: Gate = (context) => {
   if (heldPods(context).length === 0 || context.archive?.work?.phase === "Succeeded" || !mustHandOver(context))
