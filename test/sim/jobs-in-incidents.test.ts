@@ -8,7 +8,7 @@ import { isArchivePod } from "./model/archive-pods.ts";
 import { healNetwork, splitNetwork } from "./model/network-split.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 import { clusterName } from "./stored-cluster.ts";
-import { edit, isStopped, restart } from "./user-actions.ts";
+import { edit, isSteady, isStopped, restart } from "./user-actions.ts";
 
 const seeds = Array.from({ length: isFullRun ? 8 : 1 }, (_, index) => firstSeed + index);
 
@@ -142,7 +142,8 @@ describe.each(seeds)("a member in a crash loop (seed %i)", { timeout: testTimeou
     perform(world, upgrade("a", "healthy"));
     await within(world, 240, isReadyAt(world, 2));
     base.kubelet.crashLoop = undefined;
-    await within(world, 900, () => base.ledger?.lastOperation?.result === "Succeeded");
+    // If the member was the last to be replaced, the interrupted update has nothing left to do.
+    await within(world, 900, () => isSteady(base) && base.cluster?.status?.updatedMembers === 3);
     expect(base.ledger?.lastOperation?.kind).toBe("Roll");
   });
 

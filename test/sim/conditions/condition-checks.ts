@@ -56,11 +56,15 @@ function withoutMajority({ engine, statefulSet }: World): string | undefined {
   return 2 * most > specReplicas(statefulSet) ? undefined : `${most} of ${specReplicas(statefulSet)} members together`;
 }
 
-function unhealthyJobs({ engine }: World): string | undefined {
+/** After a reported loss, the operator cannot name a job that it never saw, or a damaged snapshot that no start has read. */
+function unhealthyJobs({ engine, ledger, recordedJobs }: World): string | undefined {
   const jobs = engine.largest?.jobs;
-  const vanished = [...(jobs?.vanished ?? [])].map((id) => `${id} is gone`);
+  const isLossReported = ledger?.partLost !== undefined;
+  const vanished = [...(jobs?.vanished ?? [])]
+    .filter((id) => !isLossReported || recordedJobs.jobs.has(id))
+    .map((id) => `${id} is gone`);
   const idle = (jobs?.all() ?? [])
-    .filter((job) => !isInDesiredState(job))
+    .filter((job) => !isInDesiredState(job) && !(isLossReported && job.suspendedBy === "person"))
     .map(({ id, status }) => `${id} is ${status}`);
   return [...vanished, ...idle].join(", ") || undefined;
 }
@@ -121,6 +125,8 @@ function volumeOutOfReach({ api, archivePods }: World): string | undefined {
 
 /** The schedule is every minute. A backup may run for one more, and be two minutes late. */
 function withoutRecentBackup({ archiveTruth, timeline }: World): string | undefined {
+  // Until a start has ended, the archive of the stop has all the state.
+  if (archiveTruth.stopped && !archiveTruth.released) return undefined;
   const good = archiveTruth.volume?.backups.generations.filter(({ verified }) => verified) ?? [];
   const isRecent = good.some(({ manifest }) => timeline.now - Date.parse(manifest?.live?.since ?? "") < 240_000);
   return isRecent ? undefined : "the volume has no backup of the last four minutes";
