@@ -8,15 +8,9 @@ import { checkedWorld } from "./report.ts";
 import { firstSeed } from "./settings.ts";
 import { clusterName } from "./stored-cluster.ts";
 import { until } from "./until.ts";
-import { allJobsRun, deletePods, edit, isSteady, isStopped, submit } from "./user-actions.ts";
-import type { World } from "./world.ts";
+import { allJobsRun, edit, isSteady, isStopped, submit } from "./user-actions.ts";
 
-const stop = edit({ suspend: true });
-
-test.each([
-  ["a stop", stop.act],
-  ["the deletion of all pods", (world: World) => deletePods(world, world.pods)],
-])("the state survives if the PVC is deleted during the save for %s", async (_, beginSave) => {
+test("a stop starts over on a new volume if its PVC is deleted during the save", async () => {
   const spec = { replicas: 3, losslessRestart: { mode: "Archive" as const } };
   const world = checkedWorld({ seed: firstSeed, spec, faults: noFaults, invariants });
   world.startOperator();
@@ -24,12 +18,10 @@ test.each([
   submit("counts", { protected: true }).act(world);
   await until(world, allJobsRun);
   await world.timeline.advance(20_000);
-  beginSave(world);
+  edit({ suspend: true }).act(world);
   await until(world, ({ ledger }) => ledger?.operation?.step === "Saving");
   world.api.delete("person", resources.persistentVolumeClaims, `${clusterName}-archive`);
   await until(world, ({ ledger }) => ledger?.lastOperation?.result === "Abandoned");
-  await until(world, ({ pods }) => pods.every(({ metadata }) => metadata.deletionTimestamp === undefined));
-  stop.act(world);
   await until(world, isStopped);
   edit({ suspend: false }).act(world);
   await until(world, (now) => isSteady(now) && allJobsRun(now));

@@ -69,3 +69,20 @@ test("a deleted volume is reported and replaced, and an accepted restore uses th
   await backUp(cluster);
   await cluster.waitFor("the end of the warning", (now) => condition(now, "BackedUp")?.status === "True");
 });
+
+test("a stop starts over on a new volume if its PVC is deleted during the save", async () => {
+  await cluster.apply(spec);
+  // The save of this map takes some seconds.
+  const large = { entries: 100_000, length: 1_000 };
+  await client.fill("large", large);
+  await cluster.apply({ ...spec, suspend: true });
+  await cluster.waitFor("the save", ({ status }) => ["Quiescing", "Saving"].includes(status?.operation?.step ?? ""));
+  await cluster.kubectl("delete", "pvc", "orders-archive", "--wait=false");
+  await cluster.waitFor("the abort", ({ status }) => status?.lastOperation?.result === "Abandoned");
+  await cluster.waitFor("the second stop", (now) => condition(now, "Suspended")?.status === "True");
+  await cluster.apply({ ...spec, suspend: false });
+  await cluster.ready(1);
+  client = await nextReader(client, connectionTarget(cluster, newestEngine));
+  expect(await client.differing("large", large)).toBe(0);
+  expect(await client.size("large")).toBe(large.entries);
+});

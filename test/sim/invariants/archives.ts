@@ -21,6 +21,8 @@ const archiveIsComplete: Invariant = {
     if (!archive || (!commit.before && world.backupTruth.wasImported)) return undefined;
     // A backup whose volume was deleted is recorded as unreadable, because the bucket may have it.
     if (archive.unreadable !== undefined && !scalesToZero(commit)) return undefined;
+    // A save for deleted pods is finished even if the user has deleted its PVC too, because the volume may be retained.
+    if (!world.archiveTruth.volume && world.pods.some(({ metadata }) => metadata.deletionTimestamp)) return undefined;
     const generation = world.archiveTruth.generationOf(archive);
     if (!generation) return `archive ${archive.generation} is not on the volume, or not good`;
     if (!scalesToZero(commit)) return undefined;
@@ -112,7 +114,7 @@ const restoreIsComplete: Invariant = {
     if (specReplicas(world.statefulSet) === 0 || !subcluster) return "clients are admitted although no member runs";
     if (subcluster.clusterId === stopped.clusterId) return undefined;
     // A start whose jobs stay on hold ends with the report of such a loss, and leaves the next restore to the user.
-    if (world.ledger?.jobsOnHold && world.ledger.partLost) return undefined;
+    if (world.ledger?.jobsOnHold && world.ledger.partLost && world.engine.losses.length > 0) return undefined;
     const lacking = world.archiveTruth.lackingIn(subcluster);
     return lacking.length > 0 ? `clients let in without ${lacking.join(", ")}` : undefined;
   },

@@ -37,6 +37,8 @@ export interface StopPolicy {
   readonly keepsUsersClusterState: boolean;
   /** The stop keeps trying if there is nothing newer to save, or no volume to save to. */
   readonly insistsOnSaving: boolean;
+  /** A save to a deleted PVC is given up. With a deadline, its volume may be retained, and a second save may not fit. */
+  readonly requiresLastingVolume: boolean;
   /** The save starts over if another attempt would capture newer state. */
   readonly retriesForNewerState: boolean;
   /** The user can still choose an archive and return to it. */
@@ -63,6 +65,7 @@ export function stopPolicy(context: ClusterContext): StopPolicy {
     finishesRollingUpdate: hasNoDeadline,
     keepsUsersClusterState: hasNoDeadline,
     insistsOnSaving: staysAfterStop,
+    requiresLastingVolume: hasNoDeadline,
     retriesForNewerState: keepsEverything,
     allowsRestore: staysAfterStop,
   };

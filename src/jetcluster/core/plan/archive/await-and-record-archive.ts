@@ -21,7 +21,7 @@ import { doubtAboutCopy } from "../../model/loss/partial-loss-since-archive.ts";
 import { observationTime } from "../../model/observation.ts";
 import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { lossAcknowledgement } from "../../model/spec/risk-acceptance-annotation.ts";
-import { archiveVolumeExists } from "../checks/archive/archive-volume-usable.ts";
+import { archiveVolumeKept } from "../checks/archive/before-and-during-save.ts";
 import { firstBlocker, passes } from "../checks/gates.ts";
 import { quorumsKnown } from "../checks/job-status-and-quorum.ts";
 import { withoutMemberRecords } from "../jobs/sync-ledger-job-records.ts";
@@ -148,7 +148,7 @@ export function recordVerifiedArchive(context: LedgerContext, operation: StopOpe
   const work = findArchiveJob(context, saveTask(operation));
   const saved = work?.phase === "Succeeded" ? verifiedResult(work, ledger, operation) : undefined;
   if (!saved || saved.nonce === ledger.archive?.nonce || saved.jobs !== archived?.length) return undefined;
-  if (!passes(context, archiveVolumeExists)) return undefined;
+  if (!passes(context, archiveVolumeKept)) return undefined;
   if (lacking || findLoss(context, "Partial")?.certain || !stopPolicy(context).allowsRestore) return undefined;
   const at = new Date(work?.endedAt ?? context.now).toISOString();
   const doubt = operation.doubt && (doubtAboutCopy(context) ?? operation.doubt);

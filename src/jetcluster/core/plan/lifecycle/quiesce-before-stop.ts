@@ -11,12 +11,11 @@ import type { LedgerContext } from "../../model/cluster-context.ts";
 import { quiescedState } from "../../model/jobs/detect-stuck-jobs.ts";
 import { observationTime } from "../../model/observation.ts";
 import { heldPods } from "../../model/pods/held-pods.ts";
-import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { isStopWithdrawn } from "../../model/spec/stop-or-restart-needed.ts";
 import { abortOnSnapshotLoss } from "../archive/abort-save.ts";
 import { awaitArchive, startSaving } from "../archive/await-and-record-archive.ts";
-import { archiveVolumeExists } from "../checks/archive/archive-volume-usable.ts";
 import {
+  archiveVolumeKept,
   checkJobsQuiesced,
   checkSaveDeadline,
   checkSaveJobAlive,
@@ -84,10 +83,6 @@ export function quiesce(context: LedgerContext, operation: StopOperation): Step 
     `every member is PASSIVE: stopping ${formatAllMembers(size)}`,
   );
 }
-
-/** A deleted PVC stays until the save's pod is gone, so the save succeeds, and its archive would end with the members. */
-const archiveVolumeKept: Gate = (context) =>
-  stopPolicy(context).insistsOnSaving ? archiveVolumeExists(context) : undefined;
 
 const graceSuffices: Gate = (context) => {
   if (heldPods(context).length === 0 || context.archive?.work?.phase === "Succeeded" || !mustHandOver(context))

@@ -27,6 +27,13 @@ export function readyToArchive(because: StopReason | undefined): readonly Gate[]
   return [...members, jobsKnown, ledgerFitsAnnotation, archiveVolumeExists, evictionsBlocked];
 }
 
+/** A deleted PVC stays until the save's pod is gone, so the save succeeds, and its archive would end with the members. */
+export const archiveVolumeKept: Gate = (context) => {
+  const { claim } = context.archive ?? {};
+  const isGone = !claim || claim.deleting;
+  return isGone && stopPolicy(context).requiresLastingVolume ? archiveVolumeExists(context) : undefined;
+};
+
 const retryMillis: Millis = 60_000;
 const heldRetryMillis: Millis = 20_000;
 

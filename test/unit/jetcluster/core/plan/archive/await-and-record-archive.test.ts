@@ -69,3 +69,8 @@ test("the archive of an aborted stop is doubtful if the loss came first, and the
     loss: { ...doubt, lastGood: older },
   });
 });
+
+test("the archive of an aborted stop is not recorded if its PVC is being deleted", () => {
+  const archive = { claim: { ...claim, deleting: true }, work: verified };
+  expect(() => ledgerAfterSave({ step: "ResumingJobs" }, {}, { archive })).toThrow("nothing is recorded");
+});
