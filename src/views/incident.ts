@@ -89,9 +89,9 @@ export function explainJetJob(job: JetJob): Incident | undefined {
   return { cause, summary, consequences: [], others };
 }
 
-/** A condition has the three parts of a failed check in one message. */
+/** A condition has the three parts of a failed check in one message, which may end with a note in parentheses. */
 function splitMessage(obstacle: Obstacle): Obstacle {
-  const [, observed, needed, remedy] = /^(.+?)\. Needed: (.+?)\. (.+)\.$/s.exec(obstacle.observed) ?? [];
+  const [, observed, needed, remedy] = /^(.+?)\. Needed: (.+?)\. (.+?)\.?$/s.exec(obstacle.observed) ?? [];
   return !obstacle.remedy && observed && needed && remedy ? { ...obstacle, observed, needed, remedy } : obstacle;
 }
 
