@@ -15,3 +15,10 @@ test.each([
   const conditions = [{ ...condition("BackedUp", "False", "LastBackupFailed"), message }];
   expect(explainCluster(cluster("orders", { conditions }, spec), [])?.summary.next).toContain(advice);
 });
+
+test("a loss asks for its decision although its message ends with a note", () => {
+  const message =
+    'All members were replaced. Needed: your confirmation. Submit the jobs again. (the annotation is "old" now, which accepts nothing)';
+  const conditions = [{ ...condition("StateLost", "True", "MembersReplaced"), message }];
+  expect(explainCluster(cluster("orders", { conditions }), [])?.summary.next).toMatch(/^Submit the jobs again/);
+});
