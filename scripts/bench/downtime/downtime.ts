@@ -11,12 +11,18 @@ import { createBaselineSide } from "./baseline/baseline-side.ts";
 import { EngineWatcher } from "./engine-watcher.ts";
 import { addSpareNode } from "./lost-node.ts";
 import { measureOperation } from "./measure.ts";
-import { createCluster, plainEngine, withPings } from "./measured-cluster.ts";
+import { createCluster, plainEngine } from "./measured-cluster.ts";
 import { readOperatorSettings, releaseName, startOperator, stopOperator } from "./operator-deployment.ts";
 import { createOperatorSide } from "./operator-side.ts";
 import { withClient } from "./output-gap.ts";
 import { saveLogLines } from "./pod-logs.ts";
-import { formatMeasurement, formatTables, type Measurement, summarizeMeasurements } from "./report.ts";
+import {
+  formatMeasurement,
+  formatTables,
+  type Measurement,
+  summarizeAgainstRelease,
+  summarizeMeasurements,
+} from "./report.ts";
 import { type PlannedCluster, parseSettings, planClusters, type Settings } from "./settings.ts";
 import type { Side, SideContext } from "./side.ts";
 import { fillMap } from "./workloads.ts";
@@ -75,12 +81,11 @@ async function* measureCluster(run: Run, name: string, plan: PlannedCluster): As
   await startOperator(operator);
   if (settings.against !== undefined) {
     const installation = { name: releaseName, namespace: operator.namespace, watches: namespace };
-    await (plan.side === "operator" ? switchToCurrent(installation) : switchToRelease(installation, settings.against));
+    await (plan.side === "release" ? switchToRelease(installation, settings.against) : switchToCurrent(installation));
     await operator.leads();
   }
-  const usesScript = plan.side === "baseline" && settings.against === undefined;
-  const pings = plan.side === "operator" && settings.operations.includes("node-lost");
-  const spec = { ...(usesScript && plainEngine), ...(pings && withPings) };
+  const usesScript = plan.side === "baseline";
+  const spec = usesScript ? plainEngine : {};
   using cluster = await createCluster(namespace, name, firstEngine(settings), { ...plan, spec });
   using engine = new EngineWatcher(cluster, signal);
   const context = { cluster, engine, signal };
@@ -129,9 +134,11 @@ async function printDiagnostics(cluster: TestedCluster, operator: Release): Prom
   for (const command of commands) console.error(await cluster.kubectl(...command).catch(String));
 }
 
-function report({ json }: Settings, measurements: readonly Measurement[]): void {
+function report({ json, against }: Settings, measurements: readonly Measurement[]): void {
   const workloads = summarizeMeasurements(measurements);
   console.log(`\nHazelcast ${newestEngine}\n\n${formatTables(workloads)}\n`);
+  if (against !== undefined)
+    console.log(`With ${against} as the baseline\n\n${formatTables(summarizeAgainstRelease(measurements))}\n`);
   const text = JSON.stringify({ engine: newestEngine, workloads, measurements });
   if (json === undefined) console.log(text);
   else writeFileSync(json, `${text}\n`);

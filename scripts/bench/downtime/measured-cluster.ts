@@ -64,8 +64,6 @@ export const plainEngine = {
   },
 } satisfies JetClusterSpecInput;
 
-export const withPings = { network: { policy: "None", failureDetection: "Ping" } } satisfies JetClusterSpecInput;
-
 /** Creates the JetCluster, without waiting for its members. */
 export async function createCluster(
   namespace: string,

@@ -28,6 +28,8 @@ export interface Measurement {
   readonly timeline: readonly TimelineEvent[];
 }
 
+type ComparedSide = Exclude<SideName, "release">;
+
 interface SideResult {
   readonly rounds: number;
   readonly durationMillis: Spread;
@@ -46,7 +48,7 @@ interface Ratios {
   readonly duration: number;
 }
 
-interface OperationResult extends Readonly<Record<SideName, SideResult | undefined>> {
+interface OperationResult extends Readonly<Record<ComparedSide, SideResult | undefined>> {
   readonly operation: Operation;
   readonly ratios: Ratios;
   /** The operator's median gap, relative to its gap with the workload `small`. */
@@ -59,13 +61,22 @@ interface Summary {
   readonly workload: WorkloadName;
   readonly operations: readonly OperationResult[];
   /** A stop and start with 20 jobs, relative to the same side's stop and start with one job. */
-  readonly manyJobs: Readonly<Record<SideName, Ratios>> | undefined;
+  readonly manyJobs: Readonly<Record<ComparedSide, Ratios>> | undefined;
 }
 
 export function summarizeMeasurements(measurements: readonly Measurement[]): Summary[] {
   return workloadNames
     .map((workload) => summarizeWorkload(measurements, workload))
     .filter(({ operations }) => operations.length > 0);
+}
+
+/** Puts the earlier release in the place of the script. */
+export function summarizeAgainstRelease(measurements: readonly Measurement[]): Summary[] {
+  return summarizeMeasurements(
+    measurements
+      .filter(({ side }) => side !== "baseline")
+      .map((each) => (each.side === "release" ? { ...each, side: "baseline" } : each)),
+  );
 }
 
 function summarizeWorkload(measurements: readonly Measurement[], workload: WorkloadName): Summary {
@@ -191,7 +202,7 @@ function pausesTable(operations: readonly OperationResult[]): string {
   );
 }
 
-function manyJobsTable(manyJobs: Readonly<Record<SideName, Ratios>>): string {
+function manyJobsTable(manyJobs: Readonly<Record<ComparedSide, Ratios>>): string {
   return table(
     ["20 jobs relative to one", "Longest gap", "Duration"],
     Object.entries(manyJobs).map(([side, { gap, duration }]) => [side, formatRatio(gap), formatRatio(duration)]),

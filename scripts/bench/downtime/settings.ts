@@ -22,7 +22,8 @@ export const operationNames = [
 
 export type Operation = (typeof operationNames)[number];
 
-const sideNames = ["operator", "baseline"] as const;
+/** `baseline` is the script, and `release` is the operator of an earlier commit. */
+const sideNames = ["operator", "baseline", "release"] as const;
 
 export type SideName = (typeof sideNames)[number];
 
@@ -38,7 +39,7 @@ export interface Settings {
   /** The directory for the pods' logs, with one file for each measurement. */
   readonly logs: string;
   readonly sides: readonly SideName[];
-  /** The commit whose operator is the baseline. Without it, a script is. */
+  /** The commit of the side `release`. */
   readonly against: string | undefined;
   /** The file for the results as JSON. Without it, they are printed. */
   readonly json: string | undefined;
@@ -51,17 +52,18 @@ export function parseSettings(argv: readonly string[]): Settings {
     options: {
       rounds: { type: "string", default: "5" },
       operations: { type: "string", default: operationNames.join(",") },
-      sides: { type: "string", default: sideNames.join(",") },
+      sides: { type: "string" },
       workloads: { type: "string", default: workloadNames.join(",") },
       logs: { type: "string", default: "test-reports/downtime" },
       against: { type: "string" },
       json: { type: "string" },
     },
   });
+  const sides = sideNames.filter((side) => side !== "release" || values.against !== undefined);
   return {
     rounds: parsePositiveInteger("rounds", values.rounds),
     operations: withDependencies(parseNames("operations", values.operations, operationNames)),
-    sides: parseNames("sides", values.sides, sideNames),
+    sides: parseNames("sides", values.sides ?? sides.join(","), sides),
     workloads: parseNames("workloads", values.workloads, workloadNames),
     logs: values.logs,
     against: values.against,

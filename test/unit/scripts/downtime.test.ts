@@ -1,5 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { formatTables, type Measurement, summarizeMeasurements } from "../../../scripts/bench/downtime/report.ts";
+import {
+  formatTables,
+  type Measurement,
+  summarizeAgainstRelease,
+  summarizeMeasurements,
+} from "../../../scripts/bench/downtime/report.ts";
 import { operationNames, parseSettings, planClusters } from "../../../scripts/bench/downtime/settings.ts";
 import { divideOperation, parseOperatorEvents } from "../../../scripts/bench/downtime/steps.ts";
 import { totalPauseMillis } from "../../../scripts/bench/job-upgrade/gaps.ts";
@@ -14,6 +19,10 @@ describe("parseSettings", () => {
       sides,
       json: undefined,
     });
+  });
+
+  test("adds an earlier release as a third side", () => {
+    expect(parseSettings(["--against=8b0364fd"]).sides).toEqual(["operator", "baseline", "release"]);
   });
 
   test.each([
@@ -123,6 +132,16 @@ describe("the report", () => {
         "| stop-start | save | 8.00 | 4.00 | 2.00 | 1.00 |",
       ]),
     );
+  });
+
+  test("compares the operator with the script and with a release separately", () => {
+    const rounds = [
+      measured("operator", "scale-up", 4),
+      measured("baseline", "scale-up", 8),
+      measured("release", "scale-up", 2),
+    ];
+    expect(summarizeMeasurements(rounds)).toMatchObject([{ operations: [{ ratios: { gap: 0.5 } }] }]);
+    expect(summarizeAgainstRelease(rounds)).toMatchObject([{ operations: [{ ratios: { gap: 2 } }] }]);
   });
 
   test("counts a step as 0 in the rounds that lack it", () => {
