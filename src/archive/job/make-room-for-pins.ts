@@ -1,12 +1,13 @@
 /**
  * A pinned copy stays in addition to `keep`, often until a newer backup exists. On a volume without room for one more copy,
- * that backup would never succeed.
+ * that backup would never succeed, and neither would a save.
  */
 
+import { ArchiveError } from "../format/errors.ts";
 import { totalStoredBytes } from "../format/manifest.ts";
 import { listGenerations, removeGeneration } from "../volume/generation-directories.ts";
-import type { BackupTask } from "./arguments.ts";
-import { bytesForStop, freeBytes } from "./prune-and-check-free-space.ts";
+import type { ArchivingTask, BackupTask, SaveTask } from "./arguments.ts";
+import { bytesForStop, freeBytes, prepareVolume } from "./prune-and-check-free-space.ts";
 
 /**
  * Removes at most one old backup for each additional copy, and only if that lets the backup that was just written stay.
@@ -23,15 +24,50 @@ export async function makeRoomForPins(
   // A backup does not know the `keep` of archives, so it assumes the lowest.
   const additional = [...backups.slice(keep), ...archives.slice(1)].filter(({ nonce }) => pinned.includes(nonce));
   const removable = backups.slice(1).filter(({ nonce }) => ![noted, ...pinned, ...retained].includes(nonce));
+  await removeUntilStopFits(removable.toReversed().slice(0, additional.length), volume, backupBytes);
+}
+
+/**
+ * Prepares the volume for a save. If a pinned archive takes its room, the oldest other archive gives way. A save with a deadline
+ * is the only chance for the members' state, so as a last resort it displaces the pinned archive itself.
+ * @returns the same as `prepareVolume`
+ * @throws ArchiveError
+ */
+export async function prepareVolumeDespitePins(
+  task: ArchivingTask & Pick<SaveTask, "journalsUntil">,
+): Promise<number[]> {
+  try {
+    return await prepareVolume(task);
+  } catch (error) {
+    if (!(error instanceof ArchiveError && error.reason === "VolumeFull")) throw error;
+  }
+  const { directory, keep, noted, pinned = [], retained = [], journalsUntil } = task;
+  const archives = await verifiedCopies(directory);
+  const mayGo = ({ nonce }: VerifiedCopy) => nonce !== noted && !retained.includes(nonce);
+  const additional = archives.slice(keep).filter((each) => mayGo(each) && pinned.includes(each.nonce));
+  const unpinned = archives.slice(1).filter((each) => mayGo(each) && !pinned.includes(each.nonce));
+  await removeUntilStopFits(unpinned.toReversed().slice(0, additional.length), directory, 0);
+  if (journalsUntil !== undefined) await removeUntilStopFits(additional.toReversed(), directory, 0);
+  return await prepareVolume(task);
+}
+
+/** Removes nothing if all candidates together would not make enough room. */
+async function removeUntilStopFits(
+  candidates: readonly VerifiedCopy[],
+  volume: string,
+  backupBytes: number,
+): Promise<void> {
   let missingBytes = (await bytesForStop(volume, backupBytes)) - (await freeBytes(volume));
   const displaced = [];
-  for (const backup of removable.toReversed().slice(0, additional.length)) {
+  for (const copy of candidates) {
     if (missingBytes <= 0) break;
-    displaced.push(backup);
-    missingBytes -= backup.bytes;
+    displaced.push(copy);
+    missingBytes -= copy.bytes;
   }
-  if (missingBytes <= 0) for (const backup of displaced) await removeGeneration(backup);
+  if (missingBytes <= 0) for (const copy of displaced) await removeGeneration(copy);
 }
+
+type VerifiedCopy = Awaited<ReturnType<typeof verifiedCopies>>[number];
 
 async function verifiedCopies(directory: string) {
   return (await listGenerations(directory)).flatMap(({ content, ...generation }) =>

@@ -20,7 +20,8 @@ import { type ArchiveJobResult, buildJobResult, manifestTotal, shortList } from 
 import { streamCounts } from "./concurrency-limits.ts";
 import type { JobHealthServer } from "./health-server.ts";
 import { dropOversizedJournals, timeForJournals } from "./journal-limits.ts";
-import { prepareVolume, retainGoodArchives } from "./prune-and-check-free-space.ts";
+import { prepareVolumeDespitePins } from "./make-room-for-pins.ts";
+import { retainGoodArchives } from "./prune-and-check-free-space.ts";
 import { recordJobs, waitUntilQuiesced } from "./record-jobs-until-quiesced.ts";
 
 export interface TaskContext {
@@ -39,7 +40,7 @@ export async function runSaveTask(given: SaveTask, options: TaskContext): Promis
   await claimVolume(given.directory, given.owner);
   const { retained } = await retainGoodArchives({ ...given, retained: await findForeignGenerations(given) });
   const task = { ...given, retained: given.lastGood === undefined ? retained : [...retained, given.lastGood] };
-  const older = await prepareVolume(task);
+  const older = await prepareVolumeDespitePins(task);
   await using files = startWorkerThread();
   const { hasDeadline, journalMillis } = watchDeadline(task, options);
   const { unwritten, ...before } = await prepareAndWaitForStop(task, options, hasDeadline);

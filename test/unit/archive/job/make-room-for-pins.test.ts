@@ -4,6 +4,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { requiredFreeBytes } from "../../../../src/api/jetcluster/required-archive-free-space.ts";
 import { totalStoredBytes } from "../../../../src/archive/format/manifest.ts";
 import { runBackupTask } from "../../../../src/archive/job/backup-task.ts";
+import { prepareVolumeDespitePins } from "../../../../src/archive/job/make-room-for-pins.ts";
 import type { TaskContext } from "../../../../src/archive/job/save-task.ts";
 import { listGenerations } from "../../../../src/archive/volume/generation-directories.ts";
 import { claimVolume, openBackups } from "../../../../src/archive/volume/volume-ownership.ts";
@@ -18,6 +19,17 @@ afterEach(() => {
 
 const parent = temporaryDirectory();
 const context = { health: { ready() {}, progress() {} }, signal: new AbortController().signal };
+
+/** Mounting a small file system would need root. */
+async function limitRoom(directory: string, room: number, bytes: number): Promise<void> {
+  const real = await fs.statfs(directory);
+  vi.spyOn(fs, "statfs").mockImplementation(async () => ({
+    ...real,
+    bsize: 1,
+    bavail: requiredFreeBytes(bytes) + (room + 0.5 - (await listGenerations(directory)).length) * bytes,
+  }));
+  syncBuiltinESMExports();
+}
 
 // `room` is the number of backups that fit beside the next stop. Backups 1 to 4 exist, and the task makes number 5.
 test.each([
@@ -38,14 +50,7 @@ test.each([
     while (copies.length < 4) copies.push(await saveGeneration(backups));
     const numbers = async () => (await listGenerations(backups)).map(({ number }) => number);
     const bytes = totalStoredBytes(copies[0]!.manifest);
-    // Mounting a small file system would need root.
-    const real = await fs.statfs(directory);
-    vi.spyOn(fs, "statfs").mockImplementation(async () => ({
-      ...real,
-      bsize: 1,
-      bavail: requiredFreeBytes(bytes) + (room + 0.5 - (await numbers()).length) * bytes,
-    }));
-    syncBuiltinESMExports();
+    await limitRoom(backups, room, bytes);
     const nonceOf = (number: number) => copies[number - 1]!.nonce;
     const task = {
       ...commonTaskOptions,
@@ -63,3 +68,28 @@ test.each([
     expect(await numbers()).toEqual(left);
   },
 );
+
+const deadline = "2026-01-01T10:00:00.000Z";
+
+// Archives 1 to 3 exist, and number 1 is pinned.
+test.each([
+  { keep: 2, room: 3, journalsUntil: deadline, left: [3, 2, 1] },
+  { keep: 2, room: 2, left: [3, 1] },
+  { keep: 2, room: 2, journalsUntil: deadline, left: [3, 1] },
+  { keep: 2, room: 2, lastGood: 2, left: [3, 2, 1] },
+  { keep: 2, room: 1, journalsUntil: deadline, left: [3, 2, 1] },
+  { keep: 3, room: 2, journalsUntil: deadline, left: [3, 2, 1] },
+  { keep: 1, room: 1, left: [3, 1] },
+  { keep: 1, room: 1, journalsUntil: deadline, left: [3] },
+  { keep: 1, room: 1, journalsUntil: deadline, lastGood: 1, left: [3, 1] },
+])("a save beside a pinned archive: %j", async ({ keep, room, journalsUntil, lastGood, left }) => {
+  const directory = await freshVolume(parent);
+  const first = await saveGeneration(directory);
+  const copies = [first, await saveGeneration(directory), await saveGeneration(directory)];
+  await limitRoom(directory, room, totalStoredBytes(first.manifest));
+  const retained = copies.filter(({ number }) => number === lastGood).map(({ nonce }) => nonce);
+  const task = { ...commonTaskOptions, directory, keep, journalsUntil, retained, pinned: [first.nonce] };
+  const outcome = await prepareVolumeDespitePins(task).then(() => "ready", String);
+  expect(outcome).toMatch(left.length <= room ? "ready" : "are needed");
+  expect((await listGenerations(directory)).map(({ number }) => number)).toEqual(left);
+});
