@@ -5,11 +5,15 @@
 
 import { maxBackupCount } from "../../api/common/validation-limits.ts";
 import type { JetCluster, JetClusterSpec } from "../../api/jetcluster/jet-cluster.ts";
-import { at, leaves, type Path } from "../../hazelcast/config-tree.ts";
+import {
+  backupCountPath,
+  discardingStructures,
+  isPartitioned,
+} from "../../api/jetcluster/maps/discarding-structures.ts";
+import { at, type Path } from "../../hazelcast/config-tree.ts";
 import { majorityOf } from "../../hazelcast/majority-arithmetic.ts";
 import { formatCount } from "../../lib/format-numbers.ts";
 
-const discardingPolicy = /^(com\.hazelcast\.spi\.merge\.)?DiscardMergePolicy$/;
 const failingWritesProperty = "hazelcast.operation.fail.on.indeterminate.state";
 
 /** The largest size that the cluster can have without an edit, and the field that determines it. */
@@ -20,11 +24,10 @@ interface Size {
 
 export function discardingMergeProblems(cluster: JetCluster): string[] {
   const { spec } = cluster;
-  const structures = discardingStructures(spec);
+  const structures = discardingStructures(spec.config?.hazelcast);
   if (structures.length === 0) return [];
   const size = largestSize(cluster);
-  // Every member has a copy of a replicated map.
-  const partitioned = structures.filter(([section]) => section !== "replicatedmap");
+  const partitioned = structures.filter(isPartitioned);
   const problems = [
     ...partitioned.flatMap((path) => [tooFewBackups(spec, path, size), tooFewZones(cluster, size)]),
     ...structures.flatMap((path) => protectionProblems(spec, path, size)),
@@ -35,14 +38,6 @@ export function discardingMergeProblems(cluster: JetCluster): string[] {
     "DiscardMergePolicy can lose acknowledged writes in a network split, unless you remove it or correct the following.",
     ...new Set(problems),
   ];
-}
-
-/** A configuration inherits nothing from `default` or from a pattern, so each one is judged by itself. */
-function discardingStructures({ config }: JetClusterSpec): Path[] {
-  return leaves(config?.hazelcast)
-    .filter(({ path }) => path.slice(2).join(".") === "merge-policy.class-name")
-    .filter(({ value }) => discardingPolicy.test(String(value).trim()))
-    .map(({ path }) => path.slice(0, 2));
 }
 
 function largestSize({ spec: { replicas, autoscaling }, status }: JetCluster): Size {
@@ -56,7 +51,7 @@ function largestSize({ spec: { replicas, autoscaling }, status }: JetCluster): S
 function tooFewBackups(spec: JetClusterSpec, path: Path, { field, members }: Size): string | false {
   if (members > maxBackupCount + 1)
     return `${field} is ${members}. Use at most ${maxBackupCount + 1} members, because each needs a copy.`;
-  const backups = setting(spec, [...path, path[0] === "scheduled-executor-service" ? "durability" : "backup-count"], 1);
+  const backups = setting(spec, backupCountPath(path), 1);
   if (Number(backups.value) >= members - 1) return false;
   const async = setting(spec, [...path, "async-backup-count"], 0);
   const note = Number(async.value) > 0 ? " Asynchronous backups do not count." : "";

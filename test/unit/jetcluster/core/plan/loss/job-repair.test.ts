@@ -122,6 +122,17 @@ test.each<[string, string, Case]>([
   expect(offers).toEqual([expected, expected]);
 });
 
+test.each([
+  ["restore-archive", "map", {}],
+  ["restore-archive", "queue", { "backup-count": 1 }],
+  ["acknowledge-loss", "map", { "backup-count": 2 }],
+  ["acknowledge-loss", "replicatedmap", {}],
+])("offers %s first if a merge discards a %s with %j", (expected, kind, backups) => {
+  const hazelcast = { [kind]: { stock: { ...backups, "merge-policy": { "class-name": "DiscardMergePolicy" } } } };
+  const context = contextOf(lost, { spec: { ...spec, config: { hazelcast } } });
+  expect(noLossSinceArchive(context)?.accepts?.[0]).toBe(expected);
+});
+
 test.each<[string, Ledger, Case, string[]]>([
   ["a job without a JetJob", gone("fraud", "manual"), {}, ["--job=fraud", "--job=manual", "engine's own tools"]],
   ["a job that is newer than the copy", gone("late"), {}, ["backup 4 has no state"]],
