@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,8 +25,10 @@ final class OrderedWrites {
     /** Keeps the packets of large values, and the time that one write takes from other jobs, within bounds. */
     private static final int FULL_WRITE = 8_192;
 
-    /** A sink with such batches cannot keep up, and the engine then puts repeated keys into one write itself. */
+    /** A sink with such batches cannot keep up. */
     private static final int FULL_BATCH = 1_024;
+
+    private static final Object UNCOMPARABLE_KEY = new Object();
 
     enum Join {
         ANY_KEYS,
@@ -47,8 +50,7 @@ final class OrderedWrites {
 
     /** Copies the batch, which Jet 4 reuses. The result completes when the batch is written, and never after a failure. */
     CompletionStage<Void> add(Map<Object, Object> batch) {
-        Set<Object> keys =
-                join == Join.DISTINCT_KEYS && batch.size() < FULL_BATCH ? batch.keySet() : Collections.emptySet();
+        Set<Object> keys = join == Join.DISTINCT_KEYS ? keysToKeepApart(batch) : Collections.emptySet();
         Write write = waiting.peekLast();
         if (write == null || write.entries.size() >= FULL_WRITE || keys.stream().anyMatch(write.keys::contains)) {
             write = new Write();
@@ -59,6 +61,20 @@ final class OrderedWrites {
         write.keys.addAll(keys);
         sendIfIdle();
         return write.done;
+    }
+
+    private static Set<Object> keysToKeepApart(Map<Object, Object> batch) {
+        Set<Object> keys = new HashSet<>(batch.keySet());
+        // The engine has put repeated keys into this write itself, so keeping it apart would only slow the sink down.
+        if (batch.size() >= FULL_BATCH && keys.size() < batch.size()) {
+            return Collections.emptySet();
+        }
+        // The map compares serialized keys, so any two keys without their own equality may be the same.
+        if (keys.stream()
+                .anyMatch(key -> Objects.hashCode(key) == System.identityHashCode(key) && !(key instanceof Enum))) {
+            keys.add(UNCOMPARABLE_KEY);
+        }
+        return keys;
     }
 
     void sendIfIdle() {

@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +19,7 @@ class OrderedWritesTest {
     private final List<CompletableFuture<Void>> batches = new ArrayList<>();
     private CompletableFuture<Void> inFlight;
 
-    private OrderedWrites write(OrderedWrites.Join join, String... keys) {
+    private OrderedWrites write(OrderedWrites.Join join, Object... keys) {
         OrderedWrites writes = new OrderedWrites(
                 entries -> {
                     if (entries.containsKey("invalid")) throw new IllegalArgumentException();
@@ -27,7 +29,7 @@ class OrderedWritesTest {
                 },
                 join,
                 failures::add);
-        for (String key : keys) {
+        for (Object key : keys) {
             batches.add(writes.add(singletonMap(key, batches.size())).toCompletableFuture());
         }
         return writes;
@@ -48,6 +50,26 @@ class OrderedWritesTest {
     void givesAStoreEachValueInAWriteOfItsOwn() {
         write(OrderedWrites.Join.DISTINCT_KEYS, "a", "a", "b", "a").sendAll();
         assertEquals(asList("{a=0}", "{a=1, b=2}", "{a=3}"), sent);
+    }
+
+    @Test
+    void givesAStoreEachValueOfKeysWithoutEquality() {
+        write(OrderedWrites.Join.DISTINCT_KEYS, new byte[1], new byte[1], new byte[1])
+                .sendAll();
+        assertEquals(3, sent.size());
+    }
+
+    @Test
+    void givesAStoreEachValueOfFullBatches() {
+        Map<Object, Object> window = new HashMap<>();
+        for (int key = 0; key < 1_024; key++) {
+            window.put(key, 0);
+        }
+        OrderedWrites writes = write(OrderedWrites.Join.DISTINCT_KEYS, "a");
+        batches.add(writes.add(window).toCompletableFuture());
+        batches.add(writes.add(window).toCompletableFuture());
+        writes.sendAll();
+        assertEquals(3, sent.size());
     }
 
     @Test
