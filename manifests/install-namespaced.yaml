@@ -6080,11 +6080,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.5.0
+    helm.sh/chart: jet-operator-0.6.0
 spec:
   podSelector:
     matchLabels:
@@ -6111,11 +6111,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.5.0
+    helm.sh/chart: jet-operator-0.6.0
 automountServiceAccountToken: false
 ---
 # Source: jet-operator/templates/rbac.yaml
@@ -6127,11 +6127,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.5.0
+    helm.sh/chart: jet-operator-0.6.0
 rules:
   - apiGroups: [jet-operator.io]
     resources: [jetclusters]
@@ -6206,11 +6206,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.5.0
+    helm.sh/chart: jet-operator-0.6.0
 rules:
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
@@ -6229,11 +6229,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.5.0
+    helm.sh/chart: jet-operator-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -6252,11 +6252,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.5.0
+    helm.sh/chart: jet-operator-0.6.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -6275,11 +6275,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.5.0
+    helm.sh/chart: jet-operator-0.6.0
 spec:
   type: ClusterIP
   selector:
@@ -6300,11 +6300,11 @@ metadata:
   labels:
     app.kubernetes.io/name: jet-operator
     app.kubernetes.io/instance: "jet-operator"
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: jet-operator
     app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: jet-operator-0.5.0
+    helm.sh/chart: jet-operator-0.6.0
 spec:
   replicas: 1
   # The new pod waits on standby until the old one releases the Lease.
@@ -6325,8 +6325,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: jet-operator
         app.kubernetes.io/part-of: jet-operator
-        app.kubernetes.io/version: 0.5.0
-        helm.sh/chart: jet-operator-0.5.0
+        app.kubernetes.io/version: 0.6.0
+        helm.sh/chart: jet-operator-0.6.0
       annotations:
         kubectl.kubernetes.io/default-container: operator
     spec:
@@ -6342,7 +6342,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operator
-          image: registry.example.com/jet-operator:0.5.0
+          image: registry.example.com/jet-operator:0.6.0
           imagePullPolicy: IfNotPresent
           args:
             - --watch-namespaces=jet-operator
@@ -6357,7 +6357,7 @@ spec:
             - --log-level=info
             - --log-format=json
             - --workers=8
-            - --archive-image=registry.example.com/jet-operator:0.5.0
+            - --archive-image=registry.example.com/jet-operator:0.6.0
             - --archive-image-pull-policy=IfNotPresent
             - --hazelcast-image=docker.io/hazelcast/hazelcast
             - --hazelcast-enterprise-image=docker.io/hazelcast/hazelcast-enterprise
