@@ -65,9 +65,9 @@ final class OrderedWrites {
 
     private static Set<Object> keysToKeepApart(Map<Object, Object> batch) {
         Set<Object> keys = new HashSet<>(batch.keySet());
-        // The engine has put repeated keys into this write itself, so keeping it apart would only slow the sink down.
-        if (batch.size() >= FULL_BATCH && keys.size() < batch.size()) {
-            return Collections.emptySet();
+        if (batch.size() >= FULL_BATCH) {
+            // If the engine repeats keys within a write itself, keeping it apart would only slow the sink down.
+            return keys.size() < batch.size() ? Collections.emptySet() : keys;
         }
         // The map compares serialized keys, so any two keys without their own equality may be the same.
         if (keys.stream()

@@ -3,13 +3,7 @@
  * because a restore of the whole cluster would discard the entries that have survived.
  */
 
-import {
-  backupCountPath,
-  discardingStructures,
-  isPartitioned,
-} from "../../../../api/jetcluster/maps/discarding-structures.ts";
 import { minMapBackupCount } from "../../../../api/jetcluster/maps/min-partition-backup-count.ts";
-import { at } from "../../../../hazelcast/config-tree.ts";
 import { type Archive, archiveKind, type RepairSource } from "../../ledger/archive-record-schema.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { lastGoodCopy, partialLoss } from "../../ledger/loss-record.ts";
@@ -18,24 +12,10 @@ import type { Observation } from "../observation.ts";
 
 type BackupCounts = Pick<Observation, "cluster"> & Partial<Pick<Observation, "stateSize">>;
 
-/**
- * Whether one crash or a merge loses users' data together with job state. The multimap's markers have a backup and are merged,
- * so they do not show that.
- */
-export function losesDataWithJobState({ cluster, stateSize }: BackupCounts): boolean {
-  if (mergeDiscardsData(cluster)) return true;
-  const { spec } = cluster;
+/** Whether one crash loses users' data together with job state. The multimap's markers have a backup, so they do not show that. */
+export function losesDataWithJobState({ cluster: { spec }, stateSize }: BackupCounts): boolean {
   const observed = (stateSize?.known && stateSize.fewBackups?.map(({ backups }) => backups)) || [];
   return spec.backupCount === 0 && [minMapBackupCount(spec), ...observed].includes(0);
-}
-
-/** The side that wins a merge can be a single member, which then needs a copy of every entry. */
-function mergeDiscardsData({ spec, status }: Observation["cluster"]): boolean {
-  const config = spec.config?.hazelcast;
-  const members = Math.max(spec.replicas, status?.replicas ?? 0);
-  return discardingStructures(config)
-    .filter(isPartitioned)
-    .some((structure) => Number(at(config, backupCountPath(structure)) ?? 1) < members - 1);
 }
 
 /** Returns the last good copy, unless it is unusable or more than job state may be lost. */
@@ -60,6 +40,6 @@ export function mayHaveJob(copy: Archive, name: string): boolean {
 }
 
 export function asRepairSource(copy: Archive): Omit<RepairSource, "jetJobs"> {
-  const { generation: number, nonce } = copy;
-  return { id: fullBackupId({ kind: archiveKind(copy), number, nonce }), nonce, at: copy.at };
+  const { generation: number, nonce, at } = copy;
+  return { id: fullBackupId({ kind: archiveKind(copy), number, nonce }), nonce, at };
 }
