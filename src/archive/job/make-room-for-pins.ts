@@ -6,7 +6,7 @@
 import { ArchiveError } from "../format/errors.ts";
 import { totalStoredBytes } from "../format/manifest.ts";
 import { listGenerations, removeGeneration } from "../volume/generation-directories.ts";
-import type { ArchivingTask, BackupTask, SaveTask } from "./arguments.ts";
+import type { ArchivingTask, BackupTask } from "./arguments.ts";
 import { bytesForStop, freeBytes, prepareVolume } from "./prune-and-check-free-space.ts";
 
 /**
@@ -28,26 +28,22 @@ export async function makeRoomForPins(
 }
 
 /**
- * Prepares the volume for a save. If a pinned archive takes its room, the oldest other archive gives way. A save with a deadline
- * is the only chance for the members' state, so as a last resort it displaces the pinned archive itself.
+ * Prepares the volume for a save. If a pinned archive takes its room, the oldest other archive gives way.
  * @returns the same as `prepareVolume`
  * @throws ArchiveError
  */
-export async function prepareVolumeDespitePins(
-  task: ArchivingTask & Pick<SaveTask, "journalsUntil">,
-): Promise<number[]> {
+export async function prepareVolumeDespitePins(task: ArchivingTask): Promise<number[]> {
   try {
     return await prepareVolume(task);
   } catch (error) {
     if (!(error instanceof ArchiveError && error.reason === "VolumeFull")) throw error;
   }
-  const { directory, keep, noted, pinned = [], retained = [], journalsUntil } = task;
+  const { directory, keep, noted, pinned = [], retained = [] } = task;
   const archives = await verifiedCopies(directory);
   const mayGo = ({ nonce }: VerifiedCopy) => nonce !== noted && !retained.includes(nonce);
   const additional = archives.slice(keep).filter((each) => mayGo(each) && pinned.includes(each.nonce));
   const unpinned = archives.slice(1).filter((each) => mayGo(each) && !pinned.includes(each.nonce));
   await removeUntilStopFits(unpinned.toReversed().slice(0, additional.length), directory, 0);
-  if (journalsUntil !== undefined) await removeUntilStopFits(additional.toReversed(), directory, 0);
   return await prepareVolume(task);
 }
 

@@ -69,26 +69,21 @@ test.each([
   },
 );
 
-const deadline = "2026-01-01T10:00:00.000Z";
-
 // Archives 1 to 3 exist, and number 1 is pinned.
 test.each([
-  { keep: 2, room: 3, journalsUntil: deadline, left: [3, 2, 1] },
+  { keep: 2, room: 3, left: [3, 2, 1] },
   { keep: 2, room: 2, left: [3, 1] },
-  { keep: 2, room: 2, journalsUntil: deadline, left: [3, 1] },
   { keep: 2, room: 2, lastGood: 2, left: [3, 2, 1] },
-  { keep: 2, room: 1, journalsUntil: deadline, left: [3, 2, 1] },
-  { keep: 3, room: 2, journalsUntil: deadline, left: [3, 2, 1] },
+  { keep: 2, room: 1, left: [3, 2, 1] },
+  { keep: 3, room: 2, left: [3, 2, 1] },
   { keep: 1, room: 1, left: [3, 1] },
-  { keep: 1, room: 1, journalsUntil: deadline, left: [3] },
-  { keep: 1, room: 1, journalsUntil: deadline, lastGood: 1, left: [3, 1] },
-])("a save beside a pinned archive: %j", async ({ keep, room, journalsUntil, lastGood, left }) => {
+])("a save beside a pinned archive: %j", async ({ keep, room, lastGood, left }) => {
   const directory = await freshVolume(parent);
   const first = await saveGeneration(directory);
   const copies = [first, await saveGeneration(directory), await saveGeneration(directory)];
   await limitRoom(directory, room, totalStoredBytes(first.manifest));
   const retained = copies.filter(({ number }) => number === lastGood).map(({ nonce }) => nonce);
-  const task = { ...commonTaskOptions, directory, keep, journalsUntil, retained, pinned: [first.nonce] };
+  const task = { ...commonTaskOptions, directory, keep, retained, pinned: [first.nonce] };
   const outcome = await prepareVolumeDespitePins(task).then(() => "ready", String);
   expect(outcome).toMatch(left.length <= room ? "ready" : "are needed");
   expect((await listGenerations(directory)).map(({ number }) => number)).toEqual(left);

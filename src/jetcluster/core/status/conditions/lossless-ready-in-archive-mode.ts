@@ -3,6 +3,7 @@ import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
 import { formatDuration, formatSize } from "../../../../lib/format-numbers.ts";
 import { parseQuantity } from "../../../../lib/quantity.ts";
 import type { Archive } from "../../ledger/archive-record-schema.ts";
+import { isMapIncomplete } from "../../ledger/map-restore-record.ts";
 import type { ArchiveFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { requiredArchiveCapacity } from "../../model/archive/estimate-archive-size.ts";
 import type { StateSize } from "../../model/archive/state-size-types.ts";
@@ -126,8 +127,7 @@ function volumeTooSmall(
   size: StateSize | undefined,
 ): ConditionResult | undefined {
   const capacity = parseQuantity(claim.capacity ?? claim.requested ?? "");
-  const { lastGood } = assessment.ledger?.loss ?? {};
-  const keep = assessment.cluster.spec.losslessRestart.archive.keep + (lastGood && !lastGood.live ? 1 : 0);
+  const keep = keptArchives(assessment);
   const needed = requiredArchiveCapacity(size?.bytes ?? 0, keep, assessment.ledger?.archive);
   if (capacity === undefined || needed <= capacity) return undefined;
   const message =
@@ -135,6 +135,17 @@ function volumeTooSmall(
     `plus the next one, which may be 50 % larger) need ${formatSize(needed)}. ` +
     "Make spec.losslessRestart.archive.storage.size larger, keep fewer, or leave maps out (archive.maps.exclude).";
   return { type, status: "False", reason: "ArchiveVolumeTooSmall", message };
+}
+
+/** An archive that a repair needs can take the place of any other, except the newest. */
+function keptArchives({ cluster, ledger }: Assessment): number {
+  const { lastGood } = ledger?.loss ?? {};
+  const sources = [
+    ledger?.archive?.repairSource,
+    ...(ledger?.mapRestores ?? []).filter(isMapIncomplete).map(({ source }) => source),
+  ];
+  const pinned = new Set(sources.filter((source) => source?.id.startsWith("archive-")).map((source) => source?.nonce));
+  return Math.max(cluster.spec.losslessRestart.archive.keep, 1 + pinned.size) + (lastGood && !lastGood.live ? 1 : 0);
 }
 
 const maxListedNames = 10;

@@ -285,6 +285,16 @@ describe("LosslessReady of a cluster in Archive mode", () => {
     expect(reported).toMatch(/m9 \(it has a MapStore\)\D+2 /);
   });
 
+  test.each([
+    ["archive-1-n", "ArchiveVolumeTooSmall"],
+    ["backup-1-n", "ArchiveVolume"],
+  ])("with room for one kept archive, and %s kept for a repair, is %s", (id, reason) => {
+    const archive = { ...savedArchive, repairSource: { id, nonce: "n", at: savedArchive.at, jetJobs: ["fraud"] } };
+    const spec = { losslessRestart: { mode: "Archive", archive: { keep: 1 } } } as const;
+    const { conditions } = statusAt(idleCluster({ spec, stateSize: holds(3e9), ledger: formedLedger(3, { archive }) }));
+    expect(conditions).toContainEqual(expect.objectContaining({ type: "LosslessReady", reason }));
+  });
+
   test("is accompanied by the size and speed of the last save in status.archive", () => {
     const status = statusAt(idleCluster({ ledger: formedLedger(3, { archive: measured }) }));
     expect(status.archive).toMatchObject({ bytes: 2e9, storedBytes: 1e9, seconds: 20, bytesPerSecond: 1e8 });
