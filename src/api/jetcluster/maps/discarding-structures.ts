@@ -1,6 +1,6 @@
 /** Finds the data structures with `DiscardMergePolicy`, of which a merge keeps only one side's copy. */
 
-import { leaves, type Path } from "../../../hazelcast/config-tree.ts";
+import { at, leaves, type Path } from "../../../hazelcast/config-tree.ts";
 
 const discardingPolicy = /^(com\.hazelcast\.spi\.merge\.)?DiscardMergePolicy$/;
 
@@ -17,4 +17,11 @@ export const isPartitioned = ([section]: Path) => section !== "replicatedmap";
 
 export function backupCountPath(structure: Path): Path {
   return [...structure, structure[0] === "scheduled-executor-service" ? "durability" : "backup-count"];
+}
+
+/** The side that wins a merge can be a single member, which then needs a copy of every entry. */
+export function mergeCanDiscardEntries(config: unknown, members: number): boolean {
+  return discardingStructures(config)
+    .filter(isPartitioned)
+    .some((structure) => Number(at(config, backupCountPath(structure)) ?? 1) < members - 1);
 }

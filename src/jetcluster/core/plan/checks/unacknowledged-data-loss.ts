@@ -1,5 +1,6 @@
 /** Gates that report a loss of state and offer the user's options. */
 
+import { mergeCanDiscardEntries } from "../../../../api/jetcluster/maps/discarding-structures.ts";
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { formatCount } from "../../../../lib/format-numbers.ts";
 import { truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
@@ -119,7 +120,11 @@ export const noLossSinceArchive: Gate = (context) => {
   if (!archive) return { ...blocker, remedy: keep, accepts: ["acknowledge-loss"] };
   const restore = `to stop all members, restore ${describeArchiveContents(archive)}, and lose what they hold now: ${acceptCommand(context, "restore-archive")}`;
   const accepts = ["restore-archive", "acknowledge-loss"] as const;
-  if (copyForJobRepair(context.ledger, context))
+  // The markers are merged, so they do not show what a merge has discarded.
+  const mayLackEntries =
+    context.ledger?.splits !== undefined &&
+    mergeCanDiscardEntries(context.cluster.spec.config?.hazelcast, context.replicas);
+  if (copyForJobRepair(context.ledger, context) && !mayLackEntries)
     return {
       ...blocker,
       remedy: `${jobRepairRemedy(context, archive)}; or, ${restore}`,

@@ -129,8 +129,11 @@ test.each([
   ["acknowledge-loss", "replicatedmap", {}],
 ])("offers %s first if a merge discards a %s with %j", (expected, kind, backups) => {
   const hazelcast = { [kind]: { stock: { ...backups, "merge-policy": { "class-name": "DiscardMergePolicy" } } } };
-  const context = contextOf(lost, { spec: { ...spec, config: { hazelcast } } });
-  expect(noLossSinceArchive(context)?.accepts?.[0]).toBe(expected);
+  const cluster = { spec: { ...spec, config: { hazelcast } } };
+  const afterSplit = contextOf({ ...lost, splits: { notice: { since: at, until: at } } }, cluster);
+  expect(noLossSinceArchive(afterSplit)?.accepts?.[0]).toBe(expected);
+  expect(withRepairSource(afterSplit).archive?.repairSource?.jetJobs).toEqual(["fraud"]);
+  expect(noLossSinceArchive(contextOf(lost, cluster))?.accepts?.[0]).toBe("acknowledge-loss");
 });
 
 test.each<[string, Ledger, Case, string[]]>([
