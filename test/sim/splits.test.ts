@@ -8,9 +8,11 @@ import { isSplitNotice } from "../../src/api/reasons/split-phrase.ts";
 import { acceptanceValue } from "../../src/jetcluster/core/model/spec/risk-acceptance-annotation.ts";
 import { resources } from "../../src/kube/resource-types.ts";
 import { explainCluster } from "../../src/views/incident.ts";
+import { archiveProblem } from "./archive-liveness.ts";
 import { backupActions } from "./backup-user-actions.ts";
 import { noFaults } from "./faults.ts";
 import { invariants } from "./invariants/all.ts";
+import { runClientRound } from "./model/clients.ts";
 import { causeSuspicion, isMerging } from "./model/split-reports.ts";
 import { mutateObservation } from "./mutants.ts";
 import { firstSeed } from "./settings.ts";
@@ -325,4 +327,21 @@ describe("members that suspect each other", () => {
     await until(world, hasFinished(kind));
     expect(world.ledger?.splits).toBeUndefined();
   });
+});
+
+test("the simulation excuses a lost update only at the first stop after a split", async () => {
+  const world = await runningCluster({ spec: { replicas: 3, backupCount: 2, backup: { schedule: "* * * * *" } } });
+  async function loseUpdateAndRestart(): Promise<string | undefined> {
+    runClientRound(world.engine, world.archiveTruth.confirmed, false);
+    world.engine.largest?.maps.clients.fill(0);
+    edit({ suspend: true }).act(world);
+    await until(world, isStopped);
+    edit({ suspend: false }).act(world);
+    await until(world, (now) => isReady(now) && allJobsRun(now));
+    return archiveProblem(world);
+  }
+  await splitAndMerge(world);
+  expect(await loseUpdateAndRestart()).toBeUndefined();
+  expect(hasNotice(world)).toBe(true);
+  expect(await loseUpdateAndRestart()).toMatch(/were confirmed/);
 });

@@ -58,6 +58,8 @@ export class ArchiveTruth {
   readonly #contents = new Map<string | undefined, SavedState | undefined>();
   #losses = 0;
   #goingBack = false;
+  /** A split's notice stays until it is acknowledged, but explains lost updates only at the first stop after it. */
+  #excusedSplitEnd: string | undefined;
 
   constructor(world: World) {
     this.#world = world;
@@ -127,8 +129,10 @@ export class ArchiveTruth {
     this.released = false;
     // Data that was lost before this stop is not attributed to the stop. A merge into an empty side drops no partition.
     // Clients can also have written to both sides of a split, which the status must have reported.
-    const wasLost =
-      this.#world.engine.losses.length > 0 || this.lostSince || storedLedger(commit.object)?.splits?.notice;
+    const { notice } = storedLedger(commit.object)?.splits ?? {};
+    const wasSplit = notice && (notice.until === undefined || notice.until !== this.#excusedSplitEnd);
+    this.#excusedSplitEnd = notice?.until;
+    const wasLost = this.#world.engine.losses.length > this.#losses || this.lostSince || wasSplit;
     if (wasLost) this.confirmed.are(this.stopped?.maps.get(clientsMap));
     this.lostSince = false;
   }
