@@ -22,12 +22,23 @@ export function withDoubtfulStartFrom({ jetJob, ledger, active }: JobContext): P
 export function startFromIsNew({ jetJob, ledger }: JobContext): JobBlocker | undefined {
   const { startFrom } = jetJob.spec;
   if (!startFrom || contentHash(startFrom) !== ledger.doubtfulStartFrom) return undefined;
-  return {
+  const question = {
     check: "StateWouldBeDropped",
     observed:
       "spec.startFrom would replace the state that this JetJob has found, " +
       `and an earlier JetJob may already have used its token ${JSON.stringify(startFrom.token)}`,
     needed: "your decision whether the job keeps its state",
+  } as const;
+  // Without startFrom, the upgrade to the spec's program would replace the copy that a rollback needs.
+  if (startFrom.snapshot !== undefined && requestedRevision(jetJob, ledger).differs)
+    return {
+      ...question,
+      remedy:
+        "that state belongs to another revision than the spec's, so it may be from before a rollback; " +
+        "to go back to spec.startFrom.snapshot again, change spec.startFrom.token; to keep the state instead, remove spec.startFrom",
+    };
+  return {
+    ...question,
     remedy: "to keep the state, remove spec.startFrom, as the command does; to replace it, change spec.startFrom.token",
     command: patchJobCommand(jetJob, { startFrom: null }),
   };

@@ -108,6 +108,19 @@ describe.each([
   });
 });
 
+test("a recovery from before a rollback suggests no command that keeps the abandoned state", () => {
+  const rollback = (token: string) => ({
+    spec: { jar: stable.jetJob.spec.jar, startFrom: { snapshot: "fraud.r2", token } },
+  });
+  const asking = settle(recreated(upgraded, rollback("undo")));
+  expect(blockerOf(asking)).toMatchObject({
+    check: "StateWouldBeDropped",
+    remedy: expect.stringContaining("before a rollback"),
+  });
+  expect(blockerOf(asking).command).toBeUndefined();
+  expect(submissions(asking, rollback("again"))).toEqual([expect.stringContaining("fraud.r2")]);
+});
+
 describe("a stamp", () => {
   const stored =
     '{"lastRevision":2,"usedStartFrom":["f0"],"copies":[{"name":"fraud.r2","at":"2026-01-01T12:00:00.000Z"}],' +
