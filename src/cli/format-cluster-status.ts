@@ -105,7 +105,8 @@ function autoscalingRows(cluster: JetCluster, now: number): [string, string | un
 
 function backupText(cluster: JetCluster, now: number): string {
   const { spec, status = {} } = cluster;
-  const behind = describeBucketBehind(cluster).length > 0 ? " (from before the last stop or restore)" : "";
+  const behind =
+    describeBucketBehind(cluster).length > 0 ? " (from before the last stop, restore or change of the bucket)" : "";
   const { archive, backupInBucket, lastBackupFailure } = status;
   const age = (since: string | undefined) => (since === undefined ? "none" : `${formatAge(since, now)} old`);
   return [

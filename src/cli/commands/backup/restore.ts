@@ -313,7 +313,10 @@ function awaitReady(context: RestoreContext, request: RestoreRequest): Promise<R
     const { stopped, operation, lastOperation } = (await fetchLedger(context)) ?? {};
     const hasStarted =
       !stopped && !operation && lastOperation?.kind === "Start" && lastOperation.result === "Succeeded";
-    if (hasStarted && findCondition(cluster, "Ready")?.reason === "PodsNotReady") return request;
+    if (hasStarted && findCondition(cluster, "Ready")?.reason === "PodsNotReady") {
+      for (const line of describeBucketBehind(cluster)) show(line);
+      return request;
+    }
     followStatus(context, cluster, waitedMillis, "The start continues when this is resolved.");
     return undefined;
   });

@@ -13,6 +13,6 @@ export function describeOtherRestoreSource({ metadata, spec }: Pick<JetCluster, 
   if (from === to) return [];
   return [
     `Warning: spec.restoreFrom reads ${from}, but backups go to ${to}, so a JetCluster that is created again from this manifest would not get them. ` +
-      "Correct spec.restoreFrom before a recovery.",
+      "Once a backup is there, correct spec.restoreFrom in the manifest for a recovery (an existing JetCluster only lets you remove that field).",
   ];
 }

@@ -8,14 +8,15 @@ import { lastGoodCopy } from "../../ledger/loss-record.ts";
 import { describeUncheckedExpiry } from "../../messages/describe-dropped-data.ts";
 import { describeOtherRestoreSource } from "../../messages/describe-other-restore-source.ts";
 import { describeCommand, logCommand } from "../../messages/kubectl-commands.ts";
-import { lostZoneAdvice } from "../../messages/lost-volume-advice.ts";
+import { isInCurrentBucket, lostZoneAdvice } from "../../messages/lost-volume-advice.ts";
 import { bucketBehindPhrase, failedUploadPhrase } from "../../messages/recognized-phrases.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
-import { dueUpload } from "../../model/archive/due-upload.ts";
+import { type DueUpload, dueUpload } from "../../model/archive/due-upload.ts";
 import { droppedByBackup, uncheckedByBackup } from "../../model/archive/list-state-lost-by-stop.ts";
 import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
 import { backupBlocker } from "../../plan/checks/archive/archive-volume-usable.ts";
+import { isHealthy } from "../../plan/checks/cluster-health.ts";
 import { backupNameFree } from "../../plan/checks/preconditions.ts";
 import { describeIncompleteMap } from "../archive/incomplete-map.ts";
 import { overdueBackup } from "../archive/overdue-backup.ts";
@@ -72,7 +73,7 @@ function assessBackups(assessment: Assessment): ConditionResult {
   const kept = archive && backupKept(assessment, newestBackupText);
   const unreachable = kept?.status !== "False" && unreachableVolume(assessment.context);
   if (unreachable) return { type, ...unreachable, message: `${newestBackupText} ${unreachable.message}` };
-  if (due && kept?.status !== "False")
+  if ((due || uploadElsewhere(assessment)) && kept?.status !== "False")
     return { type, status: "Unknown", reason: "NoBackupYet", message: newestBackupText };
   if (kept) return kept;
   const isScheduled = cluster.spec.backup?.schedule !== undefined;
@@ -126,23 +127,44 @@ function describeNewestBackup(assessment: Assessment): string {
   return `The volume has no readable copy of ${archiveName(archive)}: ${archive.unreadable}.${elsewhere}`;
 }
 
-/** Says what the bucket returns while that differs from the last good copy because of a stop, a restore or another JetCluster. */
-function describeBucketBehind({ ledger, cluster, context }: Assessment): string | undefined {
+/** Returns the location of the last known upload, if `spec.backup.to` names another bucket or prefix. */
+function uploadElsewhere({ ledger, cluster }: Assessment): string | undefined {
+  const { location } = (cluster.spec.backup?.to && ledger?.inBucket) ?? {};
+  return location === undefined || isInCurrentBucket(cluster, location) ? undefined : location;
+}
+
+function backUpNowAdvice({ ledger, cluster: { metadata } }: Assessment): string {
+  const start = ledger?.stopped ? "start the cluster and " : "";
+  return `To update the bucket now, ${start}make a backup (kubectl jet backup create ${metadata.name} -n ${metadata.namespace}).`;
+}
+
+const noKnownCopy = "no copy that the operator knows of";
+
+/** Says what the bucket returns while that differs from the last good copy because of a stop, a restore, an edit or another JetCluster. */
+function describeBucketBehind(assessment: Assessment): string | undefined {
+  const { ledger, cluster, context } = assessment;
   const { at, location, otherWriter } = (cluster.spec.backup?.to && ledger?.inBucket) ?? {};
   const due = dueUpload(context);
-  if (!due) {
-    const isPassedOver = otherWriter && location !== (lastGoodCopy(ledger)?.location ?? location);
-    return isPassedOver ? ` ${bucketBehindPhrase} the state of ${at}, until this cluster makes a backup.` : undefined;
-  }
+  if (due) return describeDueUpload(assessment, due);
+  if (uploadElsewhere(assessment))
+    return ` ${bucketBehindPhrase} ${noKnownCopy}, because the last one is outside spec.backup.to, in ${location}. ${backUpNowAdvice(assessment)}`;
+  const isPassedOver = otherWriter && location !== (lastGoodCopy(ledger)?.location ?? location);
+  return isPassedOver ? ` ${bucketBehindPhrase} the state of ${at}, until this cluster makes a backup.` : undefined;
+}
+
+function describeDueUpload(assessment: Assessment, due: DueUpload): string {
+  const { ledger, context } = assessment;
+  const at = uploadElsewhere(assessment) ? undefined : ledger?.inBucket?.at;
   const isAbandoned = Date.parse(at ?? "") > Date.parse(due.abandoned?.after ?? "");
-  const state =
-    at === undefined ? "no copy that the operator knows of" : `the ${isAbandoned ? "discarded " : ""}state of ${at}`;
+  const state = at === undefined ? noKnownCopy : `the ${isAbandoned ? "discarded " : ""}state of ${at}`;
   if (due.adopted)
     return ` ${bucketBehindPhrase} ${state}, unless the earlier JetCluster has finished its upload. Make a backup to be sure.`;
   const proviso = uploadMayNeedBackup(context, due)
     ? ", which needs a backup from this cluster if it has made none yet"
     : "";
-  return ` ${bucketBehindPhrase} ${state}, until the operator has updated it${proviso}.`;
+  const isHeldUp = !ledger?.stopped && !ledger?.operation && !isHealthy(context);
+  const advice = isHeldUp ? ` That update waits until all members are ready. ${backUpNowAdvice(assessment)}` : "";
+  return ` ${bucketBehindPhrase} ${state}, until the operator has updated it${proviso}.${advice}`;
 }
 
 function bucketText({ ledger, cluster }: Assessment): string {

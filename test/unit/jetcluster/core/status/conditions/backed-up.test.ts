@@ -109,6 +109,26 @@ describe("a cluster that was recovered from the bucket", () => {
     expect(advice.test(message)).toBe(advisesBackup);
   });
 
+  test.each([
+    ["shop/orders", "True"],
+    ["/shop/orders/", "True"],
+    ["shop/other", "Unknown"],
+    ["shop", "Unknown"],
+  ])("with the prefix %s in spec.backup.to, is backed up: %s", (prefix, expected) => {
+    const ledger = { archive: { ...savedArchive, location: stop }, inBucket: { at, location: stop } };
+    const { status, message = "" } = backedUpIn(recovered(ledger, { backup: { to: { s3: { ...s3, prefix } } } })) ?? {};
+    expect([status, /no copy.*_stops\/generation-4.*backup create/.test(message)]).toEqual([
+      expected,
+      expected !== "True",
+    ]);
+  });
+
+  test("is advised to make a backup while a missing pod holds the upload up", () => {
+    const due = recovered({ uploadDue: { since: later }, inBucket: { at, location: stop } });
+    expect(backedUpIn(due)?.message).not.toContain("backup create");
+    expect(backedUpIn({ ...due, pods: [0, 1] })?.message).toEqual(naming("all members", "backup create orders"));
+  });
+
   const restore = {
     archive: { ...savedArchive, at: earlier },
     uploadDue: { since: later, abandoned: { after: earlier, until: later } },
