@@ -122,7 +122,7 @@ export const noLossSinceArchive: Gate = (context) => {
   const accepts = ["restore-archive", "acknowledge-loss"] as const;
   // The markers are merged, so they do not show what a merge has discarded.
   const mayLackEntries =
-    context.ledger?.splits !== undefined &&
+    context.ledger?.splits?.notice !== undefined &&
     mergeCanDiscardEntries(context.cluster.spec.config?.hazelcast, context.replicas);
   if (copyForJobRepair(context.ledger, context) && !mayLackEntries)
     return {

@@ -132,6 +132,8 @@ test.each([
   const cluster = { spec: { ...spec, config: { hazelcast } } };
   const afterSplit = contextOf({ ...lost, splits: { notice: { since: at, until: at } } }, cluster);
   expect(noLossSinceArchive(afterSplit)?.accepts?.[0]).toBe(expected);
+  const acknowledged = contextOf({ ...lost, splits: { lastMerge: at } }, cluster);
+  expect(noLossSinceArchive(acknowledged)?.accepts?.[0]).toBe("acknowledge-loss");
   expect(withRepairSource(afterSplit).archive?.repairSource?.jetJobs).toEqual(["fraud"]);
   expect(noLossSinceArchive(contextOf(lost, cluster))?.accepts?.[0]).toBe("acknowledge-loss");
 });
