@@ -4,7 +4,7 @@
  */
 
 import { contentHash } from "../../../../lib/hash.ts";
-import type { JobLedger } from "../../ledger/ledger.ts";
+import { type JobLedger, unknownProgram } from "../../ledger/ledger.ts";
 import type { JobContext } from "../../model/job-context.ts";
 import { requestedRevision } from "../../model/requested-revision.ts";
 import { withUsed } from "../rollout/verify.ts";
@@ -30,12 +30,13 @@ export function startFromIsNew({ jetJob, ledger }: JobContext): JobBlocker | und
     needed: "your decision whether the job keeps its state",
   } as const;
   // Without startFrom, the upgrade to the spec's program would replace the copy that a rollback needs.
-  if (startFrom.snapshot !== undefined && requestedRevision(jetJob, ledger).differs)
+  const isAdopted = ledger.job?.revision.hash === unknownProgram;
+  if (startFrom.snapshot !== undefined && !isAdopted && requestedRevision(jetJob, ledger).differs)
     return {
       ...question,
       remedy:
         "that state belongs to another revision than the spec's, so it may be from before a rollback; " +
-        "to go back to spec.startFrom.snapshot again, change spec.startFrom.token; to keep the state instead, remove spec.startFrom",
+        "to discard it and go back to spec.startFrom.snapshot again, change spec.startFrom.token; to keep the state instead, remove spec.startFrom",
     };
   return {
     ...question,

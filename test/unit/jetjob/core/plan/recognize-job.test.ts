@@ -121,6 +121,15 @@ test("a recovery from before a rollback suggests no command that keeps the aband
   expect(submissions(asking, rollback("again"))).toEqual([expect.stringContaining("fraud.r2")]);
 });
 
+test("an adopted job keeps its state by the suggested command, although startFrom names a snapshot", () => {
+  const startFrom = { snapshot: "fraud.r2", token: "old" };
+  const asking = settle(recreated(upgraded, unstamped, adopt, { spec: { startFrom } }));
+  expect(blockerOf(asking)).toMatchObject({
+    check: "StateWouldBeDropped",
+    command: expect.stringContaining('"startFrom":null'),
+  });
+});
+
 describe("a stamp", () => {
   const stored =
     '{"lastRevision":2,"usedStartFrom":["f0"],"copies":[{"name":"fraud.r2","at":"2026-01-01T12:00:00.000Z"}],' +
