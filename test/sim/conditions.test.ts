@@ -118,9 +118,12 @@ describe("scheduled backups", { timeout: testTimeoutMillis }, () => {
     world.kubelet.loseNodeOf(pod);
     await world.timeline.advance(maxStaleSeconds * 1_000);
     expect(statuses()).toEqual(["Unknown", "Unknown"]);
+    const advice = () => findCondition(world.cluster ?? {}, "LosslessReady")?.message;
+    expect(advice()).toContain("kubectl jet backup create");
     world.cronJobController.isRefused = false;
     expect(await findWrongConditions(world)).toEqual([]);
     expect(statuses()).toEqual(["False", "False"]);
+    expect(advice()).toMatch(new RegExp(`Bring its node or zone back.* pvc .*${clusterName}-archive`));
     world.archivePods.isZoneDown = false;
     await perform(world, () => world.kubelet.nodesBack());
     expect(statuses()).toEqual(["True", "True"]);
