@@ -15,7 +15,8 @@ import {
   outcomeWithRestore,
   withholdRoom,
 } from "./termination-scripts.ts";
-import { crash, deletePods, edit, setState, submit } from "./user-actions.ts";
+import { until } from "./until.ts";
+import { allJobsRun, crash, deletePods, edit, isSteady, isStopped, setState, submit } from "./user-actions.ts";
 import type { World } from "./world.ts";
 
 const without = Object.fromEntries(invariants.map(({ name }) => [name, "An earlier release has known violations."]));
@@ -71,6 +72,8 @@ const scripts: Record<string, Script> = {
 interface Setting {
   readonly replicas: number;
   readonly pendingSeconds: number;
+  /** The cluster has a bucket with this fault, and was stopped and started since. Only today's planner then uploads an archive. */
+  readonly bucketFault?: Partial<World["bucket"]>;
 }
 
 const job = "the job";
@@ -79,11 +82,23 @@ const lateWrites = "writes during the grace period";
 /** Such as a cache, a journal that is too large, or an entry of a map with only a MapLoader. */
 const unsavedData = "data that no copy holds";
 
+async function restartWithBucketFault(world: World, fault: Setting["bucketFault"]): Promise<void> {
+  Object.assign(world.bucket, fault);
+  edit({ suspend: true }).act(world);
+  await until(world, isStopped);
+  edit({ suspend: false }).act(world);
+  await until(world, (now) => !now.ledger?.stopped && isSteady(now) && allJobsRun(now));
+  await world.timeline.advance(10_000);
+}
+
 /** Returns what has survived, after the restore that the status may offer. */
-async function keptState(script: Script, { replicas, pendingSeconds }: Setting, release: Options): Promise<string[]> {
-  const world = await clusterWithWriters({ replicas }, release);
+async function keptState(script: Script, setting: Setting, release: Options): Promise<string[]> {
+  const { replicas, pendingSeconds, bucketFault } = setting;
+  const backup = bucketFault && { backup: { to: { s3: { bucket: "backups" } } } };
+  const world = await clusterWithWriters({ replicas, ...backup }, release);
   const { engine } = world;
   engine.reportsSplits = release.plan === undefined;
+  if (bucketFault) await restartWithBucketFault(world, bucketFault);
   const original = engine.largest!;
   const early = [...original.maps.clients];
   withholdRoom(world, pendingSeconds * 1_000);
@@ -123,6 +138,15 @@ describe.each(settings)("with $replicas members whose replacements wait $pending
     expect(await regressions(script, setting)).toEqual({});
   });
 });
+
+describe.each([{ refuses: true }, { lacksSecret: true }, { uploadMillis: 3_600_000 }])(
+  "with an upload due to a bucket with %j",
+  (bucketFault) => {
+    test.each(Object.entries(scripts))("no earlier release keeps more if %s", async (_, script) => {
+      expect(await regressions(script, { replicas: 3, pendingSeconds: 125, bucketFault })).toEqual({});
+    });
+  },
+);
 
 const twoWavesWithOutage =
   (fromSeconds: number, seconds: number): Script =>
