@@ -28,12 +28,14 @@ function createPartialRestoreJob(
 ): void {
   const names = childNames(clusterName);
   const cronJob = api.get(resources.cronJobs, names.backupCronJob) as unknown as V1CronJob | undefined;
-  if (!cluster || !copy?.live || !cronJob || cronJob.spec?.suspend) return;
+  if (!cluster || !copy?.live || !cronJob) return;
+  // Without a schedule, the CronJob is always suspended.
+  if (cronJob.spec?.suspend && cluster.spec.backup?.schedule !== undefined) return;
   if (api.get(resources.jobs, names.partialRestoreJob)) return;
   const { generation: number, nonce, digest } = copy;
   const part = { kind: "map", name: stockMap, as: stockMap, flags: ["--replace"] } as const;
   const job = partialRestoreJob(cluster, cronJob, { source, kind: "backup", number, nonce, digest }, part);
-  api.create("person", resources.jobs, job as unknown as StoredObject);
+  if (job) api.create("person", resources.jobs, job as unknown as StoredObject);
 }
 
 /** User actions and faults for the backup workloads. */

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from "vitest";
 import { findCondition } from "../../src/api/common/condition-and-blocker-entries.ts";
-import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { annotation, childNames } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { describeBucketBehind } from "../../src/cli/backup/describe-bucket-behind.ts";
 import { resources } from "../../src/kube/resource-types.ts";
 import { naming } from "../naming.ts";
@@ -110,6 +110,55 @@ test("a restore cancels the upload, and the bucket then returns the chosen backu
   }
   await until(world, (now) => isSteady(now) && backedUp(now)?.status === "True");
   expect([world.bucket.latest?.number, world.bucket.stops]).toEqual([1, []]);
+});
+
+describe("after a second backup with unwanted entries", () => {
+  async function withUnwantedBackup() {
+    const world = await backedUpCluster();
+    const backUp = async () => {
+      const before = world.ledger?.archive?.nonce;
+      backupActions.startBackup().act(world);
+      await until(world, (now) => now.ledger?.archive?.nonce !== before && backedUp(now)?.status === "True");
+    };
+    await backUp();
+    const wanted = { stock: liveStock(world), copy: world.ledger!.archive! };
+    backupActions.writeStock().act(world);
+    await backUp();
+    const followAdviceAndRecover = async () => {
+      expect(backedUp(world)).toMatchObject({ status: "Unknown", message: naming("kubectl jet backup create") });
+      await backUp();
+      world.kubelet.noRoomFor = undefined;
+      recoverFromBucket(isSteady).act(world);
+      await until(world, (now) => isSteady(now) && allJobsRun(now));
+      expect(liveStock(world)).toEqual(wanted.stock);
+    };
+    return { world, wanted, followAdviceAndRecover };
+  }
+
+  test("the restore of one map asks for a backup, also when its Job is gone", async () => {
+    const { world, wanted, followAdviceAndRecover } = await withUnwantedBackup();
+    backupActions.restoreOneMap({}, "volume", wanted.copy).act(world);
+    await until(world, (now) => now.ledger?.mapRestores !== undefined);
+    await until(world, (now) => now.ledger?.mapRestores === undefined);
+    world.api.delete("person", resources.jobs, childNames(clusterName).partialRestoreJob);
+    world.crashed(world.operators.at(-1)!);
+    await world.timeline.advance(120_000);
+    expect(backedUp(world)?.message).toEqual(naming('the map "stock"', "can undo"));
+    await followAdviceAndRecover();
+  });
+
+  test("a restore asks for a backup while a pod stays missing", async () => {
+    const { world, followAdviceAndRecover } = await withUnwantedBackup();
+    for (const { when, act } of restoreByName("volume")) {
+      await until(world, when!);
+      act(world);
+    }
+    world.kubelet.noRoomFor = 2;
+    await until(world, (now) => now.ledger?.restored !== undefined && !now.ledger.operation);
+    await world.timeline.advance(120_000);
+    expect(describeBucketBehind(world.cluster!)).toEqual([naming("discarded state")]);
+    await followAdviceAndRecover();
+  });
 });
 
 test("a restore after a recovery asks for a backup, which ends the report of a shared prefix", async () => {

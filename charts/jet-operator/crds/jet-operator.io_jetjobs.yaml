@@ -858,6 +858,11 @@ spec:
                         description: When the job was submitted.
                         format: date-time
                         maxLength: 64
+                stateReplacedAt:
+                  type: string
+                  description: When `spec.startFrom` last set the job's state. A recovery from an earlier copy undoes that.
+                  format: date-time
+                  maxLength: 64
                 snapshotCopies:
                   type: array
                   description: Exported snapshots of this job that `spec.startFrom` can name.

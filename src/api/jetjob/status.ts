@@ -159,6 +159,9 @@ export const status = z
       .max(maxRevisions)
       .meta({ ...atomic, description: "The last ten submitted jobs, newest first." })
       .exactOptional(),
+    stateReplacedAt: time()
+      .describe("When `spec.startFrom` last set the job's state. A recovery from an earlier copy undoes that.")
+      .exactOptional(),
     snapshotCopies: z
       .array(name())
       .max(statusLimit.jobs)

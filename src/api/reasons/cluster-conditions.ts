@@ -174,7 +174,7 @@ export const warningReasons = {
   },
   NoBackupYet: {
     meaning:
-      "Backups are configured, but none has been made, none has reached `spec.backup.to`, or the bucket does not know the last stop or restore yet.",
+      "No backup has been made or has reached `spec.backup.to` yet, or a recovery would not reflect the last stop, restore or `startFrom`.",
     advice: "Wait for the upload or the schedule, or [make a backup now](backup-and-recovery.md#making-a-backup-now).",
   },
   NoRangeAdmitted: {

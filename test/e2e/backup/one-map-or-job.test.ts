@@ -89,6 +89,11 @@ test("sets a running JetJob back with the printed command", async () => {
   const { repeated, ...history } = await historyAfterProgress(client, "counter", "v1");
   expect(history).toMatchObject({ emptyStarts: 1, wrong: 0, missing: 0 });
   expect(repeated).toBeGreaterThan(0);
+  const backedUp = () =>
+    first.kubectl("get", "jetcluster", first.name, '-o=jsonpath={.status.conditions[?(@.type=="BackedUp")]}');
+  await expect.poll(backedUp, { timeout: 60_000 }).toEqual(naming("Unknown", "JetJob counter", "backup create"));
+  await backup("create", first.name);
+  await expect.poll(backedUp, { timeout: 60_000 }).toEqual(naming("BackupKept"));
 });
 
 test("continues a JetJob that is newer than a restored backup without a gap, by the printed advice", async () => {

@@ -1,5 +1,6 @@
 /** The rules for JetJobs. They read the models and the committed output, and never a JetJob's ledger. */
 
+import { findCondition } from "../../../src/api/common/condition-and-blocker-entries.ts";
 import type { JetJob } from "../../../src/api/jetjob/jet-job.ts";
 import type { WrittenLedger } from "../../../src/jetcluster/core/ledger/ledger.ts";
 import { observationWindowMillis } from "../invariants/ground-truth.ts";
@@ -181,6 +182,20 @@ const readyIsAccurate: JobInvariant = {
   },
 };
 
+const abandonedStateIsReported: JobInvariant = {
+  holds({ base }, { replacedState, recordsLostAt }) {
+    const { cluster, timeline, operatorDisturbedAt } = base;
+    if (!replacedState || !cluster || findCondition(cluster, "BackedUp")?.status !== "True") return undefined;
+    const { copiedSince, verifiedAt = "" } = cluster.status?.archive ?? {};
+    if (Date.parse(copiedSince ?? verifiedAt) >= replacedState.at) return undefined;
+    if (timeline.now - replacedState.committedAt < statusLagMillis) return undefined;
+    if (recordsLostAt >= replacedState.at) return base.excuse("recordsLost");
+    return timeline.now - operatorDisturbedAt < statusLagMillis
+      ? base.excuse("operatorDisturbed")
+      : "BackedUp is True, but the last copy has the state that spec.startFrom has replaced";
+  },
+};
+
 const onlyOwnJob: JobInvariant = {
   sent({ foreignJobs }, { requests }, command) {
     const isForeign = command.kind !== "DeleteSnapshot" && foreignJobs.has(command.jobId ?? "");
@@ -199,6 +214,7 @@ export const jobInvariants = {
   lockRespected,
   staysSuspended,
   readyIsAccurate,
+  abandonedStateIsReported,
   onlyOwnJob,
 };
 

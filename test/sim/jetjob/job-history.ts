@@ -46,6 +46,8 @@ export class JobHistory {
   suspendedAt: number | undefined;
   /** When the cluster's ledger last named this JetJob as the holder of the lock. */
   lockedAt = Number.NEGATIVE_INFINITY;
+  /** When the job was accepted that has last replaced committed state by `spec.startFrom`, and when it first had output. */
+  replacedState: { readonly at: number; readonly committedAt: number } | undefined;
   /** True from the acceptance of a restore until the output has gone back. */
   mayGoBack = false;
   wasStateRemovedByHand = false;

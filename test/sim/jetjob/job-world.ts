@@ -236,6 +236,8 @@ export class JobWorld {
       const used = isFirst ? history.startAppliedBy(deployment) : -1;
       if (used >= 0) history.unusedStarts.splice(used, 1);
       else history.mayGoBack = false;
+      const at = history.jobs.at(-1)?.acceptedAt;
+      if (used >= 0 && at !== undefined) history.replacedState = { at, committedAt: this.base.timeline.now };
       if (used < 0 && from.position === 0) history.wasLedgerDeletedBeforeFirstReport = false;
     }
     // A backup of the latest snapshot sets nothing back, and must not excuse a later step back.

@@ -74,6 +74,14 @@ export const jetJobMutants: readonly JobMutant[] = [
     }),
   },
   {
+    name: "a JetJob does not report that it has replaced its state",
+    workload: "start from a copy after a backup",
+    caughtBy: "abandonedStateIsReported",
+    planJob: seeing(({ ledger }) => ({
+      ledger: { ...ledger, history: ledger.history?.map((entry) => ({ ...entry, startFrom: undefined })) },
+    })),
+  },
+  {
     name: "a submission is sent again with the same ID",
     workload: "deployment",
     caughtBy: "sentOnce",

@@ -92,6 +92,17 @@ export const jobWorkloads: readonly JobWorkload[] = [
   ]),
   story("upgrade from scratch", "Ready", [upgrade("a", "renamed", { mode: "FromScratch" })]),
   story("start from a copy", "Ready", [healthy, ready(startFrom("a", "copy"))]),
+  story(
+    "start from a copy after a backup",
+    "Ready",
+    [
+      healthy,
+      ready(onCluster(backupActions.startBackup())),
+      { ...startFrom("a", "copy"), when: ({ base }) => backupActions.backedUp(base) },
+      after(120, { message: "waits", act: () => {} }),
+    ],
+    { ...plain, backup: {} },
+  ),
   story("suspension with an edit", "Ready", [suspend("a"), after(20, healthy), after(40, unsuspend("a"))]),
   story("suspension while the cluster is stopped", "Suspended", [
     stop,

@@ -80,6 +80,10 @@ export async function restorePart(call: Call, part: RestoredPart, source: Backup
     );
   }
   for (const warning of outcome.warnings) show(warning);
+  if (part.kind === "map" && (part.as === part.name || part.flags.includes("--replace"))) {
+    const backUp = session.plugin(`backup create ${cluster.metadata.name} -n ${cluster.metadata.namespace}`);
+    show(`When you have checked the map, make a backup, so that a recovery does not undo this restore: ${backUp}`);
+  }
   if (part.kind === "job" && (source.otherBucket || part.as !== part.name))
     show(
       "While the original job runs, give the copy's sinks another broker or database, because the state names the original's transactions.",

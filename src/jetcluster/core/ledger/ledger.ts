@@ -173,6 +173,8 @@ export const ledgerSchema = z.object({
   memberPods: z.array(memberPodSchema).optional(),
   ...storedLossSchema.shape,
   mapRestores: z.array(mapRestoreSchema).optional(),
+  /** The last time that the user replaced the state of one map or JetJob. Recorded only with `spec.backup`. */
+  partialRollback: z.object({ part: z.enum(["map", "job"]), name: z.string(), at: z.string() }).optional(),
   splits: splitRecordSchema.optional(),
   /**
    * Set if this JetCluster is being deleted, or an earlier one was, without saving its state. It is kept until all
@@ -208,6 +210,7 @@ export type Ledger = Omit<WrittenLedger, "operation" | keyof StoredLoss> & {
   loss?: LossRecord | undefined;
 };
 export type JobLock = NonNullable<Ledger["jobLock"]>;
+export type PartialRollback = NonNullable<Ledger["partialRollback"]>;
 export type MembershipChange = z.output<typeof membershipChangeSchema>;
 
 /** Returns whether no operation or membership change is in progress. */

@@ -5,6 +5,7 @@ import {
   discardOverlappingBackup,
   recordBackupTarget,
   recordNewestBackup,
+  recordPartialRollback,
 } from "./archive/configure-and-record-backups.ts";
 import { deleteUnwantedArchiveJob } from "./archive/manage-archive-job.ts";
 import { recordLostVolume } from "./archive/record-lost-volume.ts";
@@ -80,6 +81,7 @@ const rules: readonly Rule[] = [
     recordMemoryRisk,
     recordMemberPods,
     recordMembers,
+    recordPartialRollback,
     trackMapRestores,
     discardOverlappingBackup,
     recordNewestBackup,

@@ -152,6 +152,8 @@ const historyEntrySchema = z.object({
   revision: revisionSchema.omit({ vertices: true, shape: true, packages: true }),
   source: z.string().optional(),
   startedFrom: z.string().optional(),
+  /** The hash of the `spec.startFrom` that the job was submitted for. */
+  startFrom: z.string().optional(),
   submittedAt: z.string(),
   /** The attempt of the helper that prepared the job, whose log has the output of `main`. */
   preparation: z.int().optional(),

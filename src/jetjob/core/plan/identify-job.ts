@@ -84,6 +84,7 @@ export function owning(
     revision,
     source: program && describeSource(program),
     startedFrom: job.startedFrom,
+    startFrom: job.startFrom,
     submittedAt: new Date(submittedAt).toISOString(),
     preparation,
   };

@@ -75,6 +75,7 @@ function describeLedger({
   history = [],
   copies = [],
   namedSnapshots = [],
+  usedStartFrom = [],
   lastError,
   rollout,
 }: JobLedger): JetJobStatus {
@@ -97,6 +98,7 @@ function describeLedger({
     }),
     submittedAt: apiTime(submittedAt),
   }));
+  const replacement = history.find(({ startFrom }) => startFrom !== undefined && usedStartFrom.includes(startFrom));
   return {
     ...(current && { jobId: current.id, revision: current.revision.number, programHash: current.revision.hash }),
     ...(current && { restarts: job?.restarts ?? 0 }),
@@ -109,6 +111,7 @@ function describeLedger({
       },
     }),
     ...(revisions.length > 0 && { revisions }),
+    ...(replacement && { stateReplacedAt: apiTime(replacement.submittedAt) }),
     ...(snapshotCopies.length > 0 && { snapshotCopies: snapshotCopies.slice(-statusLimit.jobs) }),
   };
 }

@@ -112,6 +112,8 @@ export interface PartialRestoreFacts extends ArchiveJobFacts {
   readonly awaitsRecord: boolean;
   /** The map or snapshot that it writes. */
   readonly target: string;
+  /** Whether it may erase the entries that the map has. */
+  readonly replaces: boolean;
   /** The ID and the nonce of the copy, and the name of the map or job in it. */
   readonly source: { readonly id: string; readonly nonce: string | undefined; readonly name: string };
   /** The restore has failed, and its map may lack entries. */

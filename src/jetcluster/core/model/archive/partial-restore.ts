@@ -26,6 +26,7 @@ export function partialRestoreFacts(job: V1Job, pods: readonly V1Pod[]): Partial
     part,
     awaitsRecord: job.metadata?.annotations?.[annotation.awaitsRecord] === "true",
     target: nameIn("--target="),
+    replaces: args.includes("--replace"),
     source: { id, nonce: flag("--nonce="), name: nameIn("--name=") },
     leftMapIncomplete: part === "map" && hasFailed && !isMapIntact,
   };

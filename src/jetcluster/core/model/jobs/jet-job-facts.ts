@@ -15,6 +15,8 @@ export interface JetJobFacts {
   readonly lockRequest: { readonly token: string; readonly since: string } | undefined;
   /** The JetJob has work to do, which waits for the end of the cluster's operation. */
   readonly awaitsOperation?: true;
+  /** When `spec.startFrom` last set the job's state. */
+  readonly stateReplacedAt?: string;
 }
 
 export type JetJobsFacts =
@@ -35,5 +37,6 @@ export function jetJobFacts({ metadata, spec, status }: JetJob): JetJobFacts {
     revisionJobIds: (status?.revisions ?? []).map(({ jobId }) => jobId),
     lockRequest: status?.lockRequest,
     ...(status?.blockedBy?.[0]?.check === "ClusterBusy" && { awaitsOperation: true }),
+    ...(status?.stateReplacedAt !== undefined && { stateReplacedAt: status.stateReplacedAt }),
   };
 }

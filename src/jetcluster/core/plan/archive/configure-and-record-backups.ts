@@ -14,6 +14,7 @@ import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-ty
 import { toArchiveRecord } from "../../model/archive/build-archive-record.ts";
 import { currentMapRestores, mapRestoreSources } from "../../model/archive/current-map-restores.ts";
 import { toIncompleteMap } from "../../model/archive/due-upload.ts";
+import { lastPartialRollback } from "../../model/archive/last-partial-rollback.ts";
 import type { ArchiveResult } from "../../model/archive/parse-archive-job-result.ts";
 import { isRestoringPart, partialRestoreSource } from "../../model/archive/partial-restore.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
@@ -186,6 +187,14 @@ function holdsIntactState(context: LedgerContext, clusterId: string): boolean {
   if (total) return clusterId === total.clusterId;
   if (clusterId !== ledger.clusterId || partialLossSinceArchive(context)) return false;
   return context.jobs?.known === true && missingJobs(context).length === 0;
+}
+
+/** The restore's Job is deleted when it has ended, and the JetJobs are unknown for a moment after an operator restart. */
+export function recordPartialRollback(context: LedgerContext): Step | undefined {
+  const partialRollback = lastPartialRollback(context);
+  if (!context.cluster.spec.backup || partialRollback?.at === context.ledger.partialRollback?.at) return undefined;
+  const ledger = { ...withNextEpoch(context.ledger), partialRollback };
+  return planEffect(context, { kind: "WriteLedger", ledger }, "recording the rollback of one map or job");
 }
 
 /** Keeps the ledger's version in step with the spec. See `backupOptionsVersion`. */

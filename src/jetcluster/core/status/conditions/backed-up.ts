@@ -12,6 +12,7 @@ import { isInCurrentBucket, lostZoneAdvice } from "../../messages/lost-volume-ad
 import { bucketBehindPhrase, failedUploadPhrase } from "../../messages/recognized-phrases.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { type DueUpload, dueUpload } from "../../model/archive/due-upload.ts";
+import { isUpload } from "../../model/archive/find-archive-job.ts";
 import { droppedByBackup, uncheckedByBackup } from "../../model/archive/list-state-lost-by-stop.ts";
 import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
@@ -21,6 +22,7 @@ import { backupNameFree } from "../../plan/checks/preconditions.ts";
 import { describeIncompleteMap } from "../archive/incomplete-map.ts";
 import { overdueBackup } from "../archive/overdue-backup.ts";
 import { sharedPrefixAdvice, uploadMayNeedBackup } from "../archive/shared-prefix.ts";
+import { describeUndoneRollback } from "../archive/undone-rollback.ts";
 import { unreachableVolume } from "../archive/unreachable-volume.ts";
 import type { Assessment } from "../condition-inputs.ts";
 import { capitalizeSentence } from "../condition-inputs.ts";
@@ -44,7 +46,7 @@ function assessBackups(assessment: Assessment): ConditionResult {
   const { archive } = ledger ?? {};
   const blockingReason = whyBackupsImpossible(assessment);
   if (blockingReason) return { type, status: "False", ...blockingReason };
-  const newestBackupText = describeNewestBackup(assessment);
+  const newestBackupText = describeRecovery(assessment);
   const failure = currentFailure(assessment) ?? earlierFailure(assessment);
   if (failure) {
     const command = "command" in failure ? ` (${failure.command})` : "";
@@ -82,7 +84,8 @@ function assessBackups(assessment: Assessment): ConditionResult {
 }
 
 /** Surplus backups endanger nothing, and are normal in a bucket that locks its objects. */
-function backupKept({ ledger, cluster, context }: Assessment, newest: string): ConditionResult {
+function backupKept(assessment: Assessment, newest: string): ConditionResult {
+  const { ledger, cluster, context } = assessment;
   const { otherWriter, notRemoved } = (cluster.spec.backup?.to && ledger?.inBucket) ?? {};
   const unchecked = uncheckedByBackup(context);
   const message = [
@@ -91,7 +94,7 @@ function backupKept({ ledger, cluster, context }: Assessment, newest: string): C
     ...(notRemoved ? [`The cleanup of the bucket is incomplete: ${notRemoved}.`] : []),
     ...describeOtherRestoreSource(cluster),
   ].join(" ");
-  if (!otherWriter) return lackingJournals(context, message) ?? { type, status: "True", reason: "BackupKept", message };
+  if (!otherWriter) return lackingJournals(context, message) ?? keptUnlessOutdated(assessment, message);
   const shared = `The bucket's prefix has a second writer: ${otherWriter}.`;
   return {
     type,
@@ -99,6 +102,13 @@ function backupKept({ ledger, cluster, context }: Assessment, newest: string): C
     reason: "PrefixShared",
     message: `${shared} ${message} ${sharedPrefixAdvice(context)}`,
   };
+}
+
+function keptUnlessOutdated(assessment: Assessment, newest: string): ConditionResult {
+  if (!describeUndoneRollback(assessment.context))
+    return { type, status: "True", reason: "BackupKept", message: newest };
+  const message = `${newest} When you have checked the result, ${backUpNow(assessment)}.`;
+  return { type, status: "Unknown", reason: "NoBackupYet", message };
 }
 
 function lackingJournals(context: Assessment["context"], newest: string): ConditionResult | undefined {
@@ -114,6 +124,11 @@ function lackingJournals(context: Assessment["context"], newest: string): Condit
 export function backupInBucketStatus({ ledger, cluster }: Assessment): Pick<JetClusterStatus, "backupInBucket"> {
   if (!ledger?.inBucket || !cluster.spec.backup?.to) return {};
   return { backupInBucket: { copiedSince: ledger.inBucket.at, location: ledger.inBucket.location } };
+}
+
+function describeRecovery(assessment: Assessment): string {
+  const undone = describeUndoneRollback(assessment.context);
+  return `${describeNewestBackup(assessment)}${undone ? ` ${undone}` : ""}`;
 }
 
 function describeNewestBackup(assessment: Assessment): string {
@@ -133,10 +148,12 @@ function uploadElsewhere({ ledger, cluster }: Assessment): string | undefined {
   return location === undefined || isInCurrentBucket(cluster, location) ? undefined : location;
 }
 
-function backUpNowAdvice({ ledger, cluster: { metadata } }: Assessment): string {
+function backUpNow({ ledger, cluster: { metadata } }: Assessment): string {
   const start = ledger?.stopped ? "start the cluster and " : "";
-  return `To update the bucket now, ${start}make a backup (kubectl jet backup create ${metadata.name} -n ${metadata.namespace}).`;
+  return `${start}make a backup (kubectl jet backup create ${metadata.name} -n ${metadata.namespace})`;
 }
+
+const backUpNowAdvice = (assessment: Assessment) => `To update the bucket now, ${backUpNow(assessment)}.`;
 
 const noKnownCopy = "no copy that the operator knows of";
 
@@ -162,7 +179,7 @@ function describeDueUpload(assessment: Assessment, due: DueUpload): string {
   const proviso = uploadMayNeedBackup(context, due)
     ? ", which needs a backup from this cluster if it has made none yet"
     : "";
-  const isHeldUp = !ledger?.stopped && !ledger?.operation && !isHealthy(context);
+  const isHeldUp = !ledger?.stopped && !ledger?.operation && !isUpload(context.archive?.work) && !isHealthy(context);
   const advice = isHeldUp ? ` That update waits until all members are ready. ${backUpNowAdvice(assessment)}` : "";
   return ` ${bucketBehindPhrase} ${state}, until the operator has updated it${proviso}.${advice}`;
 }

@@ -114,6 +114,7 @@ function isBookkeepingOnly(assessment: Assessment): boolean {
   const changesNotices =
     ledger.uploadDue !== assessment.ledger?.uploadDue ||
     ledger.splits !== assessment.ledger?.splits ||
+    ledger.partialRollback !== assessment.ledger?.partialRollback ||
     ledger.mapRestores !== assessment.ledger?.mapRestores;
   if ((movesLock || changesMarkers || changesNotices) && !wasReady) return false;
   return isLedgerIdle(ledger) && !totalLoss(ledger);

@@ -132,6 +132,16 @@ test("lists the revisions, and only the complete copies", () => {
   });
 });
 
+test("says when spec.startFrom has set the state", () => {
+  const spec = { startFrom: { empty: true, token: "1" } };
+  const replaced = settle(stable, { spec });
+  const { stateReplacedAt, revisions } = statusOf(replaced);
+  expect(stateReplacedAt).toBe(revisions![0]!.submittedAt);
+  expect(statusOf(settle(replaced, { spec: { jar: jar(2) }, seconds: 60 })).stateReplacedAt).toBe(stateReplacedAt);
+  const givenUp = settle(runUntil("wait Verifying", stable, { spec }), { job: failed("boom") });
+  for (const other of [upgraded, givenUp]) expect(statusOf(other).stateReplacedAt).toBeUndefined();
+});
+
 test("fits its schema with very long texts, and leaves out a command that would be cut", () => {
   const text = "\u001b[31m'\"\n😀".repeat(10_000);
   const url = { url: `https://example.com/${"a".repeat(2_000)}`, sha256: "a".repeat(64) };

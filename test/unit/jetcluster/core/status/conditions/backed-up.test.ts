@@ -127,6 +127,9 @@ describe("a cluster that was recovered from the bucket", () => {
     const due = recovered({ uploadDue: { since: later }, inBucket: { at, location: stop } });
     expect(backedUpIn(due)?.message).not.toContain("backup create");
     expect(backedUpIn({ ...due, pods: [0, 1] })?.message).toEqual(naming("all members", "backup create orders"));
+    const work = { ...succeededBackups({}).backups![0]!, run: "upload/n", phase: "Ready", result: undefined } as const;
+    const running = { ...due, pods: [0, 1], archive: { ...succeededBackups(), work } };
+    expect(backedUpIn(running)?.message).not.toContain("backup create");
   });
 
   const restore = {
