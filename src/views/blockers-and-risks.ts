@@ -1,7 +1,7 @@
 import { findCondition } from "../api/common/condition-and-blocker-entries.ts";
 import type { BlockedBy, Condition, JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../api/jetjob/jet-job.ts";
-import { incompleteMapPhrase } from "../jetcluster/core/messages/recognized-phrases.ts";
+import { backUpNowPhrase, incompleteMapPhrase } from "../jetcluster/core/messages/recognized-phrases.ts";
 import { acceptanceCommand, offeredAcceptances } from "./acceptance-prompts.ts";
 
 /** A problem that keeps a JetCluster or a JetJob from matching its spec, or keeps jobs from running. */
@@ -49,8 +49,17 @@ export function findObstacles(cluster: JetCluster): Obstacle[] {
 export function findRisks({ status }: JetCluster): Condition[] {
   const hasHighQuorum = ({ type }: Condition) => type === "QuorumMet" && status?.quorum?.neededBy !== undefined;
   return (status?.conditions ?? [])
-    .filter(({ type }) => !problemConditionTypes.includes(type) && !progressConditionTypes.includes(type))
-    .filter((condition) => reportsProblem(condition) || hasHighQuorum(condition));
+    .filter(({ type }) => !progressConditionTypes.includes(type))
+    .filter((condition) =>
+      problemConditionTypes.includes(condition.type)
+        ? asksForBackup(condition)
+        : reportsProblem(condition) || hasHighQuorum(condition),
+    );
+}
+
+/** Nothing has failed, but a recovery would return another state than the user expects. */
+function asksForBackup({ type, status, message }: Condition): boolean {
+  return type === "BackedUp" && status === "Unknown" && message.includes(backUpNowPhrase);
 }
 
 /**

@@ -7,9 +7,9 @@ import {
   restoreValue,
 } from "../../src/jetcluster/core/model/archive/restore-request-annotation.ts";
 import { type Resource, resources } from "../../src/kube/resource-types.ts";
-import { keepOnlyBucket } from "./invariants/recovered-content.ts";
+import { goBackTo, keepOnlyBucket } from "./invariants/recovered-content.ts";
 import type { StoredObject } from "./model/api-server.ts";
-import type { ArchiveVolume } from "./model/archive-volume.ts";
+import type { ArchiveVolume, StoredGeneration } from "./model/archive-volume.ts";
 import { copiedAt } from "./model/bucket.ts";
 import { clusterName } from "./stored-cluster.ts";
 import { edit, isSteady, type UserAction } from "./user-actions.ts";
@@ -94,16 +94,19 @@ export const replaceWithExport = ({ volume, objects }: ImportOptions, when: User
     world.startOperator();
   });
 
-export const recoverFromBucket = (when: UserAction["when"]) =>
+/** @param named the backup for `restoreFrom.name` */
+export const recoverFromBucket = (when: UserAction["when"], named?: StoredGeneration) =>
   action("loses the namespace, and recovers from the bucket alone", when, (world) => {
     const { bucket, options } = world;
-    const { latest } = bucket;
-    if (!latest) return;
+    const copy = named ?? bucket.latest;
+    if (!copy) return;
     keepOnlyBucket(world);
+    if (named) goBackTo(world, named);
     loseNamespace(world);
-    world.createCluster({ ...options.spec, restoreFrom: { s3: { bucket: "backups" } } });
-    world.archiveTruth.beginsWith(latest);
-    world.backupTruth.continuesFrom(copiedAt(latest));
+    const name = named && { name: `backup-${named.number}-${named.nonce}` };
+    world.createCluster({ ...options.spec, restoreFrom: { s3: { bucket: "backups" }, ...name } });
+    world.archiveTruth.beginsWith(copy);
+    world.backupTruth.continuesFrom(copiedAt(copy));
     world.startOperator();
   });
 

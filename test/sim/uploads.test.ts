@@ -124,8 +124,8 @@ describe("after a second backup with unwanted entries", () => {
     const wanted = { stock: liveStock(world), copy: world.ledger!.archive! };
     backupActions.writeStock().act(world);
     await backUp();
-    const followAdviceAndRecover = async () => {
-      expect(backedUp(world)).toMatchObject({ status: "Unknown", message: naming("kubectl jet backup create") });
+    const followAdviceAndRecover = async (status = "Unknown") => {
+      expect(backedUp(world)).toMatchObject({ status, message: naming("kubectl jet backup create") });
       await backUp();
       world.kubelet.noRoomFor = undefined;
       recoverFromBucket(isSteady).act(world);
@@ -145,6 +145,16 @@ describe("after a second backup with unwanted entries", () => {
     await world.timeline.advance(120_000);
     expect(backedUp(world)?.message).toEqual(naming('the map "stock"', "can undo"));
     await followAdviceAndRecover();
+  });
+
+  test("a recovery from a named backup says that the bucket returns the newer one", async () => {
+    const { world, followAdviceAndRecover } = await withUnwantedBackup();
+    const [unwanted, named] = world.bucket.backups;
+    recoverFromBucket(isSteady, named).act(world);
+    await until(world, (now) => isSteady(now) && allJobsRun(now));
+    await world.timeline.advance(30_000);
+    expect(describeBucketBehind(world.cluster!)).toEqual([naming(unwanted!.manifest!.live!.since)]);
+    await followAdviceAndRecover("False");
   });
 
   test("a restore asks for a backup while a pod stays missing", async () => {

@@ -29,11 +29,12 @@ import { type Storage, storageOwner } from "./bucket-generations-and-owner.ts";
 import { maxNoteLength, skippedField } from "./describe-copies.ts";
 import { download, verifyInBucket } from "./download.ts";
 import { findSecondWriter } from "./find-second-writer.ts";
-import { catchUp } from "./latest/catch-up.ts";
+import { catchUp, timeAndLocation } from "./latest/catch-up.ts";
 import { chooseDownload } from "./latest/choose-download.ts";
 import {
   describeMarks,
   incompleteMark,
+  latestCopy,
   listBucketCopies,
   locationOf,
   readIncompleteMaps,
@@ -214,7 +215,9 @@ async function downloadTo(storage: Storage, task: StorageTask & { kind: "downloa
   // Among the backups, the archive of a stop would take the place of one.
   const read = await download(chosen.folder, chosen, chosen.isStop ? volumeRoot(directory) : directory, signal);
   const result = transferResult(chosen.folder, read, startedAt);
-  return { ...result, ...skippedField(skips), ...incompleteMapFields(result, incomplete) };
+  const latest = latestCopy(found);
+  const other = latest && latest.nonce !== chosen.nonce && { latest: timeAndLocation(latest) };
+  return { ...result, ...other, ...skippedField(skips), ...incompleteMapFields(result, incomplete) };
 }
 
 /** The records share the termination message with the names of the jobs. */

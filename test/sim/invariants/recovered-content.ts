@@ -53,13 +53,16 @@ function isNewerAndWanted({ expected, abandoned }: UserView, copy: StoredGenerat
   return (!expected || at > copiedAt(expected)) && !abandoned.some(({ after, until }) => after < at && at <= until);
 }
 
+export function goBackTo(world: World, chosen: StoredGeneration): void {
+  const view = viewOf(world);
+  view.expected = chosen;
+  view.abandoned.push({ after: copiedAt(chosen), until: world.timeline.now });
+}
+
 function followCopies(world: World, { metadata, status }: JetCluster): void {
   const view = viewOf(world);
   const chosen = findCopy(world, currentRestoreRequest(metadata)?.digest);
-  if (chosen) {
-    view.expected = chosen;
-    view.abandoned.push({ after: copiedAt(chosen), until: world.timeline.now });
-  }
+  if (chosen) goBackTo(world, chosen);
   const shown = findCopy(world, status?.archive?.digest);
   // A copy from after a loss promises nothing, because the user may still go back to the one before.
   const isLost = status?.conditions?.find(({ type }) => type === "StateLost")?.status !== "False";

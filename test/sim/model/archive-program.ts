@@ -138,6 +138,7 @@ export class ArchiveProgram {
       return {
         ...successResult(downloaded),
         location: this.#parts.bucket.locationOf(downloaded),
+        ...(this.#parts.bucket.latest?.nonce !== downloaded.nonce && { latest: this.#parts.bucket.describeLatest() }),
         incompleteMaps: this.#parts.bucket.incompleteMaps.get(downloaded.nonce),
       };
     }

@@ -41,6 +41,11 @@ export class Bucket {
     return this.copies.find(({ nonce }) => !this.marks.has(nonce));
   }
 
+  describeLatest() {
+    const { latest } = this;
+    return latest && { at: new Date(copiedAt(latest)).toISOString(), location: this.locationOf(latest) };
+  }
+
   list(): readonly StoredGeneration[] {
     if (this.refuses) throw new ProgramAborted("Access Denied");
     return this.copies;
@@ -94,7 +99,7 @@ export class Bucket {
     return {
       ...successResult(copy),
       location: this.locationOf(copy),
-      latest: latest && { at: new Date(copiedAt(latest)).toISOString(), location: this.locationOf(latest) },
+      latest: this.describeLatest(),
       ...(rival && latest?.nonce !== copy.nonce && { otherWriter: rival.writer }),
     };
   }

@@ -57,12 +57,14 @@ export async function catchUp(storage: Storage, task: CatchUpTask, signal: Abort
     // The ledger has the jobs already, and the termination message needs the room.
     names: [],
     location: locationOf(folder, copy),
-    ...(latest && {
-      latest: { at: new Date(withFacts(latest).at).toISOString(), location: locationOf(latest.folder, latest) },
-    }),
+    ...(latest && { latest: timeAndLocation(latest) }),
     ...(rival && latest?.nonce !== copy.nonce && { otherWriter: describeUpload(rival) }),
     ...(notRemoved && { notRemoved: truncateText(notRemoved.message, maxNoteLength) }),
   };
+}
+
+export function timeAndLocation(copy: BucketCopy) {
+  return { at: new Date(withFacts(copy).at).toISOString(), location: locationOf(copy.folder, copy) };
 }
 
 async function readVolume({ directory, owner, uid, nonce: noted }: CatchUpTask) {

@@ -6,7 +6,13 @@ import { prefixUrl } from "../desired/archive/storage-arguments-and-mounts.ts";
 export function describeOtherRestoreSource({ metadata, spec }: Pick<JetCluster, "metadata" | "spec">): string[] {
   const source = storageOf(spec.restoreFrom);
   const target = storageOf(spec.backup?.to);
-  if (!source || !target || (spec.restoreFrom?.name ?? "latest") !== "latest") return [];
+  if (!source || !target) return [];
+  const { name = "latest" } = spec.restoreFrom ?? {};
+  if (name !== "latest")
+    return [
+      `Warning: a JetCluster that is created again from this manifest would start from ${name}, and not from the newest backup. ` +
+        "Remove spec.restoreFrom once the cluster has started, and add it again for a recovery.",
+    ];
   const describePlace = (storage: ObjectStorage) =>
     `${prefixUrl(storage, metadata)}${storage.endpoint ? ` at ${storage.endpoint.replace(/\/$/, "")}` : ""}`;
   const [from, to] = [source, target].map(describePlace);

@@ -210,12 +210,12 @@ test("warns of replicated maps that are filled in the background, and still pass
   });
 });
 
-test("warns if restoreFrom reads another prefix than the backups go to, and still passes", () => {
+test("warns if restoreFrom would not return the newest backup, and still passes", () => {
   const status = { conditions: healthy, backupInBucket: { copiedSince: since, location: "s3://backups" } };
   const backup = { schedule: "@daily", to: { s3: { bucket: "backups", prefix: "new" } } };
-  const backups = (prefix: string) =>
+  const backups = (prefix: string, name = "latest") =>
     checkClusterItem(
-      cluster("payments", status, { ...clusterSpec, backup, restoreFrom: { s3: { bucket: "backups", prefix } } }),
+      cluster("payments", status, { ...clusterSpec, backup, restoreFrom: { name, s3: { bucket: "backups", prefix } } }),
       clusterItems.backups,
     );
   expect(backups("new")).toEqual({ result: "Passed", message: clusterItems.backups.passed });
@@ -223,4 +223,5 @@ test("warns if restoreFrom reads another prefix than the backups go to, and stil
     result: "Passed",
     message: expect.stringMatching(/Warning.*backups\/old.*backups\/new/),
   });
+  expect(backups("new", "backup-7")).toEqual({ result: "Passed", message: expect.stringMatching(/Warning.*backup-7/) });
 });

@@ -50,7 +50,7 @@ const archiveResultSchema = z.object({
   notRemoved: z.string().optional(),
   /** After an upload: names another JetCluster that uploads to the same prefix. */
   otherWriter: z.string().optional(),
-  /** After an upload for a stop or a restore: the copy that a recovery from the bucket would return. */
+  /** After an upload for a stop or a restore, or the download of another copy: the copy that a recovery from the bucket would return. */
   latest: z.object({ at: z.string(), location: z.string() }).optional(),
   /** After a download: the maps that were half restored when the copy was made. */
   incompleteMaps: z.array(incompleteMapSchema).optional(),

@@ -2,7 +2,9 @@ import { childNames } from "../../../../api/jetcluster/labels-annotations-and-na
 import { storageOf } from "../../../../api/jetcluster/spec/object-storage.ts";
 import { bucketUrl } from "../../desired/archive/storage-arguments-and-mounts.ts";
 import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
+import type { Ledger } from "../../ledger/ledger.ts";
 import { type ReopenOptions, reopenStopped } from "../../ledger/rebuild-transitions.ts";
+import { isInCurrentBucket } from "../../messages/lost-volume-advice.ts";
 import { earlierArchiveRecord } from "../../model/archive/build-archive-record.ts";
 import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/find-archive-job.ts";
 import type { ArchiveResult } from "../../model/archive/parse-archive-job-result.ts";
@@ -59,6 +61,7 @@ function createFromBackup(context: ClusterContext, result: ArchiveResult, start:
     ...(result.incompleteMaps && {
       mapRestores: result.incompleteMaps.map((map) => ({ ...map, job: "", owner: "", state: "Interrupted" as const })),
     }),
+    ...otherCopyInBucket(context, result),
     pendingRestore: { nonce: archive.nonce },
     ...(spec.restoreFrom?.suspendJobs && { jobsOnHold: [] }),
     ...(result.skipped !== undefined && { skippedCopies: result.skipped }),
@@ -67,6 +70,12 @@ function createFromBackup(context: ClusterContext, result: ArchiveResult, start:
   const effect = { kind: "CreateStatefulSet", replicas: 0, ledger } as const;
   if (result.skipped === undefined) return planEffect(context, effect, message);
   return planEffect(context, effect, `${message}; skipped: ${result.skipped}`, "BackupFailed");
+}
+
+/** A cluster that starts from a named copy may be a drill, so only its first backup changes what a recovery returns. */
+function otherCopyInBucket({ cluster }: ClusterContext, { latest }: ArchiveResult): Pick<Ledger, "inBucket"> {
+  if (!latest || !isInCurrentBucket(cluster, latest.location)) return {};
+  return { inBucket: { ...latest, otherWriter: "another JetCluster made the copy that a recovery would choose" } };
 }
 
 /**

@@ -9,7 +9,7 @@ import { describeUncheckedExpiry } from "../../messages/describe-dropped-data.ts
 import { describeOtherRestoreSource } from "../../messages/describe-other-restore-source.ts";
 import { describeCommand, logCommand } from "../../messages/kubectl-commands.ts";
 import { isInCurrentBucket, lostZoneAdvice } from "../../messages/lost-volume-advice.ts";
-import { bucketBehindPhrase, failedUploadPhrase } from "../../messages/recognized-phrases.ts";
+import { backUpNowPhrase, bucketBehindPhrase, failedUploadPhrase } from "../../messages/recognized-phrases.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { type DueUpload, dueUpload } from "../../model/archive/due-upload.ts";
 import { isUpload } from "../../model/archive/find-archive-job.ts";
@@ -150,7 +150,7 @@ function uploadElsewhere({ ledger, cluster }: Assessment): string | undefined {
 
 function backUpNow({ ledger, cluster: { metadata } }: Assessment): string {
   const start = ledger?.stopped ? "start the cluster and " : "";
-  return `${start}make a backup (kubectl jet backup create ${metadata.name} -n ${metadata.namespace})`;
+  return `${start}${backUpNowPhrase} ${metadata.name} -n ${metadata.namespace})`;
 }
 
 const backUpNowAdvice = (assessment: Assessment) => `To update the bucket now, ${backUpNow(assessment)}.`;

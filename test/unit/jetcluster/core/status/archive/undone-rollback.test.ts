@@ -1,7 +1,9 @@
 import { expect, test } from "vitest";
+import type { JetCluster } from "../../../../../../src/api/jetcluster/jet-cluster.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { readLedger } from "../../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
 import type { PartialRestoreFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
+import { findRisks } from "../../../../../../src/views/blockers-and-risks.ts";
 import { naming } from "../../../../../naming.ts";
 import { archiveMode, savedArchive } from "../../archive-fixture.ts";
 import { backedUpCase, ledgerAfter, succeededBackups } from "../../backup-fixture.ts";
@@ -32,6 +34,23 @@ test.each<[string, Partial<Ledger>, string]>([
 ])("reports the rollback of a job correctly if %s", (_, ledger, status) => {
   const condition = statusOf(cluster({ ...ledger, partialRollback })).condition("BackedUp");
   expect([condition?.status, condition?.message.includes("JetJob fraud")]).toEqual([status, status !== "True"]);
+});
+
+test("says that an automatic restore has undone the rollback, until the next backup", () => {
+  const restored = { source: "backup", generation: 1, nonce: "n", stateAt: at(4), at: at(6), automatic: true } as const;
+  const backedUp = (hour: number) =>
+    statusOf(cluster({ ...copyOf(hour), restored, partialRollback })).condition("BackedUp");
+  expect(backedUp(4)).toMatchObject({ status: "Unknown", message: naming("has undone", "JetJob fraud") });
+  expect(backedUp(7)?.status).toBe("True");
+});
+
+test("the plugin and the dashboard show it as a risk", () => {
+  const risks = (hour: number) =>
+    findRisks({ status: statusOf(cluster({ ...copyOf(hour), partialRollback })) } as unknown as JetCluster).map(
+      ({ type }) => type,
+    );
+  expect(risks(4)).toContain("BackedUp");
+  expect(risks(6)).not.toContain("BackedUp");
 });
 
 test("records a JetJob's rollback once, and reports it while the JetJobs are unknown", () => {
