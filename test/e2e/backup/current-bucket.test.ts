@@ -32,13 +32,13 @@ async function connect(): Promise<EngineClient> {
   return client;
 }
 
-async function applyManifest(): Promise<EngineClient> {
+async function applyManifest(name?: string): Promise<EngineClient> {
   const s3 = bucket.s3();
   await cluster.apply({
     ...jetJobClusterSpec(newestEngine, 1),
     deletion: { graceful: true },
     backup: { keep: 2, to: { s3 } },
-    restoreFrom: { s3, ifNoBackup: "StartEmpty" },
+    restoreFrom: { s3, ...(name ? { name } : { ifNoBackup: "StartEmpty" }) },
   });
   return connect();
 }
@@ -97,4 +97,17 @@ test("a deletion uploads its archive, from which one map can be restored too", a
   const reader = await applyManifest();
   await plugin("backup", "restore", "orders", "archive-4", "--from=bucket", "--map=last", "--as=again");
   for (const map of ["stock", "later", "last", "again"]) expect(await reader.differing(map, content)).toBe(0);
+}, 900_000);
+
+test("a recovery from a named backup says that the bucket returns another copy, until the advised backup", async () => {
+  await removeWithVolumes(cluster);
+  await applyManifest("backup-1");
+  const recovered = await cluster.read();
+  expect(recovered.status?.backupInBucket?.location).toContain("/_stops/");
+  expect(condition(recovered, "BackedUp")).toMatchObject({
+    reason: "PrefixShared",
+    message: naming("would return", "backup create orders", "Remove spec.restoreFrom"),
+  });
+  await backUp(cluster);
+  expect(await uploaded()).toContain("/orders/generation-2-");
 }, 900_000);

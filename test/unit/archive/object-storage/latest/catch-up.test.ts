@@ -82,6 +82,12 @@ describe("the archive of a stop", () => {
       expect((await recover(`--name=${name}`)).nonce).toBe(stop.nonce);
   });
 
+  test("is reported as the latest copy by the download of an older one", async () => {
+    const [, stop] = [await orders.backUp(), await orders.stop()];
+    expect(await recover("--name=1")).toMatchObject({ latest: { location: expect.stringContaining(stop.nonce) } });
+    expect(await recover()).not.toHaveProperty("latest");
+  });
+
   test("displaces only archives, and expires with a later backup unless it is still needed", async () => {
     await orders.backUp();
     for (const _ of [1, 2]) await orders.stop("--keep=2");

@@ -159,10 +159,10 @@ describe("a cluster that was recovered from the bucket", () => {
     [{ s3: { ...s3, prefix: "old" } }, true],
     [{ s3: { ...s3, prefix: "old" }, name: "latest" }, true],
     [{ s3: { ...s3, endpoint: "https://old.example.com" } }, true],
-    [{ s3: { ...s3, prefix: "old" }, name: "backup-2" }, false],
+    [{ s3: { ...s3, prefix: "old" }, name: "backup-2" }, true],
     [{ s3: { bucket: "s3://backups/", prefix: "/shop/orders/" } }, false],
     [{ s3: { bucket: "backups" } }, false],
-  ])("stays backed up with restoreFrom %j, and says if that reads elsewhere: %s", (restoreFrom, warns) => {
+  ])("stays backed up with restoreFrom %j, and says if that would return another copy: %s", (restoreFrom, warns) => {
     const { status, message = "" } = backedUpIn(recovered({}, { restoreFrom })) ?? {};
     expect([status, message.includes("spec.restoreFrom")]).toEqual(["True", warns]);
   });
