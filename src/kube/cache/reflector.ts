@@ -68,7 +68,11 @@ const backoffLimits = { firstMillis: 800, maxMillis: 10_000 };
 /** A watch that lasted this long was healthy and resets the backoff. */
 const healthyWatchMillis = 30_000;
 const minWatchMillis = 1_000;
-const pageSize = 250;
+/**
+ * A page is in memory three times while it is parsed. A ConfigMap can have up to 1 MiB, which is a hundred times as much
+ * as most other objects.
+ */
+const pageSize = ({ kind }: Resource) => (kind === "ConfigMap" ? 20 : 250);
 
 /**
  * After this many consecutive rejections of a watch from the same version, the reflector relists. Otherwise it would
@@ -129,7 +133,7 @@ async function listAll(options: ReflectorOptions, signal: AbortSignal): Promise<
   const objects: KubeObject[] = [];
   let next: string | undefined;
   for (;;) {
-    const query = { namespace, labelSelector, limit: pageSize, continue: next };
+    const query = { namespace, labelSelector, limit: pageSize(resource), continue: next };
     const page = await client.list<KubeObject>(resource, query, { signal });
     for (const object of page.items ?? []) objects.push(sink.known?.(object) ?? prepareForCache(object, options));
     next = page.metadata.continue;

@@ -1,4 +1,5 @@
-import { afterEach, describe, expect, test } from "vitest";
+import { statSync } from "node:fs";
+import { afterEach, describe, expect, test, vi } from "vitest";
 import { createInformer } from "../../../../src/kube/cache/informer.ts";
 import { apiError, IdleStreamError, TransportError } from "../../../../src/kube/errors.ts";
 import { type KubeList, type KubeObject, resources } from "../../../../src/kube/resource-types.ts";
@@ -337,4 +338,14 @@ describe("an informer for several namespaces", () => {
     const informer = createInformer({ client, resource: resources.pods });
     await expect(informer.synced(AbortSignal.abort(new Error("stop")))).rejects.toThrow("stop");
   });
+});
+
+test("a page of ConfigMaps with the members' agent stays below 8 MiB", async () => {
+  stop = new AbortController();
+  const { client } = scriptedWatches(async () => listAt(1));
+  const list = vi.spyOn(client, "list");
+  void createInformer({ client, resource: resources.configMaps, clock: manualClock(0.5) }).run(stop.signal);
+  await settle();
+  const agent = statSync(new URL("../../../../src/jetcluster/core/desired/pod/agent-jar.json", import.meta.url));
+  expect(list.mock.calls[0]![1]!.limit! * agent.size).toBeLessThan(8 * 2 ** 20);
 });
