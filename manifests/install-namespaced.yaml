@@ -5936,7 +5936,7 @@ spec:
                   maxLength: 64
                 snapshotCopies:
                   type: array
-                  description: Exported snapshots of this job that `spec.startFrom` can name.
+                  description: Exported snapshots of this job that `spec.startFrom` can name, unless a restore has discarded them.
                   maxItems: 100
                   x-kubernetes-list-type: atomic
                   items:

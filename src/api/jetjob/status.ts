@@ -165,7 +165,11 @@ export const status = z
     snapshotCopies: z
       .array(name())
       .max(statusLimit.jobs)
-      .meta({ ...atomic, description: "Exported snapshots of this job that `spec.startFrom` can name." })
+      .meta({
+        ...atomic,
+        description:
+          "Exported snapshots of this job that `spec.startFrom` can name, unless a restore has discarded them.",
+      })
       .exactOptional(),
     snapshotRequest: z
       .object({

@@ -106,7 +106,7 @@ test("a recovery from a named backup says that the bucket returns another copy, 
   expect(recovered.status?.backupInBucket?.location).toContain("/_stops/");
   expect(condition(recovered, "BackedUp")).toMatchObject({
     reason: "PrefixShared",
-    message: naming("would return", "backup create orders", "Remove spec.restoreFrom"),
+    message: naming("would return", "backup create orders", "would start from backup-1"),
   });
   await backUp(cluster);
   expect(await uploaded()).toContain("/orders/generation-2-");

@@ -10,9 +10,16 @@ import { listBackupsCommand } from "./kubectl-commands.ts";
 
 const singleSlashes = (url: string) => url.replaceAll(/\/+/g, "/");
 
+/** In a shared prefix, the newest copy may be a test copy's, or one that the user has passed over in a recovery by name. */
 function newestInBucket({ cluster, ledger }: ClusterContext) {
-  const { at, location } = (ledger?.archive?.location === undefined ? ledger?.inBucket : ledger.archive) ?? {};
-  return location !== undefined && isInCurrentBucket(cluster, location) ? { at, location } : undefined;
+  const isUploaded = ledger?.archive?.location !== undefined;
+  const { at, location } = (isUploaded ? ledger.archive : ledger?.inBucket) ?? {};
+  if (location === undefined || !isInCurrentBucket(cluster, location)) return undefined;
+  return { at, location, mayBeForeign: !isUploaded && ledger?.inBucket?.otherWriter !== undefined };
+}
+
+function chooseCopy({ cluster }: ClusterContext): string {
+  return `choose a copy yourself, because the newest one may be another JetCluster's (${listBackupsCommand(cluster.metadata)} --from=bucket)`;
 }
 
 /** The spec may have moved on to another bucket or prefix, in which no restore would find a recorded copy. */
@@ -29,6 +36,8 @@ export function isInCurrentBucket(cluster: ClusterContext["cluster"], location: 
 export function restoreFromBucketAdvice(context: ClusterContext): string | undefined {
   const backup = newestInBucket(context);
   if (!backup) return undefined;
+  if (backup.mayBeForeign)
+    return `If the volume is lost for good, ${chooseCopy(context)}, and give up the later state: ${restoreCommand(context, "ID")}`;
   const check = context.ledger?.inherited
     ? `look for a newer backup (${listBackupsCommand(context.cluster.metadata)} --from=bucket), or `
     : "";
@@ -51,14 +60,19 @@ export function lostZoneAdvice(context: ClusterContext, job: ArchiveJobFacts | u
   const backup = newestInBucket(context);
   if (!backup || !isVolumeOutOfReach(job)) return undefined;
   const { namespace, name } = context.cluster.metadata;
+  const { at, location, mayBeForeign } = backup;
   const newer =
-    context.ledger?.archive?.location === undefined ? `, including those that are newer than ${backup.at}` : "";
+    context.ledger?.archive?.location === undefined
+      ? `, including those that are newer than ${mayBeForeign ? "that one" : at}`
+      : "";
   if (isStateOnVolumeOnly(context.ledger)) {
-    const command = `${restoreCommand(context, backup.location)} --new-volume`;
-    return `if no node will return to the volume's zone, give up all copies on the volume${newer}: ${command}`;
+    const first = mayBeForeign ? `${chooseCopy(context)}, and ` : "";
+    const command = `${restoreCommand(context, mayBeForeign ? "ID" : location)} --new-volume`;
+    return `if no node will return to the volume's zone, ${first}give up all copies on the volume${newer}: ${command}`;
   }
+  const expected = mayBeForeign ? "the bucket has a copy of this cluster" : `${location} exists`;
   return (
-    `if no node will return to the volume's zone, check that ${backup.location} exists, and give up all copies on the volume${newer}: ` +
+    `if no node will return to the volume's zone, check that ${expected}, and give up all copies on the volume${newer}: ` +
     `kubectl delete pvc -n ${namespace} ${childNames(name).archiveClaim} --wait=false`
   );
 }

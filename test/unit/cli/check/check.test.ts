@@ -223,5 +223,10 @@ test("warns if restoreFrom would not return the newest backup, and still passes"
     result: "Passed",
     message: expect.stringMatching(/Warning.*backups\/old.*backups\/new/),
   });
-  expect(backups("new", "backup-7")).toEqual({ result: "Passed", message: expect.stringMatching(/Warning.*backup-7/) });
+  expect(backups("new", "backup-7")).toEqual({
+    result: "Passed",
+    message: expect.stringMatching(
+      /Warning.*backup-7.*give spec.restoreFrom the location of spec.backup.to and no name/,
+    ),
+  });
 });

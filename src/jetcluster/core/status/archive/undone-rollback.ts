@@ -15,6 +15,6 @@ export function describeUndoneRollback(context: ClusterContext): string | undefi
   if (!copies.some((copy) => copy && Date.parse(copy.at) < Date.parse(at))) return undefined;
   const what = part === "map" ? `the restore of the map "${name}"` : `the start of JetJob ${name} from spec.startFrom`;
   if (restored && Date.parse(restored.stateAt) < Date.parse(at))
-    return `The automatic restore has undone ${what} at ${at}, so repeat that if you still need it.`;
+    return `The cluster was restored to a state from before ${what} at ${at}, so repeat that if you still need it.`;
   return `The copy for a recovery is older than ${what} at ${at}, and can undo it.`;
 }

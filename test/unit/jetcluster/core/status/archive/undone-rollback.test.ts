@@ -40,7 +40,10 @@ test("says that an automatic restore has undone the rollback, until the next bac
   const restored = { source: "backup", generation: 1, nonce: "n", stateAt: at(4), at: at(6), automatic: true } as const;
   const backedUp = (hour: number) =>
     statusOf(cluster({ ...copyOf(hour), restored, partialRollback })).condition("BackedUp");
-  expect(backedUp(4)).toMatchObject({ status: "Unknown", message: naming("has undone", "JetJob fraud") });
+  expect(backedUp(4)).toMatchObject({
+    status: "Unknown",
+    message: naming("was restored to a state from before", "JetJob fraud"),
+  });
   expect(backedUp(7)?.status).toBe("True");
 });
 
