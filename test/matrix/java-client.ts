@@ -45,7 +45,7 @@ interface Commands {
   submitJob: [Job & { readonly jar: string }, null];
   suspendAndResume: [Job, null];
   jobStatus: [Job, string];
-  checkJob: [Job, Finding[]];
+  checkJob: [Job & { readonly passage: string }, Finding[]];
 }
 
 export interface JavaClient extends Disposable {

@@ -85,7 +85,9 @@ export function matrixSpec({ version, collector }: Setup, rows: keyof typeof siz
   return withMatrixRows({
     ...smallSpec(version),
     // A small heap leaves the rest of the JVM as large as ever.
-    resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: `${4 * heapMebibytes}Mi` } },
+    // A job loads its classes on the threads that all jobs share. With a smaller CPU share than a dozen helper pods,
+    // that takes over a minute, after which the engine takes the input of a window for idle and drops rows as late.
+    resources: { requests: { cpu: "250m", memory: "300Mi" }, limits: { memory: `${4 * heapMebibytes}Mi` } },
     jvm: { heapPercent, options: collectorOptions[collector] },
     losslessRestart: {
       mode: "Archive",

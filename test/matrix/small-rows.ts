@@ -76,7 +76,7 @@ export class SmallRows implements Disposable {
       await Promise.all(this.#data.map(({ name }) => client.call("fill", { row: name, ...items })));
     });
     await this.#startJobs(this.#jobs);
-    return (await this.#check()).map((finding) => judge(finding, "Live", new Set()));
+    return (await this.#check("Live")).map((finding) => judge(finding, "Live", new Set()));
   }
 
   /** @param operation resolves when the cluster is Ready again */
@@ -84,13 +84,13 @@ export class SmallRows implements Disposable {
     await this.#startJobs(this.#jobs);
     const listed = await lossesNamedBefore(this.#target.cluster, operation);
     const named = new Set([...listed, ...this.#namedByUpgrade]);
-    return (await this.#check()).map((finding) => judge(finding, passage, named));
+    return (await this.#check(passage)).map((finding) => judge(finding, passage, named));
   }
 
   /** Checks a second cluster that was copied from this one. The outside writers stay with the original, and so do their rows. */
   async checkCopy(cluster: TestedCluster, named: ReadonlySet<string>): Promise<Cell[]> {
     const jobs = this.#jobs.filter(({ rows }) => !rows.includes("outside-writer"));
-    return (await this.#check(cluster, jobs)).map((finding) => judge(finding, "Backup", named));
+    return (await this.#check("Backup", cluster, jobs)).map((finding) => judge(finding, "Backup", named));
   }
 
   suspendAndResume(): Promise<void> {
@@ -144,7 +144,7 @@ export class SmallRows implements Disposable {
     await whileConnected(client, cluster, () => Promise.all(jobs.map((job) => ensureStarted(job, this.#target))));
   }
 
-  async #check(cluster = this.#target.cluster, jobs = this.#jobs): Promise<Finding[]> {
+  async #check(passage: Passage, cluster = this.#target.cluster, jobs = this.#jobs): Promise<Finding[]> {
     const { client } = this.#target;
     const supported = await client.call("rows", {});
     const checkData = async ({ name: row, item = "" }: Row): Promise<Finding[]> => {
@@ -157,7 +157,7 @@ export class SmallRows implements Disposable {
       return [finding];
     };
     const checkJob = async (job: MatrixJob) =>
-      (await client.call("checkJob", job)).map((finding) => ({
+      (await client.call("checkJob", { ...job, passage })).map((finding) => ({
         ...finding,
         row: `${finding.row} (${job.submission})`,
       }));

@@ -49,7 +49,7 @@ final class BatchJob extends MatrixJob.OfPipeline<BatchRow> {
     }
 
     @Override
-    Map<Row, Finding> check() throws Exception {
+    Map<Row, Finding> check(String passage) throws Exception {
         Main.client().getMap(name).set(RELEASED, 1L);
         await("completion", () -> status() == JobStatus.COMPLETED);
         return rows.stream().collect(Collectors.toMap(row -> row, this::compare));

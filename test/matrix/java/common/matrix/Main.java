@@ -51,7 +51,7 @@ public final class Main {
             case "checkData":
                 return Finding.of(() -> data(request).check(client, items(request))).toJson(data(request));
             case "checkJob":
-                return check(job(request));
+                return check(job(request), request.get("passage").asString());
             case "jobStatus":
                 return Json.value(String.valueOf(job(request).status()));
             default:
@@ -122,10 +122,10 @@ public final class Main {
         return rows;
     }
 
-    private static JsonArray check(MatrixJob<?> job) {
+    private static JsonArray check(MatrixJob<?> job, String passage) {
         JsonArray findings = new JsonArray();
         try {
-            job.check().forEach((row, finding) -> findings.add(finding.toJson(row)));
+            job.check(passage).forEach((row, finding) -> findings.add(finding.toJson(row)));
         } catch (Exception e) {
             job.rows.forEach(row -> findings.add(Finding.wrong(e.toString()).toJson(row)));
         }

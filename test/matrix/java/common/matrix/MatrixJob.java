@@ -57,8 +57,11 @@ public abstract class MatrixJob<R extends Row> {
         await("restart", () -> status() == JobStatus.RUNNING);
     }
 
-    /** @throws Exception if the job as a whole does not work */
-    abstract Map<Row, Finding> check() throws Exception;
+    /**
+     * @param passage how the operation before this check has carried the state, as in cells.ts
+     * @throws Exception if the job as a whole does not work
+     */
+    abstract Map<Row, Finding> check(String passage) throws Exception;
 
     final JobStatus status() {
         Job job = Engine.job(name);

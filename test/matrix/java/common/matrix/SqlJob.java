@@ -33,7 +33,7 @@ final class SqlJob extends MatrixJob<SqlJob.Query> {
     }
 
     @Override
-    Map<Row, Finding> check() throws Exception {
+    Map<Row, Finding> check(String passage) throws Exception {
         Query query = rows.get(0);
         IMap<Long, Long> results = Main.client().getMap(name);
         Finding earlier = compare(query, results);

@@ -43,14 +43,14 @@ final class StreamJob extends MatrixJob.OfPipeline<StreamRow> {
     }
 
     @Override
-    Map<Row, Finding> check() throws Exception {
+    Map<Row, Finding> check(String passage) throws Exception {
         Map<Row, Finding> findings = new HashMap<>();
         // A job may restart during the check, for example some time after a scale-up.
         do {
             awaitNewNumbers();
             Wait.until(RESULT_SECONDS, () -> areExact(findings, row -> !row.lostItem(name).startsWith("cache/")));
             // The loss in a cache or its journal is expected after a stop, so waiting long for those results would only take time.
-            Wait.until(20, () -> areExact(findings, row -> row.lostItem(name).startsWith("cache/")));
+            Wait.until(passage.equals("Live") ? RESULT_SECONDS : 20, () -> areExact(findings, row -> row.lostItem(name).startsWith("cache/")));
             // Results that are missing only among the new numbers may just be late.
             Wait.until(RESULT_SECONDS, () -> areExact(findings, lackOnlyNewResults::contains));
         } while (Numbers.run(readHead()) != Numbers.run(head));

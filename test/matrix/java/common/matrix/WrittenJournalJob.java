@@ -37,7 +37,7 @@ final class WrittenJournalJob extends MatrixJob.OfPipeline<Row> {
     }
 
     @Override
-    Map<Row, Finding> check() throws Exception {
+    Map<Row, Finding> check(String passage) throws Exception {
         OutsideWriter writer = OutsideWriter.of(input);
         int before = writer.acknowledgedRounds.get();
         await("new writes", () -> writer.acknowledgedRounds.get() >= before + NEW_WRITES);
