@@ -76,8 +76,6 @@ export interface ArchiveTask {
   readonly dropsUnwritten?: true;
   /** For a save with a deadline: the time after which event journals are left out. */
   readonly journalsUntil?: string;
-  /** For a save: the archive that was kept for a repair, and is now subject to `keep` again. */
-  readonly unpinnedNonce?: string;
   /** For an interim backup, which also uses `retainedNonce`, `held` and `declared`: the engine's ID of the cluster. */
   readonly clusterId?: string;
   /** Replaces the spec's time limit, so that the pod ends in time even without the operator. */
@@ -277,7 +275,7 @@ function saveArguments(context: DesiredContext, task: ArchiveTask): string[] {
     ...(task.retainedNonce === undefined ? [] : [`--noted=${task.retainedNonce}`]),
     ...(task.lastGoodNonce === undefined ? [] : [`--last-good=${task.lastGoodNonce}`]),
     ...(task.doubtful ? ["--doubtful"] : []),
-    ...pinArguments(context, task.unpinnedNonce),
+    ...pinArguments(context),
     ...archive.maps.exclude.map((name) => `--exclude=${name}`),
     ...(task.busy ?? []).map((id) => `--busy=${id}`),
     ...(task.held ?? []).map((id) => `--held=${id}`),

@@ -11,9 +11,8 @@ import { storageArguments } from "./storage-arguments-and-mounts.ts";
  * Returns the arguments that protect the sources of restores from being deleted as too old. Without them, stopping the
  * cluster before a restore could delete the requested backup.
  */
-export function pinArguments({ cluster, backups }: DesiredContext, unpinnedNonce?: string): string[] {
-  const forParts = (backups?.pinnedNonces ?? []).filter((nonce) => nonce !== unpinnedNonce);
-  const nonces = new Set([currentRestoreRequest(cluster.metadata)?.nonce, ...forParts]);
+export function pinArguments({ cluster, backups }: DesiredContext): string[] {
+  const nonces = new Set([currentRestoreRequest(cluster.metadata)?.nonce, ...(backups?.pinnedNonces ?? [])]);
   return [...nonces].flatMap((nonce) => (nonce ? [`--pinned=${nonce}`] : []));
 }
 

@@ -28,7 +28,6 @@ import { noUnacceptedSnapshotLoss, snapshotLossAcceptance } from "../checks/job-
 import { jobsKnown, noJobs, quorumsKnown } from "../checks/job-status-and-quorum.ts";
 import { evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
 import { noLossSinceArchive, noTotalLossSinceArchive } from "../checks/unacknowledged-data-loss.ts";
-import { displacedRepairSource } from "../loss/keep-repair-source.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 import { abortStop } from "./abort-save.ts";
@@ -148,19 +147,12 @@ export function startSaveJob(context: LedgerContext, operation: StopOperation): 
   const blocker = readyToSave(context);
   if (blocker) return waitOrBlocked(blocker);
   const busy = operation.busy?.length ? operation.busy.map(({ id }) => id) : undefined;
-  const displaced = displacedRepairSource(context);
-  const task = {
-    ...saveTask(operation),
-    ...retention(context),
-    ...(busy && { busy }),
-    ...(displaced && { unpinnedNonce: displaced.nonce }),
-  };
-  const room = displaced ? `; the volume is full, so it no longer keeps ${displaced.id} for a repair` : "";
+  const task = { ...saveTask(operation), ...retention(context), ...(busy && { busy }) };
   const dropsUnwritten = operation.dropsUnwritten === true || !stopPolicy(context).requiresWrittenEntries;
   return startArchiveJob(
     context,
     { ...task, ...saveJobWaivers(context, operation), ...(dropsUnwritten && { dropsUnwritten }) },
-    `starting the Job that saves the archive; jobs and members keep running until it is ready${room}`,
+    "starting the Job that saves the archive; jobs and members keep running until it is ready",
   );
 }
 

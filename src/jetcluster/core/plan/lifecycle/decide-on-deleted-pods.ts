@@ -77,13 +77,10 @@ function isMember({ podSlots }: ClusterContext, pod: PodFacts): boolean {
 
 /** Whether the save must be given up, because what is left of the grace period is needed to hand the data to those that stay. */
 export function mustHandOver(context: ClusterContext): boolean {
-  const deleted = context.pods.filter((pod) => isMember(context, pod) && pod.deletionDeadline !== undefined);
-  return deleted.some((pod) => context.now > handoverTime(pod)) && canStayingMembersHoldData(context);
-}
-
-export function canStayingMembersHoldData(context: ClusterContext): boolean {
-  const staying = context.pods.filter((pod) => isMember(context, pod) && pod.deletionDeadline === undefined).length;
-  return staying > 0 && fitsOn(context, staying);
+  const members = context.pods.filter((pod) => isMember(context, pod));
+  const deleted = members.filter(({ deletionDeadline }) => deletionDeadline !== undefined);
+  const staying = members.length - deleted.length;
+  return staying > 0 && deleted.some((pod) => context.now > handoverTime(pod)) && fitsOn(context, staying);
 }
 
 /** Returns when the part of the grace period begins that is reserved for a handover. */

@@ -4,17 +4,13 @@
  */
 
 import { knownJobs } from "../../../../hazelcast/job-status.ts";
-import type { RepairSource } from "../../ledger/archive-record-schema.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";
-import { mapRestoreSources } from "../../model/archive/current-map-restores.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
 import { areJetJobsUnknown, knownJetJobs } from "../../model/jobs/managed-jobs.ts";
 import { asRepairSource, copyForJobRepair, mayHaveJob } from "../../model/loss/job-repair-source.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
-import { deletionTime, heldPods } from "../../model/pods/held-pods.ts";
-import { canStayingMembersHoldData } from "../lifecycle/decide-on-deleted-pods.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
 
@@ -44,21 +40,6 @@ export function releaseRepairSource(context: LedgerContext): Step | undefined {
   const archive = { ...newest, ...(jetJobs.length > 0 && { repairSource: { ...repairSource, jetJobs } }) };
   const message = `JetJobs that still need ${repairSource.id}: ${jetJobs.join(", ") || "none"}`;
   return planEffect(context, { kind: "WriteLedger", ledger: { ...withNextEpoch(ledger), archive } }, message);
-}
-
-/**
- * Returns the archive for a repair if it must give way to a save. That is so after the volume was found to be full, if
- * all of the members' state would otherwise be lost. The ledger keeps naming it, because the bucket may have a copy.
- */
-export function displacedRepairSource(context: LedgerContext): RepairSource | undefined {
-  const { archive, lastOperation } = context.ledger;
-  const source = archive?.repairSource;
-  if (!source?.id.startsWith("archive-") || lastOperation?.refusal !== "VolumeFull") return undefined;
-  if ([archive?.nonce, ...mapRestoreSources(context)].includes(source.nonce)) return undefined;
-  const podDeletions = canStayingMembersHoldData(context) ? [] : heldPods(context).map(deletionTime);
-  // The volume may have been enlarged since a failure from before the deletion.
-  const deletedAt = Math.min(context.deletionSeenAt ?? Infinity, ...podDeletions);
-  return deletedAt <= Date.parse(lastOperation.finishedAt) ? source : undefined;
 }
 
 function jetJobsWithout(context: LedgerContext, isIntact: (job: JobFacts) => boolean): string[] {
