@@ -9,7 +9,7 @@ type Reason = ForecastStep["reason"];
 
 /** Formats a run of consecutive steps with the same reason as one sentence. Steps with other reasons are not shown. */
 const sentences: { readonly [Of in Reason]?: (run: readonly ForecastStep[]) => string } = {
-  CreateStatefulSet: (run) => `starts ${membersText(run)}`,
+  CreateStatefulSet: (run) => (membersText(run) ? `starts ${membersText(run)}` : "creates the StatefulSet"),
   ScalingUp: (run) => `adds ${membersText(run)}`,
   ScalingDown: (run) => `removes ${membersInOrder(run)}${oneAtATime(run)}`,
   MemberReplaced: (run) => `replaces ${membersInOrder(run)}${oneAtATime(run)}`,

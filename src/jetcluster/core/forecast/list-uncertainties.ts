@@ -10,7 +10,9 @@ import type { ForecastStep } from "./describe-step.ts";
  */
 export function listUncertainties(present: Observation, steps: readonly ForecastStep[]): string[] {
   const members = new Set(steps.flatMap((step) => step.members));
-  if (members.size === 0) return [];
+  const isCopied = !present.statefulSet && present.cluster.spec.restoreFrom !== undefined && steps.length > 0;
+  const source = isCopied ? ["whether the source in spec.restoreFrom can be read, and which maps and jobs it has"] : [];
+  if (members.size === 0) return source;
   const existingPods = new Set(present.pods.map(({ name }) => name));
   const isStarted = steps.some(({ reason }) => podStartingReasons.includes(reason));
   const large = unfinishedJobs(present).filter(({ completeness }) => completeness.kind !== "Small");
@@ -18,6 +20,7 @@ export function listUncertainties(present: Observation, steps: readonly Forecast
   const unlisted = (present.cluster.status?.jobs?.length ?? 0) >= statusLimit.jobs;
   const lacksMembers = present.members.length < (present.statefulSet?.replicas ?? 0);
   return [
+    ...source,
     ...(lacksMembers && steps.some(({ reason }) => reason === "MemberReplaced")
       ? ["whether the members that are missing now come back; until then, no running member is replaced"]
       : []),

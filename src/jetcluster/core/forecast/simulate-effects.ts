@@ -215,25 +215,26 @@ function withArchiveJob(observation: Observation, work: ArchiveJobFacts | undefi
  */
 function advanceArchiveJob(observation: Observation, work: ArchiveJobFacts): Observation {
   const ledger = observedLedger(observation);
-  if (work.deleting || !ledger) return withArchiveJob(observation, undefined);
   const [kind, nonce = ""] = (work.run ?? "").split("/");
-  if (kind === "save" && ledger.operation?.step !== "Saving")
+  // The Job for `spec.restoreFrom` runs before the StatefulSet and its ledger exist.
+  if (work.deleting || (!ledger && kind !== "fetch")) return withArchiveJob(observation, undefined);
+  if (kind === "save" && ledger?.operation?.step !== "Saving")
     return withArchiveJob(observation, { ...work, phase: "Ready" });
   const saved = {
-    generation: (ledger.archive?.generation ?? 0) + 1,
+    generation: (ledger?.archive?.generation ?? 0) + 1,
     nonce,
     // The forecast assumes that an intact copy of the recorded backup exists.
-    digest: (kind === "search" && ledger.archive?.digest) || nonce,
-    clusterId: ledger.clusterId ?? "",
-    version: ledger.version,
+    digest: (kind === "search" && ledger?.archive?.digest) || nonce,
+    clusterId: ledger?.clusterId ?? "",
+    version: ledger?.version ?? observation.engine.version,
     entries: 0,
     bytes: 0,
-    jobs: ledger.operation?.archived?.length ?? 0,
+    jobs: ledger?.operation?.archived?.length ?? 0,
     // For a backup, assume that all jobs are resumed.
     rested: [],
   };
   const done = withArchiveJob(observation, { ...work, phase: "Succeeded", endedAt: observation.now, result: saved });
-  if (kind !== "restore" || !done.jobs?.known) return done;
+  if (kind !== "restore" || !ledger || !done.jobs?.known) return done;
   return { ...done, jobs: { ...done.jobs, jobs: jobsFromArchive(ledger, observation.now) } };
 }
 

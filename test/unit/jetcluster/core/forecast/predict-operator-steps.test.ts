@@ -94,6 +94,24 @@ describe("an edit that can be applied", () => {
     ]);
   });
 
+  const s3 = { bucket: "backups", prefix: "shop/orders" };
+  test.each<[string, JetClusterSpecInput, boolean]>([
+    ["the newest backup", { restoreFrom: { s3 } }, true],
+    ["a named backup", { restoreFrom: { s3, name: "backup-2" } }, true],
+    [
+      "a running cluster",
+      { suspend: true, restoreFrom: { cluster: { address: "old:5701", clusterName: "dev" } } },
+      false,
+    ],
+  ])("creates a cluster from %s", (_, spec, starts) => {
+    const { ends, steps, notKnown } = forecast(
+      observe({ spec: { ...archived, ...spec }, archive: { claim, work: undefined } }),
+    );
+    expect(ends).toBe("Done");
+    expect(steps.some(({ reason }) => reason === "RestoreCompleted")).toBe(starts);
+    expect(notKnown).toContainEqual(naming("spec.restoreFrom"));
+  });
+
   test("starts a cluster that was stopped with an archive", () => {
     const stop = forecastEdit({ spec: { ...archived, suspend: true } });
     expect(stop.clientsOut).toBe(true);
