@@ -49,6 +49,7 @@ export const backupCreate = defineCommand({
     const unchecked = result.dropped?.filter(isUncheckedExpiry) ?? [];
     if (journals.length > 0) show(`The backup had to leave out ${journals.join(", ")}.`);
     if (unchecked.length > 0) show(describeUncheckedExpiry(unchecked));
+    if (await overlapsOperation(session, word, result)) show(overlapWarning);
     const { generation: number, nonce, entries, jobs, storedBytes, location, since: time } = result;
     if (json) {
       const { namespace, name } = cluster.metadata;
@@ -62,6 +63,16 @@ export const backupCreate = defineCommand({
     return 0;
   },
 });
+
+const overlapWarning =
+  "An operation ran during this backup, so the operator does not count it as the latest usable one. " +
+  "Make another backup when the cluster is Ready.";
+
+/** An operation can begin just after the CronJob was read. The backup's result stands even if this check fails. */
+async function overlapsOperation(session: Session, word: string, { since = "" }: ArchiveResult): Promise<boolean> {
+  const { operation, lastOperation } = (await readCluster(session, word).catch(() => undefined))?.status ?? {};
+  return operation !== undefined || Date.parse(lastOperation?.finishedAt ?? "") > Date.parse(since);
+}
 
 /** How long to wait for the operator to update the CronJob after a spec edit or the end of an operation. */
 const cronJobUpdateMillis = 15_000;

@@ -65,6 +65,16 @@ test("waits until a JetJob has released the cluster's lock", async () => {
   expect(outcome).toMatchObject({ code: 0, printed: naming("backup-7"), errors: naming("fraud") });
 });
 
+test.each([
+  ["before", "2026-01-01T11:59:59Z", false],
+  ["during", "2026-01-01T12:00:01Z", true],
+])("warns only of an overlap, if an operation has ended %s the backup", async (_, finishedAt, warns) => {
+  const orders = install(api, { backup: {} });
+  orders.status = { ...orders.status, lastOperation: { kind: "Rollout", result: "Succeeded", finishedAt } };
+  const { code, errors } = await create([() => setPod(api, { archive: copied })]);
+  expect([code, errors.includes("Make another backup")]).toEqual([0, warns]);
+});
+
 test("reports why the copy failed", async () => {
   install(api);
   const outcome = await create([() => failJob({ archive: terminatedState(1, "no space left") })]);
