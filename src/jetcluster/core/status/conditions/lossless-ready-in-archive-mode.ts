@@ -8,7 +8,11 @@ import type { ArchiveFacts } from "../../model/archive/archive-pvc-and-job-types
 import { requiredArchiveCapacity } from "../../model/archive/estimate-archive-size.ts";
 import type { StateSize } from "../../model/archive/state-size-types.ts";
 import { findWarningEvent } from "../../model/pods/find-warning-event.ts";
-import { archiveImageKnown, noForeignArchive } from "../../plan/checks/archive/archive-volume-usable.ts";
+import {
+  archiveImageKnown,
+  archiveVolumeExists,
+  noForeignArchive,
+} from "../../plan/checks/archive/archive-volume-usable.ts";
 import { failedAttempt } from "../archive/failed-save-or-backup.ts";
 import { describeStorageClassChange } from "../archive/storage-class-change.ts";
 import { unreachableVolume } from "../archive/unreachable-volume.ts";
@@ -38,8 +42,7 @@ function assessVolume(assessment: Assessment): ConditionResult {
   const { archive, stateSize } = assessment.context;
   const claim = archive?.claim;
   if (!claim || claim.deleting) {
-    const message = claim ? `The claim ${claim.name} is being deleted.` : "There is no claim for archives yet.";
-    return { type, status: "False", reason: "ArchiveVolumeMissing", message };
+    return { type, status: "False", reason: "ArchiveVolumeMissing", message: describeMissingClaim(assessment) };
   }
   const noImage = archiveImageKnown(assessment.context);
   if (noImage) {
@@ -66,6 +69,13 @@ function assessVolume(assessment: Assessment): ConditionResult {
     ...describeSaveDuration(assessment, size),
   ].join(" ");
   return { type, status: "True", reason: "ArchiveVolume", message };
+}
+
+function describeMissingClaim({ context, ledger }: Assessment): string {
+  const blocker = ledger?.stopped && ledger.archive && archiveVolumeExists(context);
+  if (blocker) return `The cluster cannot start from its archive: ${blocker.observed}. To fix this: ${blocker.remedy}`;
+  const claim = context.archive?.claim;
+  return claim ? `The claim ${claim.name} is being deleted.` : "There is no claim for archives yet.";
 }
 
 /**

@@ -351,3 +351,16 @@ test("the steps to another StorageClass are offered only while the members hold 
     "StorageClass",
   );
 });
+
+test.each([
+  ["gone", undefined],
+  ["being deleted", { ...claim, deleting: true }],
+])("LosslessReady says that a stopped cluster cannot start if its PVC is %s", (_, lost) => {
+  const ledger = formedLedger(3, { archive: savedArchive, stopped: { lossless: true, at: savedArchive.at } });
+  const spec = { ...archiveMode, replicas: 3, suspend: true };
+  const { conditions } = statusAt({ size: 0, spec, ledger, archive: { claim: lost, work: undefined } });
+  expect(conditions?.find(({ type }) => type === "LosslessReady")).toMatchObject({
+    reason: "ArchiveVolumeMissing",
+    message: naming("cannot start", "orders-archive", "lost for good"),
+  });
+});
