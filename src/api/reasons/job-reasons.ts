@@ -136,7 +136,8 @@ export const jobBlockReasons = {
   SnapshotNotFound: {
     resolution: "NeedsUser",
     meaning: "The cluster has no exported snapshot with the name in `spec.startFrom`.",
-    advice: "Use a name from `status.snapshotCopies`.",
+    advice:
+      "Use a name that `status.blockedBy` lists. A restore of the cluster discards the copies that are newer than its backup.",
   },
   SnapshotsOverdue: {
     resolution: "NeedsUser",
