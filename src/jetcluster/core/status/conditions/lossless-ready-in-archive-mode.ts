@@ -6,6 +6,7 @@ import type { Archive } from "../../ledger/archive-record-schema.ts";
 import { isMapIncomplete } from "../../ledger/map-restore-record.ts";
 import type { ArchiveFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { requiredArchiveCapacity } from "../../model/archive/estimate-archive-size.ts";
+import { mayReplaceVolume } from "../../model/archive/restore-request-annotation.ts";
 import type { StateSize } from "../../model/archive/state-size-types.ts";
 import { findWarningEvent } from "../../model/pods/find-warning-event.ts";
 import {
@@ -72,7 +73,9 @@ function assessVolume(assessment: Assessment): ConditionResult {
 }
 
 function describeMissingClaim({ context, ledger }: Assessment): string {
-  const blocker = ledger?.stopped && ledger.archive && archiveVolumeExists(context);
+  const needsVolume =
+    ledger?.stopped?.lossless && ledger.archive && !mayReplaceVolume(ledger, context.cluster.metadata);
+  const blocker = needsVolume && archiveVolumeExists(context);
   if (blocker) return `The cluster cannot start from its archive: ${blocker.observed}. To fix this: ${blocker.remedy}`;
   const claim = context.archive?.claim;
   return claim ? `The claim ${claim.name} is being deleted.` : "There is no claim for archives yet.";

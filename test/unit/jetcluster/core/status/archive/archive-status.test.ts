@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { waitDeadlineMillis } from "../../../../../../src/api/common/condition-and-blocker-entries.ts";
 import { type JetClusterStatus, jetClusterStatus } from "../../../../../../src/api/jetcluster/jet-cluster.ts";
+import { restoreValue } from "../../../../../../src/jetcluster/core/model/archive/restore-request-annotation.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
@@ -362,5 +363,21 @@ test.each([
   expect(conditions?.find(({ type }) => type === "LosslessReady")).toMatchObject({
     reason: "ArchiveVolumeMissing",
     message: naming("cannot start", "orders-archive", "lost for good"),
+  });
+});
+
+test.each([
+  ["the stop gave up the state", false, undefined],
+  ["the user has chosen a copy in the bucket", true, "bucket"],
+] as const)("LosslessReady does not ask for a stopped cluster's lost PVC if %s", (_, lossless, source) => {
+  const ledger = formedLedger(3, { archive: savedArchive, stopped: { lossless, at: savedArchive.at } });
+  const spec = { ...archiveMode, replicas: 3, suspend: true };
+  const copy = { kind: "backup", number: 2, nonce: "2".repeat(16), digest: "2".repeat(64) } as const;
+  const request = source && restoreValue(observe({ size: 0, spec }).cluster.metadata, { source, ...copy });
+  const metadata = { annotations: request ? { "jet-operator.io/restore": request } : {} };
+  const { conditions } = statusAt({ size: 0, spec, metadata, ledger, archive: { claim: undefined, work: undefined } });
+  expect(conditions?.find(({ type }) => type === "LosslessReady")).toMatchObject({
+    reason: "ArchiveVolumeMissing",
+    message: "There is no claim for archives yet.",
   });
 });
