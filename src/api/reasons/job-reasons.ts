@@ -137,7 +137,7 @@ export const jobBlockReasons = {
     resolution: "NeedsUser",
     meaning: "The cluster has no exported snapshot with the name in `spec.startFrom`.",
     advice:
-      "Use a name that `status.blockedBy` lists. A restore of the cluster discards the copies that are newer than its backup.",
+      "Use a name from `status.snapshotCopies` that the cluster still has. A restore of the cluster discards the copies that are newer than its backup.",
   },
   SnapshotsOverdue: {
     resolution: "NeedsUser",

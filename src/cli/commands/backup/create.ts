@@ -65,7 +65,7 @@ export const backupCreate = defineCommand({
 });
 
 const overlapWarning =
-  "An operation ran during this backup, so the operator does not count it as the latest usable one. " +
+  "An operation ran during this backup, so the operator may not count it as the latest usable one. " +
   "Make another backup when the cluster is Ready.";
 
 /** An operation can begin just after the CronJob was read. The backup's result stands even if this check fails. */
