@@ -63,7 +63,7 @@ export function parseSettings(argv: readonly string[]): Settings {
   return {
     rounds: parsePositiveInteger("rounds", values.rounds),
     operations: withDependencies(parseNames("operations", values.operations, operationNames)),
-    sides: parseNames("sides", values.sides ?? sides.join(","), sides),
+    sides: parseSides(values.sides ?? sides.join(","), sides),
     workloads: parseNames("workloads", values.workloads, workloadNames),
     logs: values.logs,
     against: values.against,
@@ -77,6 +77,12 @@ function parseNames<T extends string>(flag: string, list: string, accepted: read
   const unknown = names.find((name) => !accepted.some((each) => each === name));
   if (unknown !== undefined) throw new RangeError(`--${flag} "${unknown}": expected any of ${accepted.join(", ")}`);
   return accepted.filter((name) => names.includes(name));
+}
+
+/** Keeps the order of the list, so that a run with one workload can be repeated with the other side first. */
+function parseSides(list: string, accepted: readonly SideName[]): SideName[] {
+  const order = list.split(",");
+  return parseNames("sides", list, accepted).toSorted((a, b) => order.indexOf(a) - order.indexOf(b));
 }
 
 /** Adds the operations that keep the cluster at its usual size for the others, and the one to compare 20 jobs with. */

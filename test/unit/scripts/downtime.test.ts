@@ -23,6 +23,7 @@ describe("parseSettings", () => {
 
   test("adds an earlier release as a third side", () => {
     expect(parseSettings(["--against=8b0364fd"]).sides).toEqual(["operator", "baseline", "release"]);
+    expect(parseSettings(["--against=8b0364fd", "--sides=release,operator"]).sides).toEqual(["release", "operator"]);
   });
 
   test.each([
