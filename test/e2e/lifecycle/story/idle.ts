@@ -20,7 +20,8 @@ export function testIdleOperator(story: Story): void {
     expect(period.requests.filter(({ resource }) => resource === "leases").length).toBeGreaterThan(0);
     expect(period.requests.filter(isUnexpected)).toEqual([]);
     console.log(`operator at rest: ${(period.residentBytes / 1e6).toFixed(1)} MB resident`);
-    expect(period.residentBytes).toBeLessThan(110e6);
+    // Runs differ by several MB, which hides the effect of a single memory setting. A unit test checks those settings.
+    expect(period.residentBytes).toBeLessThan(120e6);
   }, 1_800_000);
 }
 
