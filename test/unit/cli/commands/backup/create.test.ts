@@ -75,6 +75,16 @@ test.each([
   expect([code, errors.includes("Make another backup")]).toEqual([0, warns]);
 });
 
+test("warns of an operation that has begun during the backup and is still running", async () => {
+  const orders = install(api, { backup: {} });
+  const finishDuringRollout = () => {
+    const operation = { kind: "Rollout", step: "Replacing", from: 3, to: 3, startedAt: "2026-01-01T12:00:01Z" };
+    Object.assign(orders.status ?? {}, { operation });
+    setPod(api, { archive: copied });
+  };
+  expect(await create([finishDuringRollout])).toMatchObject({ code: 0, errors: naming("Make another backup") });
+});
+
 test("reports why the copy failed", async () => {
   install(api);
   const outcome = await create([() => failJob({ archive: terminatedState(1, "no space left") })]);
