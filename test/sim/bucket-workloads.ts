@@ -102,6 +102,12 @@ export const bucketAloneWorkloads: readonly Workload[] = Object.entries({
     recoverWhenCovered,
   ],
   "a deletion": [writeStock({ when: hasBackup(2) }), deleteCluster(), recoverFromBucket(allGone)],
+  "a deletion that removes the PVC": [
+    edit({ persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" } }, { when: hasBackup(2) }),
+    writeStock(),
+    deleteCluster(),
+    recoverFromBucket(allGone),
+  ],
 }).map(([name, acts]) => workload(`bucket alone: after ${name}`, [...twoBackups, ...acts], onRequest));
 
 /** Each of these ends with a restore, unless a fault prevents it. */

@@ -242,6 +242,57 @@ describe("a deletion", () => {
     );
   });
 
+  describe("with whenDeleted: Delete", () => {
+    const claimName = childNames(clusterName).archiveClaim;
+    const hasOwnedPvc = ({ api }: World) =>
+      (api.get(resources.persistentVolumeClaims, claimName)?.metadata.ownerReferences ?? []).length > 0;
+
+    async function withDisposablePvc(fault: Partial<World["bucket"]>): Promise<World> {
+      const world = await backedUpCluster();
+      edit({ persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" } }).act(world);
+      await until(world, hasOwnedPvc);
+      Object.assign(world.bucket, fault);
+      return world;
+    }
+
+    test.each([{ refuses: true }, { lacksSecret: true }, { uploadMillis: hourMillis }])(
+      "keeps the PVC if the bucket has %j, and a new cluster continues from it",
+      async (fault) => {
+        const world = await withDisposablePvc(fault);
+        const stock = liveStock(world);
+        deleteCluster().act(world);
+        await world.timeline.advance(720_000);
+        expect([world.cluster, hasOwnedPvc(world)]).toEqual([undefined, false]);
+        expect(world.events).toContainEqual(
+          expect.objectContaining({ type: "Warning", message: naming(`${claimName} is kept`) }),
+        );
+        createAgain().act(world);
+        await until(world, (now) => isSteady(now) && allJobsRun(now));
+        expect(liveStock(world)).toEqual(stock);
+      },
+    );
+
+    test("leaves the PVC to the garbage collector after the upload", async () => {
+      const world = await withDisposablePvc({});
+      deleteCluster().act(world);
+      await until(world, allGone);
+      expect([world.bucket.stops.length, hasOwnedPvc(world)]).toEqual([1, true]);
+    });
+
+    test.each([true, false])(
+      "keeps the PVC of a stopped cluster if deletion.graceful is true: %s",
+      async (graceful) => {
+        const world = await withDisposablePvc({ refuses: true });
+        edit({ suspend: true }).act(world);
+        await until(world, (now) => isStopped(now) && backedUp(now)?.reason === "LastBackupFailed");
+        edit({ deletion: { graceful } }).act(world);
+        deleteCluster().act(world);
+        await until(world, allGone);
+        expect(hasOwnedPvc(world)).toBe(!graceful);
+      },
+    );
+  });
+
   test("does not upload the empty cluster that has replaced a lost one", async () => {
     const world = await backedUpCluster();
     backupActions.crashAll().act(world);

@@ -1,7 +1,8 @@
 /** The bucket follows restores and stops, and is all that remains of the namespace. Each test depends on the one before. */
 
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
-import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
+import type { JetCluster, JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { until } from "../../cluster/run.ts";
 import { naming } from "../../naming.ts";
 import { cleanCluster, nextReader, removeWithVolumes } from "../support/archive/archived-clusters.ts";
 import { createSecrets, startBucket, type TestedBucket } from "../support/archive/bucket.ts";
@@ -10,7 +11,7 @@ import type { EngineClient } from "../support/clients/clients.ts";
 import { connectionTarget } from "../support/jobs/job-cluster.ts";
 import { jetJobClusterSpec } from "../support/jobs/versioned-job.ts";
 import { newestEngine } from "../support/members/engines.ts";
-import { condition, type TestedCluster } from "../support/members/jet-clusters.ts";
+import { condition, isGone, type TestedCluster } from "../support/members/jet-clusters.ts";
 import { operatorFor, printState } from "../support/operator/operator-for.ts";
 import type { Release } from "../support/operator/operator-release.ts";
 import { runPlugin } from "../support/operator/plugin-from-source.ts";
@@ -24,6 +25,7 @@ let client: EngineClient | undefined;
 
 const plugin = (...args: readonly string[]) => runPlugin(namespace, ...args);
 const isBackedUp = (now: JetCluster) => condition(now, "BackedUp")?.status === "True";
+const isPvcGone = () => isGone(cluster.api, cluster.at("persistentvolumeclaims", "orders-archive"));
 const uploaded = async () => (await cluster.waitFor("the upload", isBackedUp)).status?.backupInBucket?.location;
 
 async function connect(): Promise<EngineClient> {
@@ -32,13 +34,17 @@ async function connect(): Promise<EngineClient> {
   return client;
 }
 
+const specWithoutRestore = (): JetClusterSpecInput => ({
+  ...jetJobClusterSpec(newestEngine, 1),
+  deletion: { graceful: true },
+  persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" },
+  backup: { keep: 2, to: { s3: bucket.s3() } },
+});
+
 async function applyManifest(name?: string): Promise<EngineClient> {
-  const s3 = bucket.s3();
   await cluster.apply({
-    ...jetJobClusterSpec(newestEngine, 1),
-    deletion: { graceful: true },
-    backup: { keep: 2, to: { s3 } },
-    restoreFrom: { s3, ...(name ? { name } : { ifNoBackup: "StartEmpty" }) },
+    ...specWithoutRestore(),
+    restoreFrom: { s3: bucket.s3(), ...(name ? { name } : { ifNoBackup: "StartEmpty" }) },
   });
   return connect();
 }
@@ -93,7 +99,10 @@ test("a stop and a start succeed while the bucket is down, and it catches up aft
 
 test("a deletion uploads its archive, from which one map can be restored too", async () => {
   await (await connect()).fill("last", content);
-  await removeWithVolumes(cluster);
+  await cluster.remove();
+  await until("the PVC to be deleted with the JetCluster", async () => (await isPvcGone()) || undefined, {
+    timeoutMillis: 120_000,
+  });
   const reader = await applyManifest();
   await plugin("backup", "restore", "orders", "archive-4", "--from=bucket", "--map=last", "--as=again");
   for (const map of ["stock", "later", "last", "again"]) expect(await reader.differing(map, content)).toBe(0);
@@ -110,4 +119,17 @@ test("a recovery from a named backup says that the bucket returns another copy, 
   });
   await backUp(cluster);
   expect(await uploaded()).toContain("/orders/generation-2-");
+}, 900_000);
+
+test("a deletion whose upload fails keeps the PVC despite whenDeleted: Delete, and the next cluster uploads its archive", async () => {
+  await (await connect()).fill("unsent", content);
+  await bucket.stopServing();
+  await cluster.remove();
+  expect(await cluster.kubectl("get", "events")).toContain("orders-archive is kept");
+  await bucket.resumeServing();
+  await cluster.apply(specWithoutRestore());
+  expect(await (await connect()).differing("unsent", content)).toBe(0);
+  expect(await uploaded()).toContain("/_stops/");
+  await removeWithVolumes(cluster);
+  expect(await (await applyManifest()).differing("unsent", content)).toBe(0);
 }, 900_000);

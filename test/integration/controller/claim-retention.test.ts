@@ -100,6 +100,18 @@ describe("the members' PVCs", () => {
     expect((await listPvcs("kept")).filter(({ metadata }) => metadata?.deletionTimestamp)).toEqual([]);
   });
 
+  test("lose their owner when whenDeleted changes to Retain, even if another tool has applied it too", async () => {
+    const cluster = await createCluster("shared", { whenDeleted: "Delete" });
+    const exported = await server.kubectl(["get", "pvc/data-orders-0", "-n", "shared", "-o", "json"]);
+    await server.kubectl(["apply", "--server-side", "--field-manager=other", "-f", "-"], exported);
+    const policy = { whenDeleted: "Retain", whenScaled: "Retain" } as const;
+    const retaining = { ...cluster, spec: { ...cluster.spec, persistentVolumeClaimRetentionPolicy: policy } };
+    const context = { ...desiredContext({ spec: hotRestart }), cluster: retaining };
+    const writes = createRejectedWrites(() => undefined).begin("children", { now, generation: 2 });
+    await ensurePvcs(client, context, await observeSteadyState(retaining, 3), writes, signal);
+    expect((await listPvcs("shared")).flatMap(({ metadata }) => metadata?.ownerReferences ?? [])).toEqual([]);
+  });
+
   test("are deleted after a scale-down if whenScaled is Delete, highest ordinal first, except for a new PVC of the same name", async () => {
     const cluster = await createCluster("scaled", { whenScaled: "Delete" });
     const observation = await observeSteadyState(cluster, 1);

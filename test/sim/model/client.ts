@@ -1,6 +1,6 @@
 import type { KubeClient, ObjectRef } from "../../../src/kube/client/client.ts";
 import { apiError, TransportError } from "../../../src/kube/errors.ts";
-import type { Resource } from "../../../src/kube/resource-types.ts";
+import { type Resource, resources } from "../../../src/kube/resource-types.ts";
 import { ApiRejection, type ApiServer, type Author, type StoredObject } from "./api-server.ts";
 import type { Timeline } from "./timeline.ts";
 
@@ -165,11 +165,13 @@ function apply(
   }
   const labels = { ...before.metadata.labels, ...body.metadata.labels };
   const annotations = { ...before.metadata.annotations, ...body.metadata.annotations };
+  // Only a PVC gains or loses its owner through an apply.
+  const { ownerReferences } = (ref.resource === resources.persistentVolumeClaims ? body : before).metadata;
   return (
-    api.change(author, ref.resource, ref.name, (object) => ({
+    api.change(author, ref.resource, ref.name, ({ metadata: { ownerReferences: _, ...metadata }, ...object }) => ({
       ...object,
       ...(body.spec && { spec: body.spec }),
-      metadata: { ...object.metadata, labels, annotations },
+      metadata: { ...metadata, labels, annotations, ...(ownerReferences && { ownerReferences }) },
     })) ?? before
   );
 }

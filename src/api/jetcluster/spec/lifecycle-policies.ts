@@ -104,7 +104,10 @@ export const persistentVolumeClaimRetentionPolicy = z
     whenDeleted: z
       .enum(["Retain", "Delete"])
       .default("Retain")
-      .describe("Whether to keep the PVCs when the JetCluster is deleted. Delete discards all saved state."),
+      .describe(
+        "Whether to keep the PVCs when the JetCluster is deleted. Delete discards the state that is saved on them. " +
+          "A graceful deletion still keeps the PVC if an upload to spec.backup.to is due and fails.",
+      ),
     whenScaled: z
       .enum(["Retain", "Delete"])
       .default("Retain")

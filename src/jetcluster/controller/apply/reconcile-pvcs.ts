@@ -7,7 +7,7 @@ import {
   jetClusterKind,
 } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
-import type { KubeClient } from "../../../kube/client/client.ts";
+import type { JsonPatchOperation, KubeClient } from "../../../kube/client/client.ts";
 import { type KubeObject, resources } from "../../../kube/resource-types.ts";
 import { parseQuantity } from "../../../lib/quantity.ts";
 import type { WriteTracker } from "../../../runtime/rejected-write-backoff.ts";
@@ -21,7 +21,7 @@ import { mayReplaceVolume } from "../../core/model/archive/restore-request-annot
 import type { ClaimFacts } from "../../core/model/child-object-facts.ts";
 import type { Observation } from "../../core/model/observation.ts";
 import { observedLedger } from "../../core/model/observed-ledger.ts";
-import { ownedPvcs } from "../../core/model/pods/owned-pvcs.ts";
+import { ownedPvcs, shouldDeletePvcsWithCluster } from "../../core/model/pods/owned-pvcs.ts";
 
 /**
  * Reconciles three things on each PVC of a cluster, and writes nothing in steady state:
@@ -44,16 +44,30 @@ export async function ensurePvcs(
     if (!stamp) continue;
     const { namespace } = context.cluster.metadata;
     const ref = { resource: resources.persistentVolumeClaims, namespace, name: claim.name };
-    const desired = nextPvcChange(claim, stamp, context, ledger);
+    const desired = nextPvcChange(claim, stamp, context, observation);
     if (!desired) continue;
     const patch = buildPvcPatch(claim, stamp, context, desired);
     const object = `PersistentVolumeClaim/${claim.name}`;
-    const done = await writes.attempt({ object }, () =>
-      client.apply<KubeObject>(ref, patch, { fieldManager, force: true }, { signal }),
-    );
+    const done = await writes.attempt({ object }, async () => {
+      const applied = await client.apply<KubeObject>(ref, patch, { fieldManager, force: true }, { signal });
+      const { uid } = context.cluster.metadata;
+      const removal = desired.deletedWithCluster ? undefined : ownerRemoval(applied, uid);
+      return removal ? client.jsonPatch<KubeObject>(ref, removal, { fieldManager }, { signal }) : applied;
+    });
     if (done) written.push(done);
   }
   return written;
+}
+
+/** Omitting an owner reference from an apply does not remove it if another field manager has applied it too. */
+function ownerRemoval({ metadata }: KubeObject, uid: string): JsonPatchOperation[] | undefined {
+  const index = (metadata.ownerReferences ?? []).findIndex((owner) => owner.uid === uid);
+  if (index < 0) return undefined;
+  const path = `/metadata/ownerReferences/${index}`;
+  return [
+    { op: "test", path: `${path}/uid`, value: uid },
+    { op: "remove", path },
+  ];
 }
 
 function desiredStamp(context: DesiredContext, ledger: Ledger): ClaimRecord {
@@ -115,12 +129,13 @@ function nextPvcChange(
   claim: PvcState,
   stamp: ClaimRecord,
   context: DesiredContext,
-  ledger: Ledger | undefined,
+  observation: Observation,
 ): Pick<PvcState, "deletedWithCluster" | "requested"> | undefined {
   const { deletedWithCluster, requested } = claim;
   if (isClaimRecordOutdated(claim.stamp, stamp)) return { deletedWithCluster, requested };
-  const shouldBeOwned = context.cluster.spec.persistentVolumeClaimRetentionPolicy.whenDeleted === "Delete";
+  const shouldBeOwned = shouldDeletePvcsWithCluster(observation);
   if (deletedWithCluster !== shouldBeOwned) return { deletedWithCluster: shouldBeOwned, requested };
+  const ledger = observedLedger(observation);
   const mayGrow = ledger && isLedgerIdle(ledger) && needsExpansion(claim, context);
   return mayGrow ? { deletedWithCluster, requested: desiredPvcSize(context) } : undefined;
 }

@@ -12,7 +12,7 @@ import { observationTime } from "../observation.ts";
 
 export type DueUpload = UploadDue & { readonly copy: Archive };
 
-export function dueUpload(context: ClusterContext): DueUpload | undefined {
+export function dueUpload(context: Pick<ClusterContext, "cluster" | "ledger">): DueUpload | undefined {
   const { ledger, cluster } = context;
   const copy = lastGoodCopy(ledger);
   if (!ledger?.uploadDue || !cluster.spec.backup?.to || !usesArchive(context) || !copy) return undefined;

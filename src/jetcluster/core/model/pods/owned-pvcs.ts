@@ -6,6 +6,7 @@
 import { keepsStateOnMemberVolumes, usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 
 import type { ArchiveFacts } from "../archive/archive-pvc-and-job-types.ts";
+import { dueUpload } from "../archive/due-upload.ts";
 import type { ClaimFacts } from "../child-object-facts.ts";
 import type { Observation } from "../observation.ts";
 import { observedLedger } from "../observed-ledger.ts";
@@ -45,4 +46,16 @@ export function ownedPvcs(observation: Observation): readonly AnyPvc[] {
   const takesArchives = hasLedger && usesArchive(observation) && !isForeignArchive(observation);
   const archivePvcs = archive?.claim && (isStamped(archive.claim) || takesArchives) ? [archive.claim] : [];
   return [...memberPvcs, ...archivePvcs].filter((claim) => !claim.deleting);
+}
+
+/**
+ * Returns whether the PVCs should have the JetCluster as their owner. A graceful deletion suspends `whenDeleted: Delete` while
+ * an upload is due, because the PVC is then the only source of the state that a recovery should return.
+ */
+export function shouldDeletePvcsWithCluster(observation: Observation): boolean {
+  const { cluster } = observation;
+  const { deletion, persistentVolumeClaimRetentionPolicy } = cluster.spec;
+  if (persistentVolumeClaimRetentionPolicy.whenDeleted !== "Delete") return false;
+  if (cluster.metadata.deletionTimestamp === undefined || !deletion.graceful) return true;
+  return !dueUpload({ cluster, ledger: observedLedger(observation) });
 }

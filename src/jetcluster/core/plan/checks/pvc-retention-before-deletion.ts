@@ -1,6 +1,6 @@
 import { toClaimRecord } from "../../ledger/pvc-recovery-annotation.ts";
 import { type ClusterContext, hasLedger, type LedgerContext } from "../../model/cluster-context.ts";
-import { type AnyPvc, ownedPvcs } from "../../model/pods/owned-pvcs.ts";
+import { type AnyPvc, ownedPvcs, shouldDeletePvcsWithCluster } from "../../model/pods/owned-pvcs.ts";
 import type { Blocker } from "../step/step.ts";
 
 /**
@@ -20,16 +20,18 @@ export function claimsReady(context: ClusterContext, isOverdue: boolean): Blocke
 }
 
 /** A PVC that is owned by the JetCluster is garbage collected with it, whatever the retention policy says by now. */
-function checkRetentionPolicy({ cluster }: ClusterContext, claims: readonly AnyPvc[]): Blocker | undefined {
-  const { whenDeleted } = cluster.spec.persistentVolumeClaimRetentionPolicy;
-  const others = claims
-    .filter(({ deletedWithCluster }) => deletedWithCluster !== (whenDeleted === "Delete"))
-    .map(({ name }) => name);
+function checkRetentionPolicy(context: ClusterContext, claims: readonly AnyPvc[]): Blocker | undefined {
+  const { whenDeleted } = context.cluster.spec.persistentVolumeClaimRetentionPolicy;
+  const shouldDelete = shouldDeletePvcsWithCluster(context);
+  const others = claims.filter(({ deletedWithCluster }) => deletedWithCluster !== shouldDelete).map(({ name }) => name);
   if (others.length === 0) return undefined;
+  const awaitsUpload = whenDeleted === "Delete" && !shouldDelete;
   return {
     check: "RetentionPending",
-    observed: `${others.join(", ")} would ${whenDeleted === "Delete" ? "stay" : "be deleted"}`,
-    needed: `PVC owner references that match whenDeleted: ${whenDeleted}`,
+    observed: `${others.join(", ")} would ${shouldDelete ? "stay" : "be deleted"}`,
+    needed: awaitsUpload
+      ? "a PVC without an owner, because the bucket is not up to date"
+      : `PVC owner references that match whenDeleted: ${whenDeleted}`,
     remedy: "wait: the operator is updating the PVCs",
   };
 }

@@ -55,9 +55,10 @@ export function finishDeletion(context: ClusterContext): Step | undefined {
   if (message === undefined) return undefined;
   const unsaved = isOverdue && hasLedger(context) ? recordUnsavedState(context) : undefined;
   if (unsaved) return unsaved;
+  // The upload comes first, so that a rejected write to the PVC does not prevent it.
+  if (!isOverdue && deletionAwaitsUpload(context)) return undefined;
   const claimBlocker = context.namespaceTerminating ? undefined : claimsReady(context, isOverdue);
   if (claimBlocker) return waitFor(claimBlocker);
-  if (!isOverdue && deletionAwaitsUpload(context)) return undefined;
   const unseen = !statefulSet && finalizerRemovalReason(context, false, isOverdue) === undefined;
   return planFinalizerRemoval(context, { message, unseen });
 }
@@ -86,14 +87,22 @@ function planFinalizerRemoval(
   const loss = findLoss(context, "Unsaved");
   const lost = loss && `; what it held is lost with it${describeLostJobs(loss.jobs)}`;
   const due = dueUpload(context);
-  const behind = due && `; the bucket was not updated to ${archiveName(due.copy)}`;
-  const finalMessage = `${message}: the JetCluster can be deleted${lost ?? behind ?? ""}`;
+  const behind = due && `; the bucket was not updated to ${archiveName(due.copy)}${describeKeptPvc(context)}`;
+  const finalMessage = `${message}: the JetCluster can be deleted${lost ?? ""}${behind ?? ""}`;
   return planEffect(
     context,
     { kind: "RemoveFinalizer", unseen },
     finalMessage,
     lost === undefined ? due && "BackupFailed" : "StateNotSaved",
   );
+}
+
+function describeKeptPvc({ archive, cluster, namespaceTerminating }: ClusterContext): string {
+  const { whenDeleted } = cluster.spec.persistentVolumeClaimRetentionPolicy;
+  const claim = archive?.claim;
+  if (whenDeleted !== "Delete" || !claim || claim.deletedWithCluster || claim.deleting || namespaceTerminating)
+    return "";
+  return `, so the PVC ${claim.name} is kept despite whenDeleted: Delete`;
 }
 
 const describeLostJobs = (jobs: readonly string[]) => (jobs.length > 0 ? `; jobs that ran: ${jobs.join(", ")}` : "");

@@ -88,6 +88,13 @@ test.each<[string, Case, boolean]>([
   expect(plan(observe(scenario))).toMatchObject({ effect: { kind: "RemoveFinalizer", unseen } });
 });
 
+test("a deletion attempts its upload even if the owner of the PVC cannot be removed", () => {
+  const spec = { ...archiveMode, ...deletePvcs, backup: { to: { s3: { bucket: "backups" } } } };
+  const ledger = { ...stopped, uploadDue: { since: at } };
+  const step = plan(observe({ ...deleting, ...writeRejected, spec, ledger, archive: ownedPvc }));
+  expect(step).toMatchObject({ effect: { kind: "CreateArchiveJob" } });
+});
+
 test("the deletion timeout starts when the operator first sees the deletion, because it could not save anything earlier", () => {
   const running: Case = { size: 3, spec: archiveMode, archive: unownedPvc, ...deletedBefore(90_000) };
   expect(summarizeStep(plan(observe({ ...running, ledger: { ...formedLedger(3), unsaved: { at, jobs: [] } } })))).toBe(
