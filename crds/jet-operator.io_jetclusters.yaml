@@ -1538,7 +1538,7 @@ spec:
                   properties:
                     whenDeleted:
                       type: string
-                      description: Whether to keep the PVCs when the JetCluster is deleted. Delete discards the state that is saved on them. A graceful deletion still keeps the PVC if an upload to spec.backup.to is due and fails.
+                      description: Whether to keep the PVCs when the JetCluster is deleted. Delete discards the state that is saved on them. A graceful deletion still keeps the PVC if it cannot update spec.backup.to to return its archive.
                       default: Retain
                       enum:
                         - Retain

@@ -272,6 +272,26 @@ describe("a deletion", () => {
       },
     );
 
+    test.each([false, true])(
+      "after a recovery from a backup, removes the PVC only after another one: %s",
+      async (backsUp) => {
+        const world = await backedUpCluster();
+        recoverFromBucket(isSteady).act(world);
+        await until(world, (now) => isSteady(now) && allJobsRun(now));
+        edit({ persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" } }).act(world);
+        await until(world, hasOwnedPvc);
+        await world.timeline.advance(30_000);
+        if (backsUp) backupActions.startBackup().act(world);
+        await world.timeline.advance(120_000);
+        backupActions.writeStock().act(world);
+        deleteCluster().act(world);
+        await until(world, allGone);
+        const isReturned = world.bucket.latest?.nonce === world.bucket.stops[0]?.nonce;
+        const isReported = world.events.some(({ message }) => message.includes(`${claimName} is kept`));
+        expect([isReturned, hasOwnedPvc(world), isReported]).toEqual([backsUp, backsUp, !backsUp]);
+      },
+    );
+
     test("leaves the PVC to the garbage collector after the upload", async () => {
       const world = await withDisposablePvc({});
       deleteCluster().act(world);

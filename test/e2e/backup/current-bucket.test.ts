@@ -133,3 +133,13 @@ test("a deletion whose upload fails keeps the PVC despite whenDeleted: Delete, a
   await removeWithVolumes(cluster);
   expect(await (await applyManifest()).differing("unsent", content)).toBe(0);
 }, 900_000);
+
+test("a deletion after a recovery from a backup keeps the PVC, because the bucket still returns that backup", async () => {
+  await removeWithVolumes(cluster);
+  await (await applyManifest("backup-1")).fill("recovered", content);
+  await cluster.remove();
+  await cluster.apply({ ...specWithoutRestore(), restoreFrom: { s3: bucket.s3() } });
+  await cluster.waitFor("the conflict", ({ status }) => status?.blockedBy?.[0]?.check === "ForeignVolumes");
+  await cluster.apply(specWithoutRestore());
+  expect(await (await connect()).differing("recovered", content)).toBe(0);
+}, 900_000);

@@ -106,7 +106,7 @@ export const persistentVolumeClaimRetentionPolicy = z
       .default("Retain")
       .describe(
         "Whether to keep the PVCs when the JetCluster is deleted. Delete discards the state that is saved on them. " +
-          "A graceful deletion still keeps the PVC if an upload to spec.backup.to is due and fails.",
+          "A graceful deletion still keeps the PVC if it cannot update spec.backup.to to return its archive.",
       ),
     whenScaled: z
       .enum(["Retain", "Delete"])

@@ -19,6 +19,20 @@ export function dueUpload(context: Pick<ClusterContext, "cluster" | "ledger">): 
   return copy.doubtful || copy.lacks || copy.unreadable !== undefined ? undefined : { ...ledger.uploadDue, copy };
 }
 
+/**
+ * Returns the last good copy if a recovery from the bucket alone would miss it. An uploaded archive is missed if the cluster
+ * looks like a drill, as it does between a recovery from a backup and its own first backup. A cluster that began empty beside
+ * another writer does not count, because a recovery should miss its state.
+ */
+export function copyMissedByRecovery(context: Pick<ClusterContext, "cluster" | "ledger">): Archive | undefined {
+  const due = dueUpload(context);
+  if (due) return due.copy;
+  const { ledger, cluster } = context;
+  if (!cluster.spec.backup?.to || !ledger?.restored || ledger.inBucket?.otherWriter === undefined) return undefined;
+  const copy = lastGoodCopy(ledger);
+  return copy?.location !== undefined && copy.location !== ledger.inBucket.location ? copy : undefined;
+}
+
 /** @param next the ledger that records the stop's archive */
 export function withUploadAfterStop(context: ClusterContext, next: Ledger): Ledger {
   if (!context.cluster.spec.backup?.to || next.archive?.doubtful) return next;

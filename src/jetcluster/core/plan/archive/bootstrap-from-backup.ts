@@ -98,14 +98,19 @@ function downloadTask({ cluster: { metadata, spec } }: ClusterContext): ArchiveA
  * Only the user knows whether the archive on the volume or the backup is wanted. Later saves would displace the archive
  * on the volume.
  */
-function conflictingRestoreSources({ cluster }: ClusterContext, archive: Archive): Blocker {
+function conflictingRestoreSources({ cluster, archive: volume }: ClusterContext, archive: Archive): Blocker {
   const { namespace, name } = cluster.metadata;
   const claim = childNames(name).archiveClaim;
+  const risk = volume?.claim?.stamp?.uploadDue
+    ? "The bucket was not updated to this archive, so deleting the PVC can lose its state for good"
+    : "The copy that spec.restoreFrom chooses can be older than this archive";
   return {
     check: "ForeignVolumes",
     observed: `${claim} has ${archiveName(archive)} of ${archive.at}, from an earlier JetCluster with this name, but spec.restoreFrom requests a backup`,
     needed: "either the archive or the backup, not both",
-    remedy: `to start from the volume, remove spec.restoreFrom; to start from the backup: kubectl delete pvc ${claim} -n ${namespace}`,
+    remedy:
+      `to start from the volume, remove spec.restoreFrom, which cannot be added to this JetCluster again. ${risk}. ` +
+      `Only to discard the archive and start from the backup: kubectl delete pvc ${claim} -n ${namespace}`,
     command: `kubectl describe pvc -n ${namespace} ${claim}`,
   };
 }

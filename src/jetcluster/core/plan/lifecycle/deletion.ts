@@ -3,7 +3,7 @@ import { keepsStateWhenStopped, usesArchive } from "../../../../api/jetcluster/s
 import { archiveName } from "../../ledger/archive-record-schema.ts";
 import { recordUnsaved } from "../../ledger/loss-transitions.ts";
 import { toClaimRecord } from "../../ledger/pvc-recovery-annotation.ts";
-import { dueUpload } from "../../model/archive/due-upload.ts";
+import { copyMissedByRecovery } from "../../model/archive/due-upload.ts";
 import { type ClusterContext, hasLedger, type LedgerContext } from "../../model/cluster-context.ts";
 import { nameAndId, unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
 import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
@@ -86,14 +86,14 @@ function planFinalizerRemoval(
 ): Step {
   const loss = findLoss(context, "Unsaved");
   const lost = loss && `; what it held is lost with it${describeLostJobs(loss.jobs)}`;
-  const due = dueUpload(context);
-  const behind = due && `; the bucket was not updated to ${archiveName(due.copy)}${describeKeptPvc(context)}`;
+  const missed = copyMissedByRecovery(context);
+  const behind = missed && `; the bucket was not updated to return ${archiveName(missed)}${describeKeptPvc(context)}`;
   const finalMessage = `${message}: the JetCluster can be deleted${lost ?? ""}${behind ?? ""}`;
   return planEffect(
     context,
     { kind: "RemoveFinalizer", unseen },
     finalMessage,
-    lost === undefined ? due && "BackupFailed" : "StateNotSaved",
+    lost === undefined ? missed && "BackupFailed" : "StateNotSaved",
   );
 }
 
@@ -102,7 +102,7 @@ function describeKeptPvc({ archive, cluster, namespaceTerminating }: ClusterCont
   const claim = archive?.claim;
   if (whenDeleted !== "Delete" || !claim || claim.deletedWithCluster || claim.deleting || namespaceTerminating)
     return "";
-  return `, so the PVC ${claim.name} is kept despite whenDeleted: Delete`;
+  return `, so the PVC ${claim.name} is kept despite whenDeleted: Delete. To continue from it, create the JetCluster again without spec.restoreFrom`;
 }
 
 const describeLostJobs = (jobs: readonly string[]) => (jobs.length > 0 ? `; jobs that ran: ${jobs.join(", ")}` : "");

@@ -91,6 +91,15 @@ test("blocks until the user decides if the volume has an archive of an earlier c
   });
 });
 
+test.each([
+  [{ uploadDue: { since: savedArchive.at } }, "can lose its state for good"],
+  [{}, "can be older than this archive"],
+])("says what deleting the PVC of an earlier cluster risks, if its ledger had %j", (fields, risk) => {
+  const stamp = toClaimRecord({ ...formedLedger(3, { archive: savedArchive }), ...fields, uid: "earlier" }, "orders");
+  const step = planWith({ claim: { ...claim, stamp }, work: undefined });
+  expect(step).toMatchObject({ by: [{ remedy: expect.stringContaining(risk) }] });
+});
+
 describe("with ifNoBackup: StartEmpty", () => {
   const optional = { spec: { ...spec, restoreFrom: { ...spec.restoreFrom, ifNoBackup: "StartEmpty" as const } } };
   const noBackup = JSON.stringify({ noBackup: true, location: "s3://backups/shop/old/" });
