@@ -1538,7 +1538,7 @@ spec:
                   properties:
                     whenDeleted:
                       type: string
-                      description: Whether to keep the PVCs when the JetCluster is deleted. Delete discards the state that is saved on them. A graceful deletion still keeps the PVC if it cannot update spec.backup.to to return its archive.
+                      description: Whether to keep the PVCs when the JetCluster is deleted. Delete discards the state that is saved on them. A graceful deletion still keeps the PVC if the upload of its archive to spec.backup.to fails.
                       default: Retain
                       enum:
                         - Retain

@@ -23,8 +23,7 @@ spec:
     introduction:
       "The operator creates these objects, and their names never change. " +
       "They are deleted with the JetCluster, except for the PVCs, which are kept unless " +
-      "`persistentVolumeClaimRetentionPolicy.whenDeleted` is `Delete` and the bucket, if any, is up to date. " +
-      "If an object with one of these names " +
+      "`persistentVolumeClaimRetentionPolicy.whenDeleted` is `Delete`. If an object with one of these names " +
       "already exists and does not belong to this JetCluster, the operator leaves it alone and reports the " +
       "conflict in status. An object that has no owner but has the operator's labels for this cluster is adopted.",
     objects: [

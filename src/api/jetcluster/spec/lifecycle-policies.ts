@@ -106,7 +106,7 @@ export const persistentVolumeClaimRetentionPolicy = z
       .default("Retain")
       .describe(
         "Whether to keep the PVCs when the JetCluster is deleted. Delete discards the state that is saved on them. " +
-          "A graceful deletion still keeps the PVC if it cannot update spec.backup.to to return its archive.",
+          "A graceful deletion still keeps the PVC if the upload of its archive to spec.backup.to fails.",
       ),
     whenScaled: z
       .enum(["Retain", "Delete"])

@@ -109,8 +109,9 @@ function conflictingRestoreSources({ cluster, archive: volume }: ClusterContext,
     observed: `${claim} has ${archiveName(archive)} of ${archive.at}, from an earlier JetCluster with this name, but spec.restoreFrom requests a backup`,
     needed: "either the archive or the backup, not both",
     remedy:
-      `to start from the volume, remove spec.restoreFrom, which cannot be added to this JetCluster again. ${risk}. ` +
-      `Only to discard the archive and start from the backup: kubectl delete pvc ${claim} -n ${namespace}`,
+      `decide which state is wanted. ${risk}. The bucket can instead be newer if the archive is a test copy's, or if another cluster has run since. ` +
+      "To start from the volume, remove spec.restoreFrom, which cannot be added to this JetCluster again, and then make a backup. " +
+      `To discard the archive and start from the backup: kubectl delete pvc ${claim} -n ${namespace}`,
     command: `kubectl describe pvc -n ${namespace} ${claim}`,
   };
 }

@@ -102,7 +102,10 @@ function describeKeptPvc({ archive, cluster, namespaceTerminating }: ClusterCont
   const claim = archive?.claim;
   if (whenDeleted !== "Delete" || !claim || claim.deletedWithCluster || claim.deleting || namespaceTerminating)
     return "";
-  return `, so the PVC ${claim.name} is kept despite whenDeleted: Delete. To continue from it, create the JetCluster again without spec.restoreFrom`;
+  return (
+    `, so the PVC ${claim.name} is kept despite whenDeleted: Delete. If this was a test copy, delete the PVC. ` +
+    "To continue from it, create the JetCluster again without spec.restoreFrom, and make a backup"
+  );
 }
 
 const describeLostJobs = (jobs: readonly string[]) => (jobs.length > 0 ? `; jobs that ran: ${jobs.join(", ")}` : "");
