@@ -292,6 +292,43 @@ describe("a deletion", () => {
       },
     );
 
+    test.each(["running", "stopped", "cut off from the bucket"])(
+      "after a recovery from a backup, keeps the PVC of a cluster that is %s, and of its successors until a backup",
+      async (state) => {
+        const world = await backedUpCluster();
+        recoverFromBucket(isSteady).act(world);
+        await until(world, (now) => isSteady(now) && allJobsRun(now));
+        const policy = { persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" as const } };
+        edit(policy).act(world);
+        await until(world, hasOwnedPvc);
+        for (let deletions = 0; deletions < 2; deletions++) {
+          backupActions.writeStock().act(world);
+          await world.timeline.advance(30_000);
+          const stock = liveStock(world);
+          world.bucket.refuses = state === "cut off from the bucket";
+          if (state === "stopped") edit({ suspend: true }).act(world);
+          await world.timeline.advance(120_000);
+          deleteCluster().act(world);
+          await until(world, allGone);
+          expect(hasOwnedPvc(world)).toBe(false);
+          world.bucket.refuses = false;
+          world.createCluster({ ...world.options.spec, ...policy });
+          await until(world, (now) => isSteady(now) && allJobsRun(now) && !now.ledger?.uploadDue);
+          await world.timeline.advance(30_000);
+          expect(liveStock(world)).toEqual(stock);
+          expect(backedUp(world)).toMatchObject({
+            reason: "PrefixShared",
+            message: naming(world.bucket.latest!.manifest!.live!.since, "backup create"),
+          });
+        }
+        backupActions.startBackup().act(world);
+        await until(world, (now) => backedUp(now)?.status === "True");
+        deleteCluster().act(world);
+        await until(world, allGone);
+        expect([world.bucket.latest?.nonce, hasOwnedPvc(world)]).toEqual([world.bucket.stops[0]?.nonce, true]);
+      },
+    );
+
     test("leaves the PVC to the garbage collector after the upload", async () => {
       const world = await withDisposablePvc({});
       deleteCluster().act(world);

@@ -143,3 +143,20 @@ test("a deletion after a recovery from a backup keeps the PVC, because the bucke
   await cluster.apply(specWithoutRestore());
   expect(await (await connect()).differing("recovered", content)).toBe(0);
 }, 900_000);
+
+test("the cluster on that PVC asks for a backup, and keeps the PVC too", async () => {
+  await plugin("stop", "orders", "--wait");
+  await cluster.waitFor(
+    "the upload",
+    (now) => condition(now, "BackedUp")?.message.includes("until this cluster makes") === true,
+  );
+  await cluster.remove();
+  await cluster.apply(specWithoutRestore());
+  expect(await (await connect()).differing("recovered", content)).toBe(0);
+  expect(condition(await cluster.read(), "BackedUp")).toMatchObject({
+    reason: "PrefixShared",
+    message: naming("would return", "backup create orders"),
+  });
+  await backUp(cluster);
+  expect(await uploaded()).toContain("/orders/generation-");
+}, 900_000);

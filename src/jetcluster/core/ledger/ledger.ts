@@ -14,7 +14,7 @@ import {
 } from "./restore-records.ts";
 import { splitRecordSchema } from "./split-record.ts";
 import { type StoredLoss, storedLossSchema } from "./stored-loss.ts";
-import { uploadDueSchema } from "./upload-record.ts";
+import { inBucketSchema, uploadDueSchema } from "./upload-record.ts";
 
 /**
  * The ledger holds only what the operator must remember between reconciles. It is stored in one annotation of the
@@ -133,14 +133,7 @@ export const ledgerSchema = z.object({
   /** The statements of the SQL jobs in `toSubmit`, by job name. */
   statements: z.record(z.string(), z.string()).optional(),
   /** The copy that a recovery from the bucket alone would return. */
-  inBucket: z
-    .object({
-      at: z.string(),
-      location: z.string(),
-      notRemoved: z.string().optional(),
-      otherWriter: z.string().optional(),
-    })
-    .optional(),
+  inBucket: inBucketSchema.optional(),
   uploadDue: uploadDueSchema.optional(),
   /**
    * The engine version for which the user has accepted resubmitting jobs. It is kept until that version has started, so
@@ -169,6 +162,8 @@ export const ledgerSchema = z.object({
   usesAzure: z.literal(true).optional(),
   /** The last restore that went back in time. A start from the archive of the preceding stop does not count. */
   restored: restoredSchema.optional(),
+  /** Replaces `restored` in a ledger that was rebuilt from a stamp, where that restore is no longer the cluster's own. */
+  followsRestore: z.literal(true).optional(),
   /** Recorded only with `spec.backup.autoRestore`. After a total loss, these are the members of the lost cluster. */
   memberPods: z.array(memberPodSchema).optional(),
   ...storedLossSchema.shape,
@@ -264,4 +259,9 @@ export function awaitsEmptyMembers(ledger: Ledger | undefined): boolean {
 /** Whether the ledger has a loss or a vanished job that the user has not decided on. */
 export function isLossRecorded({ loss, jobs }: Ledger): boolean {
   return loss !== undefined || (jobs?.vanished.length ?? 0) > 0;
+}
+
+/** Whether this cluster, or an earlier one on its PVC, was restored. One that began empty must not supersede another's copies. */
+export function hasRestoredState(ledger: Ledger | undefined): boolean {
+  return ledger?.restored !== undefined || ledger?.followsRestore === true;
 }

@@ -20,6 +20,8 @@ interface RecoveredFields {
   readonly mapRestores?: Ledger["mapRestores"];
   readonly jobsOnHold?: Ledger["jobsOnHold"];
   readonly uploadDue?: Ledger["uploadDue"];
+  readonly inBucket?: Ledger["inBucket"];
+  readonly followsRestore?: Ledger["followsRestore"];
   readonly inherited?: Ledger["inherited"];
   readonly suspended?: readonly SuspendedJob[];
   readonly waiting?: readonly WaitingJob[];
@@ -62,6 +64,8 @@ export function reopenLedger(recovered: RecoveredFields, start: ReopenOptions): 
     // If the members turn out to be a new cluster, the user can restore this archive.
     ...(recovered.archive && { archive: recovered.archive }),
     ...(uploaded?.location !== undefined && { inBucket: { at: uploaded.at, location: uploaded.location } }),
+    ...(recovered.inBucket && { inBucket: recovered.inBucket }),
+    ...(recovered.followsRestore && { followsRestore: true }),
     ...(waiting.length + vanished.length > 0 && { jobs: { waiting: [...waiting], vanished } }),
     operation: joiningOperation("Form", recovered.size, start.at),
   };

@@ -1,4 +1,14 @@
+/** What the ledger knows of the bucket. */
+
 import * as z from "zod";
+import { type Copies, lastGoodCopy } from "./loss-record.ts";
+
+export const inBucketSchema = z.object({
+  at: z.string(),
+  location: z.string(),
+  notRemoved: z.string().optional(),
+  otherWriter: z.string().optional(),
+});
 
 /**
  * Set from a stop or a restore until the bucket returns the last good copy, or a later backup. It is recorded at that
@@ -18,3 +28,12 @@ export const uploadDueSchema = z.object({
 });
 
 export type UploadDue = z.output<typeof uploadDueSchema>;
+
+type CopiesAndBucket = Copies & { readonly inBucket?: z.output<typeof inBucketSchema> | undefined };
+
+/** Whether the last good copy is in the bucket, but a recovery would choose another JetCluster's copy instead. */
+export function isPassedOver(ledger: CopiesAndBucket | undefined): boolean {
+  const uploaded = lastGoodCopy(ledger)?.location;
+  const { location, otherWriter } = ledger?.inBucket ?? {};
+  return otherWriter !== undefined && uploaded !== undefined && uploaded !== location;
+}

@@ -39,6 +39,8 @@ export interface RecoveredState {
   readonly mapRestores?: ClaimRecord["mapRestores"];
   readonly jobsOnHold?: ClaimRecord["jobsOnHold"];
   readonly uploadDue?: ClaimRecord["uploadDue"];
+  readonly inBucket?: ClaimRecord["inBucket"];
+  readonly followsRestore?: ClaimRecord["followsRestore"];
   readonly inherited?: Ledger["inherited"];
   /** The newest verified archive. */
   readonly archive: Archive | undefined;
@@ -87,6 +89,8 @@ export function recoverState(observation: Observation): RecoveredState | undefin
     mapRestores: newest?.mapRestores,
     jobsOnHold: newest?.jobsOnHold,
     uploadDue: newest?.uploadDue,
+    inBucket: newest?.inBucket,
+    followsRestore: newest?.followsRestore,
     inherited: inheritedFrom(newest, observation),
     archive: newest?.archive,
     stopped: newest?.stopped ?? false,

@@ -4,9 +4,11 @@ import type { IncompleteMap } from "../../../../api/jetcluster/incomplete-map-sc
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { type Archive, archiveKind } from "../../ledger/archive-record-schema.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
+import { hasRestoredState } from "../../ledger/ledger.ts";
 import { lastGoodCopy } from "../../ledger/loss-record.ts";
 import type { MapRestore } from "../../ledger/map-restore-record.ts";
 import type { UploadDue } from "../../ledger/upload-record.ts";
+import { isPassedOver } from "../../ledger/upload-record.ts";
 import type { ClusterContext } from "../cluster-context.ts";
 import { observationTime } from "../observation.ts";
 
@@ -28,9 +30,7 @@ export function copyMissedByRecovery(context: Pick<ClusterContext, "cluster" | "
   const due = dueUpload(context);
   if (due) return due.copy;
   const { ledger, cluster } = context;
-  if (!cluster.spec.backup?.to || !ledger?.restored || ledger.inBucket?.otherWriter === undefined) return undefined;
-  const copy = lastGoodCopy(ledger);
-  return copy?.location !== undefined && copy.location !== ledger.inBucket.location ? copy : undefined;
+  return cluster.spec.backup?.to && hasRestoredState(ledger) && isPassedOver(ledger) ? lastGoodCopy(ledger) : undefined;
 }
 
 /** @param next the ledger that records the stop's archive */

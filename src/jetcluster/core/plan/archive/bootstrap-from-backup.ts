@@ -101,9 +101,12 @@ function downloadTask({ cluster: { metadata, spec } }: ClusterContext): ArchiveA
 function conflictingRestoreSources({ cluster, archive: volume }: ClusterContext, archive: Archive): Blocker {
   const { namespace, name } = cluster.metadata;
   const claim = childNames(name).archiveClaim;
-  const risk = volume?.claim?.stamp?.uploadDue
-    ? "The bucket was not updated to this archive, so deleting the PVC can lose its state for good"
-    : "The copy that spec.restoreFrom chooses can be older than this archive";
+  const { uploadDue, inBucket } = volume?.claim?.stamp ?? {};
+  // A deletion does not wait until the stamp shows the end of its upload.
+  const risk =
+    (uploadDue ?? inBucket)
+      ? "The bucket may not return this archive, so deleting the PVC can lose its state for good"
+      : "The copy that spec.restoreFrom chooses can be older than this archive";
   return {
     check: "ForeignVolumes",
     observed: `${claim} has ${archiveName(archive)} of ${archive.at}, from an earlier JetCluster with this name, but spec.restoreFrom requests a backup`,

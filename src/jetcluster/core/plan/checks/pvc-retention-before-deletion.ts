@@ -25,11 +25,11 @@ function checkRetentionPolicy(context: ClusterContext, claims: readonly AnyPvc[]
   const shouldDelete = shouldDeletePvcsWithCluster(context);
   const others = claims.filter(({ deletedWithCluster }) => deletedWithCluster !== shouldDelete).map(({ name }) => name);
   if (others.length === 0) return undefined;
-  const awaitsUpload = whenDeleted === "Delete" && !shouldDelete;
+  const isKeptDespitePolicy = whenDeleted === "Delete" && !shouldDelete;
   return {
     check: "RetentionPending",
     observed: `${others.join(", ")} would ${shouldDelete ? "stay" : "be deleted"}`,
-    needed: awaitsUpload
+    needed: isKeptDespitePolicy
       ? "a PVC without an owner, because the bucket is not up to date"
       : `PVC owner references that match whenDeleted: ${whenDeleted}`,
     remedy: "wait: the operator is updating the PVCs",

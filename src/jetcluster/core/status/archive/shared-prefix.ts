@@ -5,6 +5,7 @@
 
 import { storageOf } from "../../../../api/jetcluster/spec/object-storage.ts";
 import { prefixUrl } from "../../desired/archive/storage-arguments-and-mounts.ts";
+import { hasRestoredState } from "../../ledger/ledger.ts";
 import { lastGoodCopy } from "../../ledger/loss-record.ts";
 import type { DueUpload } from "../../model/archive/due-upload.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
@@ -32,7 +33,7 @@ export function sharedPrefixAdvice(context: ClusterContext): string {
   const ownPrefix =
     "each JetCluster its own prefix in spec.backup.to, and change spec.restoreFrom to match in the manifest for a recovery " +
     "(an existing JetCluster only lets you remove that field).";
-  const wasRestored = storageOf(cluster.spec.restoreFrom) !== undefined || ledger?.restored !== undefined;
+  const wasRestored = storageOf(cluster.spec.restoreFrom) !== undefined || hasRestoredState(ledger);
   const { at } = ledger?.inBucket ?? {};
   const isPassedOver = at !== lastGoodCopy(ledger)?.at;
   if (!wasRestored || !(predatesCluster(context, at) || isPassedOver))

@@ -5,6 +5,7 @@ import type { RefusalReason } from "../../../../api/reasons/archive-errors.ts";
 import { toApiTimestamp, truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
 import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import { lastGoodCopy } from "../../ledger/loss-record.ts";
+import { isPassedOver } from "../../ledger/upload-record.ts";
 import { describeUncheckedExpiry } from "../../messages/describe-dropped-data.ts";
 import { describeOtherRestoreSource } from "../../messages/describe-other-restore-source.ts";
 import { describeCommand, logCommand } from "../../messages/kubectl-commands.ts";
@@ -160,13 +161,13 @@ const noKnownCopy = "no copy that the operator knows of";
 /** Says what the bucket returns while that differs from the last good copy because of a stop, a restore, an edit or another JetCluster. */
 function describeBucketBehind(assessment: Assessment): string | undefined {
   const { ledger, cluster, context } = assessment;
-  const { at, location, otherWriter } = (cluster.spec.backup?.to && ledger?.inBucket) ?? {};
+  const { at, location } = ledger?.inBucket ?? {};
   const due = dueUpload(context);
   if (due) return describeDueUpload(assessment, due);
   if (uploadElsewhere(assessment))
     return ` ${bucketBehindPhrase} ${noKnownCopy}, because the last one is outside spec.backup.to, in ${location}. ${backUpNowAdvice(assessment)}`;
-  const isPassedOver = otherWriter && location !== (lastGoodCopy(ledger)?.location ?? location);
-  return isPassedOver ? ` ${bucketBehindPhrase} the state of ${at}, until this cluster makes a backup.` : undefined;
+  if (!cluster.spec.backup?.to || !isPassedOver(ledger)) return undefined;
+  return ` ${bucketBehindPhrase} the state of ${at}, until this cluster makes a backup.`;
 }
 
 function describeDueUpload(assessment: Assessment, due: DueUpload): string {
