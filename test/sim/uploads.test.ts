@@ -21,6 +21,7 @@ import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 import { clusterName } from "./stored-cluster.ts";
 import { until } from "./until.ts";
 import {
+  acceptLoss,
   allGone,
   allJobsRun,
   createAgain,
@@ -186,7 +187,7 @@ test("a restore after a recovery asks for a backup, which ends the report of a s
   await until(world, isUploading);
   expect(describeBucketBehind(world.cluster!)).toEqual([naming("needs a backup")]);
   await until(world, (now) => isSteady(now) && backedUp(now)?.reason === "PrefixShared");
-  expect(backedUp(world)?.message).toContain("If that JetCluster no longer exists, make a backup");
+  expect(backedUp(world)?.message).toContain("that JetCluster no longer exists, make a backup");
   backupActions.startBackup().act(world);
   await until(world, (now) => backedUp(now)?.status === "True");
 });
@@ -318,7 +319,7 @@ describe("a deletion", () => {
           expect(liveStock(world)).toEqual(stock);
           expect(backedUp(world)).toMatchObject({
             reason: "PrefixShared",
-            message: naming(world.bucket.latest!.manifest!.live!.since, "backup create"),
+            message: naming(world.bucket.latest!.manifest!.live!.since, "backup list", "backup create"),
           });
         }
         backupActions.startBackup().act(world);
@@ -366,6 +367,55 @@ describe("a deletion", () => {
     deleteCluster().act(world);
     await until(world, allGone);
     expect([world.counters.of("doubtful archive"), world.bucket.stops]).toEqual([1, []]);
+  });
+});
+
+describe("the successor of a recovered cluster", () => {
+  async function recoveredCluster(): Promise<World> {
+    const world = await backedUpCluster();
+    recoverFromBucket(isSteady).act(world);
+    await until(world, (now) => isSteady(now) && allJobsRun(now));
+    return world;
+  }
+
+  async function stopAndUpload(world: World): Promise<void> {
+    edit({ suspend: true }).act(world);
+    await until(world, isStopped);
+    await world.timeline.advance(90_000);
+  }
+
+  test("has no second writer in a bucket of its own", async () => {
+    const world = await recoveredCluster();
+    await stopAndUpload(world);
+    deleteCluster().act(world);
+    await until(world, allGone);
+    const { bucket } = world;
+    const locationOf = bucket.locationOf.bind(bucket);
+    Object.assign(bucket, { backups: [], stops: [] });
+    bucket.locationOf = (copy) => locationOf(copy)?.replace("s3://backups", "s3://other");
+    world.createCluster({ backup: { to: { s3: { bucket: "other" } } } });
+    await until(world, (now) => isSteady(now) && allJobsRun(now));
+    expect(backedUp(world)?.reason).toBe("NoBackupYet");
+    await stopAndUpload(world);
+    expect(backedUp(world)?.reason).toBe("BackupKept");
+  });
+
+  test("is not advised to supersede the good backup after it has begun empty", async () => {
+    const world = await recoveredCluster();
+    backupActions.startBackup().act(world);
+    await world.timeline.advance(60_000);
+    edit({ deletion: { graceful: false } }).act(world);
+    await world.timeline.advance(20_000);
+    deleteCluster().act(world);
+    await until(world, allGone);
+    createAgain().act(world);
+    await until(world, isStateLost);
+    await world.timeline.advance(60_000);
+    acceptLoss().act(world);
+    await until(world, (now) => !isStateLost(now));
+    await stopAndUpload(world);
+    expect(backedUp(world)?.reason).toBe("PrefixShared");
+    expect(backedUp(world)?.message).not.toContain("backup create");
   });
 });
 

@@ -146,7 +146,8 @@ export function withoutPartialLoss(ledger: Ledger): Ledger {
 
 /** Records the user's acknowledgment of a loss. */
 export function recordLossAcknowledged(ledger: Ledger, accepted: string): Ledger {
-  return { ...withoutLoss(withNextEpoch(ledger)), accepted };
+  const { followsRestore: _, ...beganEmpty } = ledger;
+  return { ...withoutLoss(withNextEpoch(totalLoss(ledger) ? beganEmpty : ledger)), accepted };
 }
 
 /**

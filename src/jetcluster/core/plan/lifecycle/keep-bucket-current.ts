@@ -11,6 +11,7 @@ import { withLastGoodCopy } from "../../ledger/loss-record.ts";
 import { affectsCopy } from "../../ledger/map-restore-record.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";
 import { reportsMissingSecretOrConfigMap } from "../../messages/kubernetes-error-remedies.ts";
+import { isInCurrentBucket } from "../../messages/lost-volume-advice.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { currentMapRestores } from "../../model/archive/current-map-restores.ts";
 import { type DueUpload, dueUpload, toIncompleteMap } from "../../model/archive/due-upload.ts";
@@ -138,7 +139,8 @@ function recordFailure(context: LedgerContext, { copy, ...due }: DueUpload, prob
 function recordUpload(context: LedgerContext, { copy }: DueUpload, result: ArchiveResult): Step {
   const { location, latest, notRemoved } = result;
   const { uploadDue: _, inBucket, ...next } = withLastGoodCopy(withNextEpoch(context.ledger), { ...copy, location });
-  const otherWriter = result.otherWriter ?? inBucket?.otherWriter;
+  const isSamePrefix = inBucket && isInCurrentBucket(context.cluster, inBucket.location);
+  const otherWriter = result.otherWriter ?? (isSamePrefix ? inBucket.otherWriter : undefined);
   const notes = { ...(notRemoved && { notRemoved }), ...(otherWriter && { otherWriter }) };
   const ledger = { ...next, ...(latest && { inBucket: { ...latest, ...notes } }) };
   const message = `${archiveName(copy)} is in the bucket`;

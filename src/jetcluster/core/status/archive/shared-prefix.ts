@@ -7,6 +7,7 @@ import { storageOf } from "../../../../api/jetcluster/spec/object-storage.ts";
 import { prefixUrl } from "../../desired/archive/storage-arguments-and-mounts.ts";
 import { hasRestoredState } from "../../ledger/ledger.ts";
 import { lastGoodCopy } from "../../ledger/loss-record.ts";
+import { listBackupsCommand } from "../../messages/kubectl-commands.ts";
 import type { DueUpload } from "../../model/archive/due-upload.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 
@@ -41,7 +42,8 @@ export function sharedPrefixAdvice(context: ClusterContext): string {
   const start = cluster.spec.suspend || cluster.spec.replicas === 0 ? "start this cluster and " : "";
   return (
     "Needed: a backup of this cluster, or its own prefix. " +
-    `If that JetCluster no longer exists, ${start}make a backup, which a recovery then returns instead of that one's state ` +
+    `The bucket may have received newer copies since the operator last saw it (${listBackupsCommand(cluster.metadata)} --from=bucket). ` +
+    `If you want none of those, and that JetCluster no longer exists, ${start}make a backup, which a recovery then returns instead of that one's state ` +
     `(kubectl jet backup create ${name} -n ${namespace}). Otherwise give ${ownPrefix}`
   );
 }

@@ -95,7 +95,8 @@ function backupKept(assessment: Assessment, newest: string): ConditionResult {
     ...(notRemoved ? [`The cleanup of the bucket is incomplete: ${notRemoved}.`] : []),
     ...describeOtherRestoreSource(cluster),
   ].join(" ");
-  if (!otherWriter) return lackingJournals(context, message) ?? keptUnlessOutdated(assessment, message);
+  if (!otherWriter || uploadElsewhere(assessment))
+    return lackingJournals(context, message) ?? keptUnlessOutdated(assessment, message);
   const shared = `The bucket's prefix has a second writer: ${otherWriter}.`;
   return {
     type,

@@ -105,7 +105,7 @@ describe("a cluster that was recovered from the bucket", () => {
     const inBucket = { at: copiedAt, location: stop, otherWriter: "the note" };
     const { reason, message = "" } = backedUpIn(recovered({ inBucket }, spec)) ?? {};
     expect([reason, message]).toEqual(["PrefixShared", naming("own prefix", "spec.restoreFrom")]);
-    const advice = /If that JetCluster no longer exists.*kubectl jet backup create orders.*own prefix/;
+    const advice = /that JetCluster no longer exists.*kubectl jet backup create orders.*own prefix/;
     expect(advice.test(message)).toBe(advisesBackup);
   });
 
