@@ -1553,7 +1553,7 @@ spec:
                   properties:
                     whenDeleted:
                       type: string
-                      description: Whether to keep the PVCs when the JetCluster is deleted. Delete discards the state that is saved on them. A graceful deletion still keeps the PVC if the upload of its archive to spec.backup.to fails.
+                      description: Whether to keep the PVCs when the JetCluster is deleted. Delete discards the state that is saved on them. A graceful deletion still keeps the PVC if spec.backup.to lacks its latest backup or archive.
                       default: Retain
                       enum:
                         - Retain

@@ -106,9 +106,11 @@ function autoscalingRows(cluster: JetCluster, now: number): [string, string | un
 function backupText(cluster: JetCluster, now: number): string {
   const { spec, status = {} } = cluster;
   const behind =
-    describeBucketBehind(cluster).length > 0 ? " (from before the last stop, restore or change of the bucket)" : "";
+    status.backupInBucket && describeBucketBehind(cluster).length > 0
+      ? " (from before the last stop, restore or change of the bucket)"
+      : "";
   const { archive, backupInBucket, lastBackupFailure } = status;
-  const age = (since: string | undefined) => (since === undefined ? "none" : `${formatAge(since, now)} old`);
+  const age = (since: string | undefined) => (since === undefined ? "none recorded" : `${formatAge(since, now)} old`);
   return [
     `on the volume: ${age(archive?.copiedSince ?? archive?.verifiedAt)}${archive && !archive.copiedSince ? " (the archive of a stop)" : ""}`,
     ...(spec.backup?.to ? [`in the bucket: ${age(backupInBucket?.copiedSince)}${behind}`] : []),

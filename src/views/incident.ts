@@ -208,10 +208,12 @@ const unknownWithoutOperator = "unknown until an operator works again; members a
 
 function describeState(cluster: JetCluster, obstacles: readonly Obstacle[]): string {
   if (obstacles.some(isOutdatedStatus)) return unknownWithoutOperator;
-  const { archive } = cluster.status ?? {};
+  const { archive, blockedBy } = cluster.status ?? {};
+  const hasForeignData = blockedBy?.[0]?.check === "ForeignVolumes";
+  const noCopy = hasForeignData ? "a volume has the data of another JetCluster" : "no backup or archive is recorded";
   const copy = archive
     ? `${archive.copiedSince ? "backup" : "archive"} ${archive.generation} has the state of ${archive.copiedSince ?? archive.verifiedAt}`
-    : "no backup or archive is recorded";
+    : noCopy;
   const held = obstacles.find(isHeld);
   const state = `${held ? `at risk without ${held.needed}` : describeLiveState(cluster)}; ${copy}`;
   // A restore of the whole cluster brings the incomplete map back too.

@@ -330,6 +330,36 @@ describe("a deletion", () => {
       },
     );
 
+    test.each([true, false])("after a total loss, keeps the PVC if the last upload has failed: %s", async (refuses) => {
+      const world = await withDisposablePvc({ refuses });
+      const stock = liveStock(world);
+      backupActions.startBackup().act(world);
+      await until(world, ({ ledger }) => ledger?.archive?.generation === 2);
+      backupActions.crashAll().act(world);
+      await until(world, isStateLost);
+      world.bucket.refuses = false;
+      deleteCluster().act(world);
+      await until(world, allGone);
+      const isReported = world.events.some(({ message }) => message.includes(`${claimName} is kept`));
+      expect([hasOwnedPvc(world), isReported]).toEqual([!refuses, refuses]);
+      if (!refuses) return;
+      createAgain().act(world);
+      await until(world, isStateLost);
+      await world.timeline.advance(30_000);
+      archiveActions.goBackFromNothing().act(world);
+      await until(world, (now) => now.ledger?.restored !== undefined && isSteady(now) && allJobsRun(now));
+      expect(liveStock(world)).toEqual(stock);
+    });
+
+    test("keeps the PVC with what remains after a loss, which is never uploaded", async () => {
+      const world = await withDisposablePvc({});
+      archiveActions.crashTwo().act(world);
+      await until(world, ({ ledger }) => ledger?.partLost !== undefined);
+      deleteCluster().act(world);
+      await until(world, allGone);
+      expect([world.counters.of("doubtful archive"), hasOwnedPvc(world)]).toEqual([1, false]);
+    });
+
     test("leaves the PVC to the garbage collector after the upload", async () => {
       const world = await withDisposablePvc({});
       deleteCluster().act(world);

@@ -6,7 +6,7 @@ import { until } from "../../cluster/run.ts";
 import { naming } from "../../naming.ts";
 import { cleanCluster, nextReader, removeWithVolumes } from "../support/archive/archived-clusters.ts";
 import { createSecrets, startBucket, type TestedBucket } from "../support/archive/bucket.ts";
-import { backUp } from "../support/archive/total-loss.ts";
+import { backUp, forceDeleteMembers, restoredTo } from "../support/archive/total-loss.ts";
 import type { EngineClient } from "../support/clients/clients.ts";
 import { connectionTarget } from "../support/jobs/job-cluster.ts";
 import { jetJobClusterSpec } from "../support/jobs/versioned-job.ts";
@@ -159,4 +159,20 @@ test("the cluster on that PVC asks for a backup, and keeps the PVC too", async (
   });
   await backUp(cluster);
   expect(await uploaded()).toContain("/orders/generation-");
+}, 900_000);
+
+test("a deletion after a total loss keeps the PVC, if the last backup did not reach the bucket", async () => {
+  await (await connect()).fill("local", content);
+  await bucket.stopServing();
+  const backup = await backUp(cluster);
+  await forceDeleteMembers(cluster);
+  const isLost = (now: JetCluster) => condition(now, "StateLost")?.status === "True";
+  await cluster.waitFor("the loss", isLost);
+  await bucket.resumeServing();
+  await cluster.remove();
+  await cluster.apply(specWithoutRestore());
+  await cluster.waitFor("the inherited loss", isLost);
+  await plugin("accept", "orders", "restore-archive");
+  await restoredTo(cluster, backup?.archive?.copiedSince);
+  expect(await (await connect()).differing("local", content)).toBe(0);
 }, 900_000);

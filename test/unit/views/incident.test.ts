@@ -22,3 +22,19 @@ test("a loss asks for its decision although its message ends with a note", () =>
   const conditions = [{ ...condition("StateLost", "True", "MembersReplaced"), message }];
   expect(explainCluster(cluster("orders", { conditions }), [])?.summary.next).toMatch(/^Submit the jobs again/);
 });
+
+test("does not deny that a copy exists while a volume has another JetCluster's", () => {
+  const blockedBy = [
+    {
+      check: "ForeignVolumes" as const,
+      observed: "orders-archive has archive 1",
+      needed: "a choice",
+      remedy: "decide",
+      since: "2026-01-01T00:00:00Z",
+    },
+  ];
+  const conditions = [condition("Ready", "False", "ForeignVolumes")];
+  expect(explainCluster(cluster("orders", { conditions, blockedBy }), [])?.summary.state).toContain(
+    "another JetCluster",
+  );
+});

@@ -106,7 +106,7 @@ export const persistentVolumeClaimRetentionPolicy = z
       .default("Retain")
       .describe(
         "Whether to keep the PVCs when the JetCluster is deleted. Delete discards the state that is saved on them. " +
-          "A graceful deletion still keeps the PVC if the upload of its archive to spec.backup.to fails.",
+          "A graceful deletion still keeps the PVC if spec.backup.to lacks its latest backup or archive.",
       ),
     whenScaled: z
       .enum(["Retain", "Delete"])

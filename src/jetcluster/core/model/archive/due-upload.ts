@@ -22,15 +22,16 @@ export function dueUpload(context: Pick<ClusterContext, "cluster" | "ledger">): 
 }
 
 /**
- * Returns the last good copy if a recovery from the bucket alone would miss it. An uploaded archive is missed if the cluster
+ * Returns a copy on the volume that a recovery from the bucket alone would miss. An uploaded archive is missed if the cluster
  * looks like a drill, as it does between a recovery from a backup and its own first backup. A cluster that began empty beside
  * another writer does not count, because a recovery should miss its state.
  */
 export function copyMissedByRecovery(context: Pick<ClusterContext, "cluster" | "ledger">): Archive | undefined {
-  const due = dueUpload(context);
-  if (due) return due.copy;
   const { ledger, cluster } = context;
-  return cluster.spec.backup?.to && hasRestoredState(ledger) && isPassedOver(ledger) ? lastGoodCopy(ledger) : undefined;
+  if (!cluster.spec.backup?.to || !usesArchive(context)) return undefined;
+  const lastGood = lastGoodCopy(ledger);
+  if (dueUpload(context) || (hasRestoredState(ledger) && isPassedOver(ledger))) return lastGood;
+  return [lastGood, ledger?.archive].find((copy) => copy && copy.location === undefined && !copy.volumeDeleted);
 }
 
 /** @param next the ledger that records the stop's archive */

@@ -104,7 +104,7 @@ function conflictingRestoreSources({ cluster, archive: volume }: ClusterContext,
   const { uploadDue, inBucket } = volume?.claim?.stamp ?? {};
   // A deletion does not wait until the stamp shows the end of its upload.
   const risk =
-    (uploadDue ?? inBucket)
+    uploadDue || inBucket || archive.location === undefined
       ? "The bucket may not return this archive, so deleting the PVC can lose its state for good"
       : "The copy that spec.restoreFrom chooses can be older than this archive";
   return {

@@ -91,9 +91,12 @@ test("blocks until the user decides if the volume has an archive of an earlier c
   });
 });
 
+const uploadedArchive = { ...savedArchive, location: "s3://backups/orders/_stops/generation-1-a" };
+
 test.each([
-  [{ uploadDue: { since: savedArchive.at } }, "can lose its state for good"],
-  [{}, "can be older than this archive"],
+  [{ archive: uploadedArchive, uploadDue: { since: savedArchive.at } }, "can lose its state for good"],
+  [{}, "can lose its state for good"],
+  [{ archive: uploadedArchive }, "can be older than this archive"],
 ])("says what deleting the PVC of an earlier cluster risks, if its ledger had %j", (fields, risk) => {
   const stamp = toClaimRecord({ ...formedLedger(3, { archive: savedArchive }), ...fields, uid: "earlier" }, "orders");
   const step = planWith({ claim: { ...claim, stamp }, work: undefined });
