@@ -343,6 +343,7 @@ describe("a deletion", () => {
       const isReported = world.events.some(({ message }) => message.includes(`${claimName} is kept`));
       expect([hasOwnedPvc(world), isReported]).toEqual([!refuses, refuses]);
       if (!refuses) return;
+      expect(world.events).toContainEqual(expect.objectContaining({ message: naming("decide on the loss") }));
       createAgain().act(world);
       await until(world, isStateLost);
       await world.timeline.advance(30_000);
@@ -358,6 +359,9 @@ describe("a deletion", () => {
       deleteCluster().act(world);
       await until(world, allGone);
       expect([world.counters.of("doubtful archive"), hasOwnedPvc(world)]).toEqual([1, false]);
+      expect(world.events).toContainEqual(
+        expect.objectContaining({ message: naming("saved after a loss", "decide on the loss") }),
+      );
     });
 
     test("leaves the PVC to the garbage collector after the upload", async () => {

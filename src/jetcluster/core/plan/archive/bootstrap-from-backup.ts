@@ -3,6 +3,7 @@ import { storageOf } from "../../../../api/jetcluster/spec/object-storage.ts";
 import { bucketUrl } from "../../desired/archive/storage-arguments-and-mounts.ts";
 import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
+import type { ClaimRecord } from "../../ledger/pvc-recovery-annotation.ts";
 import { type ReopenOptions, reopenStopped } from "../../ledger/rebuild-transitions.ts";
 import { isInCurrentBucket } from "../../messages/lost-volume-advice.ts";
 import { earlierArchiveRecord } from "../../model/archive/build-archive-record.ts";
@@ -101,20 +102,24 @@ function downloadTask({ cluster: { metadata, spec } }: ClusterContext): ArchiveA
 function conflictingRestoreSources({ cluster, archive: volume }: ClusterContext, archive: Archive): Blocker {
   const { namespace, name } = cluster.metadata;
   const claim = childNames(name).archiveClaim;
-  const { uploadDue, inBucket } = volume?.claim?.stamp ?? {};
-  // A deletion does not wait until the stamp shows the end of its upload.
-  const risk =
-    uploadDue || inBucket || archive.location === undefined
-      ? "The bucket may not return this archive, so deleting the PVC can lose its state for good"
-      : "The copy that spec.restoreFrom chooses can be older than this archive";
+  const risk = describeDeletionRisk(archive, volume?.claim?.stamp);
   return {
     check: "ForeignVolumes",
     observed: `${claim} has ${archiveName(archive)} of ${archive.at}, from an earlier JetCluster with this name, but spec.restoreFrom requests a backup`,
     needed: "either the archive or the backup, not both",
     remedy:
       `decide which state is wanted. ${risk}. The bucket can instead be newer if the archive is a test copy's, or if another cluster has run since. ` +
-      "To start from the volume, remove spec.restoreFrom, which cannot be added to this JetCluster again, and then make a backup. " +
+      "To start from the volume, remove spec.restoreFrom, which cannot be added to this JetCluster again. " +
+      "Then decide on any loss that the cluster reports, and make a backup. " +
       `To discard the archive and start from the backup: kubectl delete pvc ${claim} -n ${namespace}`,
     command: `kubectl describe pvc -n ${namespace} ${claim}`,
   };
+}
+
+function describeDeletionRisk({ doubtful, location }: Archive, stamp: ClaimRecord | undefined): string {
+  const onlyCopy = "The bucket may not return this archive, so deleting the PVC can lose its state for good";
+  if (doubtful) return `This archive was saved after a loss, so it may lack state that the backup has. ${onlyCopy}`;
+  // A deletion does not wait until the stamp shows the end of its upload.
+  if (stamp?.uploadDue || stamp?.inBucket || location === undefined) return onlyCopy;
+  return "The copy that spec.restoreFrom chooses can be older than this archive";
 }

@@ -87,7 +87,9 @@ function planFinalizerRemoval(
   const loss = findLoss(context, "Unsaved");
   const lost = loss && `; what it held is lost with it${describeLostJobs(loss.jobs)}`;
   const missed = copyMissedByRecovery(context);
-  const behind = missed && `; the bucket was not updated to return ${archiveName(missed)}${describeKeptPvc(context)}`;
+  const doubt = missed?.doubtful ? ", which was saved after a loss" : "";
+  const behind =
+    missed && `; the bucket was not updated to return ${archiveName(missed)}${doubt}${describeKeptPvc(context)}`;
   const finalMessage = `${message}: the JetCluster can be deleted${lost ?? ""}${behind ?? ""}`;
   return planEffect(
     context,
@@ -97,14 +99,14 @@ function planFinalizerRemoval(
   );
 }
 
-function describeKeptPvc({ archive, cluster, namespaceTerminating }: ClusterContext): string {
+function describeKeptPvc({ archive, cluster, ledger, namespaceTerminating }: ClusterContext): string {
   const { whenDeleted } = cluster.spec.persistentVolumeClaimRetentionPolicy;
   const claim = archive?.claim;
   if (whenDeleted !== "Delete" || !claim || claim.deletedWithCluster || claim.deleting || namespaceTerminating)
     return "";
   return (
     `, so the PVC ${claim.name} is kept despite whenDeleted: Delete. If this was a test copy, delete the PVC. ` +
-    "To continue from it, create the JetCluster again without spec.restoreFrom, and make a backup"
+    `To continue from it, create the JetCluster again without spec.restoreFrom, ${ledger?.loss ? "decide on the loss that it reports, " : ""}and make a backup`
   );
 }
 

@@ -96,6 +96,7 @@ const uploadedArchive = { ...savedArchive, location: "s3://backups/orders/_stops
 test.each([
   [{ archive: uploadedArchive, uploadDue: { since: savedArchive.at } }, "can lose its state for good"],
   [{}, "can lose its state for good"],
+  [{ archive: { ...savedArchive, doubtful: true } }, "saved after a loss"],
   [{ archive: uploadedArchive }, "can be older than this archive"],
 ])("says what deleting the PVC of an earlier cluster risks, if its ledger had %j", (fields, risk) => {
   const stamp = toClaimRecord({ ...formedLedger(3, { archive: savedArchive }), ...fields, uid: "earlier" }, "orders");
