@@ -3,12 +3,10 @@
 import type { IncompleteMap } from "../../../../api/jetcluster/incomplete-map-schema.ts";
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { type Archive, archiveKind } from "../../ledger/archive-record-schema.ts";
-import type { Ledger } from "../../ledger/ledger.ts";
-import { hasRestoredState } from "../../ledger/ledger.ts";
+import { hasRestoredState, type Ledger } from "../../ledger/ledger.ts";
 import { lastGoodCopy } from "../../ledger/loss-record.ts";
 import type { MapRestore } from "../../ledger/map-restore-record.ts";
-import type { UploadDue } from "../../ledger/upload-record.ts";
-import { isPassedOver } from "../../ledger/upload-record.ts";
+import { isPassedOver, type UploadDue } from "../../ledger/upload-record.ts";
 import type { ClusterContext } from "../cluster-context.ts";
 import { observationTime } from "../observation.ts";
 

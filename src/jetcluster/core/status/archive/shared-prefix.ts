@@ -36,8 +36,8 @@ export function sharedPrefixAdvice(context: ClusterContext): string {
     "(an existing JetCluster only lets you remove that field).";
   const wasRestored = storageOf(cluster.spec.restoreFrom) !== undefined || hasRestoredState(ledger);
   const { at } = ledger?.inBucket ?? {};
-  const isPassedOver = at !== lastGoodCopy(ledger)?.at;
-  if (!wasRestored || !(predatesCluster(context, at) || isPassedOver))
+  const returnsOtherCopy = at !== lastGoodCopy(ledger)?.at;
+  if (!wasRestored || !(predatesCluster(context, at) || returnsOtherCopy))
     return `Needed: one writer for each prefix. Give ${ownPrefix}`;
   const start = cluster.spec.suspend || cluster.spec.replicas === 0 ? "start this cluster and " : "";
   return (
