@@ -75,7 +75,7 @@ export class JobController {
       const { phase } = pod.status ?? {};
       if (phase === "Succeeded") this.#end(job, "Complete", "");
       else if (matchesFailurePolicy(job, pod)) this.#end(job, "Failed", "PodFailurePolicy");
-      else if (phase === "Failed" || gone || pod.metadata.deletionTimestamp !== undefined) this.#podFailed(job, pod);
+      else if (phase === "Failed" || gone || failsByTerminating(job, pod)) this.#podFailed(job, pod);
     });
   }
 
@@ -111,6 +111,11 @@ export class JobController {
 
 export function finishedConditionType(job: StoredObject | undefined): string | undefined {
   return job?.status?.conditions?.[0]?.type;
+}
+
+/** A Job with a failure policy needs the pod's exit codes, so it waits until the pod has ended. */
+function failsByTerminating(job: StoredObject, pod: StoredObject): boolean {
+  return pod.metadata.deletionTimestamp !== undefined && !(job.spec as unknown as V1JobSpec).podFailurePolicy;
 }
 
 function matchesFailurePolicy(job: StoredObject, pod: StoredObject): boolean {
