@@ -43,6 +43,16 @@ export const backupMutants: readonly Mutant[] = [
     workloads: [`bucket alone: after ${history}`],
   })),
   {
+    name: "a deletion takes its archive for uploaded, and gives up the PVC",
+    caughtBy: "removedPvcHasNothingNewer",
+    plan: mutateLedger(({ archive, ...ledger }) => ({
+      ...ledger,
+      uploadDue: undefined,
+      ...(archive && { archive: { location: "s3://backups/missing", ...archive } }),
+    })),
+    workloads: ["disposable PVC: an outage"],
+  },
+  {
     name: "a restore leaves the copies that it abandons unmarked in the bucket",
     caughtBy: "bucketIsCurrentOrReported",
     plan: mutateLedger((ledger) => ({

@@ -1,5 +1,7 @@
 import { findCondition } from "../../src/api/common/condition-and-blocker-entries.ts";
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
+import { childNames } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { resources } from "../../src/kube/resource-types.ts";
 import { archiveActions } from "./archive-user-actions.ts";
 import { backupActions } from "./backup-user-actions.ts";
 import {
@@ -13,8 +15,10 @@ import {
   restoreByName,
   uploadAsSecondWriter,
 } from "./bucket-user-actions.ts";
+import { hasOwnedPvc } from "./invariants/recovered-content.ts";
+import { clusterName } from "./stored-cluster.ts";
 import type { UserAction } from "./user-actions.ts";
-import { allGone, deleteCluster, edit, isStateLost, isSteady, isStopped, submit } from "./user-actions.ts";
+import { allGone, createAgain, deleteCluster, edit, isStateLost, isSteady, isStopped, submit } from "./user-actions.ts";
 import type { Workload } from "./workloads.ts";
 import type { World } from "./world.ts";
 
@@ -109,6 +113,50 @@ export const bucketAloneWorkloads: readonly Workload[] = Object.entries({
     recoverFromBucket(allGone),
   ],
 }).map(([name, acts]) => workload(`bucket alone: after ${name}`, [...twoBackups, ...acts], onRequest));
+
+const disposable: JetClusterSpecInput = {
+  ...onRequest,
+  persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" },
+};
+const comeBack = action("continues from the PVC if it was kept, and otherwise from the bucket", allGone, (world) => {
+  if (world.cluster) return;
+  (hasOwnedPvc(world) ? recoverFromBucket(now) : createAgain()).act(world);
+});
+const isReady = (world: World) => isSteady(world) && findCondition(world.cluster ?? {}, "Ready")?.status === "True";
+const writeDeleteAndComeBack = [writeStock({ when: isReady }), deleteCluster(), comeBack];
+/** The operator cannot keep a user's Job from starting beside its own, and an aborted save can outlast its operation. */
+const backUp = (when: UserAction["when"] = now) =>
+  action("asks for a backup unless the volume is in use", when, (world) => {
+    const isInUse = world.ledger?.operation || world.api.get(resources.jobs, childNames(clusterName).archiveJob);
+    if (!isInUse) startBackup().act(world);
+  });
+const writeAndBackUpTwice = [writeStock({ when: isReady }), backUp(), writeStock({ when: hasBackup(1) }), backUp()];
+const bucketIsBack = setBucket("up", isSteady);
+
+/** With `whenDeleted: Delete`, the operator decides at each deletion whether the bucket can replace the PVC. */
+export const disposablePvcWorkloads: readonly Workload[] = Object.entries({
+  "a working bucket": [...writeDeleteAndComeBack, ...writeDeleteAndComeBack],
+  "an outage": [setBucket("down", hasBackup(2)), ...writeDeleteAndComeBack, bucketIsBack, ...writeDeleteAndComeBack],
+  "an outage and a stop": [
+    setBucket("down", hasBackup(2)),
+    writeStock(),
+    edit({ suspend: true }),
+    deleteCluster({ when: isStopped }),
+    comeBack,
+    bucketIsBack,
+  ],
+  "an outage, a backup and a total loss": [
+    setBucket("down", hasBackup(2)),
+    writeStock(),
+    backUp(),
+    crashAll({ when: hasBackup(3) }),
+    deleteCluster({ when: isStateLost }),
+    comeBack,
+    accept,
+    bucketIsBack,
+  ],
+  "a recovery from a backup": [recoverFromBucket(hasBackup(2)), ...writeDeleteAndComeBack, ...writeDeleteAndComeBack],
+}).map(([name, acts]) => workload(`disposable PVC: ${name}`, [...writeAndBackUpTwice, ...acts], disposable));
 
 /** Each of these ends with a restore, unless a fault prevents it. */
 export const bucketWorkloads: readonly Workload[] = [

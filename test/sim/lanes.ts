@@ -5,7 +5,7 @@
 
 import { declinedWorkloads, orphanedMembersWorkload } from "./automatic-restore-workloads.ts";
 import { backupWorkloads } from "./backup-workloads.ts";
-import { bucketWorkloads } from "./bucket-workloads.ts";
+import { bucketWorkloads, disposablePvcWorkloads } from "./bucket-workloads.ts";
 import { Counters } from "./counters.ts";
 import { type Faults, noFaults, randomHalfOfFaults } from "./faults.ts";
 import { invariants } from "./invariants/all.ts";
@@ -129,6 +129,7 @@ export async function detectMutant(mutant: Mutant, rounds: number): Promise<stri
     ...workloads,
     ...backupWorkloads,
     ...bucketWorkloads,
+    ...disposablePvcWorkloads,
     ...declinedWorkloads,
     orphanedMembersWorkload,
     ...moveWorkloads,

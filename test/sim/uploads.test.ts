@@ -13,7 +13,7 @@ import { bucketAloneWorkloads } from "./bucket-workloads.ts";
 import { Counters } from "./counters.ts";
 import { noFaults } from "./faults.ts";
 import { invariants } from "./invariants/all.ts";
-import { liveStock } from "./invariants/recovered-content.ts";
+import { hasOwnedPvc, liveStock } from "./invariants/recovered-content.ts";
 import { crashLane } from "./lanes.ts";
 import { planAs050 } from "./released-planners.ts";
 import { expectLaneToPass } from "./report.ts";
@@ -245,8 +245,6 @@ describe("a deletion", () => {
 
   describe("with whenDeleted: Delete", () => {
     const claimName = childNames(clusterName).archiveClaim;
-    const hasOwnedPvc = ({ api }: World) =>
-      (api.get(resources.persistentVolumeClaims, claimName)?.metadata.ownerReferences ?? []).length > 0;
 
     async function withDisposablePvc(fault: Partial<World["bucket"]>): Promise<World> {
       const world = await backedUpCluster();

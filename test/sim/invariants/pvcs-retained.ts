@@ -1,5 +1,8 @@
 import { resources } from "../../../src/kube/resource-types.ts";
+import type { StoredObject } from "../model/api-server.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
+
+export const isOwned = (pvc: StoredObject | undefined) => (pvc?.metadata.ownerReferences ?? []).length > 0;
 
 export const pvcsAreRetained: Invariant = {
   name: "pvcsAreRetained",
@@ -11,7 +14,10 @@ export const pvcsAreRetained: Invariant = {
     const gone = commit.type === "DELETED" || commit.object.metadata.deletionTimestamp !== undefined;
     if (gone && policy?.whenScaled !== "Delete" && policy?.whenDeleted !== "Delete")
       return `${commit.object.metadata.name} deleted`;
-    const owned = (commit.object.metadata.ownerReferences ?? []).length > 0;
-    return owned && policy?.whenDeleted !== "Delete" ? `${commit.object.metadata.name} tied to an owner` : undefined;
+    // A late write can reach a PVC that only waits for the garbage collector.
+    if (!world.cluster && isOwned(commit.before)) return undefined;
+    return isOwned(commit.object) && policy?.whenDeleted !== "Delete"
+      ? `${commit.object.metadata.name} tied to an owner`
+      : undefined;
   },
 };

@@ -18,6 +18,7 @@ import { type Stock, stockIn, stockMap } from "../model/stock.ts";
 import { clusterName } from "../stored-cluster.ts";
 import type { World } from "../world.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
+import { isOwned } from "./pvcs-retained.ts";
 
 interface UserView {
   /** The newest copy that the status has shown as saved, or the one that the user has gone back to since. */
@@ -29,7 +30,7 @@ interface UserView {
 }
 
 const views = new WeakMap<World, UserView>();
-const { partialRestoreJob } = childNames(clusterName);
+const { archiveClaim, partialRestoreJob } = childNames(clusterName);
 
 function viewOf(world: World): UserView {
   const view = views.get(world) ?? { abandoned: [] };
@@ -40,6 +41,9 @@ function viewOf(world: World): UserView {
 export function liveStock({ engine: { largest } }: World): Stock | undefined {
   return stockIn(largest?.maps.read(stockMap, largest.jobs));
 }
+
+/** The model's garbage collector leaves PVCs alone, so an owner stands for their removal with the JetCluster. */
+export const hasOwnedPvc = ({ api }: World) => isOwned(api.get(resources.persistentVolumeClaims, archiveClaim));
 
 const savedStock = (copy: StoredGeneration | undefined) => stockIn(copy?.files.get(stockMap));
 
@@ -124,6 +128,24 @@ const bucketIsCurrentOrReported: Invariant = {
   },
 };
 
+const removedPvcHasNothingNewer: Invariant = {
+  name: "removedPvcHasNothingNewer",
+  message:
+    "a graceful deletion leaves the PVC to the garbage collector only if the bucket returns the newest good copy that the status has shown",
+  committed(world, { resource, type, object }) {
+    if (resource !== jetClusterResource) return undefined;
+    const cluster = object as unknown as JetCluster;
+    followCopies(world, cluster);
+    const { backup, deletion } = cluster.spec;
+    const isGraceful = type === "DELETED" && cluster.metadata.deletionTimestamp !== undefined && deletion.graceful;
+    if (!isGraceful || !backup?.to || !hasOwnedPvc(world)) return undefined;
+    const view = viewOf(world);
+    const [shown, { latest }] = [view.expected, world.bucket];
+    const isMissed = shown && !shown.manifest?.doubtful && isNewerAndWanted({ ...view, expected: latest }, shown);
+    return isMissed ? `the bucket returns ${latest?.nonce} instead of ${shown.nonce}` : undefined;
+  },
+};
+
 const onlyWantedStateIsUploaded: Invariant = {
   name: "onlyWantedStateIsUploaded",
   message: "no upload begins for a doubtful archive, or for one that a restore is about to replace",
@@ -175,6 +197,7 @@ const erasedEntriesCanReturn: Invariant = {
 export const contentInvariants: readonly Invariant[] = [
   recoveryReturnsNewestContent,
   bucketIsCurrentOrReported,
+  removedPvcHasNothingNewer,
   onlyWantedStateIsUploaded,
   erasedEntriesCanReturn,
 ];

@@ -20,8 +20,7 @@ export const stopOnlyWhenPassive: Invariant = {
     // The cluster started empty and is not complete yet.
     if (before?.operation?.kind === "Start" && !before.operation.lossless) return undefined;
     // A restore is in progress, and the archive still holds all state.
-    if (before?.operation?.archive !== undefined && before.operation.kind === "Start" && !world.archiveTruth.released)
-      return undefined;
+    if (isRestoring(world, before)) return undefined;
     // The operator reverts a manual scale-up of a stopped cluster, whose members have not formed a cluster.
     if (before?.stopped || before?.operation?.step === "Halting") return undefined;
     if (world.archiveTruth.acceptedInsteadOf(commit) || isDeletedWhileEmpty(world)) return undefined;
@@ -32,6 +31,12 @@ export const stopOnlyWhenPassive: Invariant = {
     return checkPassive(world, before);
   },
 };
+
+/** A restore is repeated if partitions are lost after its jobs were resumed, and before clients were admitted. */
+function isRestoring({ archiveTruth: { released, lostSince } }: World, ledger: World["ledger"]): boolean {
+  const { kind, archive, step } = ledger?.operation ?? {};
+  return kind === "Start" && archive !== undefined && (!released || (lostSince && step === "Loading"));
+}
 
 function checkPassive(world: World, ledger: World["ledger"]): string | undefined {
   const active = world.engine.subclusters.filter(({ state }) => state !== "PASSIVE");

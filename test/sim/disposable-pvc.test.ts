@@ -1,0 +1,24 @@
+import { describe, test } from "vitest";
+import { disposablePvcWorkloads } from "./bucket-workloads.ts";
+import { Counters } from "./counters.ts";
+import { crashLane, faultFreeLane, stormLane } from "./lanes.ts";
+import { expectLaneToPass } from "./report.ts";
+import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
+
+describe("deletions with a bucket and whenDeleted: Delete", { timeout: testTimeoutMillis }, () => {
+  test("converge when there are no faults", async () => {
+    await expectLaneToPass(new Counters(), "calm deletions", () => faultFreeLane(firstSeed, disposablePvcWorkloads));
+  });
+
+  test("tolerate an operator crash at any write", async () => {
+    await expectLaneToPass(new Counters(), "crashes around deletions", () =>
+      crashLane(firstSeed, disposablePvcWorkloads, 1, isFullRun ? 4 : 61),
+    );
+  });
+
+  test("keep all invariants under random faults and converge afterward", async () => {
+    await expectLaneToPass(new Counters(), "storms around deletions", () =>
+      stormLane(firstSeed, isFullRun ? 200 : 4, disposablePvcWorkloads),
+    );
+  });
+});
