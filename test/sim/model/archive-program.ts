@@ -63,6 +63,8 @@ export class ArchiveProgram {
   onReady: () => void = () => {};
   /** The generation that is being restored. */
   restoring: StoredGeneration | undefined;
+  /** A restore connects only once, so it cannot write to a member that has restarted at the same address. */
+  #connectedTo: Subcluster["members"] = [];
   /** False once the program has exited or been killed. */
   alive = true;
   copiesJournalSince: number | undefined;
@@ -387,6 +389,7 @@ export class ArchiveProgram {
     this.onReady();
     while (task.begin && !this.#wasAskedToBegin) await this.#step("waits for the operator", statePollMillis);
     const { subcluster } = this.#requireSingleView();
+    this.#connectedTo = [...subcluster.members];
     if (subcluster.state !== "ACTIVE") throw new ProgramAborted(`the cluster is ${subcluster.state}, not ACTIVE`);
     if (subcluster.clusterId === generation.manifest?.clusterId)
       throw new ProgramAborted("the cluster that was archived");
@@ -507,6 +510,8 @@ export class ArchiveProgram {
     const members = this.#hosts.map((host) =>
       this.#parts.engine.members.find((member) => member.address === host && isInCluster(member)),
     );
+    if (this.#connectedTo.some((member) => !members.includes(member)))
+      throw new ProgramAborted("the connection was closed");
     const subcluster = members[0]?.subcluster;
     const same = members.every((member) => member?.subcluster === subcluster && member?.view.length === members.length);
     if (!subcluster || !same || subcluster.members.length !== members.length || !currentMaster(subcluster))
