@@ -83,7 +83,14 @@ const setBucket = (state: "up" | "down", when: UserAction["when"]) =>
   });
 
 const { writeStock, startBackup } = backupActions;
-const twoBackups = [writeStock({ when: isSteady }), startBackup(), writeStock({ when: hasBackup(1) }), startBackup()];
+const isReady = (world: World) => isSteady(world) && findCondition(world.cluster ?? {}, "Ready")?.status === "True";
+/** Declines as the plugin does during an operation and after a loss, and also while the pod of an aborted save terminates. */
+const backUp = (when: UserAction["when"] = now) =>
+  action("asks for a backup if the cluster can make one", when, (world) => {
+    const isInUse = world.ledger?.operation || world.api.get(resources.jobs, childNames(clusterName).archiveJob);
+    if (!isInUse && !isStateLost(world)) startBackup().act(world);
+  });
+const twoBackups = [writeStock({ when: isReady }), backUp(), writeStock({ when: hasBackup(1) }), backUp()];
 const goBack = restoreByName("volume").map((act, index) => (index === 0 ? { ...act, when: hasBackup(2) } : act));
 const writeAndStop = [writeStock({ when: isRestored }), edit({ suspend: true })];
 const recoverWhenCovered = recoverFromBucket((world) => isRestored(world) && isCovered(world));
@@ -122,15 +129,7 @@ const comeBack = action("continues from the PVC if it was kept, and otherwise fr
   if (world.cluster) return;
   (hasOwnedPvc(world) ? recoverFromBucket(now) : createAgain()).act(world);
 });
-const isReady = (world: World) => isSteady(world) && findCondition(world.cluster ?? {}, "Ready")?.status === "True";
 const writeDeleteAndComeBack = [writeStock({ when: isReady }), deleteCluster(), comeBack];
-/** The operator cannot keep a user's Job from starting beside its own, and an aborted save can outlast its operation. */
-const backUp = (when: UserAction["when"] = now) =>
-  action("asks for a backup unless the volume is in use", when, (world) => {
-    const isInUse = world.ledger?.operation || world.api.get(resources.jobs, childNames(clusterName).archiveJob);
-    if (!isInUse) startBackup().act(world);
-  });
-const writeAndBackUpTwice = [writeStock({ when: isReady }), backUp(), writeStock({ when: hasBackup(1) }), backUp()];
 const bucketIsBack = setBucket("up", isSteady);
 
 /** With `whenDeleted: Delete`, the operator decides at each deletion whether the bucket can replace the PVC. */
@@ -156,7 +155,7 @@ export const disposablePvcWorkloads: readonly Workload[] = Object.entries({
     bucketIsBack,
   ],
   "a recovery from a backup": [recoverFromBucket(hasBackup(2)), ...writeDeleteAndComeBack, ...writeDeleteAndComeBack],
-}).map(([name, acts]) => workload(`disposable PVC: ${name}`, [...writeAndBackUpTwice, ...acts], disposable));
+}).map(([name, acts]) => workload(`disposable PVC: ${name}`, [...twoBackups, ...acts], disposable));
 
 /** Each of these ends with a restore, unless a fault prevents it. */
 export const bucketWorkloads: readonly Workload[] = [

@@ -3,7 +3,7 @@ import { bucketWorkloads, canceledRestore } from "./bucket-workloads.ts";
 import { Counters } from "./counters.ts";
 import { noFaults } from "./faults.ts";
 import { invariants } from "./invariants/all.ts";
-import { crashLane, faultFreeLane } from "./lanes.ts";
+import { crashLane, faultFreeLane, stormLane } from "./lanes.ts";
 import { expectLaneToPass } from "./report.ts";
 import { runSchedule } from "./schedule.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
@@ -39,6 +39,13 @@ describe("restores by name and from exported objects in the simulation", { timeo
       expect(ledger?.lastOperation?.kind).not.toBe("Start");
     },
   );
+
+  test("restores by name and recoveries from the bucket alone keep all invariants under random faults", async () => {
+    const selectedWorkloads = bucketWorkloads.filter(({ name }) => /^(by name|bucket alone):/.test(name));
+    await expectLaneToPass(new Counters(), "storms around recoveries", () =>
+      stormLane(firstSeed, isFullRun ? 200 : 4, selectedWorkloads),
+    );
+  });
 
   test("tolerates an operator crash at any write", async () => {
     await expectLaneToPass(new Counters(), "crashes around exports", () =>

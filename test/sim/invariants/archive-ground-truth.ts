@@ -145,6 +145,7 @@ export class ArchiveTruth {
     if (!before?.lastGood || before.lastGood.nonce !== after?.archive?.nonce) return;
     const copy = this.generationOf(after.archive);
     this.#named = copy?.manifest?.live ? stateInBackup(copy, this.#world.truth.operationSince) : this.#lastGood;
+    if (before.stopped) this.#goBack(false);
   }
 
   /** True if this write replaces the members' state with the archive, by the user's acceptance or policy. */

@@ -7,7 +7,10 @@ import { findCondition } from "../../../src/api/common/condition-and-blocker-ent
 import { jetClusterResource } from "../../../src/api/jetcluster/group-version-resource.ts";
 import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
 import { annotation, childNames } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
-import { currentRestoreRequest } from "../../../src/jetcluster/core/model/archive/restore-request-annotation.ts";
+import {
+  currentRestoreRequest,
+  parseRestoreValue,
+} from "../../../src/jetcluster/core/model/archive/restore-request-annotation.ts";
 import { resources } from "../../../src/kube/resource-types.ts";
 import { findIncompleteMap } from "../../../src/views/blockers-and-risks.ts";
 import type { Commit } from "../model/api-server.ts";
@@ -27,6 +30,8 @@ interface UserView {
   readonly abandoned: { readonly after: number; readonly until: number }[];
   /** The source of the unfinished restore whose result the user has accepted. */
   acceptedRest?: string | undefined;
+  /** The last value of the restore annotation that has taken effect. */
+  followedRequest?: string;
 }
 
 const views = new WeakMap<World, UserView>();
@@ -63,10 +68,21 @@ export function goBackTo(world: World, chosen: StoredGeneration): void {
   view.abandoned.push({ after: copiedAt(chosen), until: world.timeline.now });
 }
 
-function followCopies(world: World, { metadata, status }: JetCluster): void {
+/** The plugin reports a restore once the operator has accepted the request. Until then, the user can withdraw it. */
+function followRestoreRequest(world: World, { metadata }: JetCluster): void {
   const view = viewOf(world);
-  const chosen = findCopy(world, currentRestoreRequest(metadata)?.digest);
-  if (chosen) goBackTo(world, chosen);
+  const value = metadata.annotations?.[annotation.restore];
+  if (value === undefined || value !== world.ledger?.accepted || value === view.followedRequest) return;
+  const chosen = findCopy(world, parseRestoreValue(value)?.digest);
+  if (!chosen) return;
+  view.followedRequest = value;
+  goBackTo(world, chosen);
+}
+
+function followCopies(world: World, cluster: JetCluster): void {
+  const view = viewOf(world);
+  const { status } = cluster;
+  followRestoreRequest(world, cluster);
   const shown = findCopy(world, status?.archive?.digest);
   // A copy from after a loss promises nothing, because the user may still go back to the one before.
   const isLost = status?.conditions?.find(({ type }) => type === "StateLost")?.status !== "False";
