@@ -64,17 +64,19 @@ const oneProgramPerVolume: Invariant = {
   name: "oneProgramPerVolume",
   message: "two archive programs never use one volume at the same time",
   stepped(world, program) {
-    const isCanceled =
-      world.api.get(resources.jobs, childNames(clusterName).partialRestoreJob)?.metadata.deletionTimestamp !==
-      undefined;
+    const { archiveJob, partialRestoreJob } = childNames(clusterName);
+    const isCanceled = (job: string) => world.api.get(resources.jobs, job)?.metadata.deletionTimestamp !== undefined;
     // The restore of one map only reads, so it may overlap with a backup, and with anything while it is being canceled.
     const there = world.archivePods.programs
       .filter((each) => each.alive && each.volume === program.volume)
-      .filter(({ task }) => !(task.kind === "restore-one" && isCanceled))
+      .filter(({ task }) => !(task.kind === "restore-one" && isCanceled(partialRestoreJob)))
       // An upload mounts the volume read-only.
       .filter(({ task }) => task.kind !== "catch-up");
     // The CronJob and users start backups independently of each other, so backups may overlap.
     if (there.every(({ task }) => task.kind === "backup" || task.kind === "restore-one")) return undefined;
+    // Backups resume when a stop is aborted. They do not wait for the pod of its save, whose node may be lost.
+    const others = there.filter(({ task }) => task.kind !== "backup").map(({ task }) => task.kind);
+    if (others.join() === "save" && isCanceled(archiveJob) && !world.ledger?.operation) return undefined;
     return there.length > 1 ? `${there.map(({ task }) => task.kind).join(" and ")} at once` : undefined;
   },
 };
