@@ -176,3 +176,33 @@ test("a deletion after a total loss keeps the PVC, if the last backup did not re
   await restoredTo(cluster, backup?.archive?.copiedSince);
   expect(await (await connect()).differing("local", content)).toBe(0);
 }, 900_000);
+
+test("a cluster on a kept PVC starts although the bucket stays down, and its next backup is uploaded", async () => {
+  await (await connect()).fill("offline", content);
+  await bucket.stopServing();
+  await cluster.remove();
+  await cluster.apply(specWithoutRestore());
+  expect(await (await connect()).differing("offline", content)).toBe(0);
+  expect(isBackedUp(await cluster.read())).toBe(false);
+  await bucket.resumeServing();
+  await backUp(cluster);
+  expect(await uploaded()).toContain("/orders/generation-");
+}, 1_200_000);
+
+test("a cluster whose prefix belongs to another namespace keeps its PVC, and fills the bucket after the hand-over", async () => {
+  await removeWithVolumes(cluster);
+  const ownerFile = `${namespace}/orders/volume.json`;
+  const owner = Buffer.from(await bucket.get(ownerFile)).toString();
+  await bucket.put(ownerFile, Buffer.from(owner.replace(namespace, "elsewhere")));
+  await (await applyManifest()).fill("moved", content);
+  await cluster.remove();
+  expect(await isPvcGone()).toBe(false);
+  await bucket.delete(ownerFile);
+  await cluster.apply(specWithoutRestore());
+  await connect();
+  await backUp(cluster);
+  expect(await uploaded()).toContain("/orders/generation-");
+  await removeWithVolumes(cluster);
+  const reader = await applyManifest();
+  expect([await reader.differing("offline", content), await reader.differing("moved", content)]).toEqual([0, 0]);
+}, 900_000);

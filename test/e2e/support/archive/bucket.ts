@@ -1,5 +1,6 @@
 import {
   CreateBucketCommand,
+  DeleteObjectCommand,
   GetObjectCommand,
   PutObjectCommand,
   paginateListObjectsV2,
@@ -39,6 +40,7 @@ export async function startBucket() {
     },
     get: async (Key: string) => (await client.send(new GetObjectCommand({ Bucket, Key }))).Body!.transformToByteArray(),
     put: (Key: string, Body: Uint8Array) => client.send(new PutObjectCommand({ Bucket, Key, Body })),
+    delete: (Key: string) => client.send(new DeleteObjectCommand({ Bucket, Key })),
     /** Makes the bucket refuse connections. It keeps its objects. */
     stopServing: () => store.gateway.stop("SIGKILL"),
     resumeServing: () => store.started(),
