@@ -263,7 +263,10 @@ describe("a deletion", () => {
         await world.timeline.advance(720_000);
         expect([world.cluster, hasOwnedPvc(world)]).toEqual([undefined, false]);
         expect(world.events).toContainEqual(
-          expect.objectContaining({ type: "Warning", message: naming(`${claimName} is kept`) }),
+          expect.objectContaining({
+            type: "Warning",
+            message: naming(`${claimName} is kept`, "needs spec.restoreFrom again"),
+          }),
         );
         createAgain().act(world);
         await until(world, (now) => isSteady(now) && allJobsRun(now));

@@ -39,7 +39,7 @@ export function stopToArchive(context: LedgerContext, because: StopReason): Step
   const reliance = { size, snapshots: "OneByOne", archived: true } as const;
   const policy = stopPolicy(context);
   if (!policy.insistsOnSaving && prefersExistingArchive(context)) {
-    return stopWithoutSaving(context, size, "they have lost all state, and the earlier archive is kept");
+    return stopWithoutSaving(context, size, "they have lost all state, so no new archive replaces the earlier one");
   }
   if (!policy.insistsOnSaving && isArchiveClaimUnbindable(context)) {
     return stopWithoutSaving(context, size, "there is no StorageClass to provision the archive's volume");

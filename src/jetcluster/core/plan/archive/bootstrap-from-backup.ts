@@ -111,6 +111,7 @@ function conflictingRestoreSources({ cluster, archive: volume }: ClusterContext,
       `decide which state is wanted. ${risk}. The bucket can instead be newer if the archive is a test copy's, or if another cluster has run since. ` +
       "To start from the volume, remove spec.restoreFrom, which cannot be added to this JetCluster again. " +
       "Then decide on any loss that the cluster reports, and make a backup. " +
+      "A later JetCluster needs spec.restoreFrom again, or it starts empty once the PVC is gone. " +
       `To discard the archive and start from the backup: kubectl delete pvc ${claim} -n ${namespace}`,
     command: `kubectl describe pvc -n ${namespace} ${claim}`,
   };
