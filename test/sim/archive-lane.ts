@@ -1,5 +1,6 @@
 import { archiveWorkloads } from "./archive-workloads.ts";
 import { backupWorkloads } from "./backup-workloads.ts";
+import { disposablePvcWorkloads } from "./bucket-workloads.ts";
 import { noFaults } from "./faults.ts";
 import { invariants } from "./invariants/all.ts";
 import { type Lane, Tally } from "./lanes.ts";
@@ -43,9 +44,8 @@ const killFaults: Readonly<Record<string, (world: World) => void>> = {
 export async function killLane(seed: number, names: readonly string[], every: number, nameFilter = ""): Promise<Lane> {
   const tally = new Tally();
   let turn = 0;
-  for (const workload of [...archiveWorkloads, ...backupWorkloads, ...moveWorkloads].filter(({ name }) =>
-    names.includes(name),
-  )) {
+  const workloads = [...archiveWorkloads, ...backupWorkloads, ...disposablePvcWorkloads, ...moveWorkloads];
+  for (const workload of workloads.filter(({ name }) => names.includes(name))) {
     const options = { seed, faults: noFaults, invariants };
     const baseline = await runSchedule(workload, { ...options, onMoment: () => {} });
     tally.add(baseline, workload, seed, noFaults);

@@ -1,4 +1,5 @@
 import { describe, test } from "vitest";
+import { killLane } from "./archive-lane.ts";
 import { disposablePvcWorkloads } from "./bucket-workloads.ts";
 import { Counters } from "./counters.ts";
 import { crashLane, faultFreeLane, stormLane } from "./lanes.ts";
@@ -13,6 +14,12 @@ describe("deletions with a bucket and whenDeleted: Delete", { timeout: testTimeo
   test("tolerate an operator crash at any write", async () => {
     await expectLaneToPass(new Counters(), "crashes around deletions", () =>
       crashLane(firstSeed, disposablePvcWorkloads, 1, isFullRun ? 4 : 61),
+    );
+  });
+
+  test("tolerate the loss of any component at any step while the bucket is down", async () => {
+    await expectLaneToPass(new Counters(), "kills around deletions", () =>
+      killLane(firstSeed, ["disposable PVC: an outage"], isFullRun ? 11 : 211),
     );
   });
 
