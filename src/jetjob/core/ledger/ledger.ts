@@ -8,23 +8,10 @@ import { restartRiskSchema, stateShapeSchema } from "../../../hazelcast/state-sh
 import { isPlainObject } from "../../../lib/hash.ts";
 import { memoizeParser } from "../../../lib/memoize-parser.ts";
 import { launcherResultSchema } from "../model/launcher-result.ts";
-import { isPrivateJar, type Program } from "../model/program.ts";
+import type { Program } from "../model/program.ts";
 
-const newestVersion = 3;
-
-/**
- * Earlier operators refuse version 2. It is written where they would do harm: they would cancel a job with
- * `deletionPolicy: Retain` on deletion, and replace a job with `spec.pod.files` by a revision without its files.
- */
-export function ledgerVersionFor({ programs, retainedIn }: Pick<JobLedger, "programs" | "retainedIn">): JobLedger["v"] {
-  if (Object.values(programs).some(needsVersion3)) return 3;
-  return retainedIn !== undefined || Object.values(programs).some(({ files }) => files !== undefined) ? 2 : 1;
-}
-
-/** Earlier operators cannot fetch these jars, so they would cancel a job that they cannot roll back to. */
-function needsVersion3({ jar }: Program): boolean {
-  return jar?.upload !== undefined || isPrivateJar(jar);
-}
+/** Every write has this version. The earlier ones have the same fields, or fewer. */
+export const jobLedgerVersion = 4;
 
 /** The key of the ConfigMap that holds the ledger as JSON. */
 export const ledgerKey = "ledger";
@@ -160,7 +147,7 @@ const historyEntrySchema = z.object({
 });
 
 export const ledgerSchema = z.object({
-  v: z.literal([1, 2, newestVersion]),
+  v: z.literal([1, 2, 3, jobLedgerVersion]),
   /** Incremented with each write. */
   epoch: z.int().min(1),
   lastRevision: z.int().min(0),
@@ -243,7 +230,7 @@ export const readJobLedger = memoizeParser((text): JobLedgerReading => {
     return { kind: "absent" };
   }
   const version = anyLedgerSchema.safeParse(json).data?.v;
-  if (version !== undefined && version > newestVersion) return { kind: "tooNew", version };
+  if (version !== undefined && version > jobLedgerVersion) return { kind: "tooNew", version };
   const { data } = ledgerSchema.safeParse(json);
   return data ? { kind: "ledger", ledger: data } : { kind: "absent" };
 });
@@ -255,7 +242,7 @@ export function nextLedger(ledger: JobLedger, change: Partial<JobLedger>): JobLe
   const revisions = [job?.revision, saved?.revision, stable, rollout?.revision, ...sent.map((one) => one.revision)];
   const used = new Set(revisions.map((revision) => revision?.hash));
   const programs = Object.fromEntries(Object.entries(next.programs).filter(([hash]) => used.has(hash)));
-  return { ...next, v: ledgerVersionFor({ ...next, programs }), programs };
+  return { ...next, v: jobLedgerVersion, programs };
 }
 
 /** Returns whether the failure is still expected to clear without the user. */

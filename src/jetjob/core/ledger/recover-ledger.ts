@@ -5,7 +5,7 @@ import { contentHash } from "../../../lib/hash.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import { programHash, programOf } from "../model/program.ts";
 import { restartHash } from "../model/requested-revision.ts";
-import { type JobLedger, ledgerVersionFor, unknownProgram } from "./ledger.ts";
+import { type JobLedger, jobLedgerVersion, unknownProgram } from "./ledger.ts";
 
 /**
  * Returns the first ledger of a JetJob. If an earlier one was deleted or damaged, it is rebuilt from the status, so that
@@ -18,7 +18,7 @@ export function recoverLedger(jetJob: JetJob, now: Millis): JobLedger {
   const epoch = id === undefined && !rollout ? 1 : Math.floor(now / 1_000);
   const lastRevision = Math.max(number, rollout?.revision ?? 0, ...revisions.map(({ revision }) => revision));
   const restart = { seen: restartHash(jetJob) };
-  const empty: JobLedger = { v: 1, epoch, lastRevision, restart, programs: {} };
+  const empty: JobLedger = { v: jobLedgerVersion, epoch, lastRevision, restart, programs: {} };
   if (id === undefined) return empty;
   const program = programOf(spec);
   const revision = { number, hash: status.programHash ?? unknownProgram };
@@ -26,7 +26,6 @@ export function recoverLedger(jetJob: JetJob, now: Millis): JobLedger {
   const programs = revision.hash === programHash(program) ? { [revision.hash]: program } : {};
   return {
     ...empty,
-    v: ledgerVersionFor({ programs }),
     programs,
     job: { id, revision, startedFrom, ...(status.phase === "Completed" && { completed: true }) },
     // Applying `startFrom` a second time would discard state, whereas a new token is easy to set.

@@ -29,7 +29,7 @@ export function launcherResult(
   try {
     return launcherResultSchema.parse(JSON.parse(ended.message ?? ""));
   } catch {
-    // The pod of an earlier operator reports a sentence, which is shown like any other failure.
+    // The program's code runs in the same container, and can leave any message and exit code.
     return undefined;
   }
 }

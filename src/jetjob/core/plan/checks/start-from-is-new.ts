@@ -11,7 +11,7 @@ import { withUsed } from "../rollout/verify.ts";
 import { patchJobCommand } from "../step/kubectl-commands.ts";
 import { type JobBlocker, type JobStep, record } from "../step/step.ts";
 
-/** The value also counts as used, so that neither the same manifest nor an earlier operator applies it later. */
+/** The value also counts as used, so that the same manifest does not apply it later. */
 export function withDoubtfulStartFrom({ jetJob, ledger, active }: JobContext): Partial<JobLedger> {
   const { startFrom, isRejected } = requestedRevision(jetJob, ledger);
   const isNewJetJob = !ledger.history?.length;

@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { prepareJob } from "../../../../../src/jetjob/core/desired/prepare-job.ts";
-import { ledgerVersionFor } from "../../../../../src/jetjob/core/ledger/ledger.ts";
 import { created, edit } from "../job-fixture.ts";
 import { commands } from "../run-planner.ts";
 import { preparationInputs } from "./preparation-fixture.ts";
@@ -26,13 +25,6 @@ test.each([
     { args: expect.arrayContaining(["fetch-jar", source, "--env-proxy"]), env: expect.arrayContaining(env) },
   ]);
   expect(pod.containers[0]?.args).toContain(`--sha256=${sha256}`);
-});
-
-test("earlier operators refuse the ledger of a private JAR, but not that of a public one", () => {
-  const versions = [publicJar, { ...publicJar, ...secrets }, inBucket].map((jar) =>
-    ledgerVersionFor({ programs: { a: { jar } } }),
-  );
-  expect(versions).toEqual([1, 3, 3]);
 });
 
 test("a private JAR waits for the operator's image", () => {

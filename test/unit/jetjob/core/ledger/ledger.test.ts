@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { readJobLedger } from "../../../../../src/jetjob/core/ledger/ledger.ts";
+import { nextLedger, readJobLedger } from "../../../../../src/jetjob/core/ledger/ledger.ts";
 import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
 import { planJob } from "../../../../../src/jetjob/core/plan/plan.ts";
 import { buildJobStatus } from "../../../../../src/jetjob/core/status/status.ts";
@@ -26,7 +26,11 @@ describe("reading a ledger", () => {
   });
 
   test("recognizes a newer version whatever its content", () => {
-    expect(readJobLedger('{"v":4,"job":7}')).toEqual({ kind: "tooNew", version: 4 });
+    expect(readJobLedger('{"v":5,"job":7}')).toEqual({ kind: "tooNew", version: 5 });
+  });
+
+  test.each([1, 2, 3] as const)("writes version 4 after it has read version %i", (v) => {
+    expect(nextLedger({ ...ledger, v }, {}).v).toBe(4);
   });
 
   test("ignores a field that a newer operator has added", () => {

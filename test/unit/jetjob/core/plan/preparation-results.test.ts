@@ -14,7 +14,7 @@ const upgrade = ["Suspend", "Cancel", "Submit 2 from fraud.r2", "done"];
 
 test.each([
   [launcherExitCode.uploadTooLarge, '{"uploadBytes":7}', { uploadBytes: 7 }],
-  [launcherExitCode.uploadTooLarge, "The upload needs 7 bytes of a member's heap.", undefined],
+  [launcherExitCode.uploadTooLarge, "not JSON", undefined],
   [launcherExitCode.invalidProgram, '{"uploadBytes":7}', undefined],
   [launcherExitCode.unmanagedJobs, "any text", { startedJobs: true }],
 ])("exit code %i with the message %s has the result %j", (exitCode, message, expected) => {
@@ -60,11 +60,6 @@ describe("spec.pod.files", () => {
   test("creates a revision unless it is empty", () => {
     expect(nextStep(edit(stable, { spec: { pod: { files: [] } } }))).toBe("done");
     expect(commands(stable, { spec: { pod: { files } } })).toEqual(upgrade);
-  });
-
-  test("stops an earlier operator only while a revision uses it", () => {
-    const using = settle(stable, { spec: { pod: { files } } });
-    expect([stable, using, settle(using, { spec: { pod: {} } })].map((one) => ledgerOf(one).v)).toEqual([1, 2, 1]);
   });
 });
 

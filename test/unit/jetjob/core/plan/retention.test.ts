@@ -96,12 +96,6 @@ describe("a JetJob that finds retained state", () => {
   });
 });
 
-test("the ledger has a version that earlier operators refuse only while the policy is Retain", () => {
-  const retaining = settle(stable, retain);
-  const orphaning = settle(retaining, { spec: { deletionPolicy: "Orphan" } });
-  expect([stable, retaining, kept, orphaning].map((each) => ledgerOf(each).v)).toEqual([1, 2, 2, 1]);
-});
-
 test("an unacknowledged loss from before the cluster's last stop holds back only a first deployment", () => {
   const loss = { cluster: { hasEarlierLoss: true } };
   expect(commands(created, loss)).toEqual(["wait ClusterStateLost"]);
