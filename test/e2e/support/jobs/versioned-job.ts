@@ -37,6 +37,8 @@ export interface Switches {
    * if `rate * lookupMillis` exceeds 1,000. With 0, it has a watermark lag but keeps up.
    */
   readonly lookupMillis?: number;
+  /** Makes the program call `newJob(pipeline)` without a `JobConfig`. */
+  readonly plain?: boolean;
   readonly keys?: number;
   /** Adds this many small keys to the state at once. They cause no results. */
   readonly idleKeys?: number;
@@ -70,6 +72,11 @@ export async function uploadVersionedJar(cluster: TestedCluster, version: Engine
 export function versionedSpec(name: string, switches: Switches) {
   const jar = { configMap: jarConfigMap, arguments: sampleJobArguments({ name, map: name, rate: 10, ...switches }) };
   return { jar, config: { snapshotIntervalSeconds: 1 } };
+}
+
+/** Returns the smallest spec of that job: neither the manifest nor the program configures anything. */
+export function plainSpec(name: string, switches: Switches) {
+  return { jar: versionedSpec(name, { ...switches, plain: true }).jar };
 }
 
 export type ResultReader = Pick<EngineClient, "entries">;

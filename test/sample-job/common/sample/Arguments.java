@@ -15,6 +15,8 @@ final class Arguments {
     final int blockAt;
     final boolean splitBrainProtection;
     final boolean autoScaling;
+    /** Whether the program calls {@code newJob(pipeline)}, which ignores the arguments for the job's configuration. */
+    final boolean plain;
 
     private final Map<String, String> given;
 
@@ -29,9 +31,10 @@ final class Arguments {
         blockAt = number("blockAt", 0, 0, Integer.MAX_VALUE);
         splitBrainProtection = yesOrNo("protected", true);
         autoScaling = yesOrNo("autoScaling", true);
+        plain = yesOrNo("plain", false);
         if (!given.isEmpty()) {
             throw new IllegalArgumentException("unknown argument " + given.keySet()
-                    + "; there are name, map, rate, keys, snapshotMillis, stateBytes, blockAt, protected, autoScaling");
+                    + "; there are name, map, rate, keys, snapshotMillis, stateBytes, blockAt, protected, autoScaling, plain");
         }
     }
 

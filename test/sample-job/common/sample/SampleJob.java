@@ -24,7 +24,15 @@ public final class SampleJob {
 
     public static void main(String[] args) {
         Arguments arguments = Arguments.parse(args);
-        Engine.submit(pipeline(arguments), config(arguments));
+        submit(pipeline(arguments), arguments);
+    }
+
+    static void submit(Pipeline pipeline, Arguments arguments) {
+        if (arguments.plain) {
+            Engine.submit(pipeline);
+        } else {
+            Engine.submit(pipeline, config(arguments));
+        }
     }
 
     static Pipeline pipeline(Arguments arguments) {

@@ -10,6 +10,10 @@ final class Engine {
     private Engine() {
     }
 
+    static void submit(Pipeline pipeline) {
+        Jet.bootstrappedInstance().newJob(pipeline);
+    }
+
     /** Submits the job unless one with its name is there: asking twice is harmless. */
     static void submit(Pipeline pipeline, JobConfig config) {
         Jet.bootstrappedInstance().newJobIfAbsent(pipeline, config);

@@ -52,7 +52,7 @@ public final class VersionedJob {
             case NoJob:
                 break;
             case Batch:
-                Engine.submit(batch(arguments, version), SampleJob.config(arguments));
+                SampleJob.submit(batch(arguments, version), arguments);
                 break;
             case TwoJobs:
                 Engine.submit(stream(arguments, version, stage, behavior, lookupMillis), SampleJob.config(arguments));
@@ -63,7 +63,7 @@ public final class VersionedJob {
                 if (idleKeys > 0) {
                     addIdleKeys(pipeline, idleKeys);
                 }
-                Engine.submit(pipeline, SampleJob.config(arguments));
+                SampleJob.submit(pipeline, arguments);
         }
     }
 
