@@ -1,8 +1,4 @@
-import {
-  currentOperation,
-  withLegacyOperation,
-  withoutLegacyOperation,
-} from "../../src/jetcluster/core/ledger/convert-legacy-operation.ts";
+import { currentOperation, withoutLegacyOperation } from "../../src/jetcluster/core/ledger/convert-legacy-operation.ts";
 import type { Ledger, WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
 import { recordMembershipChange } from "../../src/jetcluster/core/ledger/transitions.ts";
 import { clusterContext } from "../../src/jetcluster/core/model/cluster-context.ts";
@@ -12,6 +8,7 @@ import type { Observation } from "../../src/jetcluster/core/model/observation.ts
 import { capturePreconditions } from "../../src/jetcluster/core/plan/step/build-effect-step.ts";
 import type { Effect, Step } from "../../src/jetcluster/core/plan/step/step.ts";
 import type { JsonPatchOperation, KubeClient } from "../../src/kube/client/client.ts";
+import { withLegacyOperation } from "../unit/jetcluster/core/legacy-ledger-fixture.ts";
 import type { FaultKind } from "./faults.ts";
 import type { ProgramMutation } from "./model/program-mutation.ts";
 import type { AgentMutation } from "./model/termination.ts";

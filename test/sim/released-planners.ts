@@ -7,6 +7,7 @@ import * as previousRelease from "../fixtures/planners/2ca03fd4.mjs";
 import * as release050 from "../fixtures/planners/8b0364fd.mjs";
 import * as release040 from "../fixtures/planners/71a99866.mjs";
 import * as firstRelease from "../fixtures/planners/f63df2d.mjs";
+import { withLegacyOperation } from "../unit/jetcluster/core/legacy-ledger-fixture.ts";
 
 interface ReleasedEffectStep {
   readonly kind: "effect";
@@ -43,7 +44,9 @@ function withoutVerdict(observation: Observation): Observation {
 function withLedgerAsReadBy(release: Pick<typeof firstRelease, "readLedger">, observation: Observation): Observation {
   const { statefulSet } = observation;
   if (statefulSet?.ledger.kind !== "ledger") return observation;
-  return { ...observation, statefulSet: { ...statefulSet, ledger: release.readLedger(statefulSet.ledgerText) } };
+  // Today's controller has written the release's ledger, with a version that the release refuses.
+  const asReleased = JSON.stringify({ ...withLegacyOperation(JSON.parse(statefulSet.ledgerText!)), v: 1 });
+  return { ...observation, statefulSet: { ...statefulSet, ledger: release.readLedger(asReleased) } };
 }
 
 export function planAsFirstRelease(observation: Observation): Step {

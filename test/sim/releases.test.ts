@@ -1,19 +1,17 @@
-import { describe, expect, test } from "vitest";
+import { test } from "vitest";
 import { Counters } from "./counters.ts";
 import { noFaults } from "./faults.ts";
 import { invariants } from "./invariants/all.ts";
 import { type Lane, Tally } from "./lanes.ts";
 import type { WriteOutcome } from "./model/client.ts";
-import { moveWorkloads } from "./move-workloads.ts";
 import type { Planner } from "./operator.ts";
 import { planAsFirstRelease, planAsPreviousRelease } from "./released-planners.ts";
 import { expectLaneToPass } from "./report.ts";
 import { runSchedule } from "./schedule.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 import { workloads } from "./workloads.ts";
-import type { World } from "./world.ts";
 
-/** One workload for each operation that can be in progress when the operator is replaced by another release. */
+/** One workload for each operation that can be in progress when the operator is upgraded. */
 const workloadNames: readonly string[] = [
   "form three",
   "grow under jobs",
@@ -29,8 +27,8 @@ const workloadNames: readonly string[] = [
   "archive: deleted and recreated",
 ];
 
-/** Crashes the operator at one write of a workload and continues with the other release. */
-async function runWithReplacement(write: number, name: string, into: "upgrade" | "rollback", released: Planner) {
+/** Crashes the operator at one write of a workload and continues with today's planner. */
+async function runWithReplacement(write: number, name: string, released: Planner) {
   const story = workloads.find((workload) => workload.name === name);
   if (!story) throw new RangeError(`no story is named "${name}"`);
   let isReplaced = false;
@@ -40,15 +38,15 @@ async function runWithReplacement(write: number, name: string, into: "upgrade" |
     return "crash-after";
   };
   const plan = (currentPlanner: Planner): Planner => {
-    return (observation) => ((into === "upgrade") === isReplaced ? currentPlanner : released)(observation);
+    return (observation) => (isReplaced ? currentPlanner : released)(observation);
   };
   return { story, world: await runSchedule(story, { seed: firstSeed, faults: noFaults, invariants, fateOf, plan }) };
 }
 
-async function replacementLane(into: "upgrade" | "rollback", released: Planner): Promise<Lane> {
+async function replacementLane(released: Planner): Promise<Lane> {
   const tally = new Tally();
   for (const name of workloadNames) {
-    const baseline = await runWithReplacement(Number.POSITIVE_INFINITY, name, into, released);
+    const baseline = await runWithReplacement(Number.POSITIVE_INFINITY, name, released);
     const { writesBeforeRest } = baseline.world;
     const every = isFullRun ? 1 : Math.ceil(writesBeforeRest / 5);
     for (
@@ -57,65 +55,16 @@ async function replacementLane(into: "upgrade" | "rollback", released: Planner):
       write += every
     ) {
       if (tally.full) return tally;
-      const { story, world } = await runWithReplacement(write, name, into, released);
-      tally.add(world, story, firstSeed, noFaults, `${into} at write ${write}`);
+      const { story, world } = await runWithReplacement(write, name, released);
+      tally.add(world, story, firstSeed, noFaults, `upgrade at write ${write}`);
     }
   }
   return tally;
 }
 
-/**
- * Rolls back for three minutes to a release that does not support engine upgrades, starting at any write before the
- * restore ends. A later rollback would lose the list of jobs to resubmit, though not their state
- * (docs/decisions/0048-jobs-as-snapshots.md).
- */
-async function temporaryRollbackLane(): Promise<Lane> {
-  const tally = new Tally();
-  const story = moveWorkloads.find(({ name }) => name === "upgrade: from 5.5")!;
-  const options = { seed: firstSeed, faults: noFaults, invariants, restMillis: 60_000 };
-  let restoredAt = 0;
-  const onMoment = ({ ledger, writes }: World) => {
-    if (ledger?.operation?.step === "Loaded") restoredAt = writes;
-  };
-  const baseline = await runSchedule(story, { ...options, onMoment });
-  expect(restoredAt).toBeGreaterThan(baseline.writesBeforeActs);
-  for (let write = baseline.writesBeforeActs; write < restoredAt && !tally.full; write += isFullRun ? 1 : 7) {
-    let isReplaced = false;
-    let until = 0;
-    const fateOf = (index: number): WriteOutcome => {
-      isReplaced ||= index === write;
-      return index === write ? "crash-after" : "ok";
-    };
-    const plan =
-      (currentPlanner: Planner): Planner =>
-      (observation) => {
-        if (isReplaced) until ||= observation.now + 180_000;
-        return (observation.now < until ? planAsFirstRelease : currentPlanner)(observation);
-      };
-    tally.add(
-      await runSchedule(story, { ...options, fateOf, plan }),
-      story,
-      firstSeed,
-      noFaults,
-      `rollback at write ${write}`,
-    );
-  }
-  return tally;
-}
-
-describe("another operator release continues any operation in progress", () => {
-  describe.each([
-    { release: "the first release", planner: planAsFirstRelease },
-    { release: "0.3.0", planner: planAsPreviousRelease },
-  ])("with $release", { timeout: testTimeoutMillis }, ({ planner }) => {
-    test.each(["upgrade", "rollback"] as const)("after the %s", (into) =>
-      expectLaneToPass(new Counters(), `${into}s`, () => replacementLane(into, planner)),
-    );
-  });
-
-  test(
-    "completes an engine upgrade during which the operator was temporarily rolled back",
-    { timeout: testTimeoutMillis },
-    () => expectLaneToPass(new Counters(), "rollbacks in upgrades", temporaryRollbackLane),
-  );
-});
+test.each([
+  { release: "the first release", planner: planAsFirstRelease },
+  { release: "0.3.0", planner: planAsPreviousRelease },
+])("an upgrade from $release continues any operation in progress", { timeout: testTimeoutMillis }, ({ planner }) =>
+  expectLaneToPass(new Counters(), "upgrades", () => replacementLane(planner)),
+);

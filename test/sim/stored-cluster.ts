@@ -1,8 +1,8 @@
 import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
-import { withLegacyOperation } from "../../src/jetcluster/core/ledger/convert-legacy-operation.ts";
 import type { WrittenLedger } from "../../src/jetcluster/core/ledger/ledger.ts";
 import { readLedger } from "../../src/jetcluster/core/ledger/ledger-annotation.ts";
 import { toStoredLoss } from "../../src/jetcluster/core/ledger/stored-loss.ts";
+import { withLegacyOperation } from "../unit/jetcluster/core/legacy-ledger-fixture.ts";
 import type { StoredObject } from "./model/api-server.ts";
 
 export const clusterName = "c";

@@ -1,7 +1,5 @@
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
 import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
-import { annotation } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
-import * as firstRelease from "../../fixtures/planners/f63df2d.mjs";
 import { naming } from "../../naming.ts";
 import { nextReader } from "../support/archive/archived-clusters.ts";
 import type { EngineClient } from "../support/clients/clients.ts";
@@ -67,12 +65,6 @@ const podTemplate = {
   },
 };
 
-/** Returns how the first release would classify the ledger after `helm rollback`. */
-async function ledgerForFirstRelease(): Promise<string> {
-  const { metadata } = JSON.parse(await cluster.kubectl("get", "statefulset", cluster.name, "-o=json"));
-  return firstRelease.readLedger(metadata.annotations[annotation.ledger]).kind;
-}
-
 beforeAll(async () => {
   operator = await operatorFor(namespace, { name: "own-pod", version });
   cluster = testedCluster(namespace, "shop");
@@ -103,7 +95,6 @@ test("applies all changes in one rolling update as the plan predicted, and the j
       hazelcast: { map: factMap({ login: "shop:$SECRET{warehouse-password}" }) },
     },
   };
-  expect(await ledgerForFirstRelease()).toBe("ledger");
   const plannedReasons = await plannedStepReasons(cluster, spec);
   expect(plannedReasons.filter((reason) => ["MemberReplaced", "Stopping"].includes(reason))).toEqual(
     Array(3).fill("MemberReplaced"),
@@ -112,10 +103,6 @@ test("applies all changes in one rolling update as the plan predicted, and the j
   expect((await cluster.ready(3)).status?.lastOperation).toMatchObject({ kind: "Roll", result: "Succeeded" });
   await job.expectProgress();
   client = await nextReader(undefined, connectionTarget(cluster, version));
-});
-
-test("marks the ledger as too new for an older operator, which would remove these settings", async () => {
-  expect(await ledgerForFirstRelease()).toBe("tooNew");
 });
 
 test.each(jarKinds)("the MapStore from a ConfigMap finds the jar from the %s", async (kind) => {

@@ -28,7 +28,7 @@ export const kubernetesReasons = {
   LedgerTooNew: {
     resolution: "StatusOnly",
     meaning: "A newer operator has managed this cluster, and this one cannot handle it.",
-    advice: "Run the newer operator again, then follow the [rollback steps](install.md#rolling-back-the-operator).",
+    advice: "Run the newer operator again. The operator [cannot be downgraded](install.md#compatibility).",
   },
   NameTaken: {
     resolution: "NeedsUser",

@@ -14,8 +14,7 @@ import { type KubeObject, type Resource, resources } from "../../../kube/resourc
 import { getUncached } from "../../../runtime/ensure-child.ts";
 import { addFinalizerPatch, removeFinalizerPatch } from "../../../runtime/finalizers.ts";
 import type { ArchiveTask } from "../../core/desired/archive/archive-job.ts";
-import { usesFieldsAfterFirstReleases } from "../../core/desired/spec-and-restart-hashes.ts";
-import { type Ledger, ledgerVersion, rollbackGuardVersion } from "../../core/ledger/ledger.ts";
+import type { Ledger } from "../../core/ledger/ledger.ts";
 import { writeLedger } from "../../core/ledger/ledger-annotation.ts";
 import { isUpload } from "../../core/model/archive/find-archive-job.ts";
 import { clusterContext } from "../../core/model/cluster-context.ts";
@@ -72,7 +71,7 @@ export async function execute(
   if (removesMembers(effect)) requirePodsStillReady(planned, current);
   switch (effect.kind) {
     case "CreateStatefulSet": {
-      const body = execution.newStatefulSet(effect.replicas, serializeClusterLedger(now, effect.ledger));
+      const body = execution.newStatefulSet(effect.replicas, writeLedger(effect.ledger));
       const call = { signal: execution.signal };
       return {
         written: await execution.client.create<KubeObject>(statefulSetRef(now), body, templateWriteOptions(now), call),
@@ -82,14 +81,14 @@ export async function execute(
       await requireClusterState(effect.requiredState, now, execution);
       return patch(execution, statefulSetRef(now), [
         ...statefulSetPatchTests(now, effect.from),
-        replaceLedger(now, effect.ledger),
+        replaceLedger(effect.ledger),
         { op: "replace", path: "/spec/replicas", value: effect.to },
       ]);
     case "WriteLedger":
       // Test the replicas too, because the sizes in the ledger are valid only for this replica count.
       return patch(execution, statefulSetRef(now), [
         ...statefulSetPatchTests(now, now.statefulSet?.replicas),
-        replaceLedger(now, effect.ledger),
+        replaceLedger(effect.ledger),
       ]);
     case "WriteTemplate":
       return writeTemplate(effect.ledger, now, execution);
@@ -206,13 +205,13 @@ async function patch(
  */
 async function writeTemplate(ledger: Ledger, now: Observation, execution: ExecutionContext): Promise<ExecutionResult> {
   const { client, signal } = execution;
-  const desired = execution.newStatefulSet(now.statefulSet?.replicas ?? 0, serializeClusterLedger(now, ledger));
+  const desired = execution.newStatefulSet(now.statefulSet?.replicas ?? 0, writeLedger(ledger));
   const annotations = Object.entries(desired.metadata?.annotations ?? {}).filter(
     ([name]) => name !== annotation.ledger,
   );
   const operations: JsonPatchOperation[] = [
     ...statefulSetPatchTests(now, now.statefulSet?.replicas),
-    replaceLedger(now, ledger),
+    replaceLedger(ledger),
     ...annotations.map(([name, value]) => ({ op: "add" as const, path: annotationPath(name), value })),
     { op: "replace", path: "/spec/template", value: desired.spec?.template },
   ];
@@ -265,12 +264,8 @@ function statefulSetPatchTests(now: Observation, replicas: number | undefined): 
   ];
 }
 
-function replaceLedger(now: Observation, ledger: Ledger): JsonPatchOperation {
-  return { op: "add", path: annotationPath(annotation.ledger), value: serializeClusterLedger(now, ledger) };
-}
-
-function serializeClusterLedger({ cluster }: Observation, ledger: Ledger): string {
-  return writeLedger(ledger, usesFieldsAfterFirstReleases(cluster.spec) ? rollbackGuardVersion : ledgerVersion);
+function replaceLedger(ledger: Ledger): JsonPatchOperation {
+  return { op: "add", path: annotationPath(annotation.ledger), value: writeLedger(ledger) };
 }
 
 /**

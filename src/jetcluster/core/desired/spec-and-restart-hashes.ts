@@ -1,4 +1,3 @@
-import type { JetClusterSpec } from "../../../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { keepsStateOnMemberVolumes } from "../../../api/jetcluster/spec/lossless-restart.ts";
 import { contentHash } from "../../../lib/hash.ts";
@@ -39,13 +38,6 @@ export function specHash(context: DesiredContext): string {
     resourceUpload: spec.resourceUpload,
     restartAt: cluster.metadata.annotations?.[annotation.restartAt],
     pings: usesPings(spec) || undefined,
-    ...fieldsAfterFirstReleases(spec),
-  });
-}
-
-/** Returns the fields that affect pods and that the first releases did not have. */
-function fieldsAfterFirstReleases(spec: JetClusterSpec) {
-  return {
     podTemplate: spec.podTemplate,
     serviceAccount: spec.serviceAccount,
     classPath: spec.classPath,
@@ -53,15 +45,7 @@ function fieldsAfterFirstReleases(spec: JetClusterSpec) {
     zoneAware: spec.zoneAware || undefined,
     addressSource: addressSource(spec),
     ipFamily: spec.network.ipFamily,
-  };
-}
-
-/**
- * Whether the spec uses a field that the operator's first releases did not have. After a rollback to one of those
- * releases, the operator would treat the field as removed and restart the members without their classes or zones.
- */
-export function usesFieldsAfterFirstReleases(spec: JetClusterSpec): boolean {
-  return Object.values(fieldsAfterFirstReleases(spec)).some((value) => value !== undefined);
+  });
 }
 
 /**

@@ -2,20 +2,14 @@ import type { Ledger, MembershipChange, WrittenLedger } from "./ledger.ts";
 import { isLegacyKind, isOperation, type OperationRecord } from "./operation.ts";
 
 /**
- * Returns the running operation, or the equivalent record of a membership change. The first release (f63df2d) treats a
- * scale-up, a scale-down and a rolling update as operations with steps, and continues from that record after a
- * rollback. The ledger therefore stores such a record, derived from `changing`. In this version, only the status and
- * events read that record, and only to learn its kind. The legacy kinds have these steps:
+ * Returns the running operation, or the equivalent record of a membership change, from which the status and events learn
+ * its kind. Ledgers up to version 6 store that record, and the first release stores nothing else. Its kinds have these steps:
  * - Grow: Joining, Withdrawing.
  * - Shrink and Roll: SuspendingJobs, then Leaving or Replacing, then RefreshingQuorum and ResumingJobs.
  */
 export function currentOperation(ledger: Ledger): OperationRecord | undefined {
   const { changing, operation } = ledger;
   return changing ? toLegacyOperation(ledger, changing) : operation;
-}
-
-export function withLegacyOperation(ledger: Ledger): WrittenLedger {
-  return ledger.changing ? { ...ledger, operation: toLegacyOperation(ledger, ledger.changing) } : ledger;
 }
 
 /** Removes the legacy record. If an earlier release wrote only the record, `changing` is derived from it. */
@@ -41,7 +35,6 @@ function toLegacyOperation({ formedSize = 0, quorumBase }: Ledger, changing: Mem
     const step = suspended && replicas >= formedSize ? "SuspendingJobs" : "Leaving";
     return { kind: "Shrink", from: Math.max(formedSize, replicas), to, step, ...commonFields, ...rolloutFields };
   }
-  // The first release's Grow operation forgets suspended jobs, so Roll is recorded instead.
   if (suspended || (rollout && replicas === formedSize)) {
     const step = !rollout ? "RefreshingQuorum" : suspended ? "SuspendingJobs" : "Replacing";
     return { kind: "Roll", from: Math.max(replicas, quorumBase), to, step, ...commonFields };

@@ -2,21 +2,15 @@
 
 import * as z from "zod";
 import { memoizeParser } from "../../../lib/memoize-parser.ts";
-import { withLegacyOperation, withoutLegacyOperation } from "./convert-legacy-operation.ts";
-import {
-  autoscalingVersion,
-  backupOptionsVersion,
-  jobLockVersion,
-  type Ledger,
-  lastGoodVersion,
-  ledgerSchema,
-  ledgerVersion,
-  rollbackGuardVersion,
-} from "./ledger.ts";
+import { withoutLegacyOperation } from "./convert-legacy-operation.ts";
+import { type Ledger, ledgerSchema } from "./ledger.ts";
 import { fromStoredLoss, toStoredLoss } from "./stored-loss.ts";
 
+/** An operator leaves a cluster alone whose ledger has a higher version. Raise it in each release that changes the format. */
+export const ledgerVersion = 7;
+
 /** The fields that every version of the ledger has. */
-const anyLedgerSchema = z.object({ v: z.int() });
+const anyLedgerSchema = z.object({ v: z.int().min(1) });
 
 export type LedgerReading =
   | { kind: "ledger"; ledger: Ledger }
@@ -34,21 +28,13 @@ export const readLedger = memoizeParser((annotation): LedgerReading => {
     return { kind: "damaged", detail: "not JSON" };
   }
   const version = anyLedgerSchema.safeParse(json);
-  if (version.success && version.data.v > lastGoodVersion) return { kind: "tooNew", version: version.data.v };
-  const isGuarded = version.success && version.data.v >= rollbackGuardVersion;
-  const parsed = ledgerSchema.safeParse(isGuarded ? { ...Object(json), v: ledgerVersion } : json);
+  if (version.success && version.data.v > ledgerVersion) return { kind: "tooNew", version: version.data.v };
+  const parsed = version.success ? ledgerSchema.safeParse(json) : version;
   if (parsed.success) return { kind: "ledger", ledger: withoutLegacyOperation(fromStoredLoss(parsed.data)) };
   const issue = parsed.error.issues[0];
   return { kind: "damaged", detail: issue ? `${issue.path.join(".")}: ${issue.message}` : "unreadable" };
 });
 
-export function writeLedger(ledger: Ledger, v: number = ledgerVersion): string {
-  const needed = Math.max(
-    v,
-    ledger.jobLock ? jobLockVersion : 0,
-    ledger.autoscaledReplicas ? autoscalingVersion : 0,
-    ledger.jobsOnHold || ledger.usesAzure ? backupOptionsVersion : 0,
-    ledger.loss?.lastGood ? lastGoodVersion : 0,
-  );
-  return JSON.stringify({ ...withLegacyOperation(toStoredLoss(ledger)), v: needed });
+export function writeLedger(ledger: Ledger): string {
+  return JSON.stringify({ ...toStoredLoss(ledger), v: ledgerVersion });
 }

@@ -17,40 +17,6 @@ import { type StoredLoss, storedLossSchema } from "./stored-loss.ts";
 import { inBucketSchema, uploadDueSchema } from "./upload-record.ts";
 
 /**
- * The ledger holds only what the operator must remember between reconciles. It is stored in one annotation of the
- * StatefulSet. It is written before the step that it describes, and in the same patch as the replicas that it refers
- * to. Its transitions are in transitions.ts and in the files named `*-transitions.ts`.
- */
-export const ledgerVersion = 1;
-
-/**
- * A higher version number for the same ledger format. Earlier operator versions treat it as too new and therefore do
- * not act on the cluster. See `usesFieldsAfterFirstReleases`.
- */
-export const rollbackGuardVersion = 2;
-
-/**
- * The version number of the same format while a JetJob holds the lock. An operator version without JetJobs would ignore
- * the lock and might stop the cluster while the job is half replaced.
- */
-export const jobLockVersion = 3;
-
-/**
- * The version number of the same format while it holds an autoscaled size. An operator version without autoscaling
- * would shrink the cluster to `spec.replicas`.
- */
-export const autoscalingVersion = 4;
-
-/**
- * The version number of the same format while it has `jobsOnHold` or `usesAzure`. An earlier operator version would
- * resume the JetJobs, or fail to build the backups.
- */
-export const backupOptionsVersion = 5;
-
-/** The version number of the same format while it has `lastGood`. An earlier operator version would prune that copy. */
-export const lastGoodVersion = 6;
-
-/**
  * A membership change, in which members join, leave or are replaced. It has no steps: each field is an independent
  * fact, and every reconcile decides what comes next. The size before the change is `formedSize`.
  */
@@ -83,8 +49,12 @@ const membershipChangeSchema = z.object({
 /** Records that a deletion timed out before the state was saved, with the names of the jobs that were running. */
 export const unsavedSchema = z.object({ at: z.string(), jobs: z.array(z.string()) });
 
+/**
+ * The ledger holds only what the operator must remember between reconciles. It is stored in one annotation of the
+ * StatefulSet. It is written before the step that it describes, and in the same patch as the replicas that it refers
+ * to. Its transitions are in transitions.ts and in the files named `*-transitions.ts`.
+ */
 export const ledgerSchema = z.object({
-  v: z.literal(ledgerVersion),
   /** Incremented with each write. When a lost ledger is recovered, the highest epoch wins. */
   epoch: z.int().min(1),
   /** The UID of the JetCluster that wrote the ledger. */
@@ -159,7 +129,6 @@ export const ledgerSchema = z.object({
   /** When a restore found that clients may have written during the start. It is kept until a start has finished. */
   restoreDisturbedAt: z.string().optional(),
   migration: migrationStatus.optional(),
-  usesAzure: z.literal(true).optional(),
   /** The last restore that went back in time. A start from the archive of the preceding stop does not count. */
   restored: restoredSchema.optional(),
   /** Replaces `restored` in a ledger that was rebuilt from a stamp, where that restore is no longer the cluster's own. */

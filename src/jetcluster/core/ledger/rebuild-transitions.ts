@@ -2,7 +2,7 @@
 
 import type { Archive } from "./archive-record-schema.ts";
 import type { LedgerJobRecords, SuspendedJob, WaitingJob } from "./job-record-schemas.ts";
-import { type Ledger, ledgerVersion } from "./ledger.ts";
+import type { Ledger } from "./ledger.ts";
 import { lastGoodCopy, withCopyPinned, withLoss } from "./loss-record.ts";
 import { joiningOperation, usedAcceptance } from "./transition-helpers.ts";
 import { recordMembershipChange } from "./transitions.ts";
@@ -44,7 +44,6 @@ export function reopenLedger(recovered: RecoveredFields, start: ReopenOptions): 
   const uploaded = lastGoodCopy(recovered);
   const { waiting = [], vanished = [] } = recovered;
   return {
-    v: ledgerVersion,
     epoch: recovered.epoch + 1,
     uid: start.uid,
     version: recovered.version,

@@ -1,4 +1,4 @@
-/** A loss is stored in the field that earlier releases use for its kind, so that they still see it after a rollback. */
+/** The ledger and the PVC stamp store each kind of loss in a field of its own. */
 
 import * as z from "zod";
 import { type Archive, archiveSchema, evidenceSchema } from "./archive-record-schema.ts";

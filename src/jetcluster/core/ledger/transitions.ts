@@ -1,13 +1,6 @@
 import { currentOperation } from "./convert-legacy-operation.ts";
 import type { LedgerJobRecords } from "./job-record-schemas.ts";
-import {
-  expectedReplicas,
-  isLossRecorded,
-  type Ledger,
-  ledgerVersion,
-  type MembershipChange,
-  suspendedJobs,
-} from "./ledger.ts";
+import { expectedReplicas, isLossRecorded, type Ledger, type MembershipChange, suspendedJobs } from "./ledger.ts";
 import { withCopyPinned } from "./loss-record.ts";
 import { isOperation, type LedgerOperation } from "./operation.ts";
 import { joiningOperation, usedAcceptance, withNextEpoch, withStepStartedAt } from "./transition-helpers.ts";
@@ -24,7 +17,6 @@ import { joiningOperation, usedAcceptance, withNextEpoch, withStepStartedAt } fr
  */
 export function openLedger(start: { uid: string; version: string; size: number; at: string }): Ledger {
   return {
-    v: ledgerVersion,
     epoch: 1,
     uid: start.uid,
     version: start.version,

@@ -3,7 +3,6 @@ import type { Observation } from "../model/observation.ts";
 import { checkRequestedBackup, selectBackup, trackCanceledRestore } from "./archive/apply-restore-request.ts";
 import {
   discardOverlappingBackup,
-  recordBackupTarget,
   recordNewestBackup,
   recordPartialRollback,
 } from "./archive/configure-and-record-backups.ts";
@@ -86,7 +85,6 @@ const rules: readonly Rule[] = [
     discardOverlappingBackup,
     recordNewestBackup,
     releaseRepairSource,
-    recordBackupTarget,
     recordLostVolume,
     forgetSearch,
     trackCanceledRestore,

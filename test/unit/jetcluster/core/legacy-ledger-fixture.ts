@@ -1,9 +1,9 @@
 import {
-  withLegacyOperation,
+  currentOperation,
   withoutLegacyOperation,
 } from "../../../../src/jetcluster/core/ledger/convert-legacy-operation.ts";
 import type { SuspendedJob } from "../../../../src/jetcluster/core/ledger/job-record-schemas.ts";
-import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
+import type { Ledger, WrittenLedger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
 import type { LedgerOperation, OperationRecord } from "../../../../src/jetcluster/core/ledger/operation.ts";
 import { withNextEpoch } from "../../../../src/jetcluster/core/ledger/transition-helpers.ts";
 import { enterStep as enterStepOf } from "../../../../src/jetcluster/core/ledger/transitions.ts";
@@ -12,6 +12,11 @@ import { enterStep as enterStepOf } from "../../../../src/jetcluster/core/ledger
  * Builds the ledgers that the first release, f63df2d, writes during a scale-up, a scale-down or a rolling update, in
  * the form in which the current operator reads them.
  */
+
+/** Adds the record that ledgers up to version 6 have for a membership change. */
+export function withLegacyOperation(ledger: Ledger): WrittenLedger {
+  return ledger.changing ? { ...ledger, operation: currentOperation(ledger) } : ledger;
+}
 
 /** Returns the ledger with these fields set in its legacy operation record. */
 export function withOperationRecord(ledger: Ledger, record: Partial<OperationRecord>): Ledger {

@@ -164,7 +164,6 @@ function buildDesiredState(scenario: Case) {
 /** Returns the ledger of a formed cluster with no operation in progress. */
 export function formedLedger(size: number, more: Partial<Ledger> = {}): Ledger {
   return {
-    v: 1,
     epoch: 4,
     uid: clusterUid,
     version: "5.7.0",

@@ -196,12 +196,3 @@ export function recordPartialRollback(context: LedgerContext): Step | undefined 
   const ledger = { ...withNextEpoch(context.ledger), partialRollback };
   return planEffect(context, { kind: "WriteLedger", ledger }, "recording the rollback of one map or job");
 }
-
-/** Keeps the ledger's version in step with the spec. See `backupOptionsVersion`. */
-export function recordBackupTarget(context: LedgerContext): Step | undefined {
-  const isAzure = context.cluster.spec.backup?.to?.azure !== undefined;
-  if (isAzure === (context.ledger.usesAzure ?? false)) return undefined;
-  const { usesAzure: _, ...next } = withNextEpoch(context.ledger);
-  const ledger = { ...next, ...(isAzure && { usesAzure: true as const }) };
-  return planEffect(context, { kind: "WriteLedger", ledger }, "recording where backups are uploaded");
-}

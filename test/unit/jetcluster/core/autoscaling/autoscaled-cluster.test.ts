@@ -235,15 +235,14 @@ describe("the planner", () => {
     expect(reasons({ replicas: 3 })).toContain("ScalingDown");
   });
 
-  test("writes a ledger that older operators refuse, until Automatic is left", () => {
+  test("keeps the autoscaled size in the ledger until Automatic is left", () => {
     const observation = situation({ jobs: [], spec: recommendOnly });
     const ledger = observedLedger(observation)!;
-    expect(JSON.parse(writeLedger(ledger)).v).toBe(4);
+    expect(ledger.autoscaledReplicas).toBeDefined();
     expect(readLedger(writeLedger(ledger))).toEqual({ kind: "ledger", ledger });
     const step = plan(observation);
-    expect(
-      step.kind === "effect" && step.effect.kind === "WriteLedger" && JSON.parse(writeLedger(step.effect.ledger)).v,
-    ).toBe(1);
+    expect(step).toHaveProperty("effect.kind", "WriteLedger");
+    expect(step).not.toHaveProperty("effect.ledger.autoscaledReplicas");
   });
 });
 

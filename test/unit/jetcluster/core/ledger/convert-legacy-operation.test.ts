@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Ledger, MembershipChange } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
-import { readLedger, writeLedger } from "../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
-import * as firstRelease from "../../../../fixtures/planners/f63df2d.mjs";
+import { readLedger } from "../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
+import { withLegacyOperation } from "../legacy-ledger-fixture.ts";
 import { formedLedger } from "../observation-fixture.ts";
 
 const times = { since: "2026-01-01T11:00:00.000Z", at: "2026-01-01T11:30:00.000Z" };
@@ -24,20 +24,14 @@ test.each<[string, Ledger, string]>([
     "Roll/SuspendingJobs 5→5",
   ],
   ["only the jobs remain to be resumed", changing({ replicas: 5, to: 5, suspended }), "Roll/RefreshingQuorum 5→5"],
-  // The first release would drop suspended jobs that are recorded in a Grow operation.
   [
     "scaled up manually while jobs are suspended",
     changing({ replicas: 7, to: 7, rollout: true, suspended }, { quorumBase: 7 }),
     "Roll/SuspendingJobs 7→7",
   ],
-])(
-  "%s: the first release can continue from the ledger, and the current one can read it back",
-  (_, ledger, expected) => {
-    const reading = firstRelease.readLedger(writeLedger(ledger));
-    const found = reading.kind === "ledger" ? reading.ledger : undefined;
-    const { kind, step, from, to } = found?.operation ?? {};
-    expect(`${kind}/${step} ${from}→${to}`).toBe(expected);
-    expect(found).not.toHaveProperty("changing");
-    expect(readLedger(JSON.stringify(found))).toEqual({ kind: "ledger", ledger });
-  },
-);
+])("%s: the change is read from the operation that the first release stores", (_, ledger, expected) => {
+  const { changing: _facts, ...stored } = withLegacyOperation(ledger);
+  const { kind, step, from, to } = stored.operation ?? {};
+  expect(`${kind}/${step} ${from}→${to}`).toBe(expected);
+  expect(readLedger(JSON.stringify({ ...stored, v: 1 }))).toEqual({ kind: "ledger", ledger });
+});

@@ -73,18 +73,18 @@ test.each<[string, Ledger]>([
   ["a start that loads the archive again", enterLoading(withPartialLoss(starting, possible), identity, at)],
   ["the loss of the ledger", rebuilt(started)],
   ["the loss of the ledger after a total loss", rebuilt(totallyLost)],
-])("the last good copy outlasts %s, and earlier operators refuse that ledger", (_, ledger) => {
+])("the last good copy outlasts %s", (_, ledger) => {
   const text = writeLedger(ledger);
   expect(read(text)).toEqual(ledger);
-  expect([lastGoodCopy(ledger), ledger.archive?.doubtful, JSON.parse(text).v]).toEqual([good, true, 6]);
+  expect([lastGoodCopy(ledger), ledger.archive?.doubtful]).toEqual([good, true]);
 });
 
 test.each([
   ["an acknowledgment keeps the newest copy", acknowledgeLostJobs(started, "value"), copy(5)],
   ["an acknowledged total loss keeps the newest copy", recordLossAcknowledged(totallyLost, "value"), copy(5)],
   ["a restore keeps the good copy", returnToArchive(started, { size: 3, accepted: "value" }, at), good],
-])("%s, and allows a rollback again", (_, ledger, archive) => {
-  expect([ledger.loss, ledger.archive, JSON.parse(writeLedger(ledger)).v]).toEqual([undefined, archive, 1]);
+])("%s", (_, ledger, archive) => {
+  expect([ledger.loss, ledger.archive]).toEqual([undefined, archive]);
 });
 
 test("markers cannot refute a loss from before the stop together with a new one", () => {
@@ -128,7 +128,7 @@ describe("a cluster whose first copy follows its loss", () => {
 describe("a loss that every copy has", () => {
   const loading = saveAndBeginStart(withPartialLoss(formedLedger(3), { at, ...doubt }), 1);
   const restore = (ledger: Ledger) => returnToArchive(read(writeLedger(ledger)), { size: 3, accepted: undefined }, at);
-  const stored = { ...formedLedger(3, { archive: copy(1) }), earlierLoss: doubt, stateLost: { at, jobs: [] } };
+  const stored = { v: 1, ...formedLedger(3, { archive: copy(1) }), earlierLoss: doubt, stateLost: { at, jobs: [] } };
 
   test.each([
     ["the restore after a total loss", restore(recordTotalLoss(finishOperation(loading, 3, at), identity, at))],
@@ -161,7 +161,7 @@ test("markers can still refute a possible loss after an aborted stop, unless job
 
 describe("a ledger of an earlier release", () => {
   const backup = { ...good, live: { jobs: 0, quorum: 0 } };
-  const stored = (fields: object) => read(JSON.stringify({ ...formedLedger(3, { archive: backup }), ...fields }));
+  const stored = (fields: object) => read(JSON.stringify({ v: 1, ...formedLedger(3, { archive: backup }), ...fields }));
 
   test.each([
     [{ partLost: possible }, true],

@@ -3,7 +3,6 @@ import type { JetClusterSpecInput } from "../../../../../../src/api/jetcluster/j
 import { engineFiles } from "../../../../../../src/jetcluster/core/desired/engine-config/render-config-files.ts";
 import { desiredHashes } from "../../../../../../src/jetcluster/core/desired/hashes-and-config-changes.ts";
 import { podTemplate } from "../../../../../../src/jetcluster/core/desired/pod/pod-template.ts";
-import { usesFieldsAfterFirstReleases } from "../../../../../../src/jetcluster/core/desired/spec-and-restart-hashes.ts";
 import { desiredContext } from "../desired-fixture.ts";
 
 test("podTemplate overrides the defaults, and dedicated spec fields override podTemplate", () => {
@@ -57,7 +56,6 @@ test.each<[JetClusterSpecInput, string]>([
   [{ zoneAware: false }, "never"],
 ])("adding or removing %j restarts members: %s", (spec, how) => {
   expect([restartKind({}, spec), restartKind(spec, {})]).toEqual([how, how]);
-  expect(usesFieldsAfterFirstReleases(desiredContext({ spec }).cluster.spec)).toBe(how !== "never");
 });
 
 test("a change of externalAccess restarts members only if it changes their addresses", () => {

@@ -1,11 +1,7 @@
 import { expect, test } from "vitest";
 import type { IpFamily } from "../../../../../../src/api/jetcluster/spec/network-service-and-metrics.ts";
 import { headlessService } from "../../../../../../src/jetcluster/core/desired/services.ts";
-import {
-  restartHash,
-  specHash,
-  usesFieldsAfterFirstReleases,
-} from "../../../../../../src/jetcluster/core/desired/spec-and-restart-hashes.ts";
+import { restartHash, specHash } from "../../../../../../src/jetcluster/core/desired/spec-and-restart-hashes.ts";
 import { memberIp } from "../../../../../../src/jetcluster/core/model/membership/group-members-by-view.ts";
 import { runningFamily } from "../../../../../../src/jetcluster/core/model/pods/ip-families.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
@@ -22,12 +18,6 @@ test.each([
   ["[no:address]:5701", "no:address"],
 ])("the member address %s belongs to the pod IP %s", (member, pod) => {
   expect(memberIp(member)).toBe(pod);
-});
-
-test("earlier operator versions are locked out of a cluster that sets ipFamily", () => {
-  expect(
-    [contextWithFamily(), contextWithFamily("IPv6")].map(({ cluster }) => usesFieldsAfterFirstReleases(cluster.spec)),
-  ).toEqual([false, true]);
 });
 
 test("setting IPv4 causes a rolling update, and setting IPv6 a full restart", () => {

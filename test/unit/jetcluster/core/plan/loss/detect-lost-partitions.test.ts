@@ -15,7 +15,6 @@ import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
 import { explainCluster } from "../../../../../../src/views/incident.ts";
-import * as firstRelease from "../../../../../fixtures/planners/f63df2d.mjs";
 import { type Case, clusterUid, formedLedger, observe } from "../../observation-fixture.ts";
 import { plannedLedger } from "../absent-pods-fixture.ts";
 
@@ -55,7 +54,7 @@ test.each<MarkerFacts>([{ kind: "Unconfirmed" }, { kind: "Failed", reason: "no a
   },
 );
 
-test("a stored ledger keeps the markers and a loss during a change, and the first release reads it", () => {
+test("a stored ledger keeps the markers and a loss during a change", () => {
   const at = "2026-01-01T11:00:00.000Z";
   const stored = {
     ...ledger,
@@ -64,7 +63,6 @@ test("a stored ledger keeps the markers and a loss during a change, and the firs
     changing: { since: at, at, replicas: 4, to: 3, loss: "some jobs or data are lost" },
   } as const;
   expect(readLedger(writeLedger(stored))).toMatchObject({ ledger: stored });
-  expect(firstRelease.readLedger(writeLedger(stored))).toMatchObject({ ledger: { partLost: { certain: true } } });
 });
 
 test.each([

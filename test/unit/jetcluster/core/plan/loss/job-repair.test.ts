@@ -13,7 +13,6 @@ import {
   withRepairSource,
 } from "../../../../../../src/jetcluster/core/plan/loss/keep-repair-source.ts";
 import type { Step } from "../../../../../../src/jetcluster/core/plan/step/step.ts";
-import * as firstRelease from "../../../../../fixtures/planners/f63df2d.mjs";
 import { naming } from "../../../../../naming.ts";
 import { type Case, formedLedger, observe } from "../../observation-fixture.ts";
 
@@ -171,10 +170,9 @@ test("keeps the copy until the new job runs, has a snapshot and is in the newest
   expect(steps.map((step) => written(step)?.archive)).toEqual([undefined, undefined, undefined, archive]);
 });
 
-test("stores the extent and the kept copy in a ledger that the first release reads", () => {
+test("stores the extent and the kept copy in the ledger", () => {
   const ledger = withRepairSource(contextOf(counted(lost, 0)));
   expect(readLedger(writeLedger(ledger))).toMatchObject({
     ledger: { loss: { extent: "JobState" }, archive: { repairSource: { nonce: "n" } } },
   });
-  expect(firstRelease.readLedger(writeLedger(ledger))).toMatchObject({ ledger: { archive: { nonce: "n" } } });
 });
