@@ -1251,7 +1251,7 @@ spec:
                   default:
                     duringDisruption: KeepRunning
                     resume: Automatic
-                    quorumRefresh: Refuse
+                    quorumRefresh: Automatic
                   properties:
                     duringDisruption:
                       type: string
@@ -1269,8 +1269,8 @@ spec:
                         - Manual
                     quorumRefresh:
                       type: string
-                      description: How a scale-down treats jobs with split-brain protection, which need more than half of the largest cluster size they have run on. Refuse blocks scaling below that. Automatic suspends these jobs, resets their quorum for the new size and resumes them, if the Hazelcast version supports it.
-                      default: Refuse
+                      description: How a scale-down treats jobs with split-brain protection, which need more than half of the largest cluster size they have run on. Automatic suspends these jobs, resets their quorum for the new size and resumes them. Refuse blocks scaling below the quorum, as Automatic does before Hazelcast 5.3.
+                      default: Automatic
                       enum:
                         - Refuse
                         - Automatic
@@ -1282,7 +1282,7 @@ spec:
                   description: How the operator handles a split brain, in which members form separate clusters.
                   default:
                     settleSeconds: 60
-                    minority: Hold
+                    minority: SuspendJobs
                   properties:
                     settleSeconds:
                       type: integer
@@ -1294,7 +1294,7 @@ spec:
                     minority:
                       type: string
                       description: How the minority side of a split is handled. Hold leaves it alone. SuspendJobs suspends the jobs without split-brain protection that still run there.
-                      default: Hold
+                      default: SuspendJobs
                       enum:
                         - Hold
                         - SuspendJobs
@@ -3992,6 +3992,28 @@ spec:
                   type: string
                   description: Hazelcast version that the cluster runs or is changing to.
                   maxLength: 128
+                inEffect:
+                  type: object
+                  description: The values in effect for settings whose defaults the operator chooses.
+                  properties:
+                    resources:
+                      type: object
+                      description: Compute resources in the members' pod template. A LimitRange may add to them.
+                      properties:
+                        requests:
+                          type: object
+                          description: Resources reserved for each member.
+                          maxProperties: 16
+                          additionalProperties:
+                            type: string
+                            maxLength: 1024
+                        limits:
+                          type: object
+                          description: Resource limits of each member.
+                          maxProperties: 16
+                          additionalProperties:
+                            type: string
+                            maxLength: 1024
                 readyMembers:
                   type: integer
                   description: Number of members whose pod is ready.

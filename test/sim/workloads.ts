@@ -106,7 +106,7 @@ export const workloads: readonly Workload[] = [
   },
   {
     name: "grow without capacity for a pod in the middle and undo it",
-    spec: { replicas: 3, jobs: { quorumRefresh: "Automatic" } },
+    spec: { replicas: 3 },
     acts: [
       ...jobs,
       makeUnschedulable(3, whenSteady),
@@ -116,7 +116,7 @@ export const workloads: readonly Workload[] = [
   },
   {
     name: "shrink past an unschedulable pod",
-    spec: { replicas: 7, jobs: { duringDisruption: "Suspend", quorumRefresh: "Automatic" } },
+    spec: { replicas: 7, jobs: { duringDisruption: "Suspend" } },
     acts: [
       ...jobs,
       makeUnschedulable(3, whenJobsRun),
@@ -212,12 +212,12 @@ export const workloads: readonly Workload[] = [
   { name: "shrink by four", spec: { replicas: 7 }, acts: [edit({ replicas: 3 }, whenSteady)] },
   {
     name: "shrink by four that would strand a job",
-    spec: { replicas: 7 },
+    spec: { replicas: 7, jobs: { quorumRefresh: "Refuse" } },
     acts: [...jobs, edit({ replicas: 3 }, whenJobsRun)],
   },
   {
     name: "shrink by four with protected jobs",
-    spec: { replicas: 7, jobs: { quorumRefresh: "Automatic" } },
+    spec: { replicas: 7 },
     acts: [...jobs, submit("second", { protected: true }), edit({ replicas: 3 }, whenJobsRun)],
   },
   {
@@ -232,17 +232,17 @@ export const workloads: readonly Workload[] = [
   },
   {
     name: "shrink that would strand a job",
-    spec: { replicas: 3 },
+    spec: { replicas: 3, jobs: { quorumRefresh: "Refuse" } },
     acts: [...jobs, edit({ replicas: 1 }, whenJobsRun)],
   },
   {
     name: "shrink that refreshes a job's quorum",
-    spec: { replicas: 3, jobs: { quorumRefresh: "Automatic" } },
+    spec: { replicas: 3 },
     acts: [...jobs, edit({ replicas: 1 }, whenJobsRun)],
   },
   {
     name: "shrink with jobs suspended",
-    spec: { replicas: 5, jobs: { duringDisruption: "Suspend" } },
+    spec: { replicas: 5, jobs: { duringDisruption: "Suspend", quorumRefresh: "Refuse" } },
     acts: [
       ...jobs,
       submit("mine", { protected: true }),

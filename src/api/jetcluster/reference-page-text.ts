@@ -14,7 +14,6 @@ export const referencePage: ReferencePage = {
   name: orders
 spec:
   replicas: 3
-  jobs: {quorumRefresh: Automatic}
   resources:
     requests: {cpu: 500m, memory: 2Gi}
     limits: {cpu: "2", memory: 2Gi}`,

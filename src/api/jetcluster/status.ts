@@ -13,6 +13,7 @@ import {
 } from "../common/shared-status-schemas.ts";
 import { statusLimit } from "../common/validation-limits.ts";
 import { autoscalingStatus } from "./autoscaling-status.ts";
+import { inEffectStatus } from "./in-effect-status.ts";
 import { memoryStatus } from "./memory-status.ts";
 import { migrationStatus } from "./migration.ts";
 
@@ -145,6 +146,7 @@ export const status = z
     replicas: count().describe("Current replica count of the StatefulSet.").exactOptional(),
     selector: name().describe("Label selector for the member pods, used by the scale subresource.").exactOptional(),
     version: shortText().describe("Hazelcast version that the cluster runs or is changing to.").exactOptional(),
+    inEffect: inEffectStatus.exactOptional(),
     readyMembers: count().describe("Number of members whose pod is ready.").exactOptional(),
     updatedMembers: count()
       .describe("Number of members whose pod uses the StatefulSet's current template.")

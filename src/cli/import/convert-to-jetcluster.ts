@@ -1,7 +1,6 @@
 import { stringify } from "yaml";
-import { versionPattern } from "../../api/common/validation-limits.ts";
 import { jetClusterKind } from "../../api/jetcluster/labels-annotations-and-names.ts";
-import { engineCapabilities, newestVersion } from "../../jetcluster/core/model/spec/engine-capabilities.ts";
+import { newestVersion } from "../../jetcluster/core/model/spec/engine-capabilities.ts";
 import type { Input } from "../read-file-or-stdin.ts";
 import { addEmbeddedFiles, addRoots, collectSources, noteConfigMapReference, type Sources } from "./collect-sources.ts";
 import { useCommunityVersion } from "./community-versions.ts";
@@ -97,7 +96,6 @@ function importCluster(sources: Sources, { name, version, licenseSecret }: Impor
       "is set, so anyone who can write a JetJob can run code in the members",
     );
   }
-  enableQuorumRefresh(draft);
   noteChangedDefaults(sources, draft);
   checkSpec(draft);
   noteRemainingSteps(draft);
@@ -117,13 +115,6 @@ function findEnterpriseImage({ deployment }: Sources): string | undefined {
       ? [`${deployment.source} spec.repository`, valueAt(deployment.object, ["spec", "repository"])]
       : ["image.repository", valueAt(deployment.values, ["image", "repository"])];
   return String(repository).endsWith("-enterprise") ? key : undefined;
-}
-
-/** Without it, a protected job that has run on five members needs all three after a scale-down. */
-function enableQuorumRefresh(draft: Draft): void {
-  const version = String(draft.get("version"));
-  if (new RegExp(versionPattern).test(version) && engineCapabilities(version, "OpenSource").jobConfigUpdate)
-    draft.set("jobs.quorumRefresh", "Automatic");
 }
 
 function importChart({ source, values }: { source: string; values: Tree }, sources: Sources, draft: Draft): void {

@@ -31,7 +31,13 @@ let cluster: TestedCluster;
 let shell: UserShell;
 let client: EngineClient;
 let progress: JobProgress;
-let spec: JetClusterSpecInput = { ...smallSpec(newestEngine), ...classes("first"), replicas: 5, backupCount: 2 };
+let spec: JetClusterSpecInput = {
+  ...smallSpec(newestEngine),
+  ...classes("first"),
+  replicas: 5,
+  backupCount: 2,
+  jobs: { quorumRefresh: "Refuse" },
+};
 
 function edit(more: JetClusterSpecInput): Promise<void> {
   spec = { ...spec, ...more };

@@ -69,12 +69,12 @@ describe.each(testedEngines)("a cluster of %s without an archive", (version) => 
 
   // For other engine versions, create-to-delete.test.ts checks that the remedy does not offer quorumRefresh.
   if (refreshesQuorum) {
-    test("with quorumRefresh Automatic, keeps the protected job running on a scale-down to one member", async () => {
+    test("keeps the protected job running on a scale-down to one member", async () => {
       job = await submit();
       const since = Date.now();
       const health = sampleHealth(cluster);
       try {
-        await cluster.apply(spec(1, { jobs: { quorumRefresh: "Automatic" } }));
+        await cluster.apply(spec(1));
         await cluster.ready(1);
       } finally {
         await health.stop();

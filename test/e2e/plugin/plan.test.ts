@@ -137,7 +137,11 @@ test("predicts that maintenance windows affect no member", async () => {
 
 test("predicts a rolling update for a new environment variable, with the job suspended on request", async () => {
   const prediction = await edit(
-    { maintenanceWindows: [], env: [{ name: "GREETING", value: "hello" }], jobs: { duringDisruption: "Suspend" } },
+    {
+      maintenanceWindows: [],
+      env: [{ name: "GREETING", value: "hello" }],
+      jobs: { duringDisruption: "Suspend", quorumRefresh: "Refuse" },
+    },
     isSteady(3),
   );
   expect(prediction.steps.filter(({ reason }) => reason === "MemberReplaced")).toHaveLength(3);

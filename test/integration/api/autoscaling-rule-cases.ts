@@ -2,7 +2,6 @@ import type { Json } from "./jet-cluster-server.ts";
 
 const automatic = (more: Json = {}): Json => ({
   autoscaling: { mode: "Automatic", maxReplicas: 5 },
-  jobs: { quorumRefresh: "Automatic" },
   resources: { limits: { cpu: "1", memory: "1Gi" } },
   ...more,
 });
@@ -21,7 +20,7 @@ export const rejectedAutoscalingCases = [
   },
   { at: "spec", message: "autoscaling.maxReplicas must be at least replicas", spec: automatic({ replicas: 7 }) },
   lacks("replicas", { replicas: 1 }),
-  lacks("jobs.quorumRefresh", { jobs: {} }),
+  lacks("jobs.quorumRefresh", { jobs: { quorumRefresh: "Refuse" } }),
   lacks("version", { version: "5.2.5" }),
   lacks("version", { version: "4.5.4" }),
   lacks("resources.limits", { resources: {} }),

@@ -33,8 +33,8 @@ describe("defaults", () => {
         mode: "Archive",
         archive: { storage: { size: "20Gi" }, ...archiveDefaults },
       },
-      jobs: { duringDisruption: "KeepRunning", resume: "Automatic", quorumRefresh: "Refuse" },
-      splitBrain: { settleSeconds: 60, minority: "Hold" },
+      jobs: { duringDisruption: "KeepRunning", resume: "Automatic", quorumRefresh: "Automatic" },
+      splitBrain: { settleSeconds: 60, minority: "SuspendJobs" },
       network: { policy: "Restricted", clients: [] },
       deletion: { graceful: true, timeoutSeconds: 600 },
       persistentVolumeClaimRetentionPolicy: { whenDeleted: "Retain", whenScaled: "Retain" },
@@ -53,7 +53,7 @@ describe("defaults", () => {
     };
     expect((await api.dryRun(spec)).body).toMatchObject({
       spec: {
-        jobs: { duringDisruption: "KeepRunning", resume: "Manual", quorumRefresh: "Refuse" },
+        jobs: { duringDisruption: "KeepRunning", resume: "Manual", quorumRefresh: "Automatic" },
         image: { repository: "a", pullPolicy: "IfNotPresent" },
         losslessRestart: {
           mode: "Archive",

@@ -25,11 +25,11 @@ export const jobs = z
       ),
     quorumRefresh: z
       .enum(["Refuse", "Automatic"])
-      .default("Refuse")
+      .default("Automatic")
       .describe(
         "How a scale-down treats jobs with split-brain protection, which need more than half of the largest " +
-          "cluster size they have run on. Refuse blocks scaling below that. Automatic suspends these jobs, " +
-          "resets their quorum for the new size and resumes them, if the Hazelcast version supports it.",
+          "cluster size they have run on. Automatic suspends these jobs, resets their quorum for the new size " +
+          "and resumes them. Refuse blocks scaling below the quorum, as Automatic does before Hazelcast 5.3.",
       ),
     allowJetJobs: z
       .boolean()
@@ -52,7 +52,7 @@ export const splitBrain = z
       .describe("How long the member list must be stable before jobs are resumed."),
     minority: z
       .enum(["Hold", "SuspendJobs"])
-      .default("Hold")
+      .default("SuspendJobs")
       .describe(
         "How the minority side of a split is handled. Hold leaves it alone. SuspendJobs suspends the jobs without split-brain protection that still run there.",
       ),

@@ -1,5 +1,6 @@
 /** What an observation contains about the cluster's StatefulSet, PodDisruptionBudget, Services and PVCs. */
 
+import type { MemberResources } from "../../../api/jetcluster/in-effect-status.ts";
 import type { MapStores } from "../../../api/jetcluster/maps/detect-map-stores.ts";
 import type { IpFamily } from "../../../api/jetcluster/spec/network-service-and-metrics.ts";
 import type { LedgerReading } from "../ledger/ledger-annotation.ts";
@@ -22,6 +23,8 @@ export interface StatefulSetFacts {
   readonly mapStores: MapStores | undefined;
   readonly templateHash: string | undefined;
   readonly engineImage?: string | undefined;
+  /** The requests and limits of the engine container. Undefined if it has none. */
+  readonly resources?: MemberResources | undefined;
 }
 
 export interface BudgetFacts {

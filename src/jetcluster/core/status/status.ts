@@ -36,6 +36,7 @@ import { countUpdatedMembers, memberStatuses, reportedClusterStates, viewStatuse
 import { acceptancesStatus } from "./offered-acceptances.ts";
 import { operationStatus } from "./operation-status.ts";
 import { pendingTemplateStatus } from "./pending-pod-template.ts";
+import { inEffectStatus } from "./values-in-effect.ts";
 
 const conditions = [
   ready,
@@ -89,6 +90,7 @@ export function buildStatus(assessment: Assessment): JetClusterStatus {
     replicas: reportedReplicas(assessment),
     selector: `${label.cluster}=${cluster.metadata.name}`,
     version: assessment.ledger?.version ?? cluster.status?.version ?? context.engine.version,
+    ...inEffectStatus(assessment),
     readyMembers: context.pods.filter((pod) => pod.ready && !pod.terminating && !pod.isHeld).length,
     updatedMembers: countUpdatedMembers(assessment),
     members: memberStatuses(assessment),

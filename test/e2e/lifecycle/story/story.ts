@@ -38,6 +38,8 @@ export class Story {
       network: { clients: [{ podSelector: { matchLabels: this.target.labels } }] },
       splitBrain: { settleSeconds: 10 },
       ...more,
+      // Several parts need a job whose quorum stays above a majority after the scale-down.
+      jobs: { quorumRefresh: "Refuse", ...more.jobs },
     });
 
   /** Fails if the operation loses anything of the matrix's rows that the status did not name beforehand. */

@@ -21,7 +21,6 @@ describe("a hazelcast.yaml", () => {
     expect(parseSpec(result)).toEqual({
       version: "5.7.0",
       clusterName: "shop",
-      jobs: { quorumRefresh: "Automatic" },
       backupCount: 2,
       config: {
         properties: { "hazelcast.partition.count": "31", "hazelcast.jmx": "true" },
@@ -57,7 +56,6 @@ describe("a hazelcast.yaml", () => {
 
   test("without a cluster name keeps the engine's default, which its clients use", async () => {
     expect(parseSpec(await importText("hazelcast:"))).toEqual({
-      jobs: { quorumRefresh: "Automatic" },
       version: "5.7.0",
       clusterName: "dev",
     });
@@ -79,7 +77,6 @@ describe("a hazelcast.yaml", () => {
     expect(spec).toEqual({
       version: "5.7.0",
       clusterName: "dev",
-      jobs: { quorumRefresh: "Automatic" },
       zoneAware: true,
     });
   });

@@ -297,7 +297,10 @@ describe("plan", () => {
   test("prints job names unchanged, even if they look like commands", async () => {
     const name = "report kubectl usage";
     storeRunningCluster().status!.jobs = [{ id: "a", name, status: "RUNNING", protected: true, quorum: 3 }];
-    const { code, printed } = await plan(manifest({ replicas: 1 }), "--context=test");
+    const { code, printed } = await plan(
+      manifest({ replicas: 1, jobs: { quorumRefresh: "Refuse" } }),
+      "--context=test",
+    );
     expect(code).toBe(3);
     expect(printed).toContain(`${name} (a)`);
   });

@@ -147,9 +147,7 @@ describe("Helm values", () => {
 
   test.each(["hazelcast", "grid"])("are read from the subchart %s", (key) => {
     const { specs, notes } = imported(`image: {repository: shop/app, tag: 5.3.1}\n${key}: {cluster: {memberCount: 5}}`);
-    expect(specs).toEqual([
-      { version: "5.7.0", replicas: 5, jobs: { quorumRefresh: "Automatic" }, clusterName: "dev" },
-    ]);
+    expect(specs).toEqual([{ version: "5.7.0", replicas: 5, clusterName: "dev" }]);
     expect(notes).toContain("dropped image");
   });
 });

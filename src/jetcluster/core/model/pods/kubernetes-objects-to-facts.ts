@@ -25,6 +25,8 @@ type Raw<T> = T;
 export function statefulSetFacts(statefulSet: Raw<V1StatefulSet>): StatefulSetFacts {
   const annotations = statefulSet.metadata?.annotations ?? {};
   const ledgerText = annotations[annotation.ledger];
+  const engine = statefulSet.spec?.template?.spec?.containers.find(({ name }) => name === engineContainerName);
+  const { requests, limits } = engine?.resources ?? {};
   return {
     uid: statefulSet.metadata?.uid ?? "",
     replicas: statefulSet.spec?.replicas ?? 1,
@@ -35,7 +37,8 @@ export function statefulSetFacts(statefulSet: Raw<V1StatefulSet>): StatefulSetFa
     restartHash: annotations[annotation.restartHash],
     ipFamily: memberFamily(statefulSet.spec?.template?.metadata),
     clusterName: annotations[annotation.clusterName],
-    engineImage: statefulSet.spec?.template?.spec?.containers.find(({ name }) => name === engineContainerName)?.image,
+    engineImage: engine?.image,
+    resources: (requests ?? limits) && { ...(requests && { requests }), ...(limits && { limits }) },
     mapStores: readMapStores(annotations[annotation.mapStores]),
     templateHash: annotations[annotation.templateHash],
   };

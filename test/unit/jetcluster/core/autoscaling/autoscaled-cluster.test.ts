@@ -116,7 +116,7 @@ describe("the recommendation for five members, when the scale-down delay has pas
     ],
     [
       "a job's quorum",
-      { spec: recommendOnly, jobs: [{ ...job, protected: true, quorum: 4 }] },
+      { spec: { ...recommendOnly, jobs: { quorumRefresh: "Refuse" } }, jobs: [{ ...job, protected: true, quorum: 4 }] },
       5,
       "RightSize",
       "4 members",

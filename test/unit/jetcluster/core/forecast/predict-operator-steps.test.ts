@@ -60,7 +60,7 @@ describe("an edit that can be applied", () => {
     ["more members", { spec: { replicas: 5 } }, ["ScalingUp orders-3 orders-4", "ScaledUp"]],
     [
       "fewer members",
-      { size: 5, spec: { replicas: 3 } },
+      { size: 5, spec: { replicas: 3, jobs: { quorumRefresh: "Refuse" } } },
       ["SuspendJob fixed", "ScalingDown orders-4", "ScalingDown orders-3", "ResumeJob fixed", "ScaledDown"],
     ],
     ["a setting that members may differ in", { specHash: "other" }, rolloutSteps("orders-2", "orders-1", "orders-0")],
@@ -205,7 +205,11 @@ describe("an edit that is refused", () => {
     ],
     [
       "fewer members than a job needs",
-      { size: 5, spec: { replicas: 1 }, jobs: [{ name: "count", protected: true, quorum: 3 }] },
+      {
+        size: 5,
+        spec: { replicas: 1, jobs: { quorumRefresh: "Refuse" } },
+        jobs: [{ name: "count", protected: true, quorum: 3 }],
+      },
       "JobsWouldStrand",
     ],
   ];
@@ -232,7 +236,13 @@ describe("an unhealthy cluster", () => {
   test("removes unschedulable pods that never joined", () => {
     const ledger = beginLegacyScaleUp(formedLedger(3), { from: 3, to: 5 }, new Date(now - 600_000).toISOString());
     const pod = { 3: stuck, 4: stuck };
-    const { ends, steps } = forecastEdit({ size: 5, spec: { replicas: 3 }, ledger, pod, subclusters: [[0, 1, 2]] });
+    const { ends, steps } = forecastEdit({
+      size: 5,
+      spec: { replicas: 3, jobs: { quorumRefresh: "Refuse" } },
+      ledger,
+      pod,
+      subclusters: [[0, 1, 2]],
+    });
     expect([ends, ...steps.map(summarize)]).toEqual(["Done", "ScalingDown orders-4", "ScalingDown orders-3"]);
   });
 

@@ -92,7 +92,7 @@ describe("a scale-down", () => {
   const shrinking = beginLegacyScaleDown(formedLedger(5), { from: 5, to: 3 }, [], at);
 
   test("ends before it removes the next member if a job's quorum has risen", () => {
-    const scenario = { size: 4, spec: { replicas: 3 }, jobs };
+    const scenario = { size: 4, spec: { replicas: 3, jobs: { quorumRefresh: "Refuse" } } as const, jobs };
     expect(effectOrStep(plan(observe({ ...scenario, ledger: shrinking })))).toMatchObject({
       kind: "WriteLedger",
       ledger: { quorumBase: 4, formedSize: 4, lastOperation: { kind: "Shrink" } },
@@ -106,7 +106,12 @@ describe("a scale-down", () => {
   test("that ends early resumes the jobs that it suspended", () => {
     const begun = beginLegacyScaleDown(formedLedger(5), { from: 5, to: 3 }, [{ id: "j", refresh: false }], at);
     const suspended = [{ ...jobs[0], status: "SUSPENDED" as const }];
-    const scenario = { size: 5, ledger: enterStep(begun, "Leaving", at), spec: { replicas: 3 }, jobs: suspended };
+    const scenario = {
+      size: 5,
+      ledger: enterStep(begun, "Leaving", at),
+      spec: { replicas: 3, jobs: { quorumRefresh: "Refuse" } } as const,
+      jobs: suspended,
+    };
     expect(effectOrStep(plan(observe(scenario)))).toEqual({ kind: "ResumeJob", job: "j" });
   });
 

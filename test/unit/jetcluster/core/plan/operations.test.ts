@@ -308,7 +308,7 @@ const cases: Record<string, [string, Case, string][]> = {
     ],
     [
       "refuses what would strand a protected job",
-      { size: 3, spec: { replicas: 1 }, jobs: [protectedJob] },
+      { size: 3, spec: { replicas: 1, jobs: { quorumRefresh: "Refuse" } }, jobs: [protectedJob] },
       "blocked JobsWouldStrand",
     ],
     [

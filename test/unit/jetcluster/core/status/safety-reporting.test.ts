@@ -19,7 +19,7 @@ describe("the quorum", () => {
   const jobs = [{ name: "ledger", protected: true, quorum: 3 }];
 
   test("is the highest that a protected job needs, and names the job", () => {
-    const whole = status({ size: 3, jobs });
+    const whole = status({ size: 3, spec: { jobs: { quorumRefresh: "Refuse" } }, jobs });
     expect(whole).toMatchObject({
       quorum: { needed: 3, neededBy: naming("ledger") },
       quorumSummary: "3 of 3, 3 needed",

@@ -56,7 +56,13 @@ describe("a request for the lock", () => {
   });
 
   test.each<[string, Case]>([
-    ["a refused scale-down", { spec: { replicas: 1 }, jobs: [{ ...managedJob, protected: true, quorum: 2 }] }],
+    [
+      "a refused scale-down",
+      {
+        spec: { replicas: 1, jobs: { quorumRefresh: "Refuse" } },
+        jobs: [{ ...managedJob, protected: true, quorum: 2 }],
+      },
+    ],
     ["a refused stop", { spec: { suspend: true } }],
     ["an update that waits for a maintenance window", { specHash: "new", spec: { maintenanceWindows: closedWindows } }],
   ])("is granted despite %s", (_, scenario) => {

@@ -13,7 +13,7 @@ const next = (scenario: Case) => summarizeStep(plan(observeAfterRecording(scenar
 const strict = { id: "r", protected: true, quorum: 3 };
 
 describe("a scale-down that is refused because of a protected job", () => {
-  const refused: Case = { size: 3, spec: { replicas: 1 }, jobs: [strict] };
+  const refused: Case = { size: 3, spec: { replicas: 1, jobs: { quorumRefresh: "Refuse" } }, jobs: [strict] };
 
   test("counts as a refused edit, so evictions stay allowed", () => {
     expect(isRefusedEdit(plan(observe(refused)))).toBe(true);
@@ -85,7 +85,7 @@ describe("Hazelcast's split-brain protection of data structures", () => {
 });
 
 describe("quorumRefresh: Automatic on an idle cluster", () => {
-  const idle: Case = { size: 3, spec: { jobs: { quorumRefresh: "Automatic" } }, jobs: [strict] };
+  const idle: Case = { size: 3, jobs: [strict] };
 
   test("suspends the job, toggles its protection and resumes it", () => {
     const ledger = ledgerAfter(idle)!;
@@ -103,7 +103,7 @@ describe("quorumRefresh: Automatic on an idle cluster", () => {
   });
 
   test.each<[string, Case]>([
-    ["the field is not set", { spec: {} }],
+    ["the field is Refuse", { spec: { jobs: { quorumRefresh: "Refuse" } } }],
     [
       "the engine cannot change a job's configuration",
       { version: "5.2.5", ledger: formedLedger(3, { version: "5.2.5" }) },

@@ -1,0 +1,11 @@
+import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
+import type { Assessment } from "./condition-inputs.ts";
+
+/** Returns the values in effect for settings whose defaults the operator chooses. */
+export function inEffectStatus({ context }: Assessment): Pick<JetClusterStatus, "inEffect"> {
+  const resources = context.statefulSet?.resources;
+  const inEffect = {
+    ...(resources && { resources }),
+  };
+  return Object.keys(inEffect).length > 0 ? { inEffect } : {};
+}
