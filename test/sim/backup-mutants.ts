@@ -2,7 +2,14 @@ import type { ArchiveTask } from "../../src/jetcluster/core/desired/archive/arch
 import { totalLoss } from "../../src/jetcluster/core/ledger/loss-record.ts";
 import type { ArchiveFacts } from "../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import type { Observation } from "../../src/jetcluster/core/model/observation.ts";
+import { namespace } from "./model/api-server.ts";
 import { type Mutant, mutateEffect, mutateLedger, mutateObservation, observedLedger } from "./mutants.ts";
+import { clusterName } from "./stored-cluster.ts";
+
+const takeArchiveForUploaded = mutateLedger(({ archive, uploadDue: _, ...ledger }) => {
+  const location = `s3://backups/${namespace}/${clusterName}/_stops/generation-9`;
+  return { ...ledger, ...(archive && { archive: archive.live ? archive : { location, ...archive } }) };
+});
 
 /** Mutants for backups of running clusters. */
 export const backupMutants: readonly Mutant[] = [
@@ -36,28 +43,31 @@ export const backupMutants: readonly Mutant[] = [
     plan: searchWith({ writers: ["another"] }),
     workloads: ["export: a second writer"],
   },
-  ...["a restore and a stop", "a deletion"].map((history) => ({
-    name: `the bucket learns nothing of ${history}`,
+  ...["after a restore and a stop", "after a deletion"].map((history) => ({
+    name: `the archive counts as uploaded ${history}`,
     caughtBy: "recoveryReturnsNewestContent",
-    plan: mutateLedger((ledger) => ({ ...ledger, uploadDue: undefined })),
-    workloads: [`bucket alone: after ${history}`],
+    plan: takeArchiveForUploaded,
+    workloads: [`bucket alone: ${history}`],
   })),
+  {
+    name: "a bucket that is added after a stop counts as having its archive",
+    caughtBy: "bucketIsCurrentOrReported",
+    plan: takeArchiveForUploaded,
+    workloads: ["bucket alone: added after a stop"],
+  },
   {
     name: "a deletion takes its archive for uploaded, and gives up the PVC",
     caughtBy: "removedPvcHasNothingNewer",
-    plan: mutateLedger(({ archive, ...ledger }) => ({
-      ...ledger,
-      uploadDue: undefined,
-      ...(archive && { archive: { location: "s3://backups/missing", ...archive } }),
-    })),
+    plan: takeArchiveForUploaded,
     workloads: ["disposable PVC: an outage"],
   },
   {
-    name: "a restore leaves the copies that it abandons unmarked in the bucket",
+    name: "a restore leaves the copies that it abandons unmarked in the bucket, and does not report them",
     caughtBy: "bucketIsCurrentOrReported",
     plan: mutateLedger((ledger) => ({
       ...ledger,
       uploadDue: ledger.uploadDue && { ...ledger.uploadDue, abandoned: undefined },
+      inBucket: ledger.archive?.chosenAt ? undefined : ledger.inBucket,
     })),
     workloads: ["bucket alone: after a stop and then a restore"],
   },
@@ -66,8 +76,8 @@ export const backupMutants: readonly Mutant[] = [
     caughtBy: "onlyWantedStateIsUploaded",
     plan: mutateObservation((observation) => {
       const { cluster } = observation;
-      const { stopped, uploadDue } = observedLedger(observation) ?? {};
-      return stopped && uploadDue
+      const { stopped, archive } = observedLedger(observation) ?? {};
+      return stopped && archive && !archive.live
         ? { ...observation, cluster: { ...cluster, metadata: { ...cluster.metadata, annotations: {} } } }
         : observation;
     }),

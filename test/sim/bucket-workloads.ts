@@ -121,6 +121,22 @@ export const bucketAloneWorkloads: readonly Workload[] = Object.entries({
   ],
 }).map(([name, acts]) => workload(`bucket alone: after ${name}`, [...twoBackups, ...acts], onRequest));
 
+const addBucket = (when: UserAction["when"]) => edit({ backup: onRequest.backup }, { when });
+/** The user reads the condition only once the operator has seen the edit, as `kubectl wait` does. */
+const isCoveredAfterEdit = (world: World) =>
+  isCovered(world) && world.cluster?.status?.observedGeneration === world.cluster?.metadata.generation;
+
+/** The copy exists before the bucket is configured, so no stop or backup announces its upload. */
+const lateBucketWorkloads: readonly Workload[] = Object.entries({
+  "a stop": [writeStock({ when: isReady }), edit({ suspend: true }), addBucket(isStopped)],
+  "a backup": [...twoBackups, addBucket(hasBackup(2))],
+}).map(([name, acts]) =>
+  workload(`bucket alone: added after ${name}`, [...acts, recoverFromBucket(isCoveredAfterEdit)], {
+    ...onRequest,
+    backup: { keep: 3 },
+  }),
+);
+
 const disposable: JetClusterSpecInput = {
   ...onRequest,
   persistentVolumeClaimRetentionPolicy: { whenDeleted: "Delete" },
@@ -214,6 +230,7 @@ export const bucketWorkloads: readonly Workload[] = [
     ]),
   ),
   ...bucketAloneWorkloads,
+  ...lateBucketWorkloads,
 ];
 
 /** Edits the spec at this step of a restore's stop, and ends the suspension only after the operator has reported that. */

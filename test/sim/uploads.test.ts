@@ -225,6 +225,25 @@ test.each(["refuses", "lacksSecret"] as const)(
   },
 );
 
+describe("after a backup whose upload has failed", () => {
+  async function withFailedBackup(): Promise<World> {
+    const world = await backedUpCluster();
+    world.bucket.refuses = true;
+    backupActions.startBackup().act(world);
+    await until(world, (now) => now.ledger?.archive?.generation === 2 && backedUp(now)?.status === "False");
+    return world;
+  }
+
+  test.each([true, false])("BackedUp is True once the bucket has caught up, with suspend: %s", async (suspend) => {
+    const world = await withFailedBackup();
+    world.bucket.refuses = false;
+    edit({ suspend }).act(world);
+    await until(world, (now) => isStopped(now) === suspend && backedUp(now)?.status === "True");
+    expect(world.bucket.latest?.nonce).toBe(world.ledger?.archive?.nonce);
+    expect(world.cluster?.status?.lastBackupFailure).toBeUndefined();
+  });
+});
+
 describe("a deletion", () => {
   test.each([
     [{ refuses: true }, 120],

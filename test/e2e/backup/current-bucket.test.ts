@@ -206,3 +206,19 @@ test("a cluster whose prefix belongs to another namespace keeps its PVC, and fil
   const reader = await applyManifest();
   expect([await reader.differing("offline", content), await reader.differing("moved", content)]).toEqual([0, 0]);
 }, 900_000);
+
+test("a bucket that is added after a stop has every entry once BackedUp is True", async () => {
+  await removeWithVolumes(cluster);
+  const s3 = { ...bucket.s3(), prefix: "added-later" };
+  const { backup: _, ...withoutBucket } = specWithoutRestore();
+  await cluster.apply(withoutBucket);
+  await (await connect()).fill("early", content);
+  await plugin("stop", "orders", "--wait");
+  const patch = JSON.stringify({ spec: { backup: { to: { s3 } } } });
+  await cluster.kubectl("patch", "jetcluster/orders", "--type=merge", `--patch=${patch}`);
+  await cluster.kubectl("wait", "jetcluster/orders", "--for=condition=BackedUp", "--timeout=3m");
+  expect(await bucket.keys()).toContainEqual(expect.stringMatching(/^added-later\/_stops\/.*manifest\.json$/));
+  await removeWithVolumes(cluster);
+  await cluster.apply({ ...withoutBucket, restoreFrom: { s3 } });
+  expect(await (await connect()).differing("early", content)).toBe(0);
+}, 900_000);

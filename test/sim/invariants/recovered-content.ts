@@ -118,15 +118,14 @@ const recoveryReturnsNewestContent: Invariant = {
 
 const bucketIsCurrentOrReported: Invariant = {
   name: "bucketIsCurrentOrReported",
-  message:
-    "while BackedUp is True and makes no exception, the bucket returns neither an older copy than the volume nor an abandoned one",
+  message: "while BackedUp is True, the bucket returns neither an older copy than the volume nor an abandoned one",
   committed(world, commit) {
     if (commit.resource !== jetClusterResource || !byOperator(commit) || world.wasStaleStatusWritten) return undefined;
     const cluster = commit.object as unknown as JetCluster;
     // A mutant runs without the other invariants.
     followCopies(world, cluster);
-    const { status, message = "" } = findCondition(cluster, "BackedUp") ?? {};
-    if (!cluster.spec.backup?.to || status !== "True" || message.includes("only on the volume")) return undefined;
+    const { status } = findCondition(cluster, "BackedUp") ?? {};
+    if (!cluster.spec.backup?.to || status !== "True") return undefined;
     const { archive, lastRestore } = cluster.status ?? {};
     const shown = findCopy(world, archive?.digest);
     const { latest } = world.bucket;

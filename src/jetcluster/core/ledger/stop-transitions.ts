@@ -189,7 +189,7 @@ export function recordArchive(ledger: Ledger, archive: Archive, doubt?: Evidence
 function withNewestCopy(ledger: Ledger, newest: Archive, doubt: Evidence | undefined): Ledger {
   const { repairSource } = ledger.archive ?? {};
   const archive = { ...newest, ...(repairSource && { repairSource }) };
-  if (!doubt) return { ...ledger, archive };
+  if (!doubt) return { ...withoutUploadAttempts(ledger, archive.at), archive };
   const next = { ...ledger, archive: { ...archive, doubtful: true } };
   const copy = lastGoodCopy(ledger);
   const isGone = copy?.volumeDeleted && !ledger.inBucket;
@@ -199,6 +199,11 @@ function withNewestCopy(ledger: Ledger, newest: Archive, doubt: Evidence | undef
   const loss = { ...running, ...doubt, ...(doubt.certain && { refutable: undefined }), ...(lastGood && { lastGood }) };
   // Vanished jobs have their own records, which end if the jobs come back.
   return !lastGood && !ledger.loss && isLossRecorded(ledger) ? next : { ...next, loss };
+}
+
+/** The upload of a new copy begins afresh, but still has to mark what an earlier restore has discarded. */
+function withoutUploadAttempts({ uploadDue, ...ledger }: Ledger, since: string): Ledger {
+  return uploadDue?.abandoned ? { ...ledger, uploadDue: { since, abandoned: uploadDue.abandoned } } : ledger;
 }
 
 /** Adds the jobs that were waiting for resubmission when the cluster was copied. The archive has only their state. */

@@ -11,8 +11,8 @@ export const inBucketSchema = z.object({
 });
 
 /**
- * Set from a stop or a restore until the bucket returns the last good copy, or a later backup. It is recorded at that
- * transition and never derived, so that an operator upgrade uploads nothing. Times are in ISO 8601.
+ * What the copies do not show about a pending upload. It is kept until the bucket returns the last good copy. A copy that the
+ * bucket lacks is also uploaded without this record. Times are in ISO 8601.
  */
 export const uploadDueSchema = z.object({
   since: z.string(),

@@ -1,4 +1,4 @@
-/** Says what the bucket still has to learn after a stop or a restore. */
+/** Compares the last good copy with what the bucket is known to hold, and says what remains to be uploaded. */
 
 import type { IncompleteMap } from "../../../../api/jetcluster/incomplete-map-schema.ts";
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
@@ -7,16 +7,33 @@ import { hasRestoredState, type Ledger } from "../../ledger/ledger.ts";
 import { lastGoodCopy } from "../../ledger/loss-record.ts";
 import type { MapRestore } from "../../ledger/map-restore-record.ts";
 import { isPassedOver, type UploadDue } from "../../ledger/upload-record.ts";
+import { isInCurrentBucket } from "../../messages/lost-volume-advice.ts";
 import type { ClusterContext } from "../cluster-context.ts";
 import { observationTime } from "../observation.ts";
 
 export type DueUpload = UploadDue & { readonly copy: Archive };
 
-export function dueUpload(context: Pick<ClusterContext, "cluster" | "ledger">): DueUpload | undefined {
+type ClusterAndLedger = Pick<ClusterContext, "cluster" | "ledger">;
+
+/** Whether the spec names a bucket, and the copy is not known to be there. */
+export function isMissingFromBucket(cluster: ClusterContext["cluster"], { location }: Archive): boolean {
+  return cluster.spec.backup?.to !== undefined && (location === undefined || !isInCurrentBucket(cluster, location));
+}
+
+export function dueUpload(context: ClusterAndLedger): DueUpload | undefined {
   const { ledger, cluster } = context;
   const copy = lastGoodCopy(ledger);
-  if (!ledger?.uploadDue || !cluster.spec.backup?.to || !usesArchive(context) || !copy) return undefined;
-  return copy.doubtful || copy.lacks || copy.unreadable !== undefined ? undefined : { ...ledger.uploadDue, copy };
+  if (!cluster.spec.backup?.to || !usesArchive(context) || !copy) return undefined;
+  if (copy.doubtful || copy.lacks || copy.unreadable !== undefined) return undefined;
+  if (ledger?.uploadDue) return { ...ledger.uploadDue, copy };
+  return isMissingFromBucket(cluster, copy) && !isFromOtherCluster(cluster, copy)
+    ? { since: copy.at, copy }
+    : undefined;
+}
+
+/** In this cluster's prefix, a downloaded copy would look like the work of a second writer, and hold back the next stop's archive. */
+function isFromOtherCluster({ metadata }: ClusterContext["cluster"], { location, at }: Archive): boolean {
+  return location !== undefined && Date.parse(at) < Date.parse(metadata.creationTimestamp ?? "");
 }
 
 /**
@@ -24,19 +41,12 @@ export function dueUpload(context: Pick<ClusterContext, "cluster" | "ledger">): 
  * looks like a drill, as it does between a recovery from a backup and its own first backup. A cluster that began empty beside
  * another writer does not count, because a recovery should miss its state.
  */
-export function copyMissedByRecovery(context: Pick<ClusterContext, "cluster" | "ledger">): Archive | undefined {
+export function copyMissedByRecovery(context: ClusterAndLedger): Archive | undefined {
   const { ledger, cluster } = context;
   if (!cluster.spec.backup?.to || !usesArchive(context)) return undefined;
   const lastGood = lastGoodCopy(ledger);
   if (dueUpload(context) || (hasRestoredState(ledger) && isPassedOver(ledger))) return lastGood;
   return [lastGood, ledger?.archive].find((copy) => copy && copy.location === undefined && !copy.volumeDeleted);
-}
-
-/** @param next the ledger that records the stop's archive */
-export function withUploadAfterStop(context: ClusterContext, next: Ledger): Ledger {
-  if (!context.cluster.spec.backup?.to || next.archive?.doubtful) return next;
-  const { abandoned } = next.uploadDue ?? {};
-  return { ...next, uploadDue: { since: observationTime(context), ...(abandoned && { abandoned }) } };
 }
 
 /** @param next the ledger that names the chosen copy */
@@ -47,16 +57,14 @@ export function withUploadAfterRestore(context: ClusterContext, next: Ledger): L
 }
 
 /**
- * Uploads a backup that is only on the volume, such as an interim one. No copy is marked as discarded, because the user has
- * given up none of those that the search could not use or reach.
+ * The cluster now continues from this backup, so it is wanted even if an earlier JetCluster has discarded it. No copy is marked
+ * as discarded, because the user has given up none of those that the search could not use or reach.
  * @param next the ledger that names the copy to restore
  */
-export function withUploadAfterTotalLoss(context: ClusterContext, next: Ledger): Ledger {
+export function withUploadAfterTotalLoss(next: Ledger): Ledger {
   const copy = lastGoodCopy(next);
-  const isLocalBackup = copy && archiveKind(copy) === "backup" && copy.location === undefined;
-  if (!context.cluster.spec.backup?.to || !isLocalBackup) return next;
-  if (next.uploadDue && !next.uploadDue.adopted) return next;
-  return { ...next, uploadDue: { since: observationTime(context) } };
+  const { uploadDue, ...rest } = next;
+  return uploadDue?.adopted && copy && archiveKind(copy) === "backup" && copy.location === undefined ? rest : next;
 }
 
 export const toIncompleteMap = ({ target, source, since }: MapRestore): IncompleteMap => ({ target, source, since });

@@ -10,7 +10,6 @@ import { usedAcceptance } from "../../ledger/transition-helpers.ts";
 import { formatProgress } from "../../model/archive/archive-job-progress.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { type ArchivedJobFacts, archivedJobs, toArchiveRecord } from "../../model/archive/build-archive-record.ts";
-import { withUploadAfterStop } from "../../model/archive/due-upload.ts";
 import { findArchiveJob, saveTask } from "../../model/archive/find-archive-job.ts";
 import { droppedByStop } from "../../model/archive/list-state-lost-by-stop.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
@@ -80,10 +79,7 @@ export function awaitArchive(context: LedgerContext, operation: StopOperation): 
       kind: "Scale",
       from: operation.from,
       to: 0,
-      ledger: askAboutNewLoss(
-        context,
-        withUploadAfterStop(context, enterHalting(withDeferredScaleUp(context), stop, at)),
-      ),
+      ledger: askAboutNewLoss(context, enterHalting(withDeferredScaleUp(context), stop, at)),
       requiredState: quiescedState(operation),
     },
     `archive ${saved.generation} is written and verified (${saved.entries} entries, ` +

@@ -13,6 +13,7 @@ import { listBackupsCommand } from "../../messages/kubectl-commands.ts";
 import { reportsMissingSecretOrConfigMap } from "../../messages/kubernetes-error-remedies.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { earlierArchiveRecord, toArchiveRecord } from "../../model/archive/build-archive-record.ts";
+import { dueUpload } from "../../model/archive/due-upload.ts";
 import { findArchiveJob } from "../../model/archive/find-archive-job.ts";
 import {
   copyToRestore,
@@ -46,6 +47,7 @@ export function adoptLedger(context: LedgerContext): Step | undefined {
   const { uid } = context.cluster.metadata;
   if (context.ledger.uid === uid || !usesArchive(context)) return undefined;
   const { search: _, skippedCopies: __, uploadDue, ...old } = withNextEpoch(context.ledger);
+  const since = (uploadDue ?? dueUpload(context))?.since;
   const inherited = {
     passedOverUntil: searchCutoff(old),
     uids: [old.uid, ...(old.inherited?.uids ?? [])],
@@ -54,7 +56,7 @@ export function adoptLedger(context: LedgerContext): Step | undefined {
     ...old,
     uid,
     inherited,
-    ...(uploadDue && { uploadDue: { since: uploadDue.since, adopted: true as const } }),
+    ...(since !== undefined && { uploadDue: { since, adopted: true as const } }),
   };
   return planEffect(context, { kind: "WriteLedger", ledger }, "taking over the record of an earlier JetCluster");
 }

@@ -43,7 +43,7 @@ export function stopForRestore(
   const size = context.replicas;
   const returned = returnToArchive(context.ledger, { size, ...decision }, observationTime(context));
   const next = hasLoss(context, "Total")
-    ? withUploadAfterTotalLoss(context, returned)
+    ? withUploadAfterTotalLoss(returned)
     : withUploadAfterRestore(context, returned);
   const authority = decision.automatic ? "as spec.backup.autoRestore allows" : "as accepted";
   const action = hasLoss(context, "Total") ? "restore" : "roll back to";

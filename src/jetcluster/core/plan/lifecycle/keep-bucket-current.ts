@@ -1,5 +1,5 @@
 /**
- * After a stop or a restore, a Job makes the bucket return the copy that the ledger would restore. It runs only while nothing
+ * A Job makes the bucket return the copy that the ledger would restore, whenever the two differ. It runs only while nothing
  * else needs the volume, and gives way at once when something does. Only a deletion waits for it.
  */
 
@@ -131,7 +131,9 @@ function whyUploadFailed(context: ClusterContext, { phase, problem, unstarted }:
 function recordFailure(context: LedgerContext, { copy, ...due }: DueUpload, problem: string): Step {
   const { generation } = context.cluster.metadata;
   const failure = { at: observationTime(context), says: truncateText(problem, 600), generation };
-  const ledger = { ...withNextEpoch(context.ledger), uploadDue: { ...due, failure } };
+  // The pauses grow from the first attempt, however old the copy is.
+  const since = context.ledger.uploadDue?.since ?? failure.at;
+  const ledger = { ...withNextEpoch(context.ledger), uploadDue: { ...due, since, failure } };
   const message = `the bucket could not be updated to ${archiveName(copy)}: ${failure.says}`;
   return planEffect(context, { kind: "WriteLedger", ledger }, message, "BackupFailed");
 }

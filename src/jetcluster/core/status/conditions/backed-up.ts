@@ -12,7 +12,7 @@ import { describeCommand, logCommand } from "../../messages/kubectl-commands.ts"
 import { isInCurrentBucket, lostZoneAdvice } from "../../messages/lost-volume-advice.ts";
 import { backUpNowPhrase, bucketBehindPhrase, failedUploadPhrase } from "../../messages/recognized-phrases.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
-import { type DueUpload, dueUpload } from "../../model/archive/due-upload.ts";
+import { type DueUpload, dueUpload, isMissingFromBucket } from "../../model/archive/due-upload.ts";
 import { isUpload } from "../../model/archive/find-archive-job.ts";
 import { droppedByBackup, uncheckedByBackup } from "../../model/archive/list-state-lost-by-stop.ts";
 import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
@@ -76,7 +76,7 @@ function assessBackups(assessment: Assessment): ConditionResult {
   const kept = archive && backupKept(assessment, newestBackupText);
   const unreachable = kept?.status !== "False" && unreachableVolume(assessment.context);
   if (unreachable) return { type, ...unreachable, message: `${newestBackupText} ${unreachable.message}` };
-  if ((due || uploadElsewhere(assessment)) && kept?.status !== "False")
+  if ((due || returnsOtherCopy(assessment)) && kept?.status !== "False")
     return { type, status: "Unknown", reason: "NoBackupYet", message: newestBackupText };
   if (kept) return kept;
   const isScheduled = cluster.spec.backup?.schedule !== undefined;
@@ -138,7 +138,7 @@ function describeNewestBackup(assessment: Assessment): string {
   const archive = lastGoodCopy(assessment.ledger);
   if (!archive) return "There is no backup to restore.";
   if (archive.unreadable === undefined)
-    return `The latest usable ${describeArchive(archive)}.${describeBucketBehind(assessment) ?? bucketText(assessment)}`;
+    return `The latest usable ${describeArchive(archive)}.${describeBucketBehind(assessment) ?? ""}`;
   const elsewhere =
     inBucket && assessment.cluster.spec.backup?.to ? ` The bucket has the state of ${inBucket.at}.` : "";
   return `The volume has no readable copy of ${archiveName(archive)}: ${archive.unreadable}.${elsewhere}`;
@@ -148,6 +148,14 @@ function describeNewestBackup(assessment: Assessment): string {
 function uploadElsewhere({ ledger, cluster }: Assessment): string | undefined {
   const { location } = (cluster.spec.backup?.to && ledger?.inBucket) ?? {};
   return location === undefined || isInCurrentBucket(cluster, location) ? undefined : location;
+}
+
+/** Whether a recovery from the bucket alone would not return the last good copy. */
+function returnsOtherCopy({ ledger, cluster }: Assessment): boolean {
+  const copy = lastGoodCopy(ledger);
+  if (!copy || !cluster.spec.backup?.to) return false;
+  const { at = "", location } = ledger?.inBucket ?? {};
+  return isMissingFromBucket(cluster, copy) || (location !== copy.location && Date.parse(at) > Date.parse(copy.at));
 }
 
 function backUpNow({ ledger, cluster: { metadata } }: Assessment): string {
@@ -167,8 +175,11 @@ function describeBucketBehind(assessment: Assessment): string | undefined {
   if (due) return describeDueUpload(assessment, due);
   if (uploadElsewhere(assessment))
     return ` ${bucketBehindPhrase} ${noKnownCopy}, because the last one is outside spec.backup.to, in ${location}. ${backUpNowAdvice(assessment)}`;
-  if (!cluster.spec.backup?.to || !isPassedOver(ledger)) return undefined;
-  return ` ${bucketBehindPhrase} the state of ${at}, until this cluster makes a backup.`;
+  if (cluster.spec.backup?.to && isPassedOver(ledger))
+    return ` ${bucketBehindPhrase} the state of ${at}, until this cluster makes a backup.`;
+  if (!returnsOtherCopy(assessment)) return undefined;
+  const advice = ledger?.loss ? "" : ` ${backUpNowAdvice(assessment)}`;
+  return ` ${bucketBehindPhrase} ${at === undefined ? noKnownCopy : `the state of ${at}`}.${advice}`;
 }
 
 function describeDueUpload(assessment: Assessment, due: DueUpload): string {
@@ -184,15 +195,6 @@ function describeDueUpload(assessment: Assessment, due: DueUpload): string {
   const isHeldUp = !ledger?.stopped && !ledger?.operation && !isUpload(context.archive?.work) && !isHealthy(context);
   const advice = isHeldUp ? ` That update waits until all members are ready. ${backUpNowAdvice(assessment)}` : "";
   return ` ${bucketBehindPhrase} ${state}, until the operator has updated it${proviso}.${advice}`;
-}
-
-function bucketText({ ledger, cluster }: Assessment): string {
-  const { location, chosenAt, live, savedByStop, at: copiedAt = "" } = lastGoodCopy(ledger) ?? {};
-  const { at } = ledger?.inBucket ?? {};
-  // A backup that was restored from the volume may be in the bucket as well, unless it is newer than the last upload.
-  const mayBeUploaded = chosenAt !== undefined && live && !savedByStop && Date.parse(at ?? "") >= Date.parse(copiedAt);
-  if (!cluster.spec.backup?.to || location !== undefined || mayBeUploaded) return "";
-  return ` It is only on the volume; ${at === undefined ? "none is known to be in the bucket" : `the bucket has the state of ${at}`}.`;
 }
 
 const isBackupRunning = ({ phase }: ArchiveJobFacts) => phase === "Starting" || phase === "Ready";
@@ -220,15 +222,28 @@ interface Failure {
   readonly command: string;
 }
 
+function lastFinishedBackup({ context }: Assessment): ArchiveJobFacts | undefined {
+  return (context.archive?.backups ?? [])
+    .filter((backup) => !backup.deleting && !isBackupRunning(backup))
+    .sort((x, y) => (y.endedAt ?? 0) - (x.endedAt ?? 0))[0];
+}
+
+/** Whether a later copy, or the one whose upload had failed, has since reached every place that the spec names. */
+function isMadeUpFor(assessment: Assessment, failedAt: number): boolean {
+  const copy = lastGoodCopy(assessment.ledger);
+  if (!copy || copy.doubtful || isMissingFromBucket(assessment.cluster, copy)) return false;
+  const last = lastFinishedBackup(assessment);
+  const isUploadRepeated = copy.location !== undefined && last?.phase === "Failed" && last.result?.nonce === copy.nonce;
+  return Date.parse(copy.at) > failedAt || isUploadRepeated;
+}
+
 /** The failure of a backup Job that still exists. */
 function currentFailure(assessment: Assessment): Failure | undefined {
   const backupJobs = (assessment.context.archive?.backups ?? []).filter(({ deleting }) => !deleting);
   const notStarted = startFailure(assessment, backupJobs.filter(isBackupRunning));
   if (notStarted) return notStarted;
   const stuck = backupJobs.find((backup) => isBackupRunning(backup) && backup.problem !== undefined);
-  const [last] = backupJobs
-    .filter((backup) => !isBackupRunning(backup))
-    .sort((x, y) => (y.endedAt ?? 0) - (x.endedAt ?? 0));
+  const last = lastFinishedBackup(assessment);
   const failed = stuck ?? (last?.phase === "Failed" ? last : undefined);
   if (!failed) return undefined;
   const { namespace } = assessment.cluster.metadata;
@@ -236,6 +251,7 @@ function currentFailure(assessment: Assessment): Failure | undefined {
   const isInCopy = failedIn?.container === archiveContainerName && problem !== "OOMKilled";
   const reason = failed.refusal ?? (isInCopy ? "CopyFailed" : undefined);
   if (isResolvedByRestore(assessment, reason, endedAt)) return undefined;
+  if (failed !== stuck && isMadeUpFor(assessment, endedAt)) return undefined;
   return {
     reason,
     message: `${failed === stuck ? "A backup is failing and is being retried" : "The last backup failed"}: ${problem}`,
@@ -261,13 +277,14 @@ function isResolvedByRestore({ ledger }: Assessment, reason: string | undefined,
 }
 
 /**
- * Returns the backup failure in the previous status, which is still reported after its Job is gone. Only a backup that
- * succeeds afterwards clears it, or a restore that removes its cause.
+ * Returns the backup failure in the previous status, which is still reported after its Job is gone. Only a later copy
+ * clears it, or a restore that removes its cause.
  */
 function earlierFailure(assessment: Assessment): JetClusterStatus["lastBackupFailure"] {
   const { cluster, context } = assessment;
   const failure = cluster.status?.lastBackupFailure;
   if (!failure || isResolvedByRestore(assessment, failure.reason, Date.parse(failure.since))) return undefined;
+  if (isMadeUpFor(assessment, Date.parse(failure.since))) return undefined;
   const succeeded = (context.archive?.backups ?? []).filter(({ phase }) => phase === "Succeeded");
   return succeeded.some(({ endedAt = 0 }) => endedAt >= Date.parse(failure.since)) ? undefined : failure;
 }

@@ -269,7 +269,9 @@ test("does not refuse a copy of another version before the JetJobs are listed", 
 
 test("the annotation can be removed once the request is fulfilled", () => {
   const { uploadDue: _, ...selected } = ledgerAfter(withJob(verified))!;
-  expect(planFor(requested({ ledger: selected, metadata: { annotations: {} } })).kind).toBe("done");
+  const location = "s3://backups/shop/orders/generation-1";
+  const ledger = { ...selected, archive: { ...selected.archive!, location } };
+  expect(planFor(requested({ ledger, metadata: { annotations: {} } })).kind).toBe("done");
 });
 
 test("a copy on the volume needs no bucket", () => {

@@ -17,7 +17,6 @@ function effectFor(known: Partial<Ledger> = {}, more: Case = {}, seen: Partial<O
   const ledger = formedLedger(3, {
     archive: savedArchive,
     stopped: { lossless: true, at },
-    uploadDue: { since: at },
     ...known,
   });
   const archive = { claim: { ...claim, stamp: toClaimRecord(ledger, "orders") }, work: undefined };
@@ -43,11 +42,18 @@ test("the upload cannot write to the volume, and prunes archives only after a st
 });
 
 test.each<[string, Partial<Ledger>]>([
-  ["an earlier release has saved", { uploadDue: undefined }],
+  ["the bucket has", { archive: { ...savedArchive, location: "s3://backups/shop/orders/_stops/generation-1" } }],
   ["is doubtful", { archive: { ...savedArchive, doubtful: true } }],
   ["follows an earlier loss", { archive: { ...savedArchive, lacks: { says: "jobs are gone", certain: true } } }],
 ])("an archive that %s is not uploaded", (_, ledger) => {
   expect(effectFor(ledger)).toBeUndefined();
+});
+
+test("an archive follows a change of the bucket, unless an earlier JetCluster has made it", () => {
+  const archive = { ...savedArchive, location: "s3://old/shop/orders/_stops/generation-1" };
+  const createdAt = (creationTimestamp: string) => ({ metadata: { finalizers: [finalizer], creationTimestamp } });
+  expect(effectFor({ archive }, createdAt("2000-01-01T00:00:00Z"))?.kind).toBe("CreateArchiveJob");
+  expect(effectFor({ archive }, createdAt("2100-01-01T00:00:00Z"))).toBeUndefined();
 });
 
 test("exported objects do not repeat the upload of their JetCluster", () => {

@@ -13,7 +13,8 @@ import { type Case, formedLedger } from "../../observation-fixture.ts";
 const at = (hour: number) => `2026-01-01T0${hour}:00:00.000Z`;
 const partialRollback = { part: "job", name: "fraud", at: at(5) } as const;
 const copyOf = (hour: number) => ({ archive: { ...savedArchive, at: at(hour) } });
-const inBucket = (hour: number) => ({ inBucket: { at: at(hour), location: "s3://backups/shop/orders/generation-1" } });
+const location = "s3://backups/shop/orders/generation-1";
+const inBucket = (hour: number) => ({ inBucket: { at: at(hour), location } });
 
 function cluster(ledger: Partial<Ledger>, more: Case = {}): Case {
   const backup = ledger.inBucket ? { to: { s3: { bucket: "backups" } } } : {};
@@ -25,7 +26,7 @@ test.each<[string, Partial<Ledger>, string]>([
   ["the last copy is older", copyOf(4), "Unknown"],
   ["the last copy is newer", copyOf(6), "True"],
   ["only the copy in the bucket is older", { ...copyOf(6), ...inBucket(4) }, "Unknown"],
-  ["both copies are newer", { ...copyOf(6), ...inBucket(6) }, "True"],
+  ["both copies are newer", { archive: { ...copyOf(6).archive, location }, ...inBucket(6) }, "True"],
   [
     "the whole cluster was restored since",
     { ...copyOf(4), restored: { source: "backup", generation: 1, nonce: "n", stateAt: at(4), at: at(6) } },

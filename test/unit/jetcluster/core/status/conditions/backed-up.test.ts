@@ -115,7 +115,10 @@ describe("a cluster that was recovered from the bucket", () => {
     ["shop/other", "Unknown"],
     ["shop", "Unknown"],
   ])("with the prefix %s in spec.backup.to, is backed up: %s", (prefix, expected) => {
-    const ledger = { archive: { ...savedArchive, location: stop }, inBucket: { at, location: stop } };
+    const ledger = {
+      archive: { ...savedArchive, at: earlier, location: stop },
+      inBucket: { at: earlier, location: stop },
+    };
     const { status, message = "" } = backedUpIn(recovered(ledger, { backup: { to: { s3: { ...s3, prefix } } } })) ?? {};
     expect([status, /no copy.*_stops\/generation-4.*backup create/.test(message)]).toEqual([
       expected,
@@ -163,8 +166,17 @@ describe("a cluster that was recovered from the bucket", () => {
     [{ s3: { bucket: "s3://backups/", prefix: "/shop/orders/" } }, false],
     [{ s3: { bucket: "backups" } }, false],
   ])("stays backed up with restoreFrom %j, and says if that would return another copy: %s", (restoreFrom, warns) => {
-    const { status, message = "" } = backedUpIn(recovered({}, { restoreFrom })) ?? {};
+    const { status, message = "" } =
+      backedUpIn(recovered({ archive: { ...savedArchive, location: stop } }, { restoreFrom })) ?? {};
     expect([status, message.includes("spec.restoreFrom")]).toEqual(["True", warns]);
+  });
+
+  test("is not backed up while the bucket returns a newer copy than the one that it went back to", () => {
+    const archive = { ...savedArchive, at: earlier, location: backup };
+    expect(backedUpIn(recovered({ archive, inBucket: { at: later, location: stop } }))).toMatchObject({
+      status: "Unknown",
+      message: naming(`the state of ${later}`, "backup create orders"),
+    });
   });
 
   test("does not report the archive of a stop as a backup", () => {
