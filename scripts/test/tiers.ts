@@ -60,16 +60,17 @@ export const fullOnlyFiles = [
     "failures/deleted-pods", // lifecycle/main-story
     "failures/last-good-copy", // failures/lost-partitions and lifecycle/main-story
     "failures/split-brain", // failures/outage
-    "install/upgrade-and-remove-pings", // install/upgrade-and-rollback
-    "install/upgrade-with-pings-and-bucket", // install/upgrade-and-rollback
+    "install/upgrade-and-remove-pings", // install/upgrade
+    "install/upgrade-with-pings-and-bucket", // install/upgrade
     "failures/dead-node", // failures/absent-pod
     "hot-restart/volumes", // hot-restart/stop-and-start
-    "install/install-and-scrape", // lifecycle/main-story, install/upgrade-and-rollback and chart/alerts
+    "install/install-and-scrape", // lifecycle/main-story, install/upgrade and chart/alerts
     "install/publish-release", // install/dockerfile
     "jobs/exact-results", // restarts/generated-jobs
     "jobs/kafka-records", // kafka/records
     "lifecycle/manual-changes", // lifecycle/create-to-delete and desired/children
     "lifecycle/refused-by-kubernetes", // plugin/why
+    "lifecycle/smallest-manifests", // lifecycle/main-story and install/upgrade
     "lifecycle/without-archive", // plugin/why
     "members/engine-versions", // desired/rendered-config and archive/other-minor-version
     "members/own-pod", // desired/class-path-download and desired/start-command

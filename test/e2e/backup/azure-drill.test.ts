@@ -21,11 +21,10 @@ import type { Traffic } from "../support/jobs/kafka.ts";
 import { accounts, startKafka, startTraffic } from "../support/jobs/kafka.ts";
 import { jetJobClusterSpec } from "../support/jobs/versioned-job.ts";
 import type { TestedCluster } from "../support/members/jet-clusters.ts";
-import { condition, testedCluster } from "../support/members/jet-clusters.ts";
+import { testedCluster } from "../support/members/jet-clusters.ts";
 import { printState } from "../support/operator/operator-for.ts";
 import type { Release } from "../support/operator/operator-release.ts";
 import { installOperator } from "../support/operator/operator-release.ts";
-import { switchToCurrent, switchToRelease } from "../support/operator/released-chart.ts";
 
 const exampleJob: JetJobSpecInput = parse(read("examples/kafka/job.yaml")).spec;
 const source = testedCluster("jet-e2e-drill-source", exampleJob.cluster);
@@ -45,8 +44,6 @@ const azure = () => ({
   endpoint: azurite.endpoint,
   credentialsSecretRef: { name: "azure" },
 });
-const rollBack = () => switchToRelease(installation, "2ca03fd4").then(() => operator.leads());
-const upgrade = () => switchToCurrent(installation).then(() => operator.leads());
 
 async function create(cluster: TestedCluster, spec: JetClusterSpecInput): Promise<void> {
   await cluster.kubectl("create", "secret", "generic", "azure", `--from-literal=AZURE_STORAGE_KEY=${azureAccount.key}`);
@@ -105,18 +102,6 @@ test("the copy's job writes nothing, although it has input", async () => {
   await create(copy, { restoreFrom: { azure: azure(), name: "latest", suspendJobs: true } });
   await jobIn(copy).waitFor("the hold", ({ status }) => status?.phase === "Suspended" && status.jobId !== undefined);
   await expectExactTotals(10);
-});
-
-test("operator 0.3.0 reports both clusters as too new, and resumes nothing", async () => {
-  await rollBack();
-  try {
-    for (const cluster of [copy, source])
-      await cluster.waitFor("the refusal", (now) => condition(now, "Stalled")?.reason === "LedgerTooNew", 120_000);
-    await jobIn(copy).waitForReason("ClusterUnavailable");
-  } finally {
-    await upgrade();
-  }
-  expect(await copy.kubectl("logs", `${copy.name}-0`)).not.toContain("Start executing job");
 });
 
 test("the printed command resumes the job with its state", async () => {

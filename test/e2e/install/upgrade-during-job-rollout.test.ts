@@ -1,4 +1,4 @@
-/** Replaces operator 0.2.0 while it upgrades one of two JetJobs, and then runs `helm rollback`. */
+/** Replaces operator 0.2.0 while it upgrades one of two JetJobs. */
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
 import { clusterHost } from "../../cluster/cluster.ts";
 import { nextReader } from "../support/archive/archived-clusters.ts";
@@ -15,7 +15,7 @@ import { newestEngine } from "../support/members/engines.ts";
 import { testedCluster } from "../support/members/jet-clusters.ts";
 import { operatorFor, printState } from "../support/operator/operator-for.ts";
 import type { Release } from "../support/operator/operator-release.ts";
-import { helmIn, switchToCurrent, switchToRelease } from "../support/operator/released-chart.ts";
+import { switchToCurrent, switchToRelease } from "../support/operator/released-chart.ts";
 
 const release = "61ca38a5";
 const installation = { name: "midway", namespace: "midway-system", watches: "jet-e2e-midway" };
@@ -29,7 +29,6 @@ let reader: EngineClient;
 let originalPods: Awaited<ReturnType<typeof podUids>>;
 
 const applyVersion = (version: string) => upgraded.apply(versionedSpec(upgraded.name, { version }));
-const rollBack = () => helmIn(installation, "rollback", installation.name).then(() => operator.leads());
 
 async function expectVersions(versions: readonly string[]): Promise<void> {
   await Promise.all([upgraded.ready(), other.ready()]);
@@ -41,15 +40,6 @@ async function expectNoRestarts(): Promise<void> {
   expect(await podUids(cluster)).toEqual(originalPods);
   expect((await cluster.pods())[0]?.status.containerStatuses).toMatchObject([{ restartCount: 0 }]);
   expect((await cluster.kubectl("logs", "orders-0")).match(/Start executing job 'other'/g)).toHaveLength(1);
-}
-
-async function restartCluster(whileStopped: () => Promise<unknown>): Promise<void> {
-  await cluster.apply({ ...spec, suspend: true });
-  await cluster.waitFor("the stop", ({ status }) => status?.replicas === 0 && !status.operation);
-  await whileStopped();
-  await cluster.apply(spec);
-  await cluster.ready(1);
-  reader = await nextReader(reader, connectionTarget(cluster, newestEngine));
 }
 
 beforeAll(async () => {
@@ -84,19 +74,11 @@ test("the new operator completes a job upgrade that the old one began, and resta
   await expectNoRestarts();
 });
 
-test("after a rollback, the old operator upgrades the job again, and restarts nothing else", async () => {
-  await rollBack();
-  await applyVersion("v3");
-  await expectVersions(["v1", "v2", "v3"]);
-  await expectNoRestarts();
-});
-
-test("the new operator resumes the JetJobs from an archive of the old one", async () => {
-  await restartCluster(() => switchToCurrent(installation).then(() => operator.leads()));
-  await expectVersions(["v1", "v2", "v3"]);
-});
-
-test("the old operator resumes the JetJobs from an archive of the new one", async () => {
-  await restartCluster(rollBack);
-  await expectVersions(["v1", "v2", "v3"]);
+test("a stop and start keep the state of both JetJobs", async () => {
+  await cluster.apply({ ...spec, suspend: true });
+  await cluster.waitFor("the stop", ({ status }) => status?.replicas === 0 && !status.operation);
+  await cluster.apply(spec);
+  await cluster.ready(1);
+  reader = await nextReader(reader, connectionTarget(cluster, newestEngine));
+  await expectVersions(["v1", "v2"]);
 });

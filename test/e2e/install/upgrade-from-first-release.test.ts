@@ -1,16 +1,13 @@
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test } from "vitest";
 import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
 import { up } from "../../cluster/cluster.ts";
 import { type CountingJob, startCountingJob } from "../support/jobs/counting-job.ts";
 import { importEngineImage } from "../support/members/engines.ts";
 import { type TestedCluster, testedCluster } from "../support/members/jet-clusters.ts";
 import { installOperator, type Release } from "../support/operator/operator-release.ts";
-import { helmIn, switchToCurrent, switchToRelease } from "../support/operator/released-chart.ts";
+import { switchToCurrent, switchToRelease } from "../support/operator/released-chart.ts";
 
-/**
- * Runs `helm upgrade` from the first release and `helm rollback` to it in the middle of every operation. It uses one
- * cluster with one job that checks every update.
- */
+/** Runs `helm upgrade` from the first release in the middle of each operation, on a cluster whose job checks every update. */
 const firstRelease = "f63df2d";
 const name = "releases";
 const namespace = "jet-e2e-releases";
@@ -30,13 +27,11 @@ const spec = (more: JetClusterSpecInput): JetClusterSpecInput => ({
 let operator: Release | undefined;
 let cluster: TestedCluster;
 let job: CountingJob | undefined;
-let failed = false;
 
 const installation = { name, namespace: `${name}-system`, watches: namespace };
-const upgrade = () => switchToCurrent(installation);
-const rollback = () => helmIn(installation, "rollback", name);
 
-beforeAll(async () => {
+// The first release refuses a ledger of this one, so each operation needs a new cluster.
+beforeEach(async () => {
   await up({}, console.log);
   await importEngineImage(version);
   operator = await installOperator({ name, watches: [namespace] });
@@ -48,16 +43,12 @@ beforeAll(async () => {
   const target = { namespace, version, clusterName: "orders", address, labels: clients } as const;
   job = await startCountingJob(target, { name: "counter" });
 });
-afterEach(({ task }) => {
-  failed ||= task.result?.state === "fail";
-});
-afterAll(async () => {
-  if (failed) console.error((await operator?.log())?.split("\n").slice(-60).join("\n"));
+afterEach(async ({ task }) => {
+  if (task.result?.state === "fail") console.error((await operator?.log())?.split("\n").slice(-60).join("\n"));
   await job?.stop();
   await operator?.end();
 });
 
-const labelled = (release: string) => ({ podMetadata: { labels: { "jet-e2e/release": release } } });
 const running = (members: number) => async () => {
   await cluster.ready(members);
   await job?.expectProgress();
@@ -65,28 +56,24 @@ const running = (members: number) => async () => {
 const stopped = () =>
   cluster.waitFor("the stop to end", ({ status }) => status?.replicas === 0 && status.operation === undefined);
 
-/** Each operation appears twice, so that it is interrupted once by the upgrade and once by the rollback. */
-const operations: readonly [string, JetClusterSpecInput, () => Promise<unknown>][] = [
-  ["Grow", { replicas: 5 }, running(5)],
-  ["Shrink", { replicas: 3 }, running(3)],
-  ["Roll", labelled("1"), running(3)],
-  ["Stop", { ...labelled("1"), suspend: true }, stopped],
-  ["Start", labelled("1"), running(3)],
-  ["Grow", { ...labelled("1"), replicas: 5 }, running(5)],
-  ["Shrink", { ...labelled("1"), replicas: 3 }, running(3)],
-  ["Roll", labelled("2"), running(3)],
-  ["Stop", { ...labelled("2"), suspend: true }, stopped],
-  ["Start", labelled("2"), running(3)],
-];
+const labelled = { podMetadata: { labels: { "jet-e2e/changed": "yes" } } };
 
-test.each(operations.map(([kind, edit, done], index) => ({ kind, edit, done, index, isUpgrade: index % 2 === 0 })))(
-  "$index: $kind completes when the operator release changes midway (upgrade: $isUpgrade)",
-  async ({ kind, edit, done, isUpgrade }) => {
-    await cluster.apply(spec(edit));
-    await cluster.waitFor(`operation ${kind}`, ({ status }) => status?.operation?.kind === kind);
-    await (isUpgrade ? upgrade() : rollback());
-    await done();
-    const { status } = await cluster.read();
-    expect(status?.lastOperation).toMatchObject({ kind, result: "Succeeded" });
-  },
-);
+test.each<{
+  kind: string;
+  before?: [JetClusterSpecInput, () => Promise<unknown>];
+  edit: JetClusterSpecInput;
+  done: () => Promise<unknown>;
+}>([
+  { kind: "Grow", edit: { replicas: 5 }, done: running(5) },
+  { kind: "Shrink", before: [{ replicas: 5 }, running(5)], edit: {}, done: running(3) },
+  { kind: "Roll", edit: labelled, done: running(3) },
+  { kind: "Stop", edit: { suspend: true }, done: stopped },
+  { kind: "Start", before: [{ suspend: true }, stopped], edit: {}, done: running(3) },
+])("$kind completes when the operator is upgraded midway", async ({ kind, before, edit, done }) => {
+  if (before) await cluster.apply(spec(before[0])).then(before[1]);
+  await cluster.apply(spec(edit));
+  await cluster.waitFor(`operation ${kind}`, ({ status }) => status?.operation?.kind === kind);
+  await switchToCurrent(installation);
+  await done();
+  expect((await cluster.read()).status?.lastOperation).toMatchObject({ kind, result: "Succeeded" });
+});

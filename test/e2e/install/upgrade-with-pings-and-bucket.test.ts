@@ -1,4 +1,4 @@
-/** Upgrades from 0.5.0 and rolls back with what that release recommended: three members, `Ping` and a bucket. Each test depends on the one before. */
+/** Upgrades from 0.5.0 with what that release recommended: three members, `Ping` and a bucket. Each test depends on the one before. */
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
 import { nextReader } from "../support/archive/archived-clusters.ts";
 import { createSecrets, startBucket, type TestedBucket } from "../support/archive/bucket.ts";
@@ -17,7 +17,7 @@ import { memberLogs } from "../support/members/outages.ts";
 import { operatorFor, printState } from "../support/operator/operator-for.ts";
 import type { Release } from "../support/operator/operator-release.ts";
 import { runPlugin } from "../support/operator/plugin-from-source.ts";
-import { helmIn, switchToCurrent, switchToRelease } from "../support/operator/released-chart.ts";
+import { switchToCurrent, switchToRelease } from "../support/operator/released-chart.ts";
 
 const installation = { name: "recommended", namespace: "recommended-system", watches: "jet-e2e-recommended" };
 const cluster = testedCluster(installation.watches, "orders");
@@ -34,7 +34,6 @@ const backups: string[] = [];
 let settleSeconds = spec.splitBrain.settleSeconds;
 
 const upgrade = () => switchToCurrent(installation).then(() => operator.leads());
-const rollBack = () => helmIn(installation, "rollback", installation.name).then(() => operator.leads());
 
 /** Each call also makes an edit that affects no pod, so the status that follows is from the operator that now leads. */
 async function reach(state: "Running" | "Stopped"): Promise<void> {
@@ -84,10 +83,10 @@ async function expectNoRestartBy(replaceOperator: () => Promise<void>): Promise<
   expect(await countStarts()).toEqual(before);
 }
 
-async function expectBackupsInBucket(operatorName: string): Promise<void> {
+async function expectBackupsInBucket(): Promise<void> {
   expect(backups).toHaveLength(2);
   for (const id of backups) {
-    const copy = `${operatorName}-${id}`;
+    const copy = `stock-${id}`;
     await runPlugin(
       cluster.namespace,
       "backup",
@@ -126,30 +125,19 @@ afterAll(async () => {
   await bucket?.[Symbol.asyncDispose]();
 });
 
-test("an upgrade and a rollback restart neither the release's members nor a job", async () => {
+test("an upgrade restarts neither the release's members nor a job", async () => {
   await expectNoRestartBy(upgrade);
   await backUp();
-  await expectNoRestartBy(rollBack);
 });
 
-test("a stopped cluster stays stopped through upgrades and a rollback, and then starts with its state", async () => {
+test("the cluster stops, and starts with its state", async () => {
   await reach("Stopped");
-  for (const replaceOperator of [upgrade, rollBack, upgrade]) {
-    await replaceOperator();
-    await reach("Stopped");
-    expect(await cluster.pods()).toEqual([]);
-  }
   await reach("Running");
   reader = await nextReader(reader, target);
   await expectStateKept();
 });
 
-test("the new operator restores the backups of both versions from the bucket", () => expectBackupsInBucket("new"));
-
-test("a rollback restarts neither the members that the new operator built nor a job", () =>
-  expectNoRestartBy(rollBack));
-
-test("the release restores the backups of both versions from the bucket", () => expectBackupsInBucket("old"));
+test("the new operator restores the backups of both versions from the bucket", () => expectBackupsInBucket());
 
 test("the suspended job continues with its state", async () => {
   await suspended.apply({ ...versionedSpec(suspended.name, { version: "v2" }), suspend: false });

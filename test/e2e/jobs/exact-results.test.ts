@@ -122,14 +122,3 @@ test.each<[string, () => Promise<unknown>]>([
   await operation();
   await expectExactResults();
 });
-
-test("0.5.0 restores a snapshot of patched members", async () => {
-  const before = written;
-  await stopAndStart(() => switchToRelease(installation, withoutPatches));
-  // Without the patches, only slow input gives exact results, and timeouts fire late.
-  while (written < before + 120) await write(1).then(() => sleep(100));
-  await expectEntries("windows", written - 5, 3);
-  await expectEntries("journal", before / 3, 3);
-  await expectEntries("timeouts", before, 1);
-  expect(Number(await client.get("totals", "0"))).toBeGreaterThan(3 * before);
-});

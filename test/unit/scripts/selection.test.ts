@@ -15,7 +15,7 @@ test.each([
   "lifecycle/create-to-delete",
   "failures/outage",
   "hot-restart/stop-and-start",
-  "install/upgrade-and-rollback",
+  "install/upgrade",
   "backup/automatic-restore",
 ])("test:cluster includes %s", (name) => {
   expect(selectedFiles("test:cluster")).toContain(`test/e2e/${name}.test.ts`);

@@ -27,6 +27,12 @@ export async function switchToCurrent(installation: Installation): Promise<void>
   await upgrade(installation, chart, await operatorImage("operator"));
 }
 
+/** Applies the CRDs of an earlier commit, whose defaults the API server then stores in new objects. `applyDefinitions` undoes it. */
+export async function applyReleasedCrds(commit: string): Promise<void> {
+  const crds = join(await cachedCheckout(commit), "charts/jet-operator/crds");
+  await clusterHost.kubectl(["apply", "--server-side", "--force-conflicts", "-f", crds]);
+}
+
 /** Runs `helm upgrade` to the chart and the image of an earlier commit. */
 export async function switchToRelease(installation: Installation, commit: string): Promise<void> {
   const directory = await cachedCheckout(commit);

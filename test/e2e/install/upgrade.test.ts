@@ -1,4 +1,4 @@
-/** Upgrades a released operator under a running and a suspended JetJob, and then runs `helm rollback`. Each test depends on the one before. */
+/** Upgrades a released operator under JetJobs and a cluster that rely on its defaults. Each test depends on the one before. */
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFailed, test } from "vitest";
 import { nextReader } from "../support/archive/archived-clusters.ts";
 import type { EngineClient } from "../support/clients/clients.ts";
@@ -7,6 +7,7 @@ import { connectionTarget, podUids } from "../support/jobs/job-cluster.ts";
 import {
   expectExactlyOnce,
   jetJobClusterSpec,
+  plainSpec,
   uploadVersionedJar,
   versionedSpec,
 } from "../support/jobs/versioned-job.ts";
@@ -14,16 +15,19 @@ import { newestEngine } from "../support/members/engines.ts";
 import { condition, testedCluster } from "../support/members/jet-clusters.ts";
 import { installPlugin } from "../support/operator/installed-plugin.ts";
 import { operatorFor, printState } from "../support/operator/operator-for.ts";
-import type { Release } from "../support/operator/operator-release.ts";
+import { applyDefinitions, type Release } from "../support/operator/operator-release.ts";
 import { runPlugin } from "../support/operator/plugin-from-source.ts";
-import { helmIn, switchToCurrent, switchToRelease } from "../support/operator/released-chart.ts";
+import { applyReleasedCrds, helmIn, switchToCurrent, switchToRelease } from "../support/operator/released-chart.ts";
 
-const { JET_TEST_RELEASES: releases = "8b0364fd" } = process.env;
+const { JET_TEST_RELEASES: releases = "835acd9c" } = process.env;
 const installation = { name: "released", namespace: "released-system", watches: "jet-e2e-released" };
 const cluster = testedCluster(installation.watches, "orders");
 const target = connectionTarget(cluster, newestEngine);
-const spec = { ...jetJobClusterSpec(newestEngine, 1), backup: { keep: 7 } };
+// Without `resources`, a new default for them would change the pods.
+const { resources: _, ...smallSpec } = jetJobClusterSpec(newestEngine, 1);
+const spec = { ...smallSpec, backup: { keep: 7 } };
 const job = testedJob(cluster, "counter", () => operator);
+const plain = testedJob(cluster, "plain", () => operator);
 const uploaded = testedJob(cluster, "uploaded", () => operator);
 const stock = { entries: 1_000, length: 100 };
 
@@ -31,8 +35,11 @@ let operator: Release;
 let reader: EngineClient;
 let settleSeconds = spec.splitBrain.settleSeconds;
 
-const upgrade = () => switchToCurrent(installation).then(() => operator.leads());
-const rollBack = () => helmIn(installation, "rollback", installation.name).then(() => operator.leads());
+async function upgrade(): Promise<void> {
+  await applyDefinitions();
+  await switchToCurrent(installation);
+  await operator.leads();
+}
 
 const editUploaded = (spec: object) =>
   cluster.kubectl("patch", "jetjob", uploaded.name, "--type=merge", "-p", JSON.stringify({ spec }));
@@ -64,17 +71,9 @@ async function expectNoRestartBy(replaceOperator: () => Promise<void>): Promise<
   await expectStateKept();
   expect(await podUids(cluster)).toEqual(pods);
   expect((await cluster.pods())[0]?.status.containerStatuses).toMatchObject([{ restartCount: 0 }]);
-  expect((await cluster.kubectl("logs", "orders-0")).match(/Start executing job 'counter'/g)).toHaveLength(1);
-}
-
-async function expectRestoreAfter(replaceOperator: () => Promise<void>): Promise<void> {
-  await cluster.apply({ ...spec, suspend: true });
-  await cluster.waitFor("the stop", (now) => condition(now, "Suspended")?.status === "True");
-  await replaceOperator();
-  await cluster.apply(spec);
-  await cluster.ready(1);
-  reader = await nextReader(reader, target);
-  await expectStateKept();
+  await plain.ready();
+  await expectExactlyOnce(reader, plain.name, ["v1"]);
+  expect((await cluster.kubectl("logs", "orders-0")).match(/Start executing job '(counter|plain)'/g)).toHaveLength(2);
 }
 
 /** @returns the backup's ID */
@@ -83,58 +82,69 @@ async function backUp(): Promise<string> {
   return output.match(/(?<![\w-])backup-\d+\b/)?.[0] ?? output;
 }
 
-async function expectStockFromBackup(...restoreArguments: readonly string[]): Promise<void> {
-  await reader.fill("stock", { ...stock, length: 50 });
-  expect(await reader.differing("stock", stock)).toBe(stock.entries);
-  await runPlugin(cluster.namespace, "backup", "restore", cluster.name, ...restoreArguments);
-  await cluster.ready(1);
-  reader = await nextReader(reader, target);
-  expect(await reader.differing("stock", stock)).toBe(0);
-}
-
 describe.each(releases.split(","))("from %s", (release) => {
   let backupOfRelease: string;
 
   beforeAll(async () => {
     operator = await operatorFor(installation.watches, { name: installation.name, version: newestEngine });
+    await applyReleasedCrds(release);
     await switchToRelease(installation, release);
     await operator.leads();
     await cluster.apply(spec);
     const jar = await uploadVersionedJar(cluster, newestEngine);
     await job.apply(versionedSpec(job.name, { version: "v1" }));
+    await plain.apply(plainSpec(plain.name, { version: "v1" }));
     await cluster.ready(1);
     reader = await nextReader(undefined, target);
     await reader.fill("stock", stock);
     await submitAndSuspend(jar);
     await expectStateKept();
+    await plain.ready();
     backupOfRelease = await backUp();
   });
   beforeEach(() => onTestFailed(() => printState(cluster, operator)));
-  afterAll(() => operator?.end());
+  afterAll(async () => {
+    await applyDefinitions();
+    await operator?.end();
+  });
 
-  test("the upgrade restarts neither the member nor the job", () => expectNoRestartBy(upgrade));
+  test("the upgrade restarts neither the member nor a job", () => expectNoRestartBy(upgrade));
 
-  test("after a rollback, the release restores what the new operator saved", () => expectRestoreAfter(rollBack));
+  test("the next revision of a job without a guarantee keeps its state", async () => {
+    await plain.apply(plainSpec(plain.name, { version: "v2" }));
+    await plain.ready();
+    await expectExactlyOnce(reader, plain.name, ["v1", "v2"]);
+  });
 
-  test("after another upgrade, the new operator restores what the release saved", () => expectRestoreAfter(upgrade));
+  test("after `helm rollback`, the release leaves the stopped cluster alone", async () => {
+    await cluster.apply({ ...spec, suspend: true });
+    await cluster.waitFor("the stop", (now) => condition(now, "Suspended")?.status === "True");
+    await helmIn(installation, "rollback", installation.name);
+    await operator.leads();
+    await cluster.apply(spec);
+    await cluster.waitFor("the refusal", (now) => condition(now, "Stalled")?.reason === "LedgerTooNew");
+    expect(await cluster.pods()).toEqual([]);
+  });
 
-  test("a rollback restarts neither the member that the new operator built nor the job", () =>
-    expectNoRestartBy(rollBack));
-
-  test("after all of that, the suspended job is upgraded from its uploaded JAR and has its state", async () => {
+  test("after another upgrade, the cluster starts with the state of every job", async () => {
     await upgrade();
+    await cluster.ready(1);
+    reader = await nextReader(reader, target);
+    await expectStateKept();
+    await plain.ready();
+    await expectExactlyOnce(reader, plain.name, ["v1", "v2"]);
+  });
+
+  test("the suspended job is upgraded from its uploaded JAR and has its state", async () => {
     await editUploaded({ suspend: false, jar: { arguments: uploadedArguments("v2") } });
     await uploaded.ready();
     await expectExactlyOnce(reader, uploaded.name, ["v1", "v2"]);
   });
 
-  test("the release's backup has outlasted these steps", () =>
-    expectStockFromBackup(backupOfRelease, "--map=stock", "--replace"));
-
-  test("after a rollback, the release restores the new operator's backup", async () => {
-    const backup = await backUp();
-    await rollBack();
-    await expectStockFromBackup(backup);
-    await job.ready();
+  test("a map returns from the release's backup", async () => {
+    await reader.fill("stock", { ...stock, length: 50 });
+    expect(await reader.differing("stock", stock)).toBe(stock.entries);
+    await runPlugin(cluster.namespace, "backup", "restore", cluster.name, backupOfRelease, "--map=stock", "--replace");
+    expect(await reader.differing("stock", stock)).toBe(0);
   });
 });
