@@ -3,7 +3,7 @@
 import type { V1CronJob } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
 import { beginPortVariable } from "../../src/api/jetcluster/archive-pod-requests.ts";
-import { annotation, childNames } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { childNames } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { resources } from "../../src/kube/resource-types.ts";
 import { findIncompleteMap } from "../../src/views/blockers-and-risks.ts";
 import { explainCluster } from "../../src/views/incident.ts";
@@ -201,18 +201,13 @@ describe("a restore that starts while no operator runs", () => {
     expect([liveStock(world), isReported(world)]).toEqual([{ writtenAt: expect.any(Number) }, false]);
   });
 
-  test.each([
-    ["today's plugin", { [annotation.awaitsRecord]: "true" }, "Writing"],
-    ["the plugin of 0.5.0", {}, "Created"],
-  ])("begins after it is recorded, with %s", async (_, annotations, state) => {
+  test("begins after it is recorded", async () => {
     const world = await unrecorded();
-    world.api.change("person", resources.jobs, names.partialRestoreJob, (job) => ({
-      ...job,
-      metadata: { ...job.metadata, annotations },
-    }));
     world.startOperator();
     await until(world, (now) => liveStock(now)?.restIn !== undefined);
-    expect(world.ledger?.mapRestores).toMatchObject([{ state, source: { nonce: liveStock(world)?.restIn } }]);
+    expect(world.ledger?.mapRestores).toMatchObject([
+      { state: "Writing", source: { nonce: liveStock(world)?.restIn } },
+    ]);
     await until(world, hasEnded);
     expect(outcome(world)).toBe("Complete");
   });

@@ -29,10 +29,7 @@ const scheduleMatching = (pattern: string, accepted: string) => (description: st
     }),
   });
 
-/**
- * A schedule that the operator evaluates itself. Macros such as `@daily` are not allowed, because an earlier operator
- * version would misread them after a rollback.
- */
+/** A schedule that the operator evaluates itself, without macros such as `@daily`. */
 export const schedule = scheduleMatching(
   cronValuePatterns.map((unit) => cronField("\\*", unit)).join(" "),
   cronFormatMessage,

@@ -66,8 +66,6 @@ export const annotation = {
   stamp: `${group}/stamp`,
   /** On the archive Job: identifies the attempt to save or restore that the Job was created for. */
   archiveRun: `${group}/archive-run`,
-  /** On the Job that restores one map: the plugin deletes the finished Job only when the ledger has its outcome. */
-  awaitsRecord: `${group}/awaits-record`,
   /** On the Job that saves or restores: hash of the admission and scheduling settings that it was created with. */
   admissionHash: `${group}/admission-hash`,
   /** On the backup CronJob: hash of its spec, so that a field removed from the JetCluster is detected as a change. */

@@ -23,14 +23,13 @@ export const sourceCluster = z
 
 export type SourceCluster = z.output<typeof sourceCluster>;
 
-/** Operator 0.4.0 ignores the source and would start an empty cluster, but no release starts a suspended one. */
+/** A copy can leave things out, so members start only on a request that follows the report in `status.migration`. */
 export const suspendedUntilCopied: Rule = {
   rule:
     "!has(self.spec.restoreFrom) || !has(self.spec.restoreFrom.cluster) || self.spec.suspend || " +
     "oldSelf.hasValue() && (!oldSelf.value().spec.suspend || has(self.status) && has(self.status.archive))",
   optionalOldSelf: true,
-  message:
-    "must be true until restoreFrom.cluster has been copied, which needs an operator newer than 0.4.0; if you need no copy, remove restoreFrom",
+  message: "must be true until restoreFrom.cluster has been copied; if you need no copy, remove restoreFrom",
   fieldPath: ".spec.suspend",
 };
 

@@ -13,10 +13,7 @@ export const journalKind = "event journal";
 
 const namePrefix = "__jet.operator.journal.";
 
-/**
- * Operators up to 0.4.0 reject a manifest with an unknown kind. Of the kind `records` they restore only one map, by its
- * name, so they can restore everything but the journals.
- */
+/** The manifest has no kind for journals, so they are told from the job records by their names. */
 export function archivedJournal(map: string): Pick<ArchivedMap, "name" | "kind"> {
   return { name: `${namePrefix}${map}`, kind: "records" };
 }

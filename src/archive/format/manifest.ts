@@ -8,7 +8,9 @@ import { DamagedFileError, UnknownFormatError } from "./errors.ts";
  * The manifest describes the content of a generation (one archive or backup). It is written last, so a directory
  * without it is not an archive. It is human-readable JSON, and its last field is a digest that covers all of its bytes.
  */
-const versions = [1, 2, 3, 4] as const;
+export const manifestVersion = 4;
+/** Each version only added an optional field. */
+const versions = [1, 2, 3, manifestVersion] as const;
 /** The role of a map in the engine, which determines when a restore writes it (docs/guide/stop-and-start.md). */
 const mapKinds = ["records", "executionRecords", "resources", "snapshot", "results", "sql", "user"] as const;
 /**
@@ -96,7 +98,6 @@ const schema = z.strictObject({
 const notArchived = z.strictObject({ name: z.string(), kind: z.string(), reason: z.string() });
 
 const content = z.strictObject({
-  /** The lowest version that can hold the content, so that older operators can read as many archives as possible. */
   formatVersion: z.literal(versions),
   engine: z.strictObject({
     /** The full version, such as `5.7.0`. */
@@ -143,19 +144,13 @@ const content = z.strictObject({
     .optional(),
 });
 
-const manifest = content
-  .refine(
-    ({ formatVersion, structures, live, runTime }) =>
-      formatVersion === minimumFormatVersion({ structures, live, runTime }),
-    {
-      path: ["formatVersion"],
-      message: "must be the lowest format version that supports this content",
-    },
-  )
-  .refine((all) => areUnique(archivedCollections(all).flatMap(({ files }) => files.map(({ path }) => path))), {
+const manifest = content.refine(
+  (all) => areUnique(archivedCollections(all).flatMap(({ files }) => files.map(({ path }) => path))),
+  {
     path: ["maps"],
     message: "a file is listed twice",
-  });
+  },
+);
 
 export type Manifest = z.output<typeof content>;
 export type ArchivedJob = Manifest["jobs"][number];
@@ -177,31 +172,6 @@ export function totalStoredBytes(content: Manifest): number {
   return archivedCollections(content)
     .flatMap(({ files }) => files)
     .reduce((all, file) => all + file.storedBytes, 0);
-}
-
-type Versioned = Pick<Manifest, "structures" | "live" | "runTime">;
-
-/**
- * Returns the optional manifest fields together with the lowest format version that supports them. Version 1 holds only
- * maps, copied while the cluster was being stopped.
- */
-export function versionedFields(
-  all: readonly ArchivedStructure[],
-  live?: Manifest["live"],
-  runTime?: Manifest["runTime"],
-): Pick<Manifest, "formatVersion"> & Versioned {
-  const fields: Versioned = {
-    ...(all.length > 0 && { structures: [...all] }),
-    ...(live && { live }),
-    ...(runTime && { runTime }),
-  };
-  return { formatVersion: minimumFormatVersion(fields), ...fields };
-}
-
-function minimumFormatVersion({ structures, live, runTime }: { [K in keyof Versioned]: Versioned[K] | undefined }) {
-  if (runTime) return 4;
-  if (live) return 3;
-  return structures ? 2 : 1;
 }
 
 /** Returns the text of the manifest file. Its last field is the SHA-256 of the text without that field. */

@@ -16,7 +16,7 @@ import {
   type SelectedMap,
   selectContents,
 } from "../cluster/select-archive-contents.ts";
-import { type ArchivedMap, type ArchivedStructure, type Manifest, versionedFields } from "../format/manifest.ts";
+import { type ArchivedMap, type ArchivedStructure, type Manifest, manifestVersion } from "../format/manifest.ts";
 import type { Generation } from "../volume/generation-directories.ts";
 import type { FileProcessor } from "../worker/file-processor-interface.ts";
 import { type CopiedJournals, copyJournals } from "./copy-event-journals.ts";
@@ -123,9 +123,8 @@ export async function copyFrom(cluster: OpenCluster, request: SaveRequest, gener
   if (acceptsWrites) await checkSnapshotsUnchanged(cluster, jobs);
   if (acceptsWrites && request.clients === "Gone") await requireNoClients(cluster);
   const added = await saveRunTimeConfig(maps, request.choice.declared, request.indexes ?? []);
-  const { formatVersion, ...held } = versionedFields(copied.structures, undefined, added.runTime);
   return {
-    formatVersion,
+    formatVersion: manifestVersion,
     ...manifestHeader(before, request, generation),
     jobs: jobs.map(({ archived }) => archived),
     schemas: copied.schemas,
@@ -141,7 +140,8 @@ export async function copyFrom(cluster: OpenCluster, request: SaveRequest, gener
       ...(acceptsWrites ? [] : await listUnfinishedWork(maps, request.signal)),
       ...copied.unchecked,
     ],
-    ...held,
+    ...(copied.structures.length > 0 && { structures: [...copied.structures] }),
+    ...(added.runTime && { runTime: added.runTime }),
   };
 }
 

@@ -23,7 +23,7 @@ import {
   type SelectedMap,
   selectContents,
 } from "../cluster/select-archive-contents.ts";
-import { type ArchivedMap, type ArchivedStructure, type Manifest, versionedFields } from "../format/manifest.ts";
+import { type ArchivedMap, type ArchivedStructure, type Manifest, manifestVersion } from "../format/manifest.ts";
 import type { Generation } from "../volume/generation-directories.ts";
 import { copyJournals } from "./copy-event-journals.ts";
 import { copyLiveExportedSnapshots } from "./copy-live-exported-snapshots.ts";
@@ -118,9 +118,9 @@ async function copyAll(
   const copied = [...records.maps, ...snapshots, ...others.maps];
   await copier.discard([...copied, ...others.structures].filter((each) => !isKept(each)));
   const added = await saveRunTimeConfig(maps, choice.declared, await addedIndexes(maps, others.leftOut));
-  const { formatVersion, ...held } = versionedFields(others.structures.filter(isKept), { since }, added.runTime);
+  const structures = others.structures.filter(isKept);
   return {
-    formatVersion,
+    formatVersion: manifestVersion,
     ...manifestHeader(before, request, generation),
     jobs: records.jobs.map(({ archived }) => archived),
     schemas: copier.schemas,
@@ -133,7 +133,9 @@ async function copyAll(
       ...(await withoutDryRuns(cluster, records.leftOut)),
       ...(await lightJobs(cluster)),
     ],
-    ...held,
+    ...(structures.length > 0 && { structures }),
+    live: { since },
+    ...(added.runTime && { runTime: added.runTime }),
   };
 }
 

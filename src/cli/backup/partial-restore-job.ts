@@ -53,7 +53,7 @@ export function partialRestoreJob(
     metadata: {
       name: childNames(name).partialRestoreJob,
       labels: { ...metadata?.labels, ...watched },
-      annotations: { [annotation.restore]: fullBackupId(copy), [annotation.awaitsRecord]: "true" },
+      annotations: { [annotation.restore]: fullBackupId(copy) },
       ownerReferences: [
         { apiVersion: jetClusterKind.apiVersion, kind: jetClusterKind.kind, name, uid, controller: true },
       ],

@@ -246,11 +246,6 @@ const individualRuleCases: readonly RejectedCase[] = [
     message: "must be a backup number",
     spec: { restoreFrom: { ...s3(), name: "newest" } },
   },
-  {
-    at: "spec.restoreFrom",
-    message: "suspendJobs needs name: latest",
-    spec: { restoreFrom: { ...s3(), suspendJobs: true } },
-  },
   ...Object.entries({
     "spec.backup.to": (to: object) => ({ backup: { to } }),
     "spec.restoreFrom": (restoreFrom: object) => ({ restoreFrom }),

@@ -78,7 +78,7 @@ test("backs up a cluster while jobs run and clients write, separately from the a
   const [found] = await listGenerations(join(places.volume, "backups"));
   expect(found).toMatchObject({ number: 2, nonce, content: { kind: "complete", verified: true } });
   const manifest = found?.content.kind === "complete" ? found.content.manifest : undefined;
-  expect(manifest).toMatchObject({ formatVersion: 3, notArchived: [] });
+  expect(manifest).toMatchObject({ notArchived: [] });
   const snapshots = Object.fromEntries(manifest!.jobs.map(({ name, snapshotAt }) => [name, snapshotAt]));
   expect(snapshots).toEqual({ counts: expect.any(String), idle: undefined });
   expect(Date.parse(snapshots["counts"]!)).toBeGreaterThan(Date.parse(manifest!.live!.since) - 2_000);

@@ -70,7 +70,7 @@ const propertyRules = Object.keys(ownedProperties).map((name) => {
 
 /**
  * The value of an engine property. The operator writes an integer into the configuration and hashes it without
- * converting it to a string. Earlier operator versions do the same, so a rollback restarts no member. Booleans need
+ * converting it to a string. Any other form would restart members at an upgrade. Booleans need
  * quotes, because CEL cannot read a map whose values have no declared type.
  */
 const propertyValue = z.union([z.string().max(4_096), z.int()]).meta({

@@ -166,12 +166,6 @@ const namedBackupRequired = {
   message: "ifNoBackup: StartEmpty cannot be combined with name, because a named backup must exist; remove one of them",
 };
 
-/** Operator 0.3.0 would ignore `suspendJobs` and resume the jobs. It refuses these names, so it starts nothing. */
-const suspensionNeedsId = {
-  rule: "!has(self.suspendJobs) || !self.suspendJobs || has(self.name) && (self.name == 'latest' || self.name.matches('^(backup|archive)-'))",
-  message: "suspendJobs needs name: latest, or an ID such as name: backup-7",
-};
-
 const oneSource = {
   rule: "[has(self.s3), has(self.azure), has(self.cluster)].exists_one(isSet, isSet)",
   message: "set exactly one of s3 and azure, or set only cluster",
@@ -202,9 +196,7 @@ export const restoreFrom = z
       .exactOptional(),
     suspendJobs: z
       .boolean()
-      .describe(
-        "Keeps all jobs suspended, and deploys no JetJob, until you accept `resume-jobs`. It needs `name` to be `latest` or an ID.",
-      )
+      .describe("Keeps all jobs suspended, and deploys no JetJob, until you accept `resume-jobs`.")
       .exactOptional(),
     ifNoBackup: z
       .enum(["Wait", "StartEmpty"])
@@ -219,7 +211,7 @@ export const restoreFrom = z
       "The backup or running cluster that a new cluster starts from. The source may have any name, " +
       "namespace and size. If `version` is unset, its engine version is used if that is supported. " +
       "This field only applies at creation and can be removed later.",
-    ...rules(restoreFromImmutable, namedBackupRequired, oneSource, clusterHasNoBackups, suspensionNeedsId),
+    ...rules(restoreFromImmutable, namedBackupRequired, oneSource, clusterHasNoBackups),
   });
 
 export type ObjectStorage = z.output<typeof s3> | z.output<typeof azure>;

@@ -268,8 +268,8 @@ async function awaitSelection(context: RestoreContext, request: RestoreRequest):
 
 function describeRefusal({ metadata, status }: JetCluster): string {
   const { observed = "the copy cannot be restored", remedy = "", command } = status?.blockedBy?.[0] ?? {};
-  // Any other remedy assumes that the operator keeps trying. Up to 0.4.0, the operator gave no command for the edit.
-  const needsEdit = command === editCommand("jetcluster", metadata) || remedy.startsWith("nothing was stopped");
+  // Any other remedy assumes that the operator keeps trying.
+  const needsEdit = command === editCommand("jetcluster", metadata);
   return needsEdit ? `${observed}; ${remedy}` : observed;
 }
 

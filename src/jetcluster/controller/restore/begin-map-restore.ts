@@ -14,7 +14,7 @@ export function mapRestoreToBegin(
   const job = observation.archive?.partialRestore;
   if (job?.phase !== "Ready" || job.deleting || job.uid === state.begunMapRestore) return undefined;
   const record = observedLedger(observation)?.mapRestores?.find((each) => each.job === job.uid);
-  return record?.state === (job.awaitsRecord ? "Writing" : "Created") ? job : undefined;
+  return record?.state === "Writing" ? job : undefined;
 }
 
 /** No reconcile waits for the answer, because an unreachable pod must not delay a save. */

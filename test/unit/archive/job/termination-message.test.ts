@@ -44,16 +44,6 @@ test("only an error about a file shows that a copy is unreadable", () => {
   expect(read(new Error("aborted"))).toBeUndefined();
 });
 
-test.each([
-  ["/archive/generation-1/0000-0.entries: damaged at byte 3", "check/1", "CopyUnreadable"],
-  ["/archive/volume.json: the JetCluster is a/b, expected a/c", "save/1", undefined],
-  ["EROFS: read-only file system, open '/archive/backups/in-use'", undefined, "VolumeNotWritable"],
-  ["/archive: 3 MiB are free, 16 MiB are needed; make the volume larger", undefined, "VolumeFull"],
-  ["/archive: 16 MiB are needed, in addition to this backup; make the volume larger", undefined, undefined],
-])("recognizes the text of release 0.4.0: %s", (text, run, reason) => {
-  expect(readRefusal(text, run).refusal).toBe(reason);
-});
-
 test("stays on one line when a name contains a line break", () => {
   const refusal = new ArchiveRefusedError("JobNotSuspended", "job a\nb is RUNNING, not SUSPENDED", "stop again");
   expect(formatTerminationMessage(refusal)).not.toContain("\n");

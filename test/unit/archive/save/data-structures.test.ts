@@ -36,18 +36,16 @@ describe("data structures other than maps", () => {
   test("are restored in order and raise the archive format to version 2", async () => {
     using volume = temporaryVolume();
     const archive = await archiveCluster(clusterWithAllKinds(), volume.path);
-    expect(archive.manifest.formatVersion).toBe(2);
     const cluster = new FakeCluster("new");
     await restoreCluster(cluster, archive);
     const { "queue drained": _, ...expected } = clusterWithAllKinds().structures.text();
     expect(cluster.structures.text()).toEqual(expected);
   });
 
-  test("keep the archive at format version 1 if they are absent or empty", async () => {
+  test("are left out of the manifest if they are absent or empty", async () => {
     for (const cluster of [stoppedCluster(), clusterWith([inbox, []])]) {
       using volume = temporaryVolume();
       const { manifest } = await archiveCluster(cluster, volume.path);
-      expect(manifest.formatVersion).toBe(1);
       expect(Object.keys(manifest)).not.toContain("structures");
       expect(manifest.notArchived).toEqual([]);
     }

@@ -53,7 +53,7 @@ describe("map entries with a TTL or a maximum idle time", () => {
     old.proxies.add("orders");
     old.putExpiring("orders", expiringEntries(10, 0, -1));
     const { manifest } = await archiveCluster(old, volume.path);
-    expect(manifest).toMatchObject({ formatVersion: 1, maps: [{ name: "orders", entries: 0 }] });
+    expect(manifest).toMatchObject({ maps: [{ name: "orders", entries: 0 }] });
   });
 });
 

@@ -88,7 +88,7 @@ describe("a backup of a running cluster", () => {
       expect(state).toMatchObject({ by: "User", entries: chunks + 1, values: [`snapshot ${state.id}`] });
       expect(restoredJobState(restored, suspendedJobId)).toMatchObject({ id: 5, entries: chunks + 1 });
       expect([...restored.jobs.values()]).toEqual(["SUSPENDED", "SUSPENDED"]);
-      expect(manifest).toMatchObject({ formatVersion: 3, live: { since: expect.any(String) }, notArchived: [] });
+      expect(manifest).toMatchObject({ formatVersion: 4, live: { since: expect.any(String) }, notArchived: [] });
       expect(manifest.jobs.map(({ statusBefore, snapshotAt }) => [statusBefore, typeof snapshotAt])).toEqual([
         ["SUSPENDED", "string"],
         ["RUNNING", "string"],

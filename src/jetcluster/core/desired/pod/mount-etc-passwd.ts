@@ -1,8 +1,7 @@
 /**
  * Mounts an `/etc/passwd` file in member pods. The public images have no entry in that file for the user that members
  * run as. Java then reports `?` as `user.name`, and the login of the Hadoop connectors fails. The file is mounted from
- * a pod annotation, which needs neither an init container nor a ConfigMap key that an older operator would remove after
- * a rollback.
+ * a pod annotation, which needs no init container.
  */
 
 import { group } from "../../../../api/common/api-group-and-kind-names.ts";

@@ -108,8 +108,6 @@ export interface ArchiveJobFacts {
 export interface PartialRestoreFacts extends ArchiveJobFacts {
   readonly createdAt: Millis;
   readonly part: "map" | "job";
-  /** False for the plugin of 0.5.0, which deletes a finished Job at once. */
-  readonly awaitsRecord: boolean;
   /** The map or snapshot that it writes. */
   readonly target: string;
   /** Whether it may erase the entries that the map has. */

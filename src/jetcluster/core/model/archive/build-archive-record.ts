@@ -86,10 +86,7 @@ export function toArchiveRecord(
   };
 }
 
-/**
- * Follows the run ID in the annotation of a standby restore. An earlier operator release would never let that restore
- * begin. Because of the suffix, it takes the Job for that of another attempt and replaces it.
- */
+/** Follows the run ID in the annotation of a standby restore. */
 export const standbySuffix = "/held";
 
 /**

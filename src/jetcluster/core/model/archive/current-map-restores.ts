@@ -36,7 +36,7 @@ function followJob(context: ClusterContext, record: MapRestore): MapRestore | un
   if (!job || job.deleting) return withoutJob(context, record);
   if (job.leftMapIncomplete) return { ...record, state: "Failed" };
   const mayBeErased = job.phase === "Ready" || job.run === repairRun;
-  return record.state === "Created" && mayBeErased && job.awaitsRecord ? { ...record, state: "Writing" } : record;
+  return record.state === "Created" && mayBeErased ? { ...record, state: "Writing" } : record;
 }
 
 function withoutJob(context: ClusterContext, record: MapRestore): MapRestore | undefined {

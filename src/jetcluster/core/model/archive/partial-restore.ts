@@ -24,7 +24,6 @@ export function partialRestoreFacts(job: V1Job, pods: readonly V1Pod[]): Partial
     ...facts,
     createdAt: new Date(job.metadata?.creationTimestamp ?? 0).getTime(),
     part,
-    awaitsRecord: job.metadata?.annotations?.[annotation.awaitsRecord] === "true",
     target: nameIn("--target="),
     replaces: args.includes("--replace"),
     source: { id, nonce: flag("--nonce="), name: nameIn("--name=") },

@@ -68,7 +68,7 @@ export function archiveJobFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveJobF
       ended && ended.exitCode !== 0
         ? messageOrReason(ended.reason, ended.message)
         : (failed?.message ?? jobWaitingReason(job, pod)),
-    ...(ended && ended.exitCode !== 0 && readRefusal(ended.message, run)),
+    ...(ended && ended.exitCode !== 0 && readRefusal(ended.message)),
     ...(ended?.exitCode === 0 && !result && readNoBackup(ended.message)),
     ...(run?.startsWith("upload/") && pendingStart(job, pod)),
     result,

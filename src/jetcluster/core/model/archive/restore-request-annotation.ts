@@ -12,7 +12,6 @@ export interface RestoreRequest extends BackupName {
   readonly source: RestoreSourceKind;
   /** SHA-256 digest of the manifest. */
   readonly digest: string;
-  /** Operator 0.3.0 refuses a value with this option. */
   readonly suspendJobs?: true;
 }
 

@@ -90,9 +90,7 @@ export function startsWithoutBackup(context: ClusterContext): boolean {
 }
 
 function downloadTask({ cluster: { metadata, spec } }: ClusterContext): ArchiveAttempt {
-  // After a rollback, an operator that ignores `suspendJobs` must not take the finished Job for its own.
-  const epoch = spec.restoreFrom?.suspendJobs ? 1 : 0;
-  return { kind: "fetch", size: desiredReplicas(spec), nonce: attemptNonce({ uid: metadata.uid, epoch }) };
+  return { kind: "fetch", size: desiredReplicas(spec), nonce: attemptNonce({ uid: metadata.uid, epoch: 0 }) };
 }
 
 /**

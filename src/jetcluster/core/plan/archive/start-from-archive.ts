@@ -258,9 +258,7 @@ function withoutJobs({ live: _, ...archive }: Archive): Archive {
  * would otherwise count as suspended by the user, and none would be resumed.
  */
 function withJobs(context: ClusterContext, { result }: ArchiveJobFacts, archive: Archive): Archive | undefined {
-  // After a rollback, an earlier operator release may have written the ledger without the fields that it does not know.
-  const reported = result?.since === undefined ? undefined : { jobs: result.jobs, quorum: result.quorum ?? 0 };
-  const live: Archive["live"] = archive.live ?? reported;
+  const { live } = archive;
   if (!live) return archive;
   if (!result) return undefined;
   // Sort jobs with auto-scaling first. `noJobResumedYet` checks only the first job, and a suspended job without

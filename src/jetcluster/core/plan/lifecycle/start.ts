@@ -12,7 +12,7 @@ import { isJoining } from "../../model/membership/group-members-by-view.ts";
 import { memberOfPod } from "../../model/membership/member-of-pod.ts";
 import { observationTime } from "../../model/observation.ts";
 import { anyCannotStart, noPodRuns } from "../../model/pods/find-stuck-and-non-member-pods.ts";
-import { isOtherMinorVersion, minorVersion } from "../../model/spec/compare-minor-versions.ts";
+import { isOtherMinorVersion } from "../../model/spec/compare-minor-versions.ts";
 import { targetReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { isStopRequested, podSpecChanged } from "../../model/spec/stop-or-restart-needed.ts";
 import { sizeBeforeScaleUp } from "../archive/defer-scale-up.ts";
@@ -182,11 +182,7 @@ function restoreRollbackReason(
   if (step === "Releasing") return undefined;
   if (isStopRequested(context)) return "stopping again, as requested";
   if (mayHaveNewerCopy(context)) return "stopping again, to search for a newer copy first";
-  const { archive, version = "" } = context.ledger ?? {};
-  // This happens after the operator was rolled back to an earlier release, which wrote the ledger without the fields
-  // that it does not know, such as `asSnapshots`. No restore would succeed then.
-  if (archive && !asSnapshots && minorVersion(version) !== minorVersion(archive.version))
-    return "stopping again: the archive was written by another minor version than the members run";
+  const archive = context.ledger?.archive;
   // The user has reverted a minor version upgrade. Roll back now, because after this start a downgrade could recover
   // only the jobs' state, and not the jobs themselves.
   const isUpgradeReverted = asSnapshots && archive && !isOtherMinorVersion(context, archive);

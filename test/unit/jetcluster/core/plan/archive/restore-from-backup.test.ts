@@ -49,12 +49,6 @@ test("repeats the restore if the result that lists the running jobs was lost, be
   expect(step).toMatchObject({ effect: { kind: "DeleteArchiveJob" } });
 });
 
-test("recognizes a backup even if an earlier release without backups has rewritten the ledger", () => {
-  const { live: _, ...stripped } = backup;
-  const ledger = ledgerAfter(restored(stripped, { rested: ["s"] }));
-  expect(ledger).toMatchObject({ operation: { step: "Loaded", jobs: [{ id: "r" }] }, archive: { live: { jobs: 2 } } });
-});
-
 test("records the backup's own quorum although the restore has raised it, so that a smaller cluster can restore it again", () => {
   const ledger = ledgerAfter(restored({ ...backup, live: { jobs: 2, quorum: 1 } }, { rested: [] }));
   expect(ledger?.archive?.jobs).toMatchObject([{ quorum: 1 }, { quorum: 1 }]);

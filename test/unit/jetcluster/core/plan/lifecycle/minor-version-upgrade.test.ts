@@ -230,9 +230,3 @@ test("records the new version of a JetCluster that was recreated with another ve
   const ledger = ledgerAfter({ ...idle, size: 0, ledger: stopped, metadata: accepting("submit-again") });
   expect(ledger).toMatchObject({ version: "5.8.0", operation: { asSnapshots: true } });
 });
-
-test("restarts a start whose ledger an earlier release has rewritten, because the restore could not succeed", () => {
-  const { asSnapshots: _, ...operation } = loading.operation!;
-  const ledger = { ...loading, version: "5.8.0", operation };
-  expect(plan(observe({ ...idle, ledger }))).toMatchObject({ effect: { kind: "Scale", to: 0 } });
-});

@@ -35,7 +35,6 @@ function contextWith(ledger: Partial<Ledger>, job?: Partial<PartialRestoreFacts>
     target: "stock",
     source,
     phase: "Ready",
-    awaitsRecord: true,
     createdAt: Date.parse(at(2)),
   };
   const archive = {
@@ -68,9 +67,8 @@ test.each<[string, MapRestore[], Partial<PartialRestoreFacts> | undefined, strin
   ["a pod that runs", [], {}, ["Writing"]],
   ["a repetition that is starting", [], { phase: "Starting", run: "repair" }, ["Writing"]],
   ["the restore of a job", [], { part: "job" }, []],
-  ["the Job of an earlier plugin", [], { awaitsRecord: false }, ["Created"]],
-  ["the deletion of that Job", [record("Created")], undefined, []],
-  ["a failure from before an upgrade", [], { ...failed, awaitsRecord: false }, ["Failed"]],
+  ["the deletion of a Job that has not begun", [record("Created")], undefined, []],
+  ["a failure from before an upgrade", [], failed, ["Failed"]],
   ["a refusal", [record("Writing")], { phase: "Failed" }, []],
   ["a success", [record("Writing")], { phase: "Succeeded" }, []],
   ["the deletion of a running Job", [record("Writing")], { ...failed, deleting: true }, ["Interrupted"]],

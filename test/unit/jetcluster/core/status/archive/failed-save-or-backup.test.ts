@@ -43,14 +43,6 @@ test("ignores a backup that fails for another cause", () => {
   expect(losslessReady(failingBackup("the bucket does not respond"))?.status).toBe("True");
 });
 
-test("reads a full volume from the status of release 0.4.0", () => {
-  const lastBackupFailure = {
-    since: at,
-    message: "The last backup failed: /archive: 3 MiB are free; make the volume larger",
-  };
-  expect(losslessReady({ status: { lastBackupFailure } })?.reason).toBe("ArchiveVolumeTooSmall");
-});
-
 test.each([
   ["VolumeNotWritable", "11:30", "ArchiveVolume"],
   ["VolumeFull", "11:30", "ArchiveVolume"],
