@@ -940,8 +940,6 @@ spec:
                       message: set exactly one of s3 and azure, or set only cluster
                     - rule: "!has(self.cluster) || !(has(self.name) || has(self.ifNoBackup) || has(self.suspendJobs))"
                       message: cluster cannot be combined with name, ifNoBackup or suspendJobs; its jobs always arrive suspended
-                    - rule: "!has(self.suspendJobs) || !self.suspendJobs || has(self.name) && (self.name == 'latest' || self.name.matches('^(backup|archive)-'))"
-                      message: "suspendJobs needs name: latest, or an ID such as name: backup-7"
                   properties:
                     s3:
                       type: object
@@ -1238,7 +1236,7 @@ spec:
                           messageExpression: "'must be a backup number such as 7, an ID such as backup-7, latest, or a directory name such as generation-7-0123456789abcdef; it is \"' + self + '\"'"
                     suspendJobs:
                       type: boolean
-                      description: Keeps all jobs suspended, and deploys no JetJob, until you accept `resume-jobs`. It needs `name` to be `latest` or an ID.
+                      description: Keeps all jobs suspended, and deploys no JetJob, until you accept `resume-jobs`.
                     ifNoBackup:
                       type: string
                       description: What to do if the bucket has nothing under the prefix. Wait, the default, keeps checking. StartEmpty starts an empty cluster. A missing, unreachable or forbidden bucket never counts as empty.
@@ -5086,7 +5084,7 @@ spec:
               fieldPath: .spec.config.hazelcastJet.instance['lossless-restart-enabled']
             - rule: "!has(self.spec.restoreFrom) || !has(self.spec.restoreFrom.cluster) || self.spec.suspend || oldSelf.hasValue() && (!oldSelf.value().spec.suspend || has(self.status) && has(self.status.archive))"
               optionalOldSelf: true
-              message: must be true until restoreFrom.cluster has been copied, which needs an operator newer than 0.4.0; if you need no copy, remove restoreFrom
+              message: must be true until restoreFrom.cluster has been copied; if you need no copy, remove restoreFrom
               fieldPath: .spec.suspend
 
 ---

@@ -3,9 +3,10 @@ import { afterAll, beforeAll, beforeEach, describe, expect, onTestFailed, test }
 import { nextReader } from "../support/archive/archived-clusters.ts";
 import type { EngineClient } from "../support/clients/clients.ts";
 import { testedJob } from "../support/jobs/jet-jobs.ts";
-import { connectionTarget, podUids } from "../support/jobs/job-cluster.ts";
+import { connectionTarget, podUids, runSuggestedCommand } from "../support/jobs/job-cluster.ts";
 import {
   expectExactlyOnce,
+  historyAfterProgress,
   jetJobClusterSpec,
   plainSpec,
   uploadVersionedJar,
@@ -76,6 +77,11 @@ async function expectNoRestartBy(replaceOperator: () => Promise<void>): Promise<
   expect((await cluster.kubectl("logs", "orders-0")).match(/Start executing job '(counter|plain)'/g)).toHaveLength(2);
 }
 
+async function expectOneEmptyRestart(): Promise<void> {
+  await plain.ready();
+  expect(await historyAfterProgress(reader, plain.name, "v2")).toMatchObject({ emptyStarts: 2, wrong: 0 });
+}
+
 /** @returns the backup's ID */
 async function backUp(): Promise<string> {
   const output = await runPlugin(cluster.namespace, "backup", "create", cluster.name);
@@ -110,10 +116,10 @@ describe.each(releases.split(","))("from %s", (release) => {
 
   test("the upgrade restarts neither the member nor a job", () => expectNoRestartBy(upgrade));
 
-  test("the next revision of a job without a guarantee keeps its state", async () => {
+  test("the next revision of the job without a guarantee asks before it starts empty, and then has one", async () => {
     await plain.apply(plainSpec(plain.name, { version: "v2" }));
-    await plain.ready();
-    await expectExactlyOnce(reader, plain.name, ["v1", "v2"]);
+    await runSuggestedCommand((await plain.waitForReason("NoGuarantee")).status?.blockedBy?.[0]?.command);
+    await expectOneEmptyRestart();
   });
 
   test("after `helm rollback`, the release leaves the stopped cluster alone", async () => {
@@ -131,8 +137,7 @@ describe.each(releases.split(","))("from %s", (release) => {
     await cluster.ready(1);
     reader = await nextReader(reader, target);
     await expectStateKept();
-    await plain.ready();
-    await expectExactlyOnce(reader, plain.name, ["v1", "v2"]);
+    await expectOneEmptyRestart();
   });
 
   test("the suspended job is upgraded from its uploaded JAR and has its state", async () => {
